@@ -1,11 +1,11 @@
-/** What this device may do in a document, as the server said last. */
+/** This device's permissions in a document, as last reported by the server. */
 import type { Path } from '@joinery/core'
 import type { AccessState, Role } from '@joinery/sync'
 import { everythingAllowed, includesRole } from '@joinery/sync/internal/device'
 import type { DocAccess } from './document-types.ts'
 import { Watched } from './listeners.ts'
 
-/** Whether a field may be changed; without one, whether any may. */
+/** Returns whether `field` is writable or, if `field` is omitted, whether any field is. */
 export function mayWrite({ role, fields }: AccessState, field?: string): boolean {
   const isWriter = includesRole(role, 'writer')
   if (field === undefined) return isWriter || fields.some((each) => each.mayWrite)
@@ -33,7 +33,7 @@ export class DocumentAccess implements DocAccess {
 
   readonly subscribe = (listener: () => void): (() => void) => this.#state.listen(listener)
 
-  /** It may have changed. */
+  /** Signals that the access state may have changed. */
   touch(): void {
     this.#state.touch()
   }

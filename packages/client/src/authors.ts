@@ -1,4 +1,4 @@
-/** Who wrote a text, and when: the ids of its units say which change they came with, and the history of the document who made that. */
+/** Finds out who wrote a text and when, by looking up the ids of its characters in the document's history. */
 import type { RichText, Text } from '@joinery/core'
 import { authors, type WrittenStretch } from '@joinery/core/authors'
 import type { HistoryEntry, HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
@@ -8,15 +8,15 @@ export interface AuthoredPart {
   readonly from: number
   readonly to: number
   readonly text: string
-  /** As the server verified: `user:ID`, or `node:NAME`. Undefined for others. */
+  /** The author as verified by the server: `user:ID` or `node:NAME`. Otherwise undefined. */
   readonly who: string | undefined
   /** The device; undefined for the initial content of a document. */
   readonly node: string | undefined
-  /** Milliseconds since 1970; undefined for what is older than the history that the server keeps, or not sent yet. */
+  /** Unix time in milliseconds. Undefined if the part is unsent or older than the server's retained history. */
   readonly madeAtMs: number | undefined
 }
 
-/** What has a history: a document of the client. */
+/** The part of a client document that `readAuthors` needs. */
 export interface DocumentWithHistory {
   history(query: HistoryQuery): Promise<HistoryPage>
 }
@@ -26,14 +26,14 @@ interface Found {
   readonly entry: HistoryEntry | undefined
 }
 
-/** Pages of the history that are asked for at most. */
+/** Maximum number of history pages to request. */
 const PAGES_MAX = 10
 const PAGE = 1_000
 const MINUTE_MS = 60_000
 
 /**
- * Says who wrote each part of a text or rich text of a document, and when. Offline it rejects with `CLIENT_OFFLINE`; `authors` of `joinery/authors` then
- * still knows the devices.
+ * Returns who wrote each part of a text or rich text, and when. Rejects with `CLIENT_OFFLINE` when offline; `authors`
+ * from `joinery/authors` can still identify the devices in that case.
  */
 export async function readAuthors(
   doc: DocumentWithHistory,
@@ -48,7 +48,7 @@ export async function readAuthors(
   return parts
 }
 
-/** Reads the history until it has all that was asked for. */
+/** Pages back through the history until it covers all `stretches`, up to `PAGES_MAX` pages. */
 async function entriesOf(doc: DocumentWithHistory, stretches: readonly WrittenStretch[]): Promise<HistoryEntry[]> {
   const found: HistoryEntry[] = []
   const written = stretches.filter(({ node }) => node !== undefined)
@@ -62,7 +62,7 @@ async function entriesOf(doc: DocumentWithHistory, stretches: readonly WrittenSt
   return found
 }
 
-/** Whether the history does not reach back to a part of a stretch. */
+/** Returns whether the stretch begins before the history entries read so far. */
 function isMissing({ actor, first }: WrittenStretch, entries: readonly HistoryEntry[]): boolean {
   return !entries.some(({ ids = [] }) => ids.some((range) => range.actor === actor && range.first <= first))
 }
@@ -88,7 +88,7 @@ function partsOf(stretch: WrittenStretch, entries: readonly HistoryEntry[]): Aut
 
 const NOTHING: Found = { last: Number.POSITIVE_INFINITY, entry: undefined }
 
-/** The entry with an id, and up to which one it has the next ones. */
+/** Returns the entry that contains a dot, if any, and the last counter for which the result is the same. */
 function find(entries: readonly HistoryEntry[], actor: string, counter: number): Found {
   let next = Number.POSITIVE_INFINITY
   for (const entry of entries) {
@@ -101,7 +101,7 @@ function find(entries: readonly HistoryEntry[], actor: string, counter: number):
   return { last: next - 1, entry: undefined }
 }
 
-/** Parts that follow each other are one if the same person wrote them in the same minute. */
+/** Appends a part, merging it into the previous one if the same person wrote both in the same minute. */
 function add(parts: AuthoredPart[], part: AuthoredPart): void {
   const last = parts.at(-1)
   if (last !== undefined && isSame(last, part))

@@ -17,7 +17,7 @@ export interface Backend extends Pick<ClientContext, 'session' | 'sessionAfter' 
   readonly error: ClientStatus['lastError']
   /** The key or token that was used last. */
   readonly key: string
-  /** Sends a request beside the sessions. Every HTTP request of the client and its features goes through here. */
+  /** Sends an HTTP request. All HTTP requests of the client and its features go through this method. */
   request<A>(send: SendRequest<A>): Promise<A>
   forget(context: ClientContext, id: string, options?: ForgetOptions): Promise<void>
   unsent(): Promise<readonly string[]>

@@ -1,4 +1,4 @@
-/** The client in pages: storage that tabs share, a name for the device, texts in fields. */
+/** Browser support for the client: storage shared between tabs, device ids, and bindings for text fields. */
 export { type BrowserStorageOptions, browserStorage, type TabsPlatform } from './browser/browser-storage.ts'
 export { deviceId } from './browser/device-id.ts'
 export { type BoundText, bindText, type TextOptions, type TextSelection } from './browser/text-binding.ts'

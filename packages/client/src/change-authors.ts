@@ -1,11 +1,11 @@
-/** Who made the changes of a document, as the server said. */
+/** The authors of a document's changes, as reported by the server. */
 
 import { type ChangeHeader, replicaOf } from '@joinery/core'
 import { RESTORE_AUTHOR } from '@joinery/core/internal'
 import type { AuthorName } from '@joinery/sync'
 import type { ChangeInfo } from './document-types.ts'
 
-/** As many as the server keeps. */
+/** Matches the number of names that the server keeps. */
 const NAMES_MAX = 1_000
 
 export class ChangeAuthors {
@@ -17,7 +17,7 @@ export class ChangeAuthors {
 
   describe({ author, actor, first, timeMicros, message }: ChangeHeader): ChangeInfo {
     let [who, from] = ['', 0]
-    // What was missed is named late, so the names of an actor are in no order.
+    // Names for missed changes arrive late, so an actor's entries are not sorted.
     for (const name of this.all) {
       if (name.actor === actor && name.first <= first && name.first >= from) [who, from] = [name.who, name.first]
     }

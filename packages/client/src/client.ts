@@ -14,7 +14,8 @@ import type { StorageProvider } from './storage-provider.ts'
 import { SyncBackend } from './sync-backend.ts'
 
 /**
- * Makes a client, which connects by itself. Throws `CLIENT_ARGUMENT`. Later failures, also of opening the storage, are in `status`.
+ * Creates a client, which connects automatically. Throws `CLIENT_ARGUMENT`. Later failures, including failure to open
+ * the storage, are reported in `status`.
  */
 export function createClient(options: ClientOptions): Client {
   const name = (options.storage as StorageProvider | undefined)?.name

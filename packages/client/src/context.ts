@@ -1,4 +1,4 @@
-/** What the documents of a client share, and what each of them is made with. */
+/** State shared by all documents of a client, and the options for creating a replica. */
 
 import type { ActorId, FieldSpecs, Schema, Seed, TypeTable } from '@joinery/core'
 import type { Host } from '@joinery/http-client/common'
@@ -14,15 +14,15 @@ import type { LocalChange } from './local/pending-changes.ts'
 import type { PageWriteAhead } from './local/write-behind.ts'
 import type { DocReplica, OpenStorage, Shelf, Tabs } from './storage-provider.ts'
 
-/** Sees what becomes of changes at the server. */
+/** Observes changes exchanged with the server. */
 export interface EditObserver {
-  /** The server has stored changes that were made here. */
+  /** Called when the server has stored local changes. */
   stored(document: string, changes: readonly Uint8Array[]): void
-  /** What the server sent is part of the document now. */
+  /** Called after an update from the server has been applied. */
   received(document: string, payload: Uint8Array): void
 }
 
-/** What documents and features use of a connection. */
+/** The part of a sync session that documents and features use. */
 export type Session = Pick<
   SyncSession,
   'online' | 'welcome' | 'storeId' | 'shortens' | 'add' | 'unfollow' | 'retry' | 'send'
@@ -32,39 +32,39 @@ export interface ClientContext {
   edits?: EditObserver
   readonly tenant: string
   readonly turn: Turn
-  /** Names what the storage has of this tenant for the person who uses the device now. */
+  /** The storage scope for this tenant and the current user. */
   readonly scope: string
-  /** Who uses the device, as the server said last; undefined until it has named anybody. */
+  /** The user last reported by the server, or undefined if none has been. */
   readonly person: string | undefined
   readonly storageName: string | undefined
   readonly nodeId: string
-  /** Over the first connection. */
+  /** The session of the first connection. */
   readonly session: Session
-  /** The next connection, for a document that a full one has no room for; undefined after the last. */
+  /** Returns the next session to try when `full` has no room, or undefined at the connection limit. */
   readonly sessionAfter: (full: Session) => Session | undefined
   readonly replica: <S extends FieldSpecs>(options: ReplicaOptions<S>) => DocReplica<S>
   readonly host: Host
   readonly limits: LiveLimits
   readonly clock: Pick<ServerClock, 'isKnown' | 'firstOffsetMs' | 'nowMs' | 'observe'>
   readonly readHistory: (id: string, query: HistoryQuery) => Promise<HistoryPage>
-  /** Resolves when a document has taken a migration: this one, or another of its name. */
+  /** Submits a migration. Resolves once it, or another one with the same name, has been applied. */
   readonly migrate: (id: string, change: Uint8Array) => Promise<void>
-  /** Sends a request beside the sessions. */
+  /** Sends an HTTP request. */
   readonly request: <A>(send: (options: DocumentRequestOptions) => Promise<A>) => Promise<A>
   readonly randomBytes: ClientOptions['randomBytes']
   readonly undoGrouping?: ClientOptions['undoGrouping']
-  /** An actor that no other replica has. */
+  /** Generates a new, globally unique actor id. */
   readonly drawActorId: () => ActorId
-  /** Undefined where there is none. */
+  /** Resolves to undefined if the client has no storage. */
   readonly storage: () => Promise<OpenStorage | undefined>
   readonly tabs: Tabs | undefined
   readonly writeAhead: PageWriteAhead | undefined
   readonly shelf: () => Promise<Shelf | undefined>
-  /** The storage failed; undefined when it works again. */
+  /** Reports a storage failure. Called with undefined when the storage recovers. */
   readonly onStorageError: (error: unknown) => void
 }
 
-/** A context whose `turn`, `scope` and `person` stay with the present person when somebody else signs in. */
+/** Returns a context whose `turn`, `scope` and `person` stay fixed when another user signs in. */
 export function ofPresentPerson(context: ClientContext): ClientContext {
   return Object.create(context, { turn: { value: context.turn } })
 }
@@ -74,14 +74,14 @@ export interface ReplicaOptions<S extends FieldSpecs> {
   readonly schema: Schema<S>
   readonly types: TypeTable | undefined
   readonly seed: Seed | undefined
-  /** Ends the incarnation of a document that is created here, and names the migrations that it begins with. */
+  /** Appended to the incarnation of a locally created document. Identifies the migrations it starts with. */
   readonly incarnationSuffix?: string
   /** Type of the document as the server knows it. */
   readonly type: string
   readonly context: ClientContext
-  /** Resolves when the handle before this one has written everything: only then the storage is read. */
+  /** Resolves when the previous handle has finished writing. The storage is not read before that. */
   readonly after: Promise<void> | undefined
-  /** @param gone changes made here that the new state is without. */
+  /** @param gone local changes that the new state no longer contains. */
   readonly onChange: (event: LiveDocEvent, gone?: readonly LocalChange[]) => void
   readonly onStatus: () => void
   readonly onPeers: (peers: Peers['peers']) => void

@@ -10,7 +10,7 @@ import type { DocReplica } from './storage-provider.ts'
 export type ClientConnection = 'connecting' | 'online' | 'offline'
 
 export class StatusReader<S extends FieldSpecs> {
-  /** Once known, a document stays so. */
+  /** Backs `status.known`, which never reverts to false. */
   #known = false
   #error: { readonly of: unknown; readonly is: ClientError } | undefined
 
@@ -33,7 +33,7 @@ export class StatusReader<S extends FieldSpecs> {
     }
   }
 
-  /** The same object for the same refusal. */
+  /** Returns the error for the current refusal, cached so that its identity is stable. */
   refusalError(replica: DocReplica<S>): ClientError | undefined {
     const { refusal, refusedCount, held, access } = replica
     const of = refusal ?? (refusedCount > 0 ? replica.refused[0] : (held ?? access?.lacking))

@@ -1,4 +1,4 @@
-/** The documents that an application works with: they are on the device, change at once, and are kept in sync with the server. */
+/** The public types of documents, which are stored and edited locally and synchronized with the server. */
 import type {
   FieldSpecs,
   Fields,
@@ -18,21 +18,22 @@ import type { RefusalCode, Role } from '@joinery/sync'
 import type { DocPresence, Presence } from './presence-types.ts'
 
 export interface OpenOptions {
-  /** Type of the document at the server; `doc`, of any fields, by default. */
+  /** The document's type on the server. Defaults to `doc`, which allows any fields. */
   readonly type?: string
   /**
-   * Reads types that the schema does not name (`allTypes` of `@joinery/core`). Without it a document that has such fields is refused.
+   * Field types to decode beyond those in the schema, such as `allTypes` from `@joinery/core`. Without them, a document
+   * that has such fields is refused.
    */
   readonly types?: TypeTable
   /**
-   * What the document shows where it does not exist yet (`defineSeed` of `@joinery/core`). It is sent with the first edit; where several devices
-   * begin with the same one, it is there once.
+   * Initial content, shown if the document does not exist yet (see `defineSeed` in `@joinery/core`). It is sent with
+   * the first edit, and is not duplicated if several devices start from the same seed.
    */
   readonly seed?: Seed
   /**
-   * What brings an old document into the form of the schema (`defineMigration` of `@joinery/core`), oldest first. A document takes each once, as soon as
-   * somebody who may write opens it with a connection. Until then new fields are empty. A document that this client
-   * creates takes none of them.
+   * Migrations that convert an old document to the schema, oldest first (see `defineMigration` in `@joinery/core`).
+   * Each runs once per document, when a user with write access opens it online. Until then, new fields are empty.
+   * Documents created by this client skip all of them.
    */
   readonly migrations?: readonly Migration[]
 }
@@ -40,121 +41,122 @@ export interface OpenOptions {
 export type DocConnection =
   /** Online, and catching up. */
   | 'connecting'
-  /** Changes of others arrive as they are stored. */
+  /** Remote changes arrive as soon as the server stores them. */
   | 'live'
   /** No connection: edits are kept and sent later. */
   | 'offline'
-  /** The server refuses the document, or an edit of it: see `refused` and `status.lastError`. */
+  /** The server has refused the document or one of its edits. See `refused` and `status.lastError`. */
   | 'refused'
 
 export interface DocStatus {
   readonly connection: DocConnection
   /**
-   * False while nothing of the document is on this device and the server has not answered yet whether it exists, as when a link is opened for the
-   * first time without a connection: do not show it as empty then. Meaningful once the document is ready.
+   * False if there is no local copy and the server has not yet reported whether the document exists, as when a link is
+   * first opened offline. Do not present the document as empty in that case. Valid once the document is ready.
    */
   readonly known?: boolean
   /** True while the document lacks one of the `migrations` that it was opened with. Absent without `migrations`. */
   readonly needsMigration?: boolean
   /**
-   * Changes made here that the server has not stored, as people count: what was typed in one text, or set in one value, is one change until something else
-   * changes.
+   * The number of local changes not yet stored on the server, for display to users. Consecutive edits to the same text
+   * or value count as one change.
    */
   readonly pending: number
-  /** When the server last stored something that was changed here, milliseconds since 1970; undefined before. */
+  /** When the server last stored a local change, in milliseconds since 1970. Undefined until it has. */
   readonly storedAtMs: number | undefined
-  /** How many changes made here are not stored on this device yet: 0 once all are. Always 0 without a storage. */
+  /** The number of local changes not yet stored on this device. Always 0 if the client has no storage. */
   readonly durable: number
-  /** Edits in `refused`. */
+  /** The number of edits in `refused.list`. */
   readonly refused: number
-  /** `CLIENT_QUOTA_EXCEEDED` while edits wait because a limit of the tenant is used up: they are sent again by themselves. */
+  /** The current error. `CLIENT_QUOTA_EXCEEDED` means that edits hit a tenant quota and will be resent. */
   readonly lastError: ClientError | undefined
 }
 
 /** Who made a change, when and why. */
 export interface ChangeInfo {
-  /** Who it was, as the server verified: `user:ID`, or `node:NAME` for a device with a key of its own. Undefined for others, and offline. */
+  /** The verified author: `user:ID`, or `node:NAME` for a device with its own key. Undefined otherwise or offline. */
   readonly who: string | undefined
-  /** Name of the device; of the server for what was written over HTTP. */
+  /** The device's name, or the server's name for changes written over HTTP. */
   readonly node: string
-  /** By the clock of the device, milliseconds since 1970. */
+  /** Milliseconds since 1970, according to the device's clock. */
   readonly madeAtMs: number
   readonly message: string | undefined
-  /** Present if the change says that it restores an earlier version. */
+  /** Set if the change is marked as restoring an earlier version. */
   readonly isRestore?: true
 }
 
-/** What listeners of a document get. */
+/** The event passed to `subscribe` listeners. */
 export interface LiveDocEvent {
   /**
-   * Whether the change was made here. `reset`: another state replaced the document's, as after loading or discarding, and `root` is a new object.
+   * Where the change came from. `reset` means that the whole state was replaced, for example after loading or
+   * discarding, and that `root` is a new object.
    */
   readonly origin: 'local' | 'remote' | 'reset'
   /** What changed, by path; empty for `reset`. */
   readonly patches: readonly Patch[]
-  /** Absent where many changes came as one, as for `reset`. */
+  /** Absent if the event combines several changes, as a `reset` does. */
   readonly change?: ChangeInfo
 }
 
-/** @typeParam J what `toJSON` answers: the data that the schema describes. */
+/** @typeParam J the return type of `toJSON`, derived from the schema. */
 export interface LiveDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = JsonOf<S>> {
   readonly id: string
-  /**
-   * Resolves when what this device has of the document is loaded; needs no server. Rejects with a `CLIENT_STORAGE…` code.
-   */
+  /** Resolves when the local copy is loaded, even offline. Rejects with a `CLIENT_STORAGE…` code. */
   readonly ready: Promise<void>
   readonly isReady: boolean
   /**
-   * The fields, to read at any time and to change inside `change`. Empty before `ready`. Do not keep it: a `reset` replaces it.
+   * The document's fields, readable at any time and writable inside `change`. Empty before `ready`. Do not cache this
+   * object: a `reset` replaces it.
    */
   readonly root: Fields<S>
   /**
-   * Makes one atomic change here, at once; it is stored on the device and sent in the background. Answers whether anything
-   * changed. When `mutate` throws, nothing is changed. Throws `CLIENT_NOT_READY`, `CLIENT_QUEUE_FULL`, `CLIENT_CLOSED`, `CLIENT_READ_ONLY`
-   * where nothing may be changed. The change ends when `mutate` returns: edits after an `await` throw `CORE_NOT_IN_CHANGE`.
+   * Applies one atomic change immediately, then stores and sends it in the background. Returns whether anything
+   * changed. If `mutate` throws, the change is rolled back. Throws `CLIENT_NOT_READY`, `CLIENT_QUEUE_FULL`,
+   * `CLIENT_CLOSED`, or `CLIENT_READ_ONLY` if no field is writable. `mutate` must be synchronous: edits after an
+   * `await` throw `CORE_NOT_IN_CHANGE`.
    */
   change<R>(mutate: (root: Fields<S>) => R): boolean
   /** The whole document as plain data. Empty fields are left out. */
   toJSON(): J
   /** The whole document as bytes, which `Doc.load` reads. Replicas with the same changes have the same bytes. */
   snapshot(): Uint8Array
-  /** Calls back after each change, made here or by others. Answers a function that ends it. */
+  /** Calls `listener` after each local or remote change. Returns a function that unsubscribes. */
   subscribe(listener: (event: LiveDocEvent) => void): () => void
-  /** Calls back with the value at a path when it changed there or below; undefined where there is none. */
+  /** Calls `listener` with the value at `path` (undefined if missing) when it or a descendant changes. */
   select(path: Path, listener: (value: JsonValue | undefined) => void): () => void
-  /** Calls back with what a function reads, when it changed. */
+  /** Calls `listener` with the result of `selector` whenever that result changes. */
   select<T>(selector: (root: Fields<S>) => T, listener: (value: T) => void): () => void
-  /** The same object until something in it changes. */
+  /** The current status. The object's identity changes only when its content does. */
   readonly status: DocStatus
-  /** Calls back when `status` or `refused.list` changed. Answers a function that ends it. */
+  /** Calls `listener` when `status` or `refused.list` changes. Returns a function that unsubscribes. */
   onStatus(listener: () => void): () => void
   /**
-   * Resolves when everything changed here until now, also before a restart, is stored at the server. Rejects with
-   * `CLIENT_REFUSED` when the server refuses it, and with `CLIENT_CLOSED` when the document is closed first: with a storage it is still sent.
-   * Refused edits that the document is without (`refused.list` has them) are reported once after each opening, and do not keep later edits from
-   * being saved.
+   * Resolves when the server has stored all local changes so far, including those from before a restart. Rejects with
+   * `CLIENT_REFUSED` if the server refuses one, and with `CLIENT_CLOSED` if the document is closed first (a client with
+   * storage still sends them). Edits that were refused and removed from the document (see `refused.list`) are reported
+   * once each time it is opened, and do not block later edits.
    */
   saved(): Promise<void>
   /**
-   * Resolves when everything changed here until now survives the end of this process. Rejects with `CLIENT_STORAGE` when the client was
-   * closed while the storage was failing.
+   * Resolves when all local changes so far would survive the end of this process. Rejects with `CLIENT_STORAGE` if the
+   * client is closed while the storage is failing.
    */
   durable(): Promise<void>
   readonly refused: RefusedEdits
   readonly presence: Presence
   /**
-   * Takes back what was changed here since `undo` was first read. The youngest hundred steps in each direction are saved: in the storage, or in
-   * pages with the tab.
+   * Undo and redo for local changes made since this property was first read. The latest 100 steps in each direction are
+   * persisted: per tab in browsers, and in the storage elsewhere.
    */
   readonly undo: Undo
   /**
-   * Closes the document once this was called as often as it was opened. Resolves when its edits are durable here; with a storage they are sent
-   * once there is a connection.
+   * Releases the handle. The document closes after one call per `open`. Resolves when its edits are stored locally; a
+   * client with storage sends them once it is online.
    */
   close(): Promise<void>
 }
 
-/** A document as a client opens it. */
+/** The document handle returned by `client.open`. */
 export interface OpenDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = JsonOf<S>> extends LiveDoc<S, J> {
   /** Makes one atomic change, and returns what `mutate` returned, such as the id of a new record. */
   change<R>(mutate: (root: Fields<S>) => R, options: EditOptions & { readonly result: true }): R
@@ -165,55 +167,55 @@ export interface OpenDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue 
   readonly access: DocAccess
   readonly presence: DocPresence
   /**
-   * Resolves when this device has seen, now or earlier, what the server has of the document, or that it has none: only then does an empty one have
-   * nothing in it. Waits for a connection, and with a connection for migrations.
-   * Rejects with `CLIENT_REFUSED` where the server does not let it be read, with `CLIENT_CLOSED`, and as `ready`.
+   * Resolves once this device has received the server's copy or learned that there is none, now or in an earlier
+   * session. Only then is an empty document known to be empty. Waits for a connection and, while online, for
+   * migrations. Rejects with `CLIENT_REFUSED` if read access is denied, with `CLIENT_CLOSED`, or as `ready` does.
    */
   readonly loaded: Promise<void>
   /**
-   * Who changed the document, when and why, as the server has stored it. Undoing something adds to it. Rejects with `CLIENT_OFFLINE`, and with `CLIENT_REFUSED`
-   * where the document may not be read.
+   * Fetches the server's record of who changed the document, when and why. An undo adds a new entry. Rejects with
+   * `CLIENT_OFFLINE`, or with `CLIENT_REFUSED` if read access is denied.
    */
   history(query?: HistoryQuery): Promise<HistoryPage>
 }
 
 export interface EditOptions {
-  /** Why it was changed, for people who read the history: at most 4,096 bytes. */
+  /** A description of the change, shown in the history. At most 4,096 bytes. */
   readonly message?: string
-  /** `false` for a change that undo passes over, such as the time of the last visit. */
+  /** `false` excludes the change from undo, for example when recording the time of the last visit. */
   readonly undo?: boolean
 }
 
 /** The document that `client.open` and `useDoc` return for a schema: `DocOf<typeof schema>`. */
 export type DocOf<S extends Schema> = OpenDoc<S['fields']>
 
-/** What this person or device may do in a document, also while offline. As the server said last. Until it said anything, nothing counts as forbidden. */
+/** The permissions last reported by the server, also available offline. Until the first report, all is allowed. */
 export interface DocAccess {
   readonly role: Role
   /** Where the role comes from, or why there is none. */
   readonly reason: string
-  /** Whether the server accepts a change at a path; without one, whether it accepts any. */
+  /** Returns whether `path` is writable or, if `path` is omitted, whether anything is. */
   mayWrite(path?: Path): boolean
-  /** Calls back when any of this changed. Answers a function that ends it. */
+  /** Calls `listener` when the permissions change. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void
 }
 
-/** Edits that the server refuses, until the application decides. */
+/** Edits refused by the server, kept until the application retries or discards them. */
 export interface RefusedEdits {
-  /** The same array until it changes. */
+  /** The refused edits. The array's identity changes only when its content does. */
   readonly list: readonly RefusedEdit[]
   /**
-   * Sends them again, for example after permission was given.
-   * @param id of one edit in the list, to send it before the others. Resolves when the server has stored it.
+   * Resends the refused edits, for example after permission was granted.
+   * @param id an edit in `list` to send ahead of the others. The promise resolves when the server has stored it.
    */
   retry(id?: string): Promise<void>
   /**
-   * Drops parked edits, and the first edit that the server refused. Edits made after it are kept and sent, except what they changed in items that
-   * it had added. One of them that is refused is listed in turn. Resolves when that is durable here.
-   * @param id of one edit in the list, to drop only that; or `'all'`, to drop the whole list.
+   * Drops all parked edits and the first edit that the server refused. Later edits are kept and sent, except for
+   * changes to items that the dropped edit added; they are listed again if refused. Resolves once stored locally.
+   * @param id an edit in `list` to drop on its own, or `'all'` to drop the whole list.
    */
   discard(id?: string): Promise<void>
-  /** All of them, to be saved elsewhere. */
+  /** Returns all refused edits and the document's value, for saving elsewhere. */
   export(): RefusedExport
 }
 
@@ -225,11 +227,11 @@ export interface RefusedEdit {
   readonly message: string
   /** When it was made by this device's clock, milliseconds since 1970. */
   readonly madeAtMs: number
-  /** What it changed. */
+  /** The changes that the edit made. */
   readonly patches: readonly Patch[]
   /**
-   * Only in the entry for a copy that was set aside because a restored server has another document under this id:
-   * all that the document contained on this device, as `toJSON()` returned it.
+   * The local `toJSON()` value of the whole document. Set only if the local copy was set aside because a server
+   * restored from backup has a different document under this id.
    */
   readonly value?: JsonValue
 }
@@ -237,24 +239,24 @@ export interface RefusedEdit {
 export interface RefusedExport {
   readonly id: string
   readonly edits: readonly (RefusedEdit & { /** The change as it is encoded, base64. */ readonly change: string })[]
-  /** The document as it is here, with these edits. */
+  /** The local value of the document, including these edits. */
   readonly value: JsonValue
 }
 
 export interface Undo {
   readonly canUndo: boolean
   readonly canRedo: boolean
-  /** Takes back the last step; answers whether anything changed. */
+  /** Undoes the last step. Returns whether anything changed. */
   undo(): boolean
   redo(): boolean
-  /** Makes the next change a step of its own. */
+  /** Makes the next change start a new undo step. */
   stopGrouping(): void
 }
 
 export interface UndoGestures {
   /**
-   * Makes all changes until `endStep` one step, such as those of a drag. The step also ends with `undo`, `redo`,
-   * `stopGrouping`, the next `beginStep`, and a change of something else after a pause of five seconds.
+   * Groups all changes until `endStep` into one undo step, for example during a drag. The step also ends on `undo`,
+   * `redo`, `stopGrouping`, the next `beginStep`, or an unrelated change after a pause of five seconds.
    */
   beginStep(): void
   /** Ends the step that `beginStep` has begun, if it is still open. */
@@ -264,9 +266,8 @@ export interface UndoGestures {
 /** Each change is a step. Typing in one text is one step until there is a pause of half a second. */
 export interface DocUndo extends Undo, UndoGestures {
   /**
-   * Makes all changes of a function one step, such as moving several cards. Returns what the function returns. When it
-   * throws, the changes that it has made stay. With an async function the step is open, as after `beginStep`, until
-   * its promise settles.
+   * Groups all changes made by `run` into one undo step, and returns its result. If `run` throws, its changes so far
+   * are kept. If it is async, the step stays open until its promise settles, as with `beginStep`.
    */
   group<R>(run: () => R): R
 }

@@ -40,7 +40,7 @@ export interface LiveDocumentOptions<S extends FieldSpecs>
   /** Whether the client is connected. */
   readonly connection: () => ClientConnection
   readonly onStatus: () => void
-  /** The handle was closed once more. Resolves when that is done. */
+  /** Decrements the open count and closes the document at zero. */
   readonly release: () => Promise<void>
 }
 
@@ -68,7 +68,7 @@ const MEMBERS = [
 ] as const
 
 export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
-  /** What the application gets. */
+  /** The public handle given to the application. */
   readonly facade: OpenDoc<S>
   readonly ready: Promise<void>
   readonly refused: RefusedEdits
@@ -100,7 +100,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
       onChange: (event, gone) => {
         this.#undoHistory?.changed(gone)
         if (event.change?.isRestore) this.#undoHistory?.restored(this.#replica)
-        // What listeners change in response is undone with the change.
+        // Changes that listeners make in response join the same undo step.
         if (event.origin === 'local') this.#undoHistory?.as('joined', () => this.#events.tell(event))
         else this.#events.tell(event)
         this.#undoHistory?.repair(this, this.#replica)
@@ -206,7 +206,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
   }
 
   get undo(): DocUndo {
-    // From now on changes are recorded.
+    // Reading `manager` starts recording changes.
     void this.#undoHistory.manager
     return this.#undo
   }
@@ -220,7 +220,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
   }
 
   async saved(): Promise<void> {
-    // Loading tells which edits of earlier times are still to be sent.
+    // Unsent edits from earlier sessions are known only after loading.
     if (!this.isReady) await this.#replicas.loaded()
     return this.#replica.saved()
   }
@@ -237,7 +237,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     return this.#options.release()
   }
 
-  /** Closes the document, however often it was opened. */
+  /** Closes the document regardless of its open count. */
   async end(): Promise<void> {
     this.#parts.isClosed = true
     this.#parts.onEvent?.()
@@ -252,17 +252,17 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     await this.#replicas.close()
   }
 
-  /** For files, which belong to one incarnation. */
+  /** Used by file uploads, because a file belongs to one incarnation of the document. */
   get incarnation(): string | undefined {
     return this.#replica.incarnation
   }
 
-  /** The document that is shown. In pages, the storage may be a second behind it. */
+  /** The in-memory document. In browsers, the storage may lag behind it by a second. */
   get shown(): Pick<SchemaDoc, 'incarnation' | 'version'> {
     return this.#replica.doc
   }
 
-  /** That of the copy that is shown. */
+  /** The sign-in period of the user whose copy is shown. */
   get turn(): Turn {
     return this.#replicas.context.turn
   }
@@ -271,7 +271,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     this.#replicas.sow(seed)
   }
 
-  /** Takes migrations, unless it was opened with some before. */
+  /** Starts running `migrations`. Does nothing if the document already has migrations. */
   migrate(migrations: readonly Migration[]): void {
     if (this.#migrator !== undefined) return
     this.#migrations = migrations
@@ -283,18 +283,18 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     if (this.isReady && this.#migrator.isBehind) this.#loaded.reopen()
   }
 
-  /** The storage was taken away: the document goes on in this one. */
+  /** Moves the document to a new storage after the previous one was lost. */
   async move(storage: OpenStorage): Promise<void> {
     await Promise.all([...this.#replicas.all].map((replica) => replica.move(storage)))
   }
 
-  /** Somebody else uses the device. */
+  /** Switches to the copy of the user who has just signed in. */
   changeUser(): void {
     this.#presence.changeUser(this.#options.connection() === 'connecting')
     this.#replicas.changeUser()
   }
 
-  /** The copy of the next person is shown from now on. @param error why it could not be loaded. */
+  /** Called once the new user's copy is shown. `error` is set if that copy failed to load. */
   #switched(error: unknown): void {
     if (this.#loadError !== undefined && !this.#undoHistory.isResumed) void this.#undoHistory.resume()
     this.#loadError = error instanceof ClientError ? error : undefined
@@ -315,9 +315,9 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     for (const replica of this.#replicas.all) replica.abandon()
   }
 
-  /** Something about the connection or the document may have changed. */
+  /** Refreshes derived state after a possible change to the connection or the document. */
   touch(): void {
-    // The replica reports its status before this handle is complete.
+    // The replica can report its status before this constructor has finished.
     if (this.#status === undefined) return
     this.#replica.touch?.()
     this.#presence.live(this.#replica.isLive)
@@ -337,7 +337,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
       this.#loadError ??
       this.#migrator?.error ??
       (contact === 'refused' ? this.#statusReader.refusalError(this.#replica) : undefined)
-    // Without a connection, the document is shown in its old form.
+    // When offline, do not wait for migrations; show the unmigrated document.
     const isWaiting = this.#options.connection() !== 'offline' && this.#migrator?.isWaiting
     if (error !== undefined || (isReady && contact === 'seen' && !isWaiting)) this.#loaded.settle(error)
   }

@@ -1,6 +1,6 @@
 /**
- * The documents of a client, one handle per id. A document that was closed with unsent edits is opened again in the background once there is a
- * connection, and closed when the server has them.
+ * A client's documents, one handle per id. A document closed with unsent edits is reopened in the background when the
+ * client is online, and closed again once the server has stored them.
  */
 import type { FieldSpecs, Schema, Seed } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
@@ -22,7 +22,7 @@ interface Opened {
   readonly document: Document
   readonly schema: Schema
   options: OpenOptions
-  /** How often the application has it open; 0: it is open only to send its edits. */
+  /** The application's open count. 0 means that the document is open only to send its edits. */
   count: number
 }
 
@@ -36,13 +36,13 @@ export class Documents {
   readonly #documents = new Map<string, Opened>()
   /** Documents that are open, or were closed and are still writing. */
   readonly living: Set<Document> = new Set()
-  /** A document was opened. */
+  /** Emitted when a document is opened. */
   readonly begun: Listeners<[Document]> = new Listeners()
-  /** A document was closed. Its edits may be waiting to be sent. */
+  /** Emitted when a document is closed. `isWaiting` is true if it has edits left to send. */
   readonly ended: Listeners<[Document, isWaiting: boolean]> = new Listeners()
-  /** A document was removed from this device, or deleted at the server. */
+  /** Emitted when a document is removed from this device or deleted on the server. */
   readonly removed: Listeners<[id: string, isDeleted?: true]> = new Listeners()
-  /** What a document waits for when it is opened: its closed handle is still writing, or it is being forgotten. */
+  /** Close and forget operations in progress, by document id. Reopening a document waits for them. */
   readonly #ending = new Map<string, Promise<void>>()
   readonly #unsent = new Map<string, Unsent>()
   #isClosed = false
@@ -56,7 +56,7 @@ export class Documents {
     this.#options = options
   }
 
-  /** Changes that the server has not stored. */
+  /** The number of changes not yet stored on the server. */
   get pending(): number {
     let pending = 0
     for (const document of this.living) pending += document.status.pending
@@ -64,7 +64,7 @@ export class Documents {
     return pending
   }
 
-  /** Throws `CLIENT_ARGUMENT` where it is open with another schema or seed. */
+  /** Throws `CLIENT_ARGUMENT` if the document is already open with another schema or seed. */
   open<S extends FieldSpecs>(id: string, schema: Schema<S>, options: OpenOptions): OpenDoc<S> {
     const { seed } = options
     if (seed !== undefined && seed.schema !== schema) refuse('CLIENT_ARGUMENT', 'the seed was made for another schema')
@@ -128,13 +128,13 @@ export class Documents {
     return this.#holdBack(id, ended)
   }
 
-  /** Ends a document once it is loaded, and so known whether it has edits to be sent. A client that closes does not wait for that. */
+  /** Closes a document once loading has revealed any unsent edits. Does not wait if the client is closing. */
   async #whenLoaded(document: Document): Promise<void> {
     if (!document.isReady) await Promise.race([loadingOf(document), this.closing])
     return document.end()
   }
 
-  /** A handle that is opened meanwhile waits until this is over. */
+  /** Makes newly opened handles for `id` wait until `task` has settled. */
   async #holdBack(id: string, task: Promise<void>): Promise<void> {
     const over = task.catch(() => {
       // The caller gets the error from `task` below.
@@ -163,7 +163,7 @@ export class Documents {
     const { document } = opened
     const look = (): void => {
       const { pending, connection } = document.status
-      // The application may have opened it meanwhile, and closes it then.
+      // If the application has opened the document meanwhile, it is responsible for closing it.
       if (opened.count > 0 || this.#documents.get(id) !== opened) return
       if (pending === 0 || connection === 'refused') void this.#end(id, opened)
     }
@@ -172,7 +172,7 @@ export class Documents {
     look()
   }
 
-  /** The server lets the client open a document. Where it did not before, the document has given up. */
+  /** Retries a refused document after access was granted. */
   readmit(id: string): void {
     const document = this.#documents.get(id)?.document
     if (document?.access.role === 'none')
@@ -181,7 +181,7 @@ export class Documents {
       })
   }
 
-  /** Somebody else uses the device. What documents have that were closed with unsent edits waits for the person who made them. */
+  /** Switches users. Unsent edits of closed documents stay in storage until their author signs in again. */
   changeUser(): void {
     this.#unsent.clear()
     for (const document of this.living) document.changeUser()
@@ -209,7 +209,7 @@ export class Documents {
     return this.#ending.has(id)
   }
 
-  /** The connection may have changed. */
+  /** Refreshes all documents after a possible connection change. */
   touch(): void {
     for (const { document } of this.#documents.values()) document.touch()
     this.#send()
@@ -219,12 +219,12 @@ export class Documents {
     await Promise.all([...this.living].map((document) => document.move(storage)))
   }
 
-  /** Gives up what cannot be written. */
+  /** Abandons writes that the storage cannot complete. */
   abandon(): void {
     for (const document of this.living) document.abandon()
   }
 
-  /** Resolves when everything that can be written is. */
+  /** Closes all documents and waits for their writes. */
   async close(): Promise<void> {
     this.#isClosed = true
     this.#tellClosing()
@@ -237,7 +237,7 @@ function isOpenWith({ schema, options }: Opened, asked: Schema, seed = options.s
   return schema === asked && seed?.actor === (options.seed ?? seed)?.actor
 }
 
-/** Not at once: a component may be rendering, while others show the document. */
+/** Applies a seed in a microtask: the caller may be rendering while other components show the document. */
 function sow(opened: Opened, seed: Seed): void {
   opened.options = { ...opened.options, seed }
   void Promise.resolve().then(() => opened.document.sow(seed))

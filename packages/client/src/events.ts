@@ -17,12 +17,9 @@ import { type DocumentParts, partsOfDocument } from './parts.ts'
 import type { Sendable } from './presence-types.ts'
 
 export interface ReceivedEvent<E = JsonValue> {
-  /** What the sender passed to `send`. It is not checked against the type. */
+  /** The value that the sender passed to `send`. Its type is not checked at runtime. */
   readonly data: E
-  /**
-   * The sender, as the server verified: `user:ID`, or `node:NAME` for a device with a key of its own. Otherwise
-   * undefined.
-   */
+  /** The verified sender: `user:ID`, or `node:NAME` for a device with its own key. Otherwise undefined. */
   readonly who: string | undefined
   /** Name of the sender's device. */
   readonly node: string
@@ -38,18 +35,18 @@ export interface DocumentEvents<E = JsonValue> {
    * `code` (`permission_denied`, `rate_limited`, `payload_too_large`, `unsupported_version`) and `retryAfterMs`.
    */
   send<T extends E | Untyped<E>>(data: T & Sendable<T>): Promise<boolean>
-  /** Calls back with each event of somebody else. Returns a function that unsubscribes. */
+  /** Calls `listener` for each event from another sender. Returns a function that unsubscribes. */
   subscribe(listener: (event: ReceivedEvent<E>) => void): () => void
 }
 
-/** Events without a type take values of interfaces, too. */
+/** Lets untyped channels accept interface types, which are not assignable to `JsonValue`. */
 type Untyped<E> = JsonValue extends E ? object : never
 
 type EventDocument = Pick<LiveDoc, 'status' | 'onStatus'>
 
-/** An event counts as lost after this time, as when the tab that was to pass it on has ended. */
+/** An event counts as lost after this time, for example if the relaying tab has closed. */
 const RESPONSE_MS = 10_000
-/** Events that wait for a response. Far more would make the server end the connection. */
+/** Maximum number of events awaiting a response. Far more would make the server close the connection. */
 const WAITING_MAX = 1_000
 
 const channels = new WeakMap<DocumentParts, DocumentEvents>()
@@ -67,7 +64,7 @@ class EventChannel implements DocumentEvents {
   readonly #listeners = new Listeners<[ReceivedEvent]>()
   /** Functions that settle `send`, by the id of the event. */
   readonly #waiting = new Map<string, (outcome: boolean | ClientError) => void>()
-  /** Begins the ids of this tab. All tabs of a device get the responses to the events of each. */
+  /** Prefix of this tab's event ids. Needed because responses go to all tabs of a device. */
   readonly #prefix: string
   #count = 0
 
@@ -147,7 +144,7 @@ function decodeEvent(payload: Uint8Array): JsonValue | undefined {
   try {
     return JSON.parse(decodeUtf8(payload)) as JsonValue
   } catch {
-    // The protocol lets other clients send any bytes. What is not JSON is not meant for this SDK.
+    // The protocol allows arbitrary bytes. Ignore payloads that are not JSON.
     return undefined
   }
 }

@@ -1,20 +1,20 @@
-/** For networks that let no WebSocket through: the same sessions over plain HTTP requests, slower by a request. */
+/** Sync over plain HTTP for networks that block WebSockets, at the cost of one request of extra latency. */
 import { type Fetch, systemFetch, systemHost } from '@joinery/http-client/common'
 import { type FetchFrames, httpLinks, webSocketOrHttp } from '@joinery/transport/http-link'
 import type { OpenWebSocket } from '@joinery/transport/websocket'
 import type { OpenConnection } from './client-types.ts'
 
 /**
- * For `createClient({ openSocket })`: WebSockets as usual, and connections over HTTP when two in a row brought nothing.
- *
- * @param webSocket the platform's by default.
+ * Returns an `openSocket` option for `createClient` that falls back to HTTP after two WebSocket attempts in a row
+ * receive nothing.
+ * @param webSocket defaults to the platform's WebSocket.
  */
 export function openSocketOrHttp(webSocket?: OpenWebSocket): OpenWebSocket {
   const scheduler = { after: systemHost.setTimer }
   return overHttp((http) => webSocketOrHttp({ scheduler, http, ...(webSocket && { webSocket }) }))
 }
 
-/** For `createClient({ openSocket })` where it is known that no WebSocket gets through. */
+/** An `openSocket` option for `createClient` that always uses HTTP, for networks known to block WebSockets. */
 export const openHttp: OpenWebSocket = overHttp((http) => http)
 
 function overHttp(opener: (http: OpenWebSocket) => OpenWebSocket): OpenConnection {
@@ -22,7 +22,7 @@ function overHttp(opener: (http: OpenWebSocket) => OpenWebSocket): OpenConnectio
   return Object.assign(opener(httpLinks()), { withFetch })
 }
 
-/** A client's `fetch` need only handle text. If its responses have no bytes, the platform's takes over. */
+/** A custom `fetch` may support only text. Falls back to the global one if responses have no `arrayBuffer`. */
 function forFrames(given: Fetch): FetchFrames {
   let send = given as unknown as FetchFrames
   return async (url, init) => {

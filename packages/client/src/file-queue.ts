@@ -1,2 +1,2 @@
-/** A queue in a directory, for the client of the HTTP API. */
+/** Re-exports the HTTP client's directory-backed queue. */
 export * from '@joinery/http-client/file-queue'

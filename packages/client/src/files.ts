@@ -44,8 +44,8 @@ export { defaultFileLimits, type FileLimits, type FileStorage }
 const opened = new WeakMap<Client, ClientFiles>()
 
 /**
- * The files of a client's documents, which are sent from the first call on. Later calls answer the same until it is closed.
- * @param options of the first call. Throws `CLIENT_ARGUMENT`.
+ * Returns a client's file API and starts pending uploads. Later calls return the same object until it is closed. Only
+ * the first call's `options` apply. Throws `CLIENT_ARGUMENT`.
  */
 export function openFiles(client: Client, options: FilesOptions = {}): Files {
   const own = unproxied(client)
@@ -59,7 +59,7 @@ export function openFiles(client: Client, options: FilesOptions = {}): Files {
   const files = new ClientFiles(own, options)
   opened.set(own, files)
   const { close, forget } = own
-  // The client does not know of its files, so that pages without files need not load anything of them.
+  // Patch the client from here, so that applications without files do not bundle this code.
   own.close = async () => {
     await files.close()
     await close()
@@ -68,11 +68,11 @@ export function openFiles(client: Client, options: FilesOptions = {}): Files {
   return files.facade
 }
 
-/** How exactly it is known when a file was last used. */
+/** Granularity of a file's last-used time. */
 const USED_MS = 3_600_000
 
 class ClientFiles implements Files {
-  /** What the application gets. */
+  /** The public object given to the application. */
   readonly facade: Files
   readonly uploads: Uploads
   readonly storage: FileStorage
@@ -87,7 +87,7 @@ class ClientFiles implements Files {
   readonly #endGivingWay: () => void
   readonly #adding = new Set<Promise<FileValue>>()
   readonly #urls = new Map<string, string>()
-  /** When files were last used, as the storage knows. */
+  /** The last-used times most recently written to the storage. */
   readonly #used = new Map<string, number>()
 
   constructor(client: Client, { storage, limits }: FilesOptions) {
@@ -216,9 +216,9 @@ class ClientFiles implements Files {
     return this.#uploads.saved(turn)
   }
 
-  /** Removes the copies of a document's files once `forget` has removed the document. Those in the queue stay. */
+  /** Runs `forget`, then removes the document's cached files. Files queued for upload are kept. */
   async forgetWith(document: string, forget: () => Promise<void>): Promise<void> {
-    // `forget` begins at once, so that it keeps its order with calls of `open`.
+    // Call `forget` synchronously to preserve its order relative to `open` calls.
     const [scope] = await Promise.all([this.#owner.scope(), forget()])
     if (this.isClosed) return
     try {
@@ -247,7 +247,7 @@ class ClientFiles implements Files {
     if (this.isClosed) throw new ClientError('CLIENT_CLOSED', 'the files were closed')
   }
 
-  /** Updates the queue, until it is known whose all unsent files are. */
+  /** Refreshes the upload queue, retrying until the owner of every unsent file is known. */
   async #refresh(): Promise<void> {
     for (let attempts = 1; !this.isClosed; attempts += 1) {
       await this.#uploads.changed()
@@ -256,7 +256,7 @@ class ClientFiles implements Files {
     }
   }
 
-  /** Without a storage that can be read, the server has the file. */
+  /** Returns the local copy of a file, or undefined if it is missing or unreadable. */
   async #kept(key: FileKey): Promise<Blob | undefined> {
     const content = await this.#ledger.content(key).catch(() => {
       // The file is downloaded instead.
@@ -267,7 +267,7 @@ class ClientFiles implements Files {
   }
 
   async #keptBefore(key: FileKey): Promise<Blob | undefined> {
-    // The own scope comes last again, since the file may be moving there.
+    // Check the current scope again at the end, since the file may have just moved there.
     for (const scope of [...(await this.#owner.formerScopes(key.document)), key.scope]) {
       const content = await this.#kept({ ...key, scope })
       if (content !== undefined) return content
@@ -275,7 +275,7 @@ class ClientFiles implements Files {
     return undefined
   }
 
-  /** Remembers that a file was used, unless that is known to the hour, and checks that the server still has it. */
+  /** Updates a file's last-used time and checks that the server still has it, at most once per hour. */
   #note(key: FileKey): void {
     const usedMs = this.#parts.context.host.nowMs()
     const before = this.#used.get(nameOfKey(key))
@@ -287,7 +287,7 @@ class ClientFiles implements Files {
       if (kept && (await sendAgainIfGone(this.#ledger, this.#transfer, kept))) await this.#uploads.changed()
     }
     touch().catch(() => {
-      // The reader has its file, and a later read tries again.
+      // The read itself succeeded. The next read retries this update.
       this.#used.delete(nameOfKey(key))
     })
   }
@@ -296,7 +296,7 @@ class ClientFiles implements Files {
     const content = await this.#downloads.read(key, file, options)
     const usedMs = this.#parts.context.host.nowMs()
     const keep = async (): Promise<void> => {
-      // It may have been downloaded with the permissions of somebody who signed in meanwhile.
+      // Do not cache after a user switch: the download may have used the new user's permissions.
       if ((await this.#owner.scope()) !== key.scope) return
       if (file.size > this.#limits.keptBytesMax && (await this.#ledger.get(key)) === undefined) return
       // The download may replace damaged content of a file that was added here.

@@ -1,18 +1,18 @@
-/** What the SDK takes of the platform, besides clock, timers and `fetch`. */
+/** Platform services that the SDK uses in addition to the clock, timers and `fetch`. */
 import { type Actor, actorId, HybridClock, replicaId } from '@joinery/core'
 import { type RandomBytes, randomEpoch } from '@joinery/core/system'
 
-/** 96 bits from a secure generator, as text: never from a seed, since two devices must not draw the same. */
+/** Returns 96 secure random bits in hex. Never seeded, since two devices must not generate the same name. */
 export function randomName(randomBytes?: RandomBytes): string {
   return Array.from(randomEpoch(randomBytes), (byte) => byte.toString(16).padStart(2, '0')).join('')
 }
 
-/** A new actor of a replica, with a clock that is told the time by `wallMs`. */
+/** Creates a new actor for a replica, with a hybrid clock driven by `wallMs`. */
 export function drawActor(node: string, wallMs: () => number, randomBytes?: RandomBytes): Actor {
   return { id: actorId(replicaId(node), randomEpoch(randomBytes)), clock: new HybridClock(wallMs) }
 }
 
-/** Calls back when the network may be another: it went or came back, or the page was away, as on a phone. Answers what ends it. */
+/** Calls `listener` on events that suggest a network change. Returns a function that unsubscribes. */
 export function onNetwork(listener: () => void): () => void {
   const { addEventListener: add, removeEventListener: remove } = globalThis as Partial<EventSource>
   const events = ['online', 'offline', 'visibilitychange'] as const
@@ -22,7 +22,7 @@ export function onNetwork(listener: () => void): () => void {
   }
 }
 
-/** Calls back when the page may be about to end; answers what ends it. */
+/** Calls `listener` when the page may be about to unload. Returns a function that unsubscribes. */
 export function onHide(listener: () => void): () => void {
   const { addEventListener: add, removeEventListener: remove } = globalThis as Partial<EventSource>
   add?.('pagehide', listener)

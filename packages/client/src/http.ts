@@ -1,2 +1,2 @@
-/** The client of the HTTP API, which is a package of its own. */
+/** Re-exports the HTTP API client, which is a separate package. */
 export * from '@joinery/http-client'

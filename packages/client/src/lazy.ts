@@ -1,6 +1,6 @@
 /**
- * The client for pages whose bundler splits code. Stored documents show and take edits while the code for the
- * connection, for tabs and for writing to IndexedDB is still loading.
+ * A client for applications that use code splitting. Stored documents can be shown and edited while the code for
+ * connecting, coordinating tabs and writing to IndexedDB is still loading.
  */
 export type { BrowserStorageOptions } from './browser/browser-storage.ts'
 export { deviceId } from './browser/device-id.ts'

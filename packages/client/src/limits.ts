@@ -1,44 +1,44 @@
-/** Limits of live documents: name with its unit last, default, reason. */
+/** Default limits for live documents. */
 export const defaultLiveLimits = {
-  /** Changes of one document that the server has not stored. Beyond it `change` is refused with `CLIENT_QUEUE_FULL`. */
+  /** Maximum unsent changes per document. Beyond it, `change` throws `CLIENT_QUEUE_FULL`. */
   pendingChangesMax: 100_000,
-  /** Entries of a document's log on the device before they are folded into a snapshot: what opening it has to read. */
+  /** Maximum entries in a document's local log before it is compacted into a snapshot. Bounds the load time. */
   journalEntriesMax: 2_000,
-  /** The same in bytes. */
+  /** Maximum size of a document's local log before it is compacted. */
   journalBytesMax: 4_194_304,
-  /** Entries stored in one step, so that a long queue does not make one step that takes seconds. */
+  /** Maximum entries per storage commit, so that a long queue does not produce a commit that takes seconds. */
   stepEntriesMax: 1_000,
-  /** What the server has, too, is written within this time: its acknowledgements, and in pages the updates and edits of a burst. */
+  /** Maximum write delay for data that the server also has: acknowledgements and, in browsers, bursts of changes. */
   markDelayMs: 1_000,
-  /** First wait before a failed write to the storage is tried again; each failure doubles it. */
+  /** Initial delay before retrying a failed storage write. It doubles with each failure. */
   storageRetryMsMin: 100,
-  /** Longest such wait: the client notices within this time that a full disk has room again. */
+  /** Maximum storage retry delay. The client notices within this time that a full disk has space again. */
   storageRetryMsMax: 30_000,
-  /** The device's clock may differ from the server's by this much before it is corrected: about what a slow network adds. */
+  /** Clock skew from the server that is left uncorrected: roughly the latency of a slow network. */
   clockToleranceMs: 2_000,
-  /** First wait before a connection is tried again; each failure doubles it, and up to half of it is left out at random. */
+  /** Initial reconnect delay. It doubles with each failure, and jitter shortens it by up to half. */
   connectRetryMsMin: 250,
-  /** Longest such wait: a client that comes back online notices within this time. */
+  /** Maximum reconnect delay. The client notices within this time that the network is back. */
   connectRetryMsMax: 30_000,
-  /** A call of `auth` that takes longer is reported in the status and repeated. Its late answer still counts. */
+  /** An `auth` call that takes longer is reported in the status and repeated. A late result is still used. */
   authTimeoutMs: 30_000,
-  /** Connections to the server. Each carries up to 1,000 documents by default; further documents use the next one. */
+  /** Maximum connections to the server. Each carries up to 1,000 documents by default. */
   connectionsMax: 16,
-  /** Documents that are open at a time only to send edits from before they were closed: each is in memory as a whole. */
+  /** Maximum closed documents reopened at once to send their edits. Each is loaded fully into memory. */
   sendingDocumentsMax: 16,
-  /** Presence is sent at most this often: more than people see, less than pointers move. */
+  /** Minimum interval between presence updates: looks smooth, but is less frequent than pointer events. */
   presenceMsMin: 50,
-  /** Presence that is not renewed for this long is forgotten, as at the server. */
+  /** Presence expires if it is not renewed within this time. Matches the server's limit. */
   presenceMsMax: 60_000,
-  /** One presence state as JSON, as at the server: it is sent to all clients in the document. */
+  /** Maximum JSON size of a presence state, which is sent to all peers. Matches the server's limit. */
   presenceBytesMax: 4_096,
-  /** A deletion without an answer is given up after this time. */
+  /** Timeout for deletions and other HTTP requests about documents. */
   deleteTimeoutMs: 20_000,
   /** Undo steps in each direction that survive the end of the process or page. */
   undoStepsMax: 100,
-  /** All of these as text, in UTF-16 units; the oldest are left out. A page has a few MB for texts of this kind. */
+  /** Maximum length of the saved undo steps, in UTF-16 units; the oldest are dropped. Web Storage holds a few MB. */
   undoTextLengthMax: 262_144,
-  /** A document that was not opened for this long and has no unsent edits is removed from the device: the server has it. */
+  /** A document that has no unsent edits and was not opened for this long is removed from the device. */
   idleDocumentMsMax: 7_776_000_000,
 } as const
 

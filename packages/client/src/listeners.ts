@@ -1,10 +1,10 @@
-/** Listeners, and a value that stays the same object until something in it changes. */
+/** Listener sets, and observable values whose identity changes only with their content. */
 
 export class Listeners<A extends readonly unknown[]> {
   readonly #all = new Set<(...args: A) => void>()
 
   add(listener: (...args: A) => void): () => void {
-    // A function of its own, so that the same listener can be added twice.
+    // Wrap the listener, so that the same function can be added twice.
     const own = (...args: A): void => listener(...args)
     this.#all.add(own)
     return () => this.#all.delete(own)
@@ -19,7 +19,7 @@ export class Listeners<A extends readonly unknown[]> {
   }
 }
 
-/** An error of a listener becomes an unhandled rejection, and does not keep others from being called. */
+/** Calls a listener. If it throws, the error becomes an unhandled rejection and other listeners still run. */
 export function callSafely(listener: () => void): void {
   try {
     listener()
@@ -28,7 +28,7 @@ export function callSafely(listener: () => void): void {
   }
 }
 
-/** A status that is read on demand. Listeners are called at most once a turn, and only when it changed. */
+/** A value computed on demand. Notifications are batched in a microtask and sent only if it has changed. */
 export class Watched<T extends object> {
   readonly #read: () => T
   readonly #listeners = new Listeners<[]>()
@@ -52,7 +52,7 @@ export class Watched<T extends object> {
     return this.#listeners.add(listener)
   }
 
-  /** Something may have changed. */
+  /** Schedules a check for changes. */
   touch(): void {
     if (this.#scheduled) return
     this.#scheduled = true

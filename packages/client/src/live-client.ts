@@ -1,4 +1,4 @@
-/** The client behind its facade: its documents, its status, and what they share. */
+/** The implementation of `Client`: its documents, status and shared context. */
 import { encodeUtf8, type FieldSpecs, type Schema } from '@joinery/core'
 import { checkNames, refuse, systemHost } from '@joinery/http-client/common'
 import { facadeOf } from '@joinery/http-client/internal'
@@ -28,7 +28,7 @@ const MEMBERS = ['open', 'delete', 'forget', 'unsent', 'status', 'onStatus', 'co
 export class LiveClient implements Client {
   readonly facade: Client = facadeOf(this as LiveClient, MEMBERS)
   readonly context: ClientContext
-  /** The `user` of the options, as the server names it. */
+  /** The `user` option in the server's format, `user:ID`. */
   readonly subject: string | undefined
   readonly user: DeviceUser
   readonly clock: ServerClock
@@ -169,13 +169,13 @@ export class LiveClient implements Client {
     if (this.closed !== undefined) this.#abandon()
   }
 
-  /** Closing does not wait for a storage that fails, which `status` has reported. */
+  /** Abandons pending writes if the storage is failing, so that closing does not hang. `status` has the error. */
   #abandon(): void {
     if (this.backend.storage.error !== undefined) this.documents.abandon()
   }
 
   touch(documents: boolean): void {
-    // The parts report their status before the client is complete.
+    // Components can report their status before the constructor has finished.
     this.#status?.touch()
     if (documents) this.documents.touch()
   }

@@ -1,7 +1,7 @@
-/** Code that pages load when it is first used, as it needs the server anyway. */
+/** On-demand loading for code that needs a connection anyway. */
 import { ClientError } from '@joinery/http-client/common'
 
-/** Rejects with `CLIENT_OFFLINE`. */
+/** Runs a dynamic import. Rejects with `CLIENT_OFFLINE` if it fails. */
 export async function loadLater<M>(load: () => Promise<M>): Promise<M> {
   try {
     return await load()

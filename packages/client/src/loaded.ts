@@ -1,4 +1,4 @@
-/** `doc.loaded`: one promise, so that `use` of React can read it, until a refusal that it told of is over. */
+/** Implements `doc.loaded`. The promise is stable, as React's `use` requires, but is replaced when an error clears. */
 import type { ClientError } from '@joinery/http-client/common'
 
 export class Loaded {
@@ -11,19 +11,19 @@ export class Loaded {
       this.#end = (error) => (error === undefined ? resolve() : reject(error))
     })
     promise.catch(() => {
-      // Applications that do not ask for it need not handle its failure.
+      // Avoid an unhandled rejection if the application never reads `loaded`.
     })
     return promise
   }
 
-  /** There is more to wait for. Whoever is waiting already goes on waiting. */
+  /** Starts a new pending promise. Callers that are still waiting now wait for the new one. */
   reopen(): void {
     const end = this.#end
     this.promise = this.#begin()
     this.promise.then(() => end(), end)
   }
 
-  /** @param error why the document cannot be read, if so. */
+  /** Resolves the promise, or rejects it with `error` if the document cannot be read. */
   settle(error?: ClientError): void {
     if (this.#error !== undefined && this.#error !== error) this.promise = this.#begin()
     this.#error = error

@@ -1,18 +1,18 @@
 /**
- * Sends one migration. It is made of what the server has: the server takes the first of each name, and every device
- * gets that like any other change.
+ * Computes one migration from the synchronized state and submits it. The server accepts only the first migration with a
+ * given name, and distributes it like any other change.
  */
 import type { FieldSpecs, SchemaDoc, TypeTable } from '@joinery/core'
 import { ClientError } from '@joinery/http-client/common'
 import type { ClientContext } from './context.ts'
 import type { DocReplica } from './storage-provider.ts'
 
-/** Gets what a step throws for deleted nodes of trees. */
+/** Receives errors that a step throws for deleted tree nodes. */
 type Warn = (cause: unknown) => void
 
-/** A migration, or a mark that follows one. */
+/** A migration, or a marker change that follows one. */
 export interface Step {
-  /** Absent for a mark. */
+  /** Absent for a marker. */
   readonly name?: string
   isDone(doc: Pick<SchemaDoc, 'version' | 'incarnation'>): boolean
   change(doc: Pick<SchemaDoc, 'snapshot' | 'incarnation'>, types: TypeTable, warn: Warn): Uint8Array
@@ -26,8 +26,8 @@ export interface MigrateOptions<S extends FieldSpecs> {
 }
 
 /**
- * Rejects with `CLIENT_OFFLINE`, with `CLIENT_REFUSED` if the server does not take it, and with `CLIENT_ARGUMENT` if
- * the step throws.
+ * Rejects with `CLIENT_OFFLINE`, with `CLIENT_REFUSED` if the server refuses the migration, and with `CLIENT_ARGUMENT`
+ * if the step throws.
  * @param changed resolves when the document or its status has changed.
  */
 export async function migrate<S extends FieldSpecs>(
@@ -37,9 +37,9 @@ export async function migrate<S extends FieldSpecs>(
   warn: Warn,
 ): Promise<void> {
   const { incarnation } = replica.doc
-  // Somebody else may be first, or the document may be replaced.
+  // Another client may migrate first, or the document may be replaced.
   const isOpen = (): boolean => replica.doc.incarnation === incarnation && !step.isDone(replica.doc)
-  // The server could not take a migration that depends on edits that it does not have.
+  // Send pending edits first, since the migration would depend on them.
   while (replica.pending > 0) await replica.saved()
   if (isOpen()) await context.migrate(id, changeOf(step, replica.doc, types, warn))
   while (isOpen()) await changed()

@@ -1,4 +1,4 @@
-/** The migrations of an open document. The code that takes them is loaded on demand, so other pages do without it. */
+/** The migrations of an open document. The code that runs them is loaded on demand, to keep the bundle small. */
 import type { FieldSpecs, Migration, TypeTable } from '@joinery/core'
 import { planOf } from '@joinery/core/internal'
 import type { ClientError } from '@joinery/http-client/common'
@@ -8,7 +8,7 @@ import { showsOnlySeed } from './local/replica-state.ts'
 import { connectWaitMs } from './local/retry.ts'
 import type { Migrator, MigratorOptions, MigratorTools } from './migrator.ts'
 
-/** So many suffixes fit into an incarnation. The last one implies all before it; the rest is for earlier releases. */
+/** The number of suffixes that fit in an incarnation. The last implies the others, which serve earlier releases. */
 const SUFFIXES_MAX = 6
 
 const tools: MigratorTools = { connectWaitMs, mayWrite, planOf, showsOnlySeed }
@@ -16,7 +16,7 @@ const tools: MigratorTools = { connectWaitMs, mayWrite, planOf, showsOnlySeed }
 export type MigrationState = Pick<Migrator<FieldSpecs>, 'isBehind' | 'isWaiting' | 'touch' | 'close'> &
   Partial<Pick<Migrator<FieldSpecs>, 'error'>> & { failure?: ClientError | undefined }
 
-/** Returns the state until the migrator is loaded, and then passes that to `onLoad`. */
+/** Starts loading the migrator and returns a placeholder state. `onLoad` receives the real one. */
 export function loadMigrator<S extends FieldSpecs>(
   options: MigratorOptions<S>,
   onLoad: (migrator: MigrationState) => void,
@@ -53,7 +53,7 @@ export function loadMigrator<S extends FieldSpecs>(
   return state
 }
 
-/** What a new document adds to its incarnation, so that it is never migrated. */
+/** Returns the incarnation suffix that marks a new document as not needing these migrations. */
 export function incarnationSuffixOf(migrations: readonly Migration[] = []): string {
   return migrations
     .slice(-SUFFIXES_MAX)
@@ -61,7 +61,7 @@ export function incarnationSuffixOf(migrations: readonly Migration[] = []): stri
     .join('')
 }
 
-/** The types that documents have before, between and after these. */
+/** Returns a type table for all types used before, between and after the migrations. */
 export function typesOfMigrations(migrations: readonly Migration[]): TypeTable {
   return (tag, place) =>
     migrations.reduce<ReturnType<TypeTable>>((made, { types }) => made ?? types(tag, place), undefined)

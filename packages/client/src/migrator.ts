@@ -1,6 +1,6 @@
 /**
- * Takes an open document through its migrations whenever it lacks one, is connected, and may be written. Pages load this
- * on demand, so it is passed the functions that it shares with them.
+ * Runs an open document's outstanding migrations whenever it is online and writable. This module is loaded on demand,
+ * so functions shared with the main bundle are passed in rather than imported.
  */
 import type { FieldSpecs, Migration } from '@joinery/core'
 import type { planOf } from '@joinery/core/internal'
@@ -27,34 +27,34 @@ export interface MigratorTools {
 }
 
 export class Migrator<S extends FieldSpecs> {
-  /** A step has thrown: `loaded` rejects. */
+  /** Set if a migration step has thrown. `loaded` then rejects. */
   error: ClientError | undefined
-  /** The server has not taken a migration: the document can be used in its old form. */
+  /** Set if the server did not accept a migration. The document remains usable, unmigrated. */
   #failure: ClientError | undefined
-  /** A step has thrown for deleted records, which keep their old form. */
+  /** Set if a step has thrown for deleted records, which stay unmigrated. */
   #unconverted: ClientError | undefined
   readonly #options: MigratorOptions<S>
   readonly #tools: MigratorTools
   /** The incarnation that was last seen empty. */
   #blank: string | undefined
-  /** The incarnation that got its first content here. It lacks the suffix if it was opened without migrations first. */
+  /** The incarnation created on this device. It has no migration suffix if first opened without migrations. */
   #created: string | undefined
-  /** The incarnation that lacks nothing. */
+  /** The incarnation known to be fully migrated. */
   #done: string | undefined
-  /** The permissions under which the server refused for good. Others are worth another attempt. */
+  /** The permissions at the time of a permanent refusal. The migration is retried when they change. */
   #refusedUnder: { readonly access: unknown } | undefined
   #isRunning = false
   #isClosed = false
   #wake = (): void => {}
 
-  /** @param blank the incarnation of the document, if that was empty when it got the migrations. */
+  /** @param blank the document's incarnation, if it was empty when the migrations were set. */
   constructor(options: MigratorOptions<S>, tools: MigratorTools, blank: string | undefined) {
     this.#options = options
     this.#tools = tools
     this.#blank = blank
   }
 
-  /** What has gone wrong without stopping the document from being used. */
+  /** A non-fatal migration error. The document remains usable. */
   get failure(): ClientError | undefined {
     return this.#failure ?? this.#unconverted
   }
@@ -66,22 +66,22 @@ export class Migrator<S extends FieldSpecs> {
     onStatus()
   }
 
-  /** Whether the document is in an old form. */
+  /** Whether the document still needs a migration. */
   get isBehind(): boolean {
     return this.#next()?.name !== undefined
   }
 
-  /** Whether `loaded` has to wait, given a connection. */
+  /** Whether `loaded` must wait for migrations while the client is online. */
   get isWaiting(): boolean {
     const { replica } = this.#options
     if (!replica.isLive && this.#tools.showsOnlySeed(replica.doc)) return true
     const step = this.#next()
     if (step === undefined || !this.#maySend()) return false
-    // A mark is not worth waiting for, and neither is a proxy that answers in place of the server.
+    // After a failure, stop waiting if the step is only a marker, or if a proxy responded instead of the server.
     return this.#failure === undefined || (step.name !== undefined && this.#failure.code !== 'CLIENT_BAD_ANSWER')
   }
 
-  /** Something about the connection or the document may have changed. */
+  /** Starts the next step if possible. Called when the connection or the document may have changed. */
   touch(): void {
     this.#wake()
     const step = this.#next()
@@ -154,14 +154,14 @@ export class Migrator<S extends FieldSpecs> {
   }
 }
 
-/** A closed document needs no migration, and whoever may not write a field leaves its mark to somebody who may. */
+/** Returns true for harmless errors: the document was closed, or a marker needs a user with more permissions. */
 function isExpected({ code, problem }: ClientError, { name }: Step): boolean {
   return code === 'CLIENT_CLOSED' || (name === undefined && problem?.code === 'PERMISSION_DENIED')
 }
 
 /**
- * What a document has to take, in order: the migrations that it did not begin with, then their marks.
- * @param isNew whether it was created here, although its incarnation may not say so.
+ * Returns a document's steps in order: the migrations that it was not created with, then their markers.
+ * @param isNew whether the document was created on this device, even if its incarnation has no suffix.
  */
 function stepsOf(
   migrations: readonly Migration[],

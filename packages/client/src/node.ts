@@ -1,4 +1,4 @@
-/** What Node has for a client: a WebSocket for versions before 22, deflate, and a folder for files. */
+/** Node.js support for the client: a WebSocket for versions before 22, deflate, and file storage in a folder. */
 import { Packer } from '@joinery/sync'
 import { nodeCompression } from '@joinery/transport/deflate'
 import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'

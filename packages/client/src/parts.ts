@@ -1,4 +1,4 @@
-/** Parts of clients and documents for functions beside them, which only some applications need: what is not imported is not in their pages. */
+/** Gives optional features access to the internals of clients and documents, so that they can be tree-shaken. */
 
 import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
@@ -14,12 +14,12 @@ import type { DocReplica } from './storage-provider.ts'
 
 export interface ClientParts {
   readonly context: ClientContext
-  /** The server says which documents the client may open. */
+  /** Emitted when the server lists the documents that the client may open. */
   readonly listed: Listeners<[Listed]>
   readonly documents: Documents
   /** The key or token that requests are sent with. */
   readonly key: () => string
-  /** Sends a request in the name of the client. */
+  /** Sends an HTTP request with the client's credentials. */
   readonly request: <A>(send: (options: DocumentRequestOptions) => Promise<A>) => Promise<A>
 }
 
@@ -29,7 +29,7 @@ export function exposeParts(client: Client, its: ClientParts): void {
   parts.set(client, its)
 }
 
-/** Throws `CLIENT_ARGUMENT` for what `createClient` has not made. */
+/** Returns a client's internals. Throws `CLIENT_ARGUMENT` if it is not from `createClient`. */
 export function partsOf(client: Client): ClientParts {
   return parts.get(unproxied(client)) ?? refuse('CLIENT_ARGUMENT', 'expected a client from createClient()')
 }
@@ -47,7 +47,7 @@ export function exposeDocument(document: object, its: DocumentParts): void {
   documents.set(document, its)
 }
 
-/** Throws `CLIENT_ARGUMENT` for what no client has opened. */
+/** Returns a document's internals. Throws `CLIENT_ARGUMENT` if it is not from `client.open`. */
 export function partsOfDocument(document: object): DocumentParts {
   return documents.get(unproxied(document)) ?? refuse('CLIENT_ARGUMENT', 'expected a document from client.open()')
 }

@@ -1,10 +1,7 @@
-/** Presence: what the clients in a document show each other, such as cursors. It is not stored. */
+/** Presence is ephemeral state, such as cursors, that the clients in a document share with each other. */
 import type { JsonValue } from '@joinery/core'
 
-/**
- * `T` if it survives `JSON.stringify`, and otherwise a type that `T` does not fit. Unlike `JsonValue`, it takes
- * interfaces.
- */
+/** `T` if it survives `JSON.stringify`, otherwise an incompatible type. Unlike `JsonValue`, accepts interfaces. */
 export type Sendable<T> = T extends JsonValue | undefined
   ? T
   : T extends NotJson
@@ -24,13 +21,13 @@ type NotJson =
 /** The other clients in the document. */
 export interface Presence<P = JsonValue> {
   /**
-   * Replaces this client's state, such as cursor, name and colour; undefined says that it left. The latest state is
-   * sent, at most every `presenceMsMin`. Throws `CLIENT_ARGUMENT` above `presenceBytesMax`.
+   * Replaces this client's state, such as cursor, name and colour; undefined removes it. Only the latest state is sent,
+   * at most every `presenceMsMin`. Throws `CLIENT_ARGUMENT` above `presenceBytesMax`.
    */
   set(state: P | undefined): void
-  /** By session. The same object until it changes. Clients that are silent for `presenceMsMax` are removed. */
+  /** Peers by session id, as a new map after each change. Peers that are silent for `presenceMsMax` are removed. */
   readonly others: ReadonlyMap<string, PresencePeer<P>>
-  /** Calls back when `others` changed. Returns a function that unsubscribes. */
+  /** Calls `listener` when `others` changes. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void
 }
 
@@ -45,21 +42,21 @@ export interface TypedPresence<P> extends Presence<P> {
   /** A copy of this client's state; undefined if it has none. */
   readonly state: P | undefined
   /**
-   * Replaces some properties of this client's state and keeps the others. `undefined` removes a property. Throws
-   * `CLIENT_ARGUMENT` if the state is not an object, and as `set`.
+   * Merges properties into this client's state; `undefined` removes a property. Throws `CLIENT_ARGUMENT` if the state
+   * is not an object or exceeds `presenceBytesMax`.
    */
   update(part: { readonly [K in keyof P]?: P[K] | undefined }): void
 }
 
-/** The presence of an open document. It takes any JSON, also values of interfaces. */
+/** The presence of an open document. Accepts any JSON value, including interface types. */
 export interface DocPresence extends Presence {
   set<P>(state: (P & Sendable<P>) | undefined): void
   set(state: JsonValue | undefined): void
   /** A copy of this client's state; undefined if it has none. */
   readonly state: JsonValue | undefined
   /**
-   * Replaces some properties of this client's state and keeps the others. `undefined` removes a property. Throws
-   * `CLIENT_ARGUMENT` if the state is not an object, and as `set`.
+   * Merges properties into this client's state; `undefined` removes a property. Throws `CLIENT_ARGUMENT` if the state
+   * is not an object or exceeds `presenceBytesMax`.
    */
   update<P extends object>(part: P & Sendable<P>): void
   /** Returns the same presence, typed. What other clients send is not checked against the type. */

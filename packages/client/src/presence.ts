@@ -1,4 +1,4 @@
-/** Presence in a document: the own state is sent at a limited rate, those of others are kept while they are renewed. */
+/** Presence in a document. The local state is throttled, and peers' states expire unless they are renewed. */
 
 import { decodeUtf8, encodeUtf8, type JsonValue } from '@joinery/core'
 import type { Host } from '@joinery/http-client/common'
@@ -20,12 +20,12 @@ interface Heard {
   readonly untilMs: number
 }
 
-/** A state is renewed so many times in the time after which it would be forgotten. */
+/** How often the local state is resent within its expiry time. */
 const RENEWALS = 3
 const GONE = new Uint8Array(0)
 
 export class PresenceState implements DocPresence {
-  /** What the application gets. */
+  /** The public object given to the application. */
   readonly facade: DocPresence = facadeOf(this as PresenceState, [
     'set',
     'update',
@@ -79,15 +79,15 @@ export class PresenceState implements DocPresence {
   }
 
   /**
-   * Somebody else has signed in.
-   * @param isAtStart whether the first attempt to connect has named them. A state is theirs then, unless it was sent over
-   *   the connection of another tab.
+   * Clears the state when another user signs in.
+   * @param isAtStart whether the first connection attempt identified the user. The state is then theirs and is kept,
+   *   unless it was already sent over another tab's connection.
    */
   changeUser(isAtStart: boolean): void {
     if (!isAtStart || this.#sentMs > Number.NEGATIVE_INFINITY) this.#state = GONE
   }
 
-  /** The subscription began or ended. */
+  /** Called when the document's subscription starts or ends. */
   live(isLive: boolean): void {
     if (isLive === this.#isLive) return
     this.#isLive = isLive
@@ -97,7 +97,7 @@ export class PresenceState implements DocPresence {
     }
     this.#cancelSend?.()
     this.#cancelSend = undefined
-    // The server sends the states of all others again.
+    // The server resends all peers' states after resubscribing.
     this.#heard.clear()
     this.#tell()
   }

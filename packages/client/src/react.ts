@@ -1,6 +1,6 @@
 'use client'
 /**
- * React for live documents: `useDoc` opens one, `useValue` re-renders a component when the data it reads changes, `useText` binds a field to type in.
+ * React hooks: `useDoc` opens a document, `useValue` subscribes to its data, `useText` binds a text field.
  *
  *     <JoineryProvider client={client}><List /></JoineryProvider>
  *

@@ -1,4 +1,4 @@
-/** Those who read a document by selectors. A change costs nothing for those who have not read what changed, however many they are. */
+/** Tracks the dependencies of selectors, so that a change costs nothing for selectors that did not read it. */
 import type { FieldSpecs, Fields, Path, RootFields } from '@joinery/core'
 import { byRootField, readTools } from '@joinery/core/internal'
 import type { LiveDocEvent } from './document-types.ts'
@@ -12,18 +12,18 @@ export interface Readable<S extends FieldSpecs> {
 
 let tracker = byRootField
 
-/** Loads the code that tells single records apart. Until then, a selector depends on the root fields that it reads. */
+/** Loads per-record dependency tracking. Until then, selectors depend on whole root fields. */
 export async function narrowReads(): Promise<void> {
   try {
     tracker = (await import('@joinery/core/internal/narrow-reads')).byRecord(readTools)
   } catch {
-    // Selectors have the same results, and only run more often. The next document tries again.
+    // Selectors stay correct and merely run more often. The next document retries the import.
   }
 }
 
 export class Readers<S extends FieldSpecs> {
   readonly doc: Readable<S>
-  /** Grows with each event. */
+  /** Incremented on each document event. */
   version = 0
   readonly #listeners = new Map<string, Set<() => void>>()
 
@@ -41,7 +41,7 @@ export class Readers<S extends FieldSpecs> {
     })
   }
 
-  /** Calls a listener from now on for other keys. */
+  /** Resubscribes a listener from the keys in `before` to those in `now`. */
   move(listener: () => void, before: ReadonlySet<string>, now: ReadonlySet<string>): void {
     for (const key of before) {
       const listeners = this.#listeners.get(key)
@@ -58,18 +58,18 @@ export class Readers<S extends FieldSpecs> {
 
 const NO_KEYS: ReadonlySet<string> = new Set()
 
-/** What a selector answers. It is called again only if what it had read may have changed. */
+/** Caches a selector's result, and recomputes it only if its dependencies may have changed. */
 export class Reader<S extends FieldSpecs, T> {
   readonly #readers: Readers<S>
   readonly #selector: Path | ((root: RootFields<S>) => T)
   readonly #share: (before: T | undefined, now: T) => T
   #value: T | undefined
   #keys = NO_KEYS
-  /** The version that the value is of; undefined if that has changed. */
+  /** The version at which the value was valid, or undefined if it was invalidated. */
   #at: number | undefined
   #listener: (() => void) | undefined
 
-  /** @param share makes the next value of the one before and what was read */
+  /** @param share combines the previous and the new result, for structural sharing. */
   constructor(
     readers: Readers<S>,
     selector: Path | ((root: RootFields<S>) => T),
@@ -82,7 +82,7 @@ export class Reader<S extends FieldSpecs, T> {
 
   readonly read = (): T => {
     const { version, doc } = this.#readers
-    // Without a listener, nobody has said whether this was concerned.
+    // Without a listener there are no invalidations, so recompute after any change.
     if (this.#at === undefined || (this.#listener === undefined && this.#at !== version)) {
       const keys = new Set<string>()
       try {
@@ -101,7 +101,7 @@ export class Reader<S extends FieldSpecs, T> {
     this.#listener?.()
   }
 
-  /** Takes one listener at a time. */
+  /** Supports only one listener at a time. */
   readonly subscribe = (listener: () => void): (() => void) => {
     if (this.#at !== this.#readers.version) this.#at = undefined
     this.#listener = listener

@@ -1,6 +1,6 @@
 /**
- * A document on this device: it is loaded from the storage, changed here, and subscribed to at the server. What the server refuses is mended
- * where that needs no decision (a wrong clock, a document that began on two devices), else it waits for the application.
+ * A local replica of a document: loaded from storage, edited locally, and subscribed to on the server. Refusals that
+ * need no decision (a wrong clock, concurrent creation) are resolved automatically; others go to the application.
  */
 import type { Actor, ChangeNote, FieldSpecs, SchemaDoc, Seed } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
@@ -24,14 +24,14 @@ import { settleTools } from './recovery/settle-tools.ts'
 import type { DocReplica, OpenStorage, ServerContact } from './storage-provider.ts'
 import { Subscription } from './subscription.ts'
 
-/** What a tab had of a document before it came to write it to the storage itself. */
+/** The state that a tab brings along when it starts writing a document to the storage itself. */
 export interface Handover<S extends FieldSpecs> {
   readonly copy: LocalCopy<S>
-  /** Whether the copy has the document already; else it is only about to. */
+  /** Whether the copy already contains the document, rather than still needing to be loaded. */
   readonly isTakingOver: boolean
-  /** Whether there was no storage until now: nothing that was made here is written anywhere. */
+  /** Whether there was no storage until now, so that no local change has been written. */
   readonly isLate?: boolean
-  /** Whether the actor that wrote here last may go on. */
+  /** Resolves to whether the last actor may be reused. */
   readonly claim?: (actor: Actor['id']) => Promise<boolean>
 }
 
@@ -43,12 +43,12 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   readonly #parked: ParkedEdits<S>
   readonly #subscription: Subscription<S>
   readonly #refused: Refused<S>
-  /** The refusal that was reacted to last. */
+  /** The most recently handled refusal. */
   #seen: SessionRefusal | undefined
-  /** The store that last refused something for good. */
+  /** The id of the server store that issued the last permanent refusal. */
   #refusedIn = ''
   #attempts = 0
-  /** Whether the role changed while edits were under way, so that their refusal may be for the former one. */
+  /** Whether the role changed while edits were in flight, so that a refusal may refer to the old role. */
   #isRegranted = false
   #held: string | undefined
   #cancelAttempt: (() => void) | undefined
@@ -75,7 +75,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
         this.#held = undefined
       },
       onHeld: (refusal) => {
-        // Other reasons pass soon.
+        // Report only quota errors, since other delays are brief.
         this.#held = refusal.code === quotaExceeded ? refusal.message : undefined
         options.onStatus()
       },
@@ -175,12 +175,12 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     if (this.#closed) throw closedError()
     const { behind, log } = this.#copy
     behind?.endBurst()
-    // What is saved is on the device, too.
+    // Also flush edits that were sent ahead, so that saved implies stored locally.
     await Promise.all([this.#copy.saved(), behind?.ahead.size && log?.flush()])
     this.#copy.waiters.report(this.#parked.parked[0])
   }
 
-  /** Edits that pages left behind are not pending while they depend on changes that only the server has. */
+  /** Waits for the server, then applies recovered write-ahead edits that depend on its changes. */
   async #takeLeftBehind(): Promise<void> {
     const copy = this.#copy
     while (!this.isLive && !this.refusal && !this.#closed) await copy.waiters.untilWoken()
@@ -242,7 +242,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     else if (!this.#closed) await this.#join()
   }
 
-  /** There is a storage at last, which may have this document: what was made here in memory goes on top of that. */
+  /** Merges in-memory edits into a storage that has just become available and may already have the document. */
   async #join(): Promise<void> {
     const before = this.state
     const handover = { copy: this.#copy, isTakingOver: true, isLate: true }
@@ -276,7 +276,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   async #load(handover: Handover<S>): Promise<void> {
     const { context, after } = this.#options
     await after
-    // What was changed here while another tab kept the document is nowhere else.
+    // Keep retrying during a takeover: edits made as a follower may exist only in this tab.
     const isOver = (): boolean => !handover.isTakingOver || (this.#closed && this.#copy.undurable === 0)
     await retryUntil(isOver, () => this.#read(handover), context)
     this.#isReady = true
@@ -297,10 +297,10 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     const { pending } = copy.state
     if (isLate) for (const change of pending) change.state = 'made'
     if (copy.takeOver(loaded)) return
-    // The tab before had gone on to another state, and this one was not told.
+    // The previous leader replaced the state without this tab being notified.
     if (isLate) this.#subscription.leave(copy.state)
     const again = await load(copy.drawActor().id, true)
-    // Nothing is awaited from here on: edits may have been made until now.
+    // No `await` below this point, so that no further edit can slip in.
     const unwritten = this.#parked.describeUnwritten()
     const leftBehind = isLate ? [...again.leftBehind, ...pending.map(({ bytes }) => bytes)] : again.leftBehind
     copy.resume({ ...again, leftBehind })
@@ -312,7 +312,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     void this.park(parked).then(() => copy.dropWrittenAhead(lost))
   }
 
-  /** Parks edits that belong to a state that is gone. Resolves when they are written. */
+  /** Parks edits that belong to a replaced state. Resolves when they are written. */
   park(edits: readonly ParkedEdit[]): Promise<void> {
     const parked = this.#parked.park(edits)
     this.#options.onStatus()
@@ -323,11 +323,11 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     if (!this.#isReady || this.#closed) return
     this.#correctTimes()
     const { storeId } = this.#subscription
-    // The next connection sends the request.
+    // While offline, queue a role check for the next connection.
     if (!storeId) this.askForRole()
     const { refusal, remote } = this.state
     if (!refusal || remote?.followable || !storeId || storeId === this.#refusedIn) return
-    // A restore may have undone a deletion.
+    // The server's store has changed, and a restore may have undone a deletion.
     this.#refusedIn = storeId
     this.#retrySoon()
   }
@@ -338,8 +338,8 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   /**
-   * What was changed before the first connection has the times of a clock that was never compared with the server's, and was never sent: it gets
-   * the right times. Answers whether the document is subscribed to only once that is written.
+   * Corrects the timestamps of changes made before the first connection, when the clock had not been checked against
+   * the server's. Returns true if it replaces the state, which then subscribes by itself once it is written.
    */
   #correctTimes(): boolean {
     const { isKnown, firstOffsetMs } = this.#options.context.clock
@@ -354,7 +354,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     return next !== undefined
   }
 
-  /** What was refused for want of permission, or of lost changes, is sent again once they may be there. */
+  /** Records new permissions, and retries refused edits if access or lost changes may have been restored. */
   #permitted(access: AccessState): void {
     const former = this.access
     const isBack = former?.lacking && !access.lacking
@@ -366,7 +366,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   #retrySoon(): void {
-    // Not from inside the session, which is in the middle of a frame.
+    // Defer the call, because the session is in the middle of handling a frame.
     void Promise.resolve().then(() =>
       this.retry().catch(() => {
         // If the server refuses again, `doc.refused` and `doc.status` show it.
@@ -379,7 +379,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     const refusal = state.remote?.refusal
     if (refusal !== undefined && refusal !== this.#seen) {
       this.#seen = refusal
-      // Not from inside the session, which is in the middle of a frame.
+      // Defer the call, because the session is in the middle of handling a frame.
       void Promise.resolve().then(() => this.#react(state, refusal))
     }
     this.#options.onStatus()
@@ -395,7 +395,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
       return
     }
     if (isDenied && !remote.followable) {
-      // Without a role, this device cannot find out whether another store has what it has.
+      // Without a role, this device cannot check whether the server's new store has all its changes.
       const lacking = state.synced && !this.#subscription.isSameStore ? UNCONFIRMED : this.access?.lacking
       this.#copy.permit({ role: 'none', fields: [], reason: refusal.message, lacking })
     }
@@ -407,7 +407,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
         this.#renew(state)
         break
       case 'another-connection':
-        // Where all are full, documents may be closed meanwhile.
+        // If all connections are full, retry later: other documents may have closed by then.
         if (this.#subscription.changeConnection()) this.#renew(state)
         else this.#tryLater(state, remote)
         break
@@ -440,13 +440,13 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     }
   }
 
-  /** The application has to decide what becomes of what was refused. */
+  /** Reports a refusal to the application, which must retry or discard. */
   #ask(state: ReplicaState<S>, refusal: SessionRefusal): void {
-    // The same response to a repeated request is no news for listeners.
+    // Keep the old object for an identical refusal, so that listeners are not notified again.
     if (state.refusal?.code !== refusal.code || state.refusal.message !== refusal.message) state.refusal = refusal
     this.#refusedIn = this.#subscription.storeId
     this.#settling().catch(() => {
-      // Only a prefetch for deciding offline: `retry` and `discard` load the code again, and report a failure.
+      // This is only a prefetch for offline use. `retry` and `discard` load the code again and report failures.
     })
     this.#copy.waiters.reject(refusedError(refusal))
     this.#options.onStatus()
@@ -475,7 +475,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     return this.#beginAgain(state, new SessionRefusal('clock_skew', 'made under a wrong clock'))
   }
 
-  /** From nothing, under another actor. What the server lacks is parked: the whole copy, unless it was deleted. */
+  /** Restarts empty under a new actor. Parks pending edits, and the whole copy if the server has lost it. */
   #beginAgain(state: ReplicaState<S>, refusal: SessionRefusal): Promise<void> {
     const isLost = refusal.code === 'incarnation_mismatch' && state.synced && !this.#subscription.isSuperseded
     const parked = [...(isLost ? this.#parked.takeCopy() : []), ...this.#parked.take(refusal)]

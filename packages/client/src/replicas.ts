@@ -1,7 +1,7 @@
 /**
- * The replicas behind a document's handle. A replica belongs to one person for life. When somebody else signs in, it
- * leaves the server, but stays in use until the next person's replica is loaded. Then the handle switches in one step,
- * and the former replica is closed like any document. So an edit always belongs to the person whose copy is shown.
+ * The replicas behind a document handle. Each belongs to one user. When another user signs in, the replica unsubscribes
+ * but stays visible until the new user's replica has loaded. The handle then switches atomically and closes the old
+ * one. An edit therefore always belongs to the user whose copy is shown.
  */
 import type { FieldSpecs, Seed } from '@joinery/core'
 import { type ClientContext, ofPresentPerson, type ReplicaOptions } from './context.ts'
@@ -10,18 +10,18 @@ import type { DocReplica } from './storage-provider.ts'
 export class Replicas<S extends FieldSpecs> {
   #options: ReplicaOptions<S>
   readonly #onSwitch: (error: unknown) => void
-  /** Resolves when the replica of the person who signed in last is shown, whether it could be loaded or not. */
+  /** Resolves when the latest user's replica is shown, even if it failed to load. */
   #switched: Promise<unknown>
   #isClosed = false
-  /** Including one that is being loaded, and one that is still writing. */
+  /** All replicas, including those still loading or finishing their writes. */
   readonly all: Set<DocReplica<S>> = new Set()
   /** Resolves when all former replicas have written everything. */
   former: Promise<void> | undefined
   shown: DocReplica<S>
-  /** That of the replica that is shown. */
+  /** The context of the shown replica. */
   context: ClientContext
 
-  /** @param onSwitch another replica is shown. Gets the reason if that could not be loaded. */
+  /** @param onSwitch called after switching replicas, with the error if the new one failed to load. */
   constructor(options: ReplicaOptions<S>, onSwitch: (error: unknown) => void) {
     this.#options = options
     this.#onSwitch = onSwitch
@@ -36,11 +36,11 @@ export class Replicas<S extends FieldSpecs> {
     return this.shown.loaded
   }
 
-  /** Somebody else uses the device. */
+  /** Switches to a replica for the user who has just signed in. */
   changeUser(): void {
     for (const replica of this.all) replica.changeUser?.()
     const context = ofPresentPerson(this.#options.context)
-    // None is skipped: two replicas of one person must never be open at once.
+    // Run every switch in order: two replicas of the same user must never be open at once.
     this.#switched = this.#switched.then(() => this.#switchTo(context))
   }
 
@@ -83,7 +83,7 @@ export class Replicas<S extends FieldSpecs> {
     return replica
   }
 
-  /** Replicas that are opened later show the seed too. */
+  /** Sets the seed for all current and future replicas. */
   sow(seed: Seed): void {
     this.#options = { ...this.#options, seed }
     for (const replica of this.all) replica.sow?.(seed)

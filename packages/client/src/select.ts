@@ -1,9 +1,9 @@
-/** Listens to a part of a document: by path, or by what a function reads. */
+/** Subscriptions to part of a document, by path or by selector function. */
 import type { FieldSpecs, JsonValue, OrMap, Path, Rga, RootFields, SchemaDoc } from '@joinery/core'
 import { isPlain } from '@joinery/core/internal'
 import { Reader, type Readers } from './readers.ts'
 
-/** Calls back with the value at a path when that has changed. */
+/** Calls `listener` with the value at `path` whenever it changes. */
 export function selectPath<S extends FieldSpecs>(
   readers: Readers<S>,
   doc: () => SchemaDoc<S, JsonValue>,
@@ -11,14 +11,14 @@ export function selectPath<S extends FieldSpecs>(
   listener: (value: JsonValue | undefined) => void,
 ): () => void {
   const indexed = (): Path => withIndices(doc(), path)
-  // Readers know no ids, so this one follows the whole list.
+  // A `Reader` cannot track element ids, so watch the whole list instead.
   const firstId = path.findIndex(isElementId)
   const reader = new Reader(readers, firstId < 0 ? path : path.slice(0, firstId))
-  // As text, because the listener may change the value that it gets.
+  // Compare serialized values, because the listener may mutate the one it receives.
   let last = JSON.stringify(valueAt(doc(), indexed()))
   reader.read()
   return reader.subscribe(() => {
-    // The path may lead to another element now.
+    // Refresh the dependencies, since the path may now lead to another element.
     reader.read()
     const value = valueAt(doc(), indexed())
     const before = last
@@ -38,7 +38,7 @@ function withIndices(doc: Pick<SchemaDoc, 'find'>, path: Path): Path {
   return steps
 }
 
-/** Calls back with what a function reads when that has changed, compared by value. */
+/** Calls `listener` with the result of `selector` whenever it changes, compared by value. */
 export function selectWith<S extends FieldSpecs, T>(
   readers: Readers<S>,
   selector: (root: RootFields<S>) => T,
@@ -59,7 +59,7 @@ export function selectWith<S extends FieldSpecs, T>(
 
 const NOTHING: readonly unknown[] = []
 
-/** The data of the live fields and elements in a value. These are the same objects after a change, so only their data tells that they changed. */
+/** Returns the JSON of the live objects in a value. They keep their identity, so only their JSON shows changes. */
 export function shownIn(value: unknown): readonly unknown[] {
   if (typeof value !== 'object' || value === null) return NOTHING
   if ('toJSON' in value && typeof value.toJSON === 'function') return [value.toJSON()]
@@ -72,7 +72,7 @@ export function valueAt<S extends FieldSpecs>(doc: SchemaDoc<S, JsonValue>, path
   const found = path.length === 0 ? doc : doc.find(path)
   if (found !== undefined) return found.toJSON()
   const [above, last] = [path.slice(0, -1), path.at(-1) as string | number]
-  // Only the JSON of a tree has the children of a node.
+  // A node's `children` exist only in the JSON of the whole tree.
   const node = last === 'children' ? doc.find(above) : undefined
   return memberOf(node ? node.path().reduce(memberOf, doc.toJSON()) : valueAt(doc, above), last)
 }
@@ -82,11 +82,11 @@ function memberOf(value: JsonValue | undefined, key: string | number): JsonValue
   return (value as { readonly [key: string | number]: JsonValue })[key]
 }
 
-/** `find` also reaches the rest of a deleted record, which a map hides if it lacks a required field. */
+/** Detects remnants of a deleted record: a map hides them if a required field is missing, but `find` does not. */
 const isHiddenKey = (parent: object | undefined, key: string | number): boolean =>
   parent !== undefined && 'getLww' in parent && !(parent as OrMap).has(`${key}`)
 
-/** Whether two values are equal. What is not plain data, such as a container, equals only itself. */
+/** Deep equality for plain data. Other values, such as containers, are compared by identity. */
 export function isEqual(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true
   if (Array.isArray(a)) return Array.isArray(b) && a.length === b.length && a.every((each, i) => isEqual(each, b[i]))

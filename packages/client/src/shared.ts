@@ -1,4 +1,4 @@
-/** The documents that the user of a client may open, as a list that follows what others share and take back. */
+/** A live list of the documents that the client's user may open, updated as access is granted and revoked. */
 
 import { facadeOf } from '@joinery/http-client/internal'
 import type { Listed, ListedDocument, Role } from '@joinery/sync'
@@ -11,28 +11,28 @@ import { type ClientParts, partsOf } from './parts.ts'
 
 export interface SharedDocument {
   readonly id: string
-  /** `doc` for those that the client opens with a schema. */
+  /** The document type: `doc` for documents that the client opens with a schema. */
   readonly type: string
-  /** What the user may do in it. */
+  /** The user's role in the document. */
   readonly role: Role
 }
 
 export interface SharedDocuments {
-  /** Ascending by id; as the server said last while offline. The same array until it changes. */
+  /** The documents, sorted by id and cached for offline use. Each update produces a new array. */
   readonly list: readonly SharedDocument[]
   /** Whether the server keeps the list up to date at the moment. */
   readonly isLive: boolean
-  /** Why the server gives no list: a tenant may have too many documents. */
+  /** The reason why the server refused the list, for example that the tenant has too many documents. */
   readonly refusal: string | undefined
-  /** Calls back when any of this changed. Answers a function that ends it. */
+  /** Calls `listener` when `list`, `isLive` or `refusal` changes. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void
 }
 
 const lists = new WeakMap<ClientParts, SharedDocuments>()
 
 /**
- * The documents that the user of this client may open. The server is asked from the first call on. Documents that are open, and were refused
- * for want of permission, go on at once when the user is let in. Throws `CLIENT_ARGUMENT`.
+ * Returns a live list of the documents that the user may open. The first call subscribes to it. Open documents that
+ * were denied then resume as soon as the user is granted access. Throws `CLIENT_ARGUMENT`.
  */
 export function sharedDocuments(client: Client): SharedDocuments {
   const parts = partsOf(client)
@@ -51,14 +51,14 @@ class SharedList implements SharedDocuments {
   readonly #parts: ClientParts
   readonly #watched: Watched<State>
   #documents = new Map<string, SharedDocument>()
-  /** What came of a list whose last frame is still to come. */
+  /** Entries received so far for an update whose last frame has not arrived. */
   #coming: ListedDocument[] = []
-  /** Whether what is coming replaces the list. */
+  /** Whether the incoming update replaces the whole list. */
   #isWhole = false
   #state: State = { list: [], isLive: false, refusal: undefined }
-  /** The connection that was asked. */
+  /** The session on which the list was last requested. */
   #asked: string | undefined
-  /** Whose list it is. */
+  /** The sign-in period of the user who owns the list. */
   #turn: Turn
 
   constructor(client: Client, parts: ClientParts) {
@@ -87,7 +87,7 @@ class SharedList implements SharedDocuments {
 
   readonly subscribe = (listener: () => void): (() => void) => this.#watched.listen(listener)
 
-  /** Asks once for each connection. Servers before version 4 of the protocol have no list. */
+  /** Requests the list once per connection. Requires protocol version 4 or later. */
   #ask(): void {
     const { session, turn } = this.#parts.context
     const { welcome } = session
@@ -121,7 +121,7 @@ class SharedList implements SharedDocuments {
     this.#coming = []
     this.#set({ list: this.#sorted(), isLive: true, refusal: undefined })
     void this.#keep()
-    // Not from inside the session, which is in the middle of a frame.
+    // Defer the call, because the session is in the middle of handling a frame.
     void Promise.resolve().then(() => {
       for (const { id } of readmitted) this.#parts.documents.readmit(id)
     })
@@ -150,7 +150,7 @@ class SharedList implements SharedDocuments {
     const { scope } = context
     const text = await storage?.store.value(sharedName(scope))
     if (scope !== context.scope) return this.#resume()
-    // The server may have been faster.
+    // Ignore the cache if the server's list has already arrived.
     if (text === undefined || this.#state.isLive) return
     for (const document of JSON.parse(text) as SharedDocument[]) this.#documents.set(document.id, document)
     this.#set({ list: this.#sorted() })

@@ -1,2 +1,2 @@
-/** A queue in an SQLite file, for the client of the HTTP API. */
+/** Re-exports the HTTP client's SQLite-backed queue. */
 export * from '@joinery/http-client/sqlite-queue'

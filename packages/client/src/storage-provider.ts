@@ -1,134 +1,132 @@
-/** What a platform offers to keep documents: a store, and in pages what its tabs share. */
+/** The interfaces that a platform implements to store documents and, in browsers, to coordinate tabs. */
 import type { ChangeNote, FieldSpecs, JsonValue, SchemaDoc, Seed } from '@joinery/core'
 import type { AccessState, Outgoing, SessionRefusal, Store } from '@joinery/sync'
 import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
 import type { ParkedEdit } from './local/records.ts'
 import type { ReplicaState } from './local/replica-state.ts'
 
-/** Opens the storage when it is needed, and again when it was taken away, as browsers do: `browserStorage` of `@joinery/client/browser`. */
+/** Opens the storage on demand, and reopens it if it is lost. See `browserStorage` in `@joinery/client/browser`. */
 export interface StorageProvider {
-  /** Tells this storage from others of the same device. Clients with different names do not share files. */
+  /** Distinguishes storages on the same device. Clients with different storage names do not share files. */
   readonly name?: string | undefined
-  /** Undefined where the platform does not let anything be kept; rejects where it does and that cannot be read. */
+  /** Resolves to undefined if the platform denies storage. Rejects if the storage exists but cannot be read. */
   open(): Promise<Store | undefined>
   /**
-   * Releases what the provider holds when the client closes without a store; others may then open it. Where this is left out, a store that
-   * cannot be used is closed at once.
+   * Releases the provider's resources when the client closes without an open store, so that others can open it. If
+   * omitted, an unusable store is closed immediately.
    */
   close?(): Promise<void>
-  /** Present where several tabs share the storage. */
+  /** Set if several tabs share the storage. */
   readonly tabs?: Tabs | undefined
-  /** Where a tab keeps what is its own, such as steps of undo; the store where it is left out. */
+  /** Per-tab storage, for example for undo steps. Defaults to the store. */
   readonly shelf?: Shelf | undefined
-  /** Holds edits until the store has them, in pages, which may end at any moment. */
+  /** Holds edits until they are in the store. Needed in browsers, where a page can close at any moment. */
   readonly writeAhead?: WriteAhead | undefined
 }
 
 export interface OpenStorage {
   readonly store: Store
   /**
-   * Names a time in which nothing of the storage was lost, copied or restored. Actors of an earlier epoch may have written elsewhere since,
-   * so they are not used again.
+   * Identifies a period in which the storage was not lost, copied or restored. Actors from an earlier epoch are never
+   * reused, because they may have written elsewhere since.
    */
   readonly epoch: string
 }
 
-/** Texts of one tab or process. */
+/** String storage private to one tab or process. */
 export interface Shelf {
   read(name: string): Promise<string | undefined> | string | undefined
-  /** Undefined removes it. */
+  /** Writing undefined removes the entry. */
   write(name: string, text: string | undefined): Promise<void> | void
 }
 
-/** A place where writing takes effect at once: a page may end before a transaction of the store does. */
+/** A synchronous write-ahead log, needed because a page can close before a store transaction commits. */
 export interface WriteAhead {
-  /** Takes effect before it returns. A change that does not fit is left out. */
+  /** Writes a change synchronously. A change that does not fit is skipped. */
   put(tenant: string, id: string, change: Outgoing): void
-  /** The store has the change. */
+  /** Removes a change once it is in the store. */
   drop(tenant: string, id: string, change: Omit<Outgoing, 'bytes'>): void
-  /** Changes that pages left here when they ended, in the order in which they were made. */
+  /** Returns the changes left by closed pages, in the order in which they were made. */
   leftBehind(tenant: string, id: string): Promise<readonly Uint8Array[]>
-  /** Documents that have changes here. */
+  /** Returns the ids of the documents that have changes in the log. */
   documents(tenant: string): readonly string[]
   /** Removes all changes of a document. */
   forget(tenant: string, id: string): void
 }
 
-/** A guest has no credential: its socket closes unless the server has accepted that of another tab. */
+/** With `isGuest` (no credential), the socket closes unless another tab has authenticated the connection. */
 export type OpenSharedSocket = (url: string, isGuest?: boolean) => WebSocketLike
 
-/** What the tabs of an origin share. */
+/** Coordination between the tabs of an origin. */
 export interface Tabs {
-  /** Opens sockets that share one connection of all tabs. */
+  /** Returns a factory for sockets that are multiplexed over one connection for all tabs. */
   shareSocket(open: OpenWebSocket, nowMs: () => number): OpenSharedSocket
-  /** Calls back when another tab has connected. Returns a function that tells the others that this one has. */
+  /** Calls `listener` when another tab connects. Returns a function that announces this tab's connection. */
   onOnline?(listener: () => void): () => void
-  /** Keeps a document from being opened in any tab until the function is called that this answers; `taken` where a tab has it open. */
+  /** Locks a document against being opened in any tab. Returns an unlock function, or `taken` if it is open. */
   alone(tenant: string, id: string): Promise<(() => void) | 'taken'>
   /** Waits for a lock that all tabs share. Returns a function that releases it. */
   lock?(name: string): Promise<() => void>
-  /** A document that other tabs may have open, too. @param options `ReplicaOptions` of the client. */
+  /** Creates a replica that is shared with other tabs. `options` are the client's `ReplicaOptions`. */
   replica<S extends FieldSpecs>(options: unknown): DocReplica<S>
 }
 
-/**
- * Whether what the server has of a document was ever `seen` here, or that it has none; `refused` where it does not let the document be read.
- */
+/** `seen` once this device has received the server's copy or learned there is none; `refused` if access is denied. */
 export type ServerContact = 'none' | 'seen' | 'refused'
 
-/** A document on this device, as its handle uses it. */
+/** The interface through which a document handle uses its local replica. */
 export interface DocReplica<S extends FieldSpecs> {
   /** Resolves when the document is loaded from the storage. */
   readonly loaded: Promise<void>
   readonly isReady: boolean
   readonly isLive: boolean
   readonly contact?: ServerContact
-  /** Undefined until the server has had the document, and where tabs share it. */
+  /** Undefined until the document has reached the server, and always for replicas shared between tabs. */
   readonly incarnation?: string | undefined
   readonly doc: SchemaDoc<S, JsonValue>
   /** The document and its unsent changes. @internal */
   readonly state?: Pick<ReplicaState<S>, 'doc' | 'pending'>
   readonly pending: number
-  /** The same as people count. */
+  /** Like `pending`, but consecutive edits to the same text or value count as one. */
   readonly unsaved?: number
   readonly undurable: number
   readonly storedAtMs: number | undefined
-  /** What the server lets this device do; undefined before it said so. */
+  /** This device's permissions, or undefined until the server has reported them. */
   readonly access?: AccessState | undefined
-  /** Why the server refused the document or a change, where that could not be mended here. */
+  /** The server's refusal of the document or a change, if it could not be resolved automatically. */
   readonly refusal: SessionRefusal | undefined
-  /** Why the server does not take edits now, though it will later: a limit of the tenant is used up. */
+  /** The server's message while edits are on hold because a tenant quota is exhausted. */
   readonly held?: string | undefined
-  /** Edits that the server does not take, the parked ones first. */
+  /** The refused edits, parked ones first. */
   readonly refused: readonly ParkedEdit[]
   readonly refusedCount: number
-  /** Shows a seed where nothing else is. */
+  /** Shows a seed if the document is empty. */
   sow?(seed: Seed): void
-  /** Tells others in the document of this client; an empty state says that it left. */
+  /** Publishes this client's presence. An empty state removes it. */
   present(state: Uint8Array): void
   /** Sends a one-off event to the others in the document. */
   broadcast?(id: string, payload: Uint8Array): void
-  /** Makes a change; answers whether anything changed. */
+  /** Makes a change. Returns whether anything changed. */
   change(mutate: (root: SchemaDoc<S>['root']) => void, note?: ChangeNote): boolean
   requireWritable(): void
   saved(): Promise<void>
   durable(): Promise<void>
-  /** @param id of one edit; by default all. */
+  /** Resends the refused edit `id`, or all refused edits if `id` is omitted. */
   retry(id?: string): Promise<void>
   discard(id?: string): Promise<void>
-  /** Subscribes again if that was refused for lack of a role. The refusal stays until the server responds otherwise. */
+  /** Retries a subscription that was denied. The refusal stays in place until the server accepts. */
   askForRole?(): void
-  /** The storage was taken away: the document goes on in this one. */
+  /** Moves the document to a new storage after the previous one was lost. */
   move(place: OpenStorage): Promise<void>
   close(): Promise<void>
-  /** Gives up what cannot be written. */
+  /** Abandons writes that the storage cannot complete. */
   abandon(): void
-  /** Somebody else uses the device: the document leaves the server for good. */
+  /** Unsubscribes permanently, because another user has signed in. */
   changeUser?(): void
-  /** The edits that the server lacks and that no storage keeps for their author. */
+  /** Returns the unsent edits that exist only in memory. */
   unkept?(): readonly ParkedEdit[]
   /** Lists edits of another replica as refused. */
   park?(edits: readonly ParkedEdit[]): Promise<void>
-  /** The connection may have changed. */
+  /** Called when the connection may have changed. */
   touch?(): void
 }

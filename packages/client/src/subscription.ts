@@ -1,4 +1,4 @@
-/** Subscribes a document at the server: chooses the connection, and the state that it goes on from. */
+/** Manages a document's server subscription: the connection it uses and the state it resumes from. */
 import type { FieldSpecs, SchemaDoc } from '@joinery/core'
 import { type AccessState, RemoteDocument, type SessionRefusal } from '@joinery/sync'
 import type { ReplicaOptions, Session } from './context.ts'
@@ -10,12 +10,12 @@ import { refusedError } from './recovery/refused-error.ts'
 import { ServerRecovery } from './recovery/server-recovery.ts'
 
 export interface SubscriptionEvents {
-  /** The state of the subscription changed, or the server refused something. */
+  /** Called when the subscription's state changes or the server refuses something. */
   readonly onStatus: () => void
   readonly onStored: () => void
-  /** The server does not take changes now. */
+  /** Called when the server temporarily declines changes. */
   readonly onHeld: (refusal: SessionRefusal) => void
-  /** The server said what this device may do. */
+  /** Called when the server reports this device's permissions. */
   readonly onAccess: (access: AccessState) => void
 }
 
@@ -25,7 +25,7 @@ export class Subscription<S extends FieldSpecs> {
   readonly #events: SubscriptionEvents
   readonly #recovery: ServerRecovery<S>
   #session: Session
-  /** The connection to use from the next time on. */
+  /** The session to use for the next subscription. */
   #next: Session
   #hasEnded = false
   /** The store that last had this incarnation. */
@@ -45,13 +45,13 @@ export class Subscription<S extends FieldSpecs> {
     return this.#session.storeId
   }
 
-  /** Whether the server's store is the one that last had the incarnation here. */
+  /** Whether the server's current store is the one that last had the local incarnation. */
   get isSameStore(): boolean {
     const { log, state } = this.#copy
     return (this.#storeId ?? log?.record.storeId ?? state.position?.storeId) === this.storeId
   }
 
-  /** Whether the other incarnation that the server has is known to follow a deletion of the one here. */
+  /** Whether the local incarnation is known to have been deleted and recreated on the server, rather than lost. */
   get isSuperseded(): boolean {
     return this.isSameStore && !this.#copy.state.remote?.isLost
   }
@@ -62,7 +62,7 @@ export class Subscription<S extends FieldSpecs> {
     if (log?.record.storeId !== storeId) log?.mark({ storeId })
   }
 
-  /** Sends again what the server refused. */
+  /** Resends whatever the server refused. */
   retry(): void {
     const { remote } = this.#copy.state
     if (remote !== undefined && !this.#hasEnded) this.#session.retry(remote)
@@ -78,7 +78,7 @@ export class Subscription<S extends FieldSpecs> {
     this.#session = this.#next
   }
 
-  /** Uses the next connection from the next time on; answers false after the last, where it is the first again. */
+  /** Selects the next connection for future subscriptions. Returns false if it wrapped around to the first. */
   changeConnection(): boolean {
     const { session, sessionAfter } = this.#options.context
     const next = sessionAfter(this.#session)
@@ -90,17 +90,17 @@ export class Subscription<S extends FieldSpecs> {
   renew(state: ReplicaState<S>): void {
     const { remote } = state
     this.leave(state)
-    // A server that was restored may have gone on since: it is at this position again, with another history.
+    // A restored server may have reached the same position with a different history, so do not resume there.
     state.position = remote?.refusal?.code === 'missing_dependencies' ? undefined : remote?.position
     this.begin(state)
   }
 
   begin(state: ReplicaState<S>): void {
     const { id, type, context, onPeers, onEvent } = this.#options
-    // The session is another person's now.
+    // The session now belongs to another user.
     if (context.turn.isOver) return
     const { actor, doc, position } = state
-    // What begins with a seed may have begun elsewhere, too: the server says first what there is.
+    // A seeded document may already exist on the server, so fetch that copy before sending anything.
     const isBlank = !state.synced && (state.pending.length === 0 || beginsWithSeed(state.pending))
     state.remote = new RemoteDocument(
       {
@@ -118,7 +118,7 @@ export class Subscription<S extends FieldSpecs> {
         onEvent,
         onAuthors: (authors) => this.#copy.named(authors),
         onAccess: (access) => {
-          // A refusal of the snapshot does not hold for a later ownership.
+          // Forget a refused recovery, so that it is tried again if the user later becomes an owner.
           if (access.role !== 'owner') this.#recovery.refusedBy = undefined
           this.#events.onAccess(access)
         },
@@ -146,11 +146,11 @@ export class Subscription<S extends FieldSpecs> {
     this.#session.add(state.remote)
   }
 
-  /** Makes a document that was empty here when it was subscribed to, once the server said what it has. */
+  /** Builds the document from the server's content, if it was blank when the subscription started. */
   #make({ doc: blank, actor, remote }: ReplicaState<S>, base: readonly Uint8Array[]): SchemaDoc<S> {
     if (base.length === 0) return blank
     const there = this.#copy.load(base, actor)
-    // What was changed here meanwhile goes on top, as if it had been made beside what is there.
+    // Rebase the local changes, as if they had been made concurrently with the server's content.
     const own = ownOnTop(this.#copy, there, base)
     if (own.length === 0) {
       this.#copy.enter(Object.assign(this.#copy.begin(there, actor, []), { remote, synced: true }))

@@ -92,7 +92,7 @@ export class SyncBackend implements Backend {
     return this.storage.tabs?.replica<S>(options) ?? new Replica(options)
   }
 
-  /** Tabs share each connection of a tenant and `user`; a fragment of the address tells which. */
+  /** Tabs with the same tenant and `user` share connections, which are identified by the URL fragment. */
   #openSocket(host: Host): ConnectionsOptions['openSocket'] {
     const { openSocket: given, fetch, tenant, user } = this.#options
     const openSocket = (fetch && given?.withFetch?.(fetch)) ?? given
@@ -131,13 +131,13 @@ export class SyncBackend implements Backend {
   }
 
   async #forgetIdle(): Promise<void> {
-    // Only the server can tell which store it has. Without it, the copies here are all that the user has.
+    // Clean up only when online: the server's store id is needed, and offline the user has only the local copies.
     await this.#connections.firstAttempt
     if (!this.#context.session.online) return
     const storage = await usableStorage(this.#context)
     if (storage === undefined || this.#client.closed !== undefined) return
     const forget = async (id: string): Promise<void> => {
-      // The record of a document that was just closed may not say yet that it was used.
+      // Skip a document that is still closing, since its last-opened time may not be written yet.
       if (!this.#client.documents.isEnding(id)) await this.#client.forget(id)
     }
     await forgetIdle(storage, this.#context, forget)

@@ -6,24 +6,24 @@ import type { Client } from './client-types.ts'
 import { partsOf } from './parts.ts'
 
 export interface TraceEditsOptions {
-  /** Of an OpenTelemetry collector, such as `https://collector.example`. It has to accept requests of your pages. */
+  /** The URL of an OpenTelemetry collector, such as `https://collector.example`. It must allow your origin. */
   readonly endpoint: string
-  /** Names the application. */
+  /** The application's name in traces. */
   readonly serviceName: string
-  /** The share of edits that are recorded, from 0 to 1. Default 1. Use the same in servers. */
+  /** The fraction of edits to sample, from 0 to 1. Default 1. Use the same value on the servers. */
   readonly ratio?: number
   /** Headers for the collector. */
   readonly headers?: Readonly<Record<string, string>>
   /** Default: the platform's `fetch`. */
   readonly send?: SendSpans
-  /** Spans were delayed or dropped. Called once for each kind of failure. Default: a warning on the console. */
+  /** Called once per kind of failure when spans are delayed or dropped. Default: a console warning. */
   readonly onFailure?: (reason: unknown) => void
 }
 
 export interface EditTraces {
-  /** Sends what was recorded. */
+  /** Sends the spans recorded so far. */
   flush(): Promise<void>
-  /** Records no more, and sends the rest. */
+  /** Stops recording and sends the remaining spans. */
   close(): Promise<void>
 }
 
@@ -91,13 +91,13 @@ export function traceEdits(client: Client, options: TraceEditsOptions): EditTrac
   }
 }
 
-/** What a page has, and other platforms do not. */
+/** Globals that exist only in browsers. */
 interface Page {
   readonly document?: { readonly visibilityState: string }
   readonly requestAnimationFrame?: (task: () => void) => unknown
 }
 
-/** Pages show a change with the next frame. Hidden ones get none, so that is not waited for. */
+/** Runs `task` after the next frame is painted. Hidden pages paint no frames, so they do not wait. */
 function afterPaint(setTimer: (ms: number, task: () => void) => unknown, task: () => void): void {
   const { document, requestAnimationFrame: nextFrame } = globalThis as Page
   if (nextFrame === undefined || document?.visibilityState !== 'visible') setTimer(0, task)

@@ -1,6 +1,6 @@
 /**
- * Undo and redo of a document. The steps survive when another state replaces the document's, and when the process or page begins again. They are
- * saved with a delay: after a crash the youngest may be missing, and what they did stays done.
+ * A document's undo and redo history. It survives state replacements, reloads and restarts. Steps are saved with a
+ * delay, so after a crash the most recent edits may be impossible to undo.
  */
 import { type ActorId, type JsonValue, type SchemaDoc, typedIn, type UndoManner } from '@joinery/core'
 import type { GestureUndoManager } from '@joinery/core/internal'
@@ -18,16 +18,16 @@ interface KeptSteps {
 }
 
 export interface UndoHistoryOptions {
-  /** Names the saved steps of this document. */
+  /** The storage key for this document's saved steps. */
   readonly name: string
   readonly host: Host
   readonly limits: LiveLimits
   readonly doc: () => Undoable
-  /** Whether a time is that of a change which the server has not stored. */
+  /** Returns whether a timestamp belongs to a change that the server has not stored. */
   readonly isProvisional: (timeMicros: number) => boolean
   /** Whether changes are grouped by time alone, whatever they edit. */
   readonly isByTime?: boolean
-  /** Undefined where nothing can be saved. */
+  /** Resolves to undefined if there is nowhere to save steps. */
   readonly shelf: () => Promise<Shelf | undefined>
 }
 
@@ -40,7 +40,7 @@ export class UndoHistory {
   #isWanted = false
   /** Ends the step that was begun last. */
   #end: (() => void) | undefined
-  /** Ends the step of the group whose function is running. Steps that begin and end in it are a part of it. */
+  /** Ends the step of the running `group` call. Steps begun inside that call become part of it. */
   #endGroup: (() => void) | undefined
   /** How the change in progress is undone. */
   #manner: UndoManner = typedIn
@@ -49,13 +49,13 @@ export class UndoHistory {
     this.#options = options
   }
 
-  /** Undefined until the saved steps are read: a document has one manager, which begins with them. */
+  /** Undefined until the saved steps are loaded, because the document's only manager is initialized from them. */
   get manager(): GestureUndoManager | undefined {
     this.#isWanted = true
     return this.#isResumed ? this.#current() : undefined
   }
 
-  /** Runs something whose changes are undone in this manner. What is in a change that stays, stays too. */
+  /** Calls `run` with the given undo mode. Inside a `never` call, the mode stays `never`. */
   as<R>(manner: UndoManner, run: () => R): R {
     const before = this.#manner
     if (before !== 'never') this.#manner = manner
@@ -85,10 +85,10 @@ export class UndoHistory {
     if (!this.#end) this.#manager?.endStep()
   }
 
-  /** Runs something whose changes are undone together, up to the end of the promise if it returns one. */
+  /** Groups the changes made by `run` into one step. If it returns a promise, the step ends when that settles. */
   group<R>(run: () => R): R {
     const { manager } = this
-    // A group in another one, or in an open step, is a part of it.
+    // A group inside another group or an open step joins it.
     if (this.#manner !== typedIn) return run()
     if (manager?.isStepOpen) return this.as('joined', run)
     const end = this.begin()
@@ -110,7 +110,7 @@ export class UndoHistory {
       const steps = before && goesOn(before, doc, gone) ? this.#manager?.steps() : undefined
       const isStepOpen = this.#manager?.isStepOpen
       this.#manager = this.#open(doc, gone.length > 0 ? without(steps, gone) : steps)
-      // The rest of a gesture is one more step, not one for each change.
+      // Reopen the step, so that the rest of the gesture is still grouped.
       if (isStepOpen) this.#manager.beginStep()
       this.#of = doc
     }
@@ -132,7 +132,7 @@ export class UndoHistory {
     if (this.#end !== undefined) this.#manager?.beginStep()
   }
 
-  /** Ignores steps that cannot be used. */
+  /** Creates an undo manager from saved steps, ignoring them if they are unusable. */
   #open(doc: Undoable, steps: JsonValue | undefined): GestureUndoManager {
     const manner = () => (this.#options.isByTime && this.#manner === typedIn ? undefined : this.#manner)
     const options = { manner, isProvisional: this.#options.isProvisional }
@@ -144,19 +144,19 @@ export class UndoHistory {
     }
   }
 
-  /** Rejects where it cannot be read. */
+  /** Reads the saved steps. Rejects if they are unreadable. */
   async #read(): Promise<KeptSteps | undefined> {
     const shelf = await this.#options.shelf()
     const text = await shelf?.read(this.#options.name)
     return text === undefined ? undefined : (JSON.parse(text) as KeptSteps)
   }
 
-  /** The next document is another person's, and gets none of these steps. */
+  /** Prevents the steps from carrying over to the next user's copy of the document. */
   forget(): void {
     this.#of = undefined
   }
 
-  /** The document changed, or was replaced. @param gone changes made here that the new one is without. */
+  /** Called when the document changes or is replaced. `gone` lists local changes that the replacement dropped. */
   changed(gone?: readonly LocalChange[]): void {
     if (this.#manager === undefined) return
     // The manager has to exist before the next change.
@@ -164,21 +164,21 @@ export class UndoHistory {
     this.#cancel ??= this.#options.host.setTimer(this.#options.limits.markDelayMs, () => void this.flush())
   }
 
-  /** An earlier version was restored, so the steps no longer describe the document. Unsaved edits keep theirs. */
+  /** Clears the history after an earlier version was restored, unless edits are pending or a step is open. */
   restored(replica: { readonly pending: number }): void {
     if (replica.pending === 0 && !this.#manager?.isStepOpen) this.#manager?.clear()
   }
 
   /**
-   * Corrects counters that this user and another have both restored, after the changes that are being applied. It waits
-   * until no edit is pending: if this user's restoration were discarded, the correction would remove the only total.
+   * Schedules a fix for counters that this user and another have both restored through undo. Runs only if no edit is
+   * pending: were this user's restoration discarded later, the fix would remove the only remaining total.
    */
   repair(doc: { change(mutate: () => void): unknown }, replica: { readonly pending: number }): void {
     if (!this.#manager?.needsRepair) return
     Promise.resolve()
       .then(() => replica.pending === 0 && doc.change(() => this.#manager?.repair()))
       .catch(() => {
-        // The document takes no edits now. The next change retries, and the other user makes the same correction.
+        // The document is not writable now. The next change retries, and the other user applies the same fix.
       })
   }
 
@@ -195,7 +195,7 @@ export class UndoHistory {
     }
   }
 
-  /** The youngest steps, as many as there is room for. */
+  /** Serializes as many of the most recent steps as the limits allow. */
   #text(): string | undefined {
     const { undoStepsMax, undoTextLengthMax } = this.#options.limits
     for (let most = undoStepsMax; most >= 1; most = Math.floor(most / 2)) {
@@ -207,7 +207,7 @@ export class UndoHistory {
   }
 }
 
-/** Whether a document has all changes of the one before, except those that are gone. A document that began from the server has not. */
+/** Returns whether `next` has all changes of `before` except `gone`. False after a restart from the server. */
 function goesOn(before: Undoable, next: Undoable, gone: readonly LocalChange[]): boolean {
   const there = next.version()
   const isThere = ([actor, last]: readonly [ActorId, number]): boolean =>
@@ -218,7 +218,7 @@ function goesOn(before: Undoable, next: Undoable, gone: readonly LocalChange[]):
 
 type KeptStep = readonly [timeMicros: number, effects: JsonValue, dots?: readonly [ActorId, number, number]]
 
-/** Leaves out the steps of changes that are gone: taking them back would change something else. */
+/** Removes the steps of dropped changes, since undoing them would affect other content. */
 function without(steps: JsonValue | undefined, gone: readonly LocalChange[]): JsonValue | undefined {
   if (steps === undefined) return undefined
   const { done, undone, ...rest } = steps as unknown as { done: readonly KeptStep[]; undone: readonly KeptStep[] }

@@ -1,4 +1,4 @@
-/** Documents as they were at earlier versions, and the versions that the server keeps beyond its history. */
+/** Access to earlier versions of documents, including those that the server keeps beyond its history. */
 import { type FieldSpecs, HybridClock, type JsonValue, SchemaDoc } from '@joinery/core'
 import { ClientError, refuse } from '@joinery/http-client/common'
 import {
@@ -13,9 +13,9 @@ import { loadLater } from './load-later.ts'
 import { partsOfDocument } from './parts.ts'
 
 /**
- * Reads what a document contained at an earlier version, as `toJSON()` shows it. To restore a part of it, write that in a new change.
+ * Returns a document's `toJSON()` value at an earlier version. To restore part of it, write that part in a new change.
+ * Rejects with `CLIENT_OFFLINE`, or with `CLIENT_REFUSED` if the version is not kept or access is denied.
  * @param version from an entry of `doc.history()` or `listVersions()`.
- * Rejects with `CLIENT_OFFLINE`, and with `CLIENT_REFUSED` for versions that the server does not keep, or where the document may not be read.
  */
 export async function readVersion<S extends FieldSpecs, J extends JsonValue>(
   doc: OpenDoc<S, J>,
@@ -24,13 +24,13 @@ export async function readVersion<S extends FieldSpecs, J extends JsonValue>(
   checkVersion(version)
   const { context, schema, types } = partsOfDocument(doc)
   const bytes = await fetchVersion(doc.id, version, (wire) => request(doc, wire))
-  // It is only read.
+  // A dummy actor suffices, since the document is only read.
   const actor = { id: context.drawActorId(), clock: new HybridClock(() => 0) }
   return SchemaDoc.load(bytes, { schema, actor, ...(types && { types }) }).toJSON() as J
 }
 
 export interface VersionAuthor {
-  /** As the server verified it: `user:ID`, or `node:NAME` for a device with a key of its own. Absent for others. */
+  /** The verified author: `user:ID`, or `node:NAME` for a device with its own key. Otherwise absent. */
   readonly who?: string
   /** The name of the device. */
   readonly node: string
@@ -41,12 +41,12 @@ export interface KeptVersion {
   readonly version: number
   /** When the server stored the version, in milliseconds since 1970. */
   readonly storedAtMs: number
-  /** Of a checkpoint: who edited the document since the checkpoint before it. */
+  /** For a checkpoint, the authors who edited the document since the previous checkpoint. */
   readonly authors: readonly VersionAuthor[]
   /** Absent for a checkpoint that nobody has named. */
   readonly name?: string
   readonly namedAtMs?: number
-  /** Absent after that person was erased. */
+  /** The user who named the version. Absent once that user's data has been erased. */
   readonly namedBy?: VersionAuthor
 }
 
@@ -83,7 +83,7 @@ export async function nameVersion(
   return fromWire(await send(doc, { method: 'POST', body: JSON.stringify({ name, version, replace }) }))
 }
 
-/** Does not wait through an outage, after which the latest version would have all that was edited meanwhile. */
+/** Like `doc.saved()`, but rejects when offline: after an outage, the latest version would include later edits. */
 async function savedWhileOnline(doc: Document): Promise<void> {
   let stop: (() => void) | undefined
   await new Promise((resolve, reject) => {
@@ -107,7 +107,7 @@ function send<Answer>(doc: Document, wire: VersionsRequest): Promise<Answer> {
   return request(doc, versionsRequest(doc.id, wire)) as Promise<Answer>
 }
 
-/** Uses the chunk of all other requests: esbuild splits pages at an `import()` even if they do not use it. */
+/** Reuses the chunk for all other requests, because esbuild emits a chunk for each `import()`, even if unused. */
 function request(doc: Document, wire: WireRequest): Promise<JsonObject> {
   return partsOfDocument(doc).context.request(async (options) => {
     const { sendRequest } = await loadLater(() => import('./connection/requests.ts'))

@@ -1,4 +1,4 @@
-/** Knows which stored blocks an editor's document shows, and carries changes between the two. It needs no view. */
+/** Maps an editor document to the stored blocks and transfers changes in both directions. Needs no editor view. */
 import type { Block, RichText, Wrapper } from '@joinery/core'
 import {
   arrangedView,
@@ -37,7 +37,7 @@ export interface Rendering {
   readonly binding: Binding
 }
 
-/** `versions` and `structure` of the text as an editor shows it. */
+/** The `versions` and `structure` of the text that the editor currently shows. */
 interface Shown {
   readonly versions: readonly object[]
   readonly structure: object
@@ -45,7 +45,7 @@ interface Shown {
 
 /** The containers that each version of a block was shown in. */
 const paths = new WeakMap<object, Block['inside']>()
-/** Versions around which the editor may have another structure than the text. */
+/** Block versions around which the editor's structure may differ from the stored text. */
 const restructured = new WeakSet<object>()
 
 function isInPlace(version: object, { inside }: Block): boolean {
@@ -56,10 +56,10 @@ function isInPlace(version: object, { inside }: Block): boolean {
   )
 }
 
-/** More changed blocks than this are projected together. */
+/** If more blocks than this have changed, they are rendered as one range instead of individually. */
 const SINGLE_UPDATES_MAX = 20
 
-/** Immutable. */
+/** An immutable mapping between one editor document and the stored text. */
 export class Binding {
   readonly layout: Layout
   readonly #shown: Shown | undefined
@@ -69,7 +69,7 @@ export class Binding {
     this.#shown = shown
   }
 
-  /** For a document whose relation to the text is unknown. */
+  /** Creates a binding for a document whose relation to the stored text is not known yet. */
   static of(doc: Node): Binding {
     return new Binding(new Layout(doc))
   }
@@ -78,7 +78,7 @@ export class Binding {
     return this.layout.doc
   }
 
-  /** For a document that shows the same blocks. */
+  /** Returns a binding for another layout of the same stored blocks. */
   withLayout(layout: Layout): Binding {
     return new Binding(layout, this.#shown)
   }
@@ -108,7 +108,7 @@ export class Binding {
     if (layout.blocksBefore(layout.leafCount) !== former.length) return undefined
     const added = text.versions.length - former.length
     let [first, end] = [changed.start, former.length - changed.end]
-    // The neighbours tell in which container blocks were added or removed.
+    // Include the neighbours, which determine the container in which blocks were added or removed.
     if (first === end || first === end + added)
       [first, end] = [Math.max(0, first - 1), Math.min(former.length, end + 1)]
     const formerPaths = former.slice(first, end).map((version) => paths.get(version) ?? [])
@@ -154,14 +154,14 @@ export class Binding {
     return new Binding(layout, this.#shown && withUnknown(this.#shown, replacement))
   }
 
-  /** The position of the text for one of the editor; undefined between blocks, and in blocks that are not stored. */
+  /** Converts an editor position to a text offset. Undefined between blocks and in blocks that are not stored. */
   unitAt(text: RichText, position: number): number | undefined {
     const place = this.layout.placeAt(position)
     const { from, to = 0 } = (place && arrangedView(text).slice(place.block, place.block + 1)[0]) ?? {}
     return place && from !== undefined ? Math.min(from + place.offset, to) : undefined
   }
 
-  /** The position of the editor for one of the text. */
+  /** Converts a text offset to an editor position. */
   positionOf(stored: RichText, unit: number): number | undefined {
     const text = arrangedView(stored)
     const block = text.blockAt(unit)
@@ -170,8 +170,8 @@ export class Binding {
 }
 
 /**
- * Gives written blocks versions that the text does not have, so that the next rendering compares them with what was
- * really stored. After a deletion that is done for the neighbours.
+ * Gives written blocks placeholder versions, so that the next render compares them with what was actually stored. After
+ * a deletion, the neighbouring blocks get placeholders instead.
  */
 function withUnknown({ versions, structure }: Shown, { first, end, blocks }: Replacement): Shown {
   const isTyping = blocks.length === 1 && end - first === 1 && isInPlace(versions[first] as object, blocks[0] as Block)

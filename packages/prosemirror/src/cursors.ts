@@ -1,4 +1,4 @@
-/** Carets and selections of the others in a rich text. */
+/** Remote users' carets and selections in a rich text. */
 import { type CaretPlace, type CaretPresence, type CaretUser, caretSender, caretsOf } from '@joinery/core/carets'
 import { type EditorState, Plugin, PluginKey, TextSelection } from 'prosemirror-state'
 import { Decoration, DecorationSet, type EditorView } from 'prosemirror-view'
@@ -8,7 +8,7 @@ import { widgetSide } from './editor/widgets.ts'
 
 const key = new PluginKey<DecorationSet>('joinery-cursors')
 
-/** Shows where others are in the text, and tells them where this user is. It needs `richTextPlugin` in the same editor. */
+/** Shows remote users' carets and publishes this user's. Requires `richTextPlugin` in the same editor. */
 export function cursorsPlugin(presence: CaretPresence, user: CaretUser): Plugin<DecorationSet> {
   return new Plugin<DecorationSet>({
     key,
@@ -18,7 +18,7 @@ export function cursorsPlugin(presence: CaretPresence, user: CaretUser): Plugin<
     },
     props: { decorations: (state) => key.getState(state) },
     view(view) {
-      // The carets that are there already show as soon as the text does.
+      // Starts as true, so that existing carets appear as soon as the text does.
       let isMissing = true
       const show = (): void => {
         if (view.isDestroyed) return
@@ -50,7 +50,7 @@ export function cursorsPlugin(presence: CaretPresence, user: CaretUser): Plugin<
 
 const countIn = (state: EditorState): number => key.getState(state)?.find().length ?? 0
 
-/** A selection of cells, of a node or of everything is shown as one of the text in it, or as a caret beside it. */
+/** Returns anchor and head. Cell, node and select-all selections are converted to the nearest text selection. */
 function textEndsOf({ selection, doc }: EditorState): number[] {
   if (selection instanceof TextSelection) return [selection.anchor, selection.head]
   const from = selection.ranges.reduce((least, { $from }) => Math.min(least, $from.pos), selection.from)

@@ -9,7 +9,7 @@ export interface Hunk {
   readonly nextTo: number
 }
 
-/** The search is quadratic in the number of edits. With more, all between the first and the last is one hunk. */
+/** The search is quadratic in the number of edits. Above this limit, the whole changed range becomes one hunk. */
 const EDITS_MAX = 300
 
 export function diff<E>(a: ArrayLike<E>, b: ArrayLike<E>, isEqual: (a: E, b: E) => boolean = Object.is): Hunk[] {
@@ -20,7 +20,7 @@ export function diff<E>(a: ArrayLike<E>, b: ArrayLike<E>, isEqual: (a: E, b: E) 
   return path === undefined ? [whole] : hunksOf(path)
 }
 
-/** `difference` by identity. It runs over all blocks at every key, where a callback would cost several times as much. */
+/** `difference` specialized for identity. It scans all blocks on each keystroke, so a callback is too slow. */
 export function sameEnds(a: readonly object[], b: readonly object[]): Difference {
   const most = Math.min(a.length, b.length)
   let [start, end] = [0, 0]
@@ -29,7 +29,7 @@ export function sameEnds(a: readonly object[], b: readonly object[]): Difference
   return { start, end }
 }
 
-/** One insertion or deletion, and the equal elements behind it, which end at `x` and `y`. */
+/** One insertion or deletion, followed by a run of equal elements that ends at `x` and `y`. */
 interface Path {
   readonly previous: Path | undefined
   readonly equal: number

@@ -1,4 +1,4 @@
-/** The attributes of the top node. Each is stored by itself, and those that the schema lacks are left alone. */
+/** Syncs the top node's attributes. Each is stored separately; those unknown to the schema are preserved. */
 import { isSameJson, type RichText } from '@joinery/core'
 import { documentAttributeKey } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'

@@ -4,8 +4,8 @@ import type { Node, Schema } from 'prosemirror-model'
 import { project } from './render/project.ts'
 
 /**
- * Returns the document that an editor with a schema shows for a rich text, from its `toJSON()`. Unlike
- * `schema.nodeFromJSON`, it takes unknown nodes and marks, and the structures that concurrent edits can leave.
+ * Converts a rich text's `toJSON()` value to an editor document. Unlike `schema.nodeFromJSON`, this tolerates unknown
+ * nodes and marks, and the invalid structures that concurrent edits can produce.
  */
 export function toEditorDocument({ attrs, content = [] }: Pick<RichNode, 'attrs' | 'content'>, schema: Schema): Node {
   const isInline = (type: string): boolean => schema.nodes[type]?.isInline === true

@@ -1,4 +1,4 @@
-/** Rich text from HTML, for pages and Node. It needs `parse5`, and no editor. */
+/** Converts HTML to rich text, in browsers and Node.js. Requires `parse5` but no editor. */
 import type { RichDocument } from '@joinery/core'
 import { parse } from 'parse5'
 import { documentFor, mixesTasks } from './markdown/dialects.ts'
@@ -9,15 +9,15 @@ export interface FromHtmlOptions {
   /** The editor whose nodes and marks are created. The default is `prosemirror-schema-basic`. */
   readonly names?: 'basic' | 'tiptap' | 'milkdown' | 'blocknote'
   /**
-   * With an editor's names, items with a checkbox are tasks. `true` adds items that begin with `[ ]` or `[x]`, as `toHtml`
-   * writes them, and works with any names. `false` creates no task lists, for editors that have none.
+   * By default, items with a checkbox become tasks unless `names` is `basic`. `true` enables tasks for any `names` and
+   * also recognizes a leading `[ ]` or `[x]`, as written by `toHtml`. `false` never creates task lists.
    */
   readonly tasks?: boolean
 }
 
 /**
- * Rich text from HTML, a whole page or a part of one, for `set()` of a field: what Markdown knows, too. Other elements leave their text, and scripts
- * nothing. Throws `CORE_LIMIT_EXCEEDED` if elements are nested too deeply.
+ * Converts an HTML page or fragment to rich text for a field's `set()`. Keeps formatting that Markdown supports; other
+ * elements become plain text and scripts are dropped. Throws `CORE_LIMIT_EXCEEDED` if nested too deeply.
  */
 export function fromHtml(html: string, { names = 'basic', tasks }: FromHtmlOptions = {}): RichDocument {
   const blocks = readHtml(parse(html.replace(/^\uFEFF/, '')))

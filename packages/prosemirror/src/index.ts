@@ -1,4 +1,4 @@
-/** Rich text of Joinery in ProseMirror, and in editors built on it, such as TipTap. */
+/** Joinery rich text bindings for ProseMirror and editors built on it, such as TipTap. */
 export type { CaretPresence, CaretUser } from '@joinery/core/carets'
 export { cursorsPlugin } from './cursors.ts'
 export { pastePlugin } from './editing/paste.ts'

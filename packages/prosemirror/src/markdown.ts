@@ -1,4 +1,4 @@
-/** Rich text as Markdown and HTML, for pages and Node. It needs `markdown-it`, and no editor. */
+/** Converts rich text to and from Markdown, and to HTML. Works in browsers and Node.js; needs only `markdown-it`. */
 import type { RichDocument, RichNode } from '@joinery/core'
 import { documentFor, mixesTasks, toBasic } from './markdown/dialects.ts'
 import { splitFrontMatter } from './markdown/front-matter.ts'
@@ -17,24 +17,22 @@ export interface FromMarkdownOptions {
   readonly tasks?: boolean
 }
 
-/**
- * Markdown of a rich text, from its `toJSON()`. Marks that Markdown does not know, such as comments, are left out, and their text stays.
- */
+/** Converts a rich text's `toJSON()` value to Markdown. Drops unsupported marks, like comments, but not their text. */
 export function toMarkdown({ content = [] }: { readonly content?: readonly RichNode[] }): string {
   return documentMarkdown(toBasic(content), [])
 }
 
 /**
- * HTML of a rich text, from its `toJSON()`, with what Markdown knows and with merged cells. No script in it can run.
- * Throws `CORE_LIMIT_EXCEEDED` if lists and quotes are nested too deeply.
+ * Converts a rich text's `toJSON()` value to script-free HTML, with the formatting that Markdown supports plus merged
+ * cells. Throws `CORE_LIMIT_EXCEEDED` if lists and quotes are nested too deeply.
  */
 export function toHtml({ content = [] }: { readonly content?: readonly RichNode[] }): string {
   return documentHtml(toBasic(content))
 }
 
 /**
- * Rich text from Markdown, for `set()` of a field. HTML in it stays text, and front matter becomes a code block.
- * Throws `CORE_LIMIT_EXCEEDED` if lists and quotes are nested too deeply.
+ * Converts Markdown to rich text for a field's `set()`. Embedded HTML stays plain text, and front matter becomes a code
+ * block. Throws `CORE_LIMIT_EXCEEDED` if lists and quotes are nested too deeply.
  */
 export function fromMarkdown(
   markdown: string,

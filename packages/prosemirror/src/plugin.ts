@@ -1,4 +1,4 @@
-/** A ProseMirror plugin that keeps an editor and a rich text of a document the same. */
+/** A ProseMirror plugin that keeps an editor in sync with a document's rich text. */
 import type { Path, RichText } from '@joinery/core'
 import { Plugin } from 'prosemirror-state'
 import { Attachment, attached, type Source } from './editor/attachment.ts'
@@ -7,13 +7,13 @@ import { isRemoteTransaction, key, transactionLog, unhandled } from './editor/tr
 import { handleNativeUndo } from './undo.ts'
 import { keepsText } from './write/reaction.ts'
 
-/** What the plugin needs of a document. `R` is its root. */
+/** The document interface that the plugin requires. `R` is the type of its root. */
 export interface BoundDocument<R> {
   readonly root: R
   readonly ready?: Promise<void>
   readonly isReady?: boolean
   readonly loaded?: Promise<void>
-  /** What Undo and Redo of the browser's menus run, if it has the methods of `UndoSteps`. */
+  /** Handles the browser's Undo and Redo menu commands, if it implements `UndoSteps`. */
   readonly undo?: unknown
   readonly access?: { mayWrite(path?: Path): boolean }
   change(mutate: (root: R) => void, options?: { readonly undo?: boolean }): unknown
@@ -21,7 +21,7 @@ export interface BoundDocument<R> {
 }
 
 export interface RichTextPluginOptions {
-  /** Called when an edit cannot be stored, for example for a reader. The editor then shows the stored text again. */
+  /** Called when an edit cannot be stored, for example without write access. The editor then reverts it. */
   readonly onError?: (error: unknown) => void
   /** Whether to revert the edits of a user who may write only other fields. By default the server refuses them. */
   readonly checkAccess?: boolean
@@ -75,7 +75,7 @@ export function richTextPlugin<R>(
     view(view) {
       const attachment = new Attachment(view, source)
       const unsubscribe = doc.subscribe(({ origin }) => attachment.show(origin === 'local'))
-      // A view takes no transaction while it is being created.
+      // Defer, because a view cannot accept transactions while it is being created.
       Promise.resolve(doc.ready).then(() => attachment.show(), onError)
       doc.loaded?.then(
         () => {
@@ -83,7 +83,7 @@ export function richTextPlugin<R>(
           attachment.show()
         },
         () => {
-          // The document was refused or closed, which its status tells.
+          // The document was refused or closed, which its status reports.
         },
       )
       return {

@@ -1,4 +1,4 @@
-/** Rich text in React: a ready editor, and the hook and toolbar that it is made of. */
+/** Rich text for React: a complete editor component, and the hook and toolbar that it is built from. */
 export { editingPlugins } from './editing/keys.ts'
 export { richTextSchema } from './editing/schema.ts'
 export { RichTextEditor, type RichTextEditorProps } from './react/rich-text-editor.tsx'

@@ -1,4 +1,4 @@
-/** Positions of a rich text, and where they are in its editor. */
+/** Converts between rich text offsets and editor positions. */
 import type { Node } from 'prosemirror-model'
 import type { Selection } from 'prosemirror-state'
 import type { EditorView } from 'prosemirror-view'
@@ -22,8 +22,8 @@ function endsInText(doc: Node, selection: Selected): number[] {
 }
 
 /**
- * Returns the range from the first selected text to the last, which is empty for a block without text; undefined until
- * the document is open. It needs `richTextPlugin` in the editor.
+ * Returns the selection as a range of rich text offsets, or undefined until the document is ready. The range is empty
+ * for a block without text. Requires `richTextPlugin` in the editor.
  */
 export function selectedText(
   view: EditorView,
@@ -38,8 +38,8 @@ export function selectedText(
 }
 
 /**
- * Answers where a position of the rich text is in the editor, as a decoration needs it; undefined until the document is open. It needs `richTextPlugin` in the
- * editor.
+ * Converts a rich text offset to an editor position, for example for a decoration. Returns undefined until the document
+ * is ready. Requires `richTextPlugin` in the editor.
  */
 export function editorPosition(view: EditorView, position: number): number | undefined {
   const editor = attached.get(view)

@@ -16,13 +16,13 @@ export type { SuggestionView } from './suggestions/decorations.ts'
 export type { ShownSuggestion } from './suggestions/drawing.ts'
 
 export interface SuggestionsOptions {
-  /** Who suggests: a name, or an id of the application that is the same for a person on all devices. */
+  /** The author of suggestions: a name, or an application user id that is the same on all devices. */
   readonly by: string
-  /** Whether edits are suggestions from the beginning. */
+  /** Whether the editor starts in suggestion mode. */
   readonly isOn?: boolean
-  /** What a read-only editor shows: `marked` (the default), or the text as if all suggestions were `accepted` or `rejected`. */
+  /** For read-only editors: show suggestions `marked` (default), or as if all were `accepted` or `rejected`. */
   readonly show?: SuggestionView
-  /** The name of a person, where `by` is an id. */
+  /** Returns a display name, for when `by` is a user id. */
   readonly nameOf?: (by: string) => string
 }
 
@@ -33,11 +33,11 @@ interface State {
 }
 
 const key = new PluginKey<State>('joinery-suggestions')
-/** The browser has ended a composition, and the editor has read it. */
+/** Delay after an IME composition ends, so that the editor has read the result. */
 const COMPOSED_MS = 60
 
 /**
- * Shows the suggestions in a rich text, and writes edits as such while `isSuggesting`. It needs `richTextPlugin` in the same editor.
+ * Shows suggestions, and records edits as suggestions while `isSuggesting`. Requires `richTextPlugin`.
  *
  *     plugins: [richTextPlugin(doc, (root) => root.body), suggestionsPlugin(doc, { by: 'Ada' }), …]
  */
@@ -75,7 +75,7 @@ export function suggestionsPlugin<R>(
       const later = (): void => {
         if (isDue) return
         isDue = true
-        // The editor shows a change after its document has it, and what is suggested for deletion a microtask later.
+        // Wait two microtasks: the editor renders the change first, and suggested deletions one microtask later.
         queueMicrotask(() =>
           queueMicrotask(() => {
             isDue = false
@@ -102,14 +102,14 @@ export function suggestionsPlugin<R>(
 }
 
 /**
- * After a suggested edit, the editor shows it as made until the next microtask. Call this between two commands that run
- * in one task, so that the second sees the text as it is stored. Do not call it while the view is being updated.
+ * Renders a just-suggested edit now; otherwise it looks like a direct edit until the next microtask. Call this between
+ * two commands in the same task, so that the second sees the stored text. Do not call it during a view update.
  */
 export function flushSuggestion(view: EditorView): void {
   attached.get(view)?.show()
 }
 
-/** Writes suggestions, and remembers why it did not. */
+/** Returns a function that stores edits as suggestions and records the reason for any refusal. */
 function writer(view: EditorView, text: RichText, by: string): Suggester {
   return (edit, present, before) => {
     const { refused, ...written } = suggestEdit(text, by, edit, present, { before, after: view.state.selection.head })
@@ -124,7 +124,7 @@ function writer(view: EditorView, text: RichText, by: string): Suggester {
 
 function refresh(view: EditorView, look: SuggestionLook): void {
   const editor = attached.get(view)
-  // Browsers give up a composition when the text around it changes.
+  // Browsers cancel an IME composition when the text around it changes.
   if (view.isDestroyed || isComposing(view) || !editor?.isReady) return
   const { text, binding } = editor
   const before = key.getState(view.state)?.drawing ?? NOTHING_DRAWN
@@ -133,17 +133,17 @@ function refresh(view: EditorView, look: SuggestionLook): void {
   if (drawing) view.dispatch(view.state.tr.setMeta(key, { drawing }).setMeta('addToHistory', false))
 }
 
-/** Whether edits are suggestions now. */
+/** Returns whether suggestion mode is on. */
 export const isSuggesting = (state: EditorState): boolean => key.getState(state)?.isOn ?? false
 
 /** The suggestions that an editor shows, in the order of the text. */
 export const shownSuggestions = (state: EditorState): readonly ShownSuggestion[] =>
   key.getState(state)?.drawing.all ?? []
 
-/** Why the last edit was not suggested, for people to read; undefined if it was. */
+/** Returns a user-facing reason why the last edit could not be suggested, or undefined if it could. */
 export const refusedSuggestion = (state: EditorState): string | undefined => key.getState(state)?.refused
 
-/** Begins to suggest, or ends it. */
+/** A command that turns suggestion mode on or off. */
 export const toggleSuggesting: Command = (state, dispatch) => {
   if (key.getState(state) === undefined) return false
   dispatch?.(state.tr.setMeta(key, { isOn: !isSuggesting(state), refused: undefined }))

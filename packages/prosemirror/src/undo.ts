@@ -1,7 +1,7 @@
-/** Undo of a document as commands for key maps and menus. It takes back only what was done on this device, and never what others have written. */
+/** Undo and redo commands for keymaps and menus. They revert only local changes, never those of other users. */
 import type { Command } from 'prosemirror-state'
 
-/** What the commands need of a document: `doc.undo` of the client, or an undo manager. */
+/** The undo interface that the commands require: the client's `doc.undo`, or an undo manager. */
 export interface UndoSteps {
   readonly canUndo: boolean
   readonly canRedo: boolean
@@ -18,8 +18,8 @@ export function redoCommand(steps: UndoSteps): Command {
 }
 
 /**
- * Handles Undo and Redo of the browser's menus and gestures. The browser's own undo counts positions, so it would
- * delete what others have typed. Returns false for any other input, and for a document without that method.
+ * Handles Undo and Redo from browser menus and gestures. Native undo works by position, so it would delete other users'
+ * text. Returns false for other input events, and if `steps` has no matching method.
  */
 export function handleNativeUndo(event: InputEvent, steps: unknown, mayEdit: boolean): boolean {
   const action = ({ historyUndo: 'undo', historyRedo: 'redo' } as const)[event.inputType]

@@ -5,7 +5,7 @@ import type { TabLocks } from './tab-locks.ts'
 export class ActorLock {
   readonly #locks: TabLocks
   #held: { readonly actor: ActorId; readonly release: () => void } | undefined
-  /** Requests run one after the other: each ends with the actor that is this tab's from then on. */
+  /** Serializes requests. Each one resolves to the actor that this tab uses from then on. */
   #last: Promise<unknown> = Promise.resolve()
 
   constructor(locks: TabLocks) {
@@ -17,8 +17,8 @@ export class ActorLock {
   }
 
   /**
-   * Takes one of these actors that no open tab uses, or else the drawn one: reusing actors keeps version vectors short. Once this tab has an
-   * actor it keeps it.
+   * Locks the first of `actors` that no open tab uses, or else the new random actor `drawn`. Reusing actors keeps
+   * version vectors short. A tab that already has an actor keeps it.
    */
   take(actors: readonly ActorId[], drawn: ActorId): Promise<ActorId> {
     return this.#inOrder(() => this.#take(actors, drawn))
@@ -34,12 +34,12 @@ export class ActorLock {
     return this.#held?.actor ?? this.#use(drawn)
   }
 
-  /** Takes this actor if no open tab uses it, else the drawn one. Answers whether it did. */
+  /** Locks `actor` if no open tab uses it, otherwise the fallback `drawn`. Returns whether it got `actor`. */
   async claim(actor: ActorId, drawn: ActorId): Promise<boolean> {
     return (await this.take([actor], drawn)) === actor
   }
 
-  /** Replaces this tab's actor by one that was just drawn. */
+  /** Replaces this tab's actor with a newly generated one. */
   use(drawn: ActorId): Promise<ActorId> {
     return this.#inOrder(() => this.#use(drawn))
   }

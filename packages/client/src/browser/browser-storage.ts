@@ -1,4 +1,4 @@
-/** The storage of browsers, which all tabs of an application share. */
+/** Browser storage, shared by all tabs of an application. */
 import type { IndexedDbStoreOptions } from '@joinery/storage/indexeddb'
 import { defaultIndexedDbLimits } from '@joinery/storage/indexeddb/limits'
 import { afterRunning } from '@joinery/storage/indexeddb/timeout'
@@ -19,16 +19,16 @@ export type { TabsPlatform }
 export interface BrowserStorageOptions extends Pick<IndexedDbStoreOptions, 'limits' | 'persist' | 'compress'> {
   /** Name of the database within the origin; it is created when missing. */
   readonly name: string
-  /** The browser's own by default. */
+  /** Overrides browser APIs. Defaults to the browser's globals. */
   readonly platform?: IndexedDbStoreOptions['platform'] & Partial<TabsPlatform>
 }
 
 /**
- * Keeps documents in IndexedDB, for one client in each tab. All tabs share the storage and one connection: one of them has both open, and
- * when it ends another one takes over.
+ * Stores documents in IndexedDB, with one client per tab. All tabs share the storage and one connection: one tab holds
+ * both, and another takes over when it closes.
  *
- * Where the browser does not allow storage, documents live in memory and `client.status.storage` says so. Where it has no Web Locks,
- * one tab works, and the documents of others are refused with `CLIENT_STORAGE_LOCKED`.
+ * If the browser denies storage, documents are kept in memory, as reported by `client.status.storage`. Without Web
+ * Locks only one tab works; documents in other tabs fail with `CLIENT_STORAGE_LOCKED`.
  */
 export function browserStorage(options: BrowserStorageOptions): StorageProvider {
   const { name, platform } = options
@@ -56,7 +56,7 @@ export function browserStorage(options: BrowserStorageOptions): StorageProvider 
       })
     } catch (error) {
       if (!(error instanceof StoreError) || error.code !== 'STORE_LOCKED') throw error
-      // The tab that led has gone, so the lock will be free soon.
+      // The previous storage tab has closed, so the lock will be free soon.
       throw new StoreError('STORE_IO', error.message, { cause: error })
     } finally {
       stop()

@@ -1,4 +1,4 @@
-/** Connects the tabs of an origin: messages to one tab or to all, locks, and notice when a tab has gone. */
+/** Communication between the tabs of an origin: direct and broadcast messages, locks, and close detection. */
 import { randomName } from '../host.ts'
 import { TabLocks } from './tab-locks.ts'
 
@@ -9,7 +9,7 @@ export interface TabsPlatform {
 
 interface Message {
   readonly from: string
-  /** Undefined: all tabs. */
+  /** The recipient tab, or undefined for a broadcast. */
   readonly to: string | undefined
   readonly topic: string
   readonly body: unknown
@@ -21,11 +21,11 @@ type Listener = (body: never, from: string) => void
 export const STORAGE_FORMAT = 4
 
 export class Bus extends TabLocks {
-  /** Names this tab among the others. */
+  /** Unique id of this tab. */
   readonly id: string = randomName()
   /** Tabs that cannot open the database: their claims to lead are ignored. */
   readonly displaced: Set<string> = new Set()
-  /** The locks of the roles that this tab waits for, each with a function that takes it from its holder. */
+  /** The leader locks that this tab is waiting for, each with a function that steals the lock. */
   readonly candidacies: Map<string, () => Promise<void>> = new Map()
   readonly #channel: BroadcastChannel
   readonly #listeners = new Map<string, Listener>()
@@ -47,7 +47,7 @@ export class Bus extends TabLocks {
     return this.#alive
   }
 
-  /** A topic has one listener, the last that was set. Answers a function that removes it. */
+  /** Sets the listener for a topic, replacing any previous one. Returns a function that removes it. */
   on<B>(topic: string, listener: (body: B, from: string) => void): () => void {
     this.#listeners.set(topic, listener as Listener)
     return () => {
@@ -55,14 +55,14 @@ export class Bus extends TabLocks {
     }
   }
 
-  /** To one tab, or to all others. */
+  /** Sends a message to the tab `to`, or to all other tabs if `to` is omitted. */
   post(topic: string, body: unknown, to?: string): void {
     if (this.#end.signal.aborted) return
     const message: Message = { from: this.id, to, topic, body }
     this.#channel.postMessage(message)
   }
 
-  /** Waits for a lock that closing releases too: the holder's calls to other tabs are never answered then. */
+  /** Acquires a lock that `close()` also releases, since the holder's calls to other tabs would then hang. */
   async holdWhileOpen(name: string): Promise<() => void> {
     const { signal } = this.#end
     const release = await this.hold(name, { signal })
@@ -81,7 +81,7 @@ export class Bus extends TabLocks {
     return pages
   }
 
-  /** Calls back when another tab has gone, however it ended. */
+  /** Calls `run` when another tab has closed or crashed. */
   whenGone(tab: string, run: () => void): void {
     this.whenFree(`tab/${tab}`, run)
   }

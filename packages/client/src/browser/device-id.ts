@@ -1,4 +1,4 @@
-/** Names this browser among the devices of an application. */
+/** Generates and stores the id that identifies this browser as a device. */
 import { withTimeout } from '@joinery/storage/indexeddb/timeout'
 import { valuesInOrigin } from '@joinery/storage/internal/indexeddb-reader'
 import { randomName } from '../host.ts'
@@ -10,10 +10,10 @@ const SEARCH_MS_MAX = 3_000
 const namesByKey = new Map<string, string>()
 
 /**
- * For `createClient({ nodeId })`: drawn at the first visit and stored in `localStorage`, for all tabs. A browser without it is a new
- * device at each visit.
+ * Returns an id for `createClient({ nodeId })`. It is generated on the first visit and shared by all tabs through
+ * `localStorage`. Without `localStorage`, each visit counts as a new device.
  *
- * @param key of the stored name.
+ * @param key the `localStorage` key for the id.
  */
 export async function deviceId(key = 'joinery-device'): Promise<string> {
   const drawn = randomName()
@@ -43,7 +43,7 @@ export function restoreDeviceIds(): void {
   for (const [key, name] of namesByKey) localStorage[key] ??= name
 }
 
-/** The one drawn name that a storage has and `localStorage` has lost, as through `clear()` or a crash. */
+/** Recovers the device id from IndexedDB if `localStorage` lost it (`clear()`, a crash) and it is unambiguous. */
 async function lostName(): Promise<string | undefined> {
   try {
     const owners = new Set(await withTimeout(SEARCH_MS_MAX, valuesInOrigin(indexedDB, NODES_PREFIX)))
@@ -51,7 +51,7 @@ async function lostName(): Promise<string | undefined> {
     const names = [...owners].map(String).filter((name) => /^[\da-f]{24}$/.test(name))
     return names.length === 1 ? names[0] : undefined
   } catch {
-    // The client reports what is wrong with IndexedDB, or that the storage has another name.
+    // The client itself reports IndexedDB failures and a device id that does not match the storage.
     return undefined
   }
 }

@@ -1,18 +1,18 @@
 /**
- * Tabs of an earlier release, left open over a deployment, cannot open a database of a newer format. So the database is
- * upgraded only when they are gone. If it was upgraded already, they lose the roles that they cannot fill.
+ * Tabs of an earlier release that stay open across a deployment cannot open a newer database format, so the upgrade
+ * waits until they close. If the database is already upgraded, newer tabs take over their leader roles.
  */
 import { withTimeout } from '@joinery/storage/indexeddb/timeout'
 import { openExisting } from '@joinery/storage/internal/indexeddb-reader'
 import { type Bus, STORAGE_FORMAT } from './bus.ts'
 
-/** A displaced tab still waits for roles, and says nothing when it gets one. */
+/** Polling interval. A displaced tab stays queued for leader locks and does not announce acquiring one. */
 const WATCH_MS = 250
 
 export interface EarlierTabs {
   /** Whether to leave the storage to a tab that an upgrade of the database would lock out. Never rejects. */
   mustYield(): Promise<boolean>
-  /** Takes every role that this tab waits for from another, which cannot open the database, while that is open. */
+  /** Keeps stealing the leader locks this tab waits for from `tab`, which cannot open the database. */
   displace(tab: string): void
 }
 

@@ -1,4 +1,4 @@
-/** Files of a client in IndexedDB, in a database of its own that all tabs share. */
+/** Stores a client's files in a separate IndexedDB database that all tabs share. */
 import { isFull } from '../files/room.ts'
 import {
   type FileStorage,
@@ -14,7 +14,7 @@ import { ReadBlobs } from './read-blobs.ts'
 const RECORDS = 'records'
 const CONTENTS = 'contents'
 
-/** Without IndexedDB, as in frames without an origin, files are in memory until the page ends. */
+/** Opens the file storage. Falls back to memory if IndexedDB is unavailable, as in frames with an opaque origin. */
 export function browserFileStorage(name: string): FileStorage {
   // The browser closes the database when the user clears what the site has stored, and refuses to open it until that
   // is done. So it is opened again when it is needed, and never replaced by memory, which other tabs cannot see.
@@ -51,7 +51,7 @@ export function browserFileStorage(name: string): FileStorage {
       opening
         ?.then((storage) => storage.close())
         .catch(() => {
-          // The call that needed the database has got the error.
+          // The call that needed the database has already received the error.
         })
     },
   }
@@ -108,7 +108,7 @@ function storageIn(database: IDBDatabase): FileStorage {
   }
 }
 
-/** Undefined where tabs cannot talk to each other: then each sends what it finds, and the server takes it once. */
+/** Returns undefined if tabs cannot communicate. Each tab then uploads on its own and the server deduplicates. */
 function tabsOf(name: string): (FileTabs & { readonly close: () => void }) | undefined {
   const { locks } = navigator as { readonly locks?: LockManager }
   if (locks === undefined || !('BroadcastChannel' in globalThis) || globalThis.origin === 'null') return undefined
@@ -118,7 +118,7 @@ function tabsOf(name: string): (FileTabs & { readonly close: () => void }) | und
     new Promise((resolve) => {
       const held = (): Promise<void> => new Promise((release) => resolve(release))
       own.locks.request(`joinery-files/${name}/${scope}`, {}, held).catch(() => {
-        // Closing ends the wait for it.
+        // Closing aborts the lock request.
       })
     })
   const close = (): void => {

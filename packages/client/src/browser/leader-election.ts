@@ -1,20 +1,20 @@
-/** Elects the storage tab, or the leader of a document. Such a tab leads. */
+/** Leader election among tabs, for the storage tab and for each document's leader. */
 import type { Bus } from './bus.ts'
 
 export interface LeaderElectionOptions {
   readonly bus: Bus
   readonly topic: string
-  /** This tab leads from now on. `announce` tells the others. */
+  /** Called when this tab becomes the leader. Call `announce` to notify the other tabs. */
   readonly onLead: () => void
-  /** Asked when this tab is elected. If true, it waits again behind all others. */
+  /** Called when this tab is elected. If the result is true, the tab declines and goes to the back of the queue. */
   readonly mustYield?: (() => Promise<boolean>) | undefined
-  /** Another tab leads; also called when it announces something new. */
+  /** Called whenever another tab announces that it is the leader. */
   readonly onLeader: (leader: string, news: never) => void
 }
 
 type Said = { readonly is: 'who' } | { readonly is: 'leads'; readonly news: unknown }
 
-/** Elects one tab, and the next one when it has gone. The names of locks and topics begin with `seat`, as in earlier releases. */
+/** Elects one tab, and a successor when it closes. The `seat/` prefix is kept for earlier releases. */
 export class LeaderElection {
   readonly #options: LeaderElectionOptions
   readonly #seat: string
@@ -32,7 +32,7 @@ export class LeaderElection {
       if (said.is === 'who') {
         if (this.#news !== undefined) bus.post(this.#seat, { is: 'leads', news: this.#news.of }, from)
       }
-      // The last message of the tab before may arrive when this one leads.
+      // The previous leader's last message may arrive after this tab has taken over.
       else if (this.#release === undefined && !bus.displaced.has(from)) onLeader(from, said.news as never)
     })
     this.#queue()
@@ -61,7 +61,7 @@ export class LeaderElection {
     this.#stopWaiting = stop
     bus.candidacies.set(this.#seat, steal)
     bus.hold(this.#seat, { signal: waiting.signal }).then(elected, () => {
-      // This tab has left, or has taken the role without waiting.
+      // The wait was aborted: this tab left the election or stole the lock.
     })
   }
 
@@ -81,7 +81,7 @@ export class LeaderElection {
     return this.#release !== undefined
   }
 
-  /** Tells the others that this tab leads. */
+  /** Notifies the other tabs that this tab is the leader. */
   announce(news: unknown): void {
     this.#news = { of: news }
     this.#options.bus.post(this.#seat, { is: 'leads', news })

@@ -1,4 +1,4 @@
-/** Writes what this tab changes through the document leader. */
+/** Persists this tab's changes by sending them to the document leader. */
 import type { FieldSpecs } from '@joinery/core'
 import type { LocalCopy, PersistenceDelegate } from '../local/local-copy.ts'
 import { editIdOf, type LocalChange, nameOf } from '../local/pending-changes.ts'
@@ -8,18 +8,18 @@ export class LeaderWriter<S extends FieldSpecs> implements PersistenceDelegate {
   readonly #copy: LocalCopy<S>
   readonly #send: (changes: readonly Uint8Array[]) => void
   #unsent: Uint8Array[] = []
-  /** Edits of a state that is gone, which the document leader is to park, by id. */
+  /** Edits made on a replaced state, by id, that the document leader still has to park. */
   readonly #parked = new Map<string, { readonly edit: ParkedEdit; readonly change: LocalChange }>()
   #isGivenUp = false
   #wakeUp: (() => void)[] = []
 
-  /** @param send takes what was changed in a turn. */
+  /** @param send receives the changes, batched per microtask. */
   constructor(copy: LocalCopy<S>, send: (changes: readonly Uint8Array[]) => void) {
     this.#copy = copy
     this.#send = send
   }
 
-  /** Whether nothing would be lost with this tab. */
+  /** Whether this tab can close without losing edits. */
   get isEmpty(): boolean {
     return this.#isGivenUp || this.#copy.undurable === 0
   }
@@ -37,7 +37,7 @@ export class LeaderWriter<S extends FieldSpecs> implements PersistenceDelegate {
     this.#unsent.push(bytes)
   }
 
-  /** These changes belong to a state that is about to go. @param edits the changes, described. */
+  /** Queues pending edits for parking, because the state they belong to is about to be replaced. */
   park(edits: readonly ParkedEdit[]): void {
     const byId = new Map(edits.map((edit) => [edit.id, edit]))
     for (const change of this.#copy.state.pending) {
@@ -46,7 +46,7 @@ export class LeaderWriter<S extends FieldSpecs> implements PersistenceDelegate {
     }
   }
 
-  /** The document leader has written these. @param names of changes, or ids of parked edits. */
+  /** Confirms writes by the document leader. `names` contains change names and ids of parked edits. */
   settle(names: readonly string[]): void {
     const written = new Set(names)
     const parked = names.flatMap((name) => this.#parked.get(name)?.change ?? [])
@@ -56,18 +56,18 @@ export class LeaderWriter<S extends FieldSpecs> implements PersistenceDelegate {
     this.wake()
   }
 
-  /** Stops waiting for what the document leader has not written. */
+  /** Stops waiting for the document leader to write the remaining changes. */
   giveUp(): void {
     this.#isGivenUp = true
     this.wake()
   }
 
-  /** Checks all conditions that callers wait for. */
+  /** Re-evaluates the conditions of all pending `until` calls. */
   wake(): void {
     for (const run of this.#wakeUp.splice(0)) run()
   }
 
-  /** Resolves when a condition holds, which is looked at after each message of the document leader. */
+  /** Resolves once `holds` returns true. The condition is rechecked on every `wake()`. */
   async until(holds: () => boolean): Promise<void> {
     while (!holds()) await new Promise<void>((resolve) => this.#wakeUp.push(resolve))
   }

@@ -1,4 +1,4 @@
-/** A textarea shows CR LF and CR as LF, and an input omits line breaks, so positions in a field and in its text differ. */
+/** Maps positions between a text and its field. A textarea shows CR LF and CR as LF; an input omits line breaks. */
 import { type Edit, editBetween } from './text-edit.ts'
 
 export interface LineBreaks {
@@ -6,7 +6,7 @@ export interface LineBreaks {
   shown(text: string): string
   /** Converts a position in the field to one in the text. Omitted characters belong to the next one that is shown. */
   position(text: string, at: number): number
-  /** The edit after which the field shows the text as `value`. It leaves all other line breaks as they are. */
+  /** Returns the edit to `text` that makes the field show `value`. Line breaks outside the edit are preserved. */
   edit(text: string, value: string, caret?: number): Edit | undefined
 }
 

@@ -1,26 +1,26 @@
-/** Holds edits in `localStorage` on their way into the storage: they survive even if the page ends in the same moment. */
+/** A write-ahead log in `localStorage`, so that edits survive even if the page closes before they are stored. */
 import { type ActorId, openChange } from '@joinery/core'
 import { fromBase64, toBase64 } from '@joinery/core/base64'
 import { nameOf } from '../local/pending-changes.ts'
 import type { WriteAhead } from '../storage-provider.ts'
 import { restoreDeviceIds } from './device-id.ts'
 
-/** Larger changes go to the storage only: writing one as text takes milliseconds, and there is room for a few. */
+/** Larger changes skip `localStorage`: encoding one as text takes milliseconds, and only a few would fit. */
 const CHANGE_BYTES_MAX = 1_000_000
 
-/** The key of `UnwrittenUpdates`. It has its own prefix, because earlier releases take all keys of theirs for edits. */
+/** The key for `UnwrittenUpdates`. Earlier releases would mistake a `joinery-edits` key for an edit. */
 export const updatesKey = (name: string, tenant: string, id: string): string =>
   `joinery-updates:${name}/${JSON.stringify([tenant, id])}`
 
 export interface LocalWriteAhead extends WriteAhead {
-  /** Returns whether the change fits. */
+  /** Returns false if the change is too large or `localStorage` is full. */
   put(...args: Parameters<WriteAhead['put']>): boolean
   has(...args: Parameters<WriteAhead['drop']>): boolean
 }
 
 /**
- * @param name of the storage.
- * @param isGone whether no open page writes under the actor.
+ * @param name the name of the storage.
+ * @param isGone resolves to true if no open page uses the actor.
  */
 export function localWriteAhead(
   name: string,
@@ -40,7 +40,7 @@ export function localWriteAhead(
         texts.setItem(of(tenant, id) + nameOf(own), toBase64(own.bytes))
         return true
       } catch {
-        // There is no room. The storage takes it a moment later.
+        // `localStorage` is full. The change still reaches the main storage shortly.
         return false
       }
     },
@@ -66,7 +66,7 @@ export function localWriteAhead(
   }
 }
 
-/** Undefined where the browser denies it, and in workers. */
+/** Returns `localStorage`, or undefined in workers and when the browser denies access. */
 function localTexts(): Storage | undefined {
   try {
     return globalThis.localStorage
@@ -76,7 +76,7 @@ function localTexts(): Storage | undefined {
   }
 }
 
-/** Ignores what is not a change: any script of the origin may write here. */
+/** Decodes a stored change. Ignores invalid values, since any script of the origin can write to `localStorage`. */
 function changeOf(text: string | null) {
   try {
     const bytes = fromBase64(text ?? '')

@@ -1,10 +1,10 @@
 /**
- * A page that the user leaves may be frozen for the way back (bfcache). In Safari it keeps its locks, and all other tabs would wait for it. So a
- * page releases its locks when it is frozen, and is reloaded when it comes back, since it missed what other tabs did.
+ * In Safari, a page in the back/forward cache keeps its locks, which would block all other tabs. A page therefore
+ * releases its locks when it is frozen, and reloads when it is restored because it missed the other tabs' messages.
  */
 export interface PageLocks {
   readonly locks: LockManager
-  /** Releases all locks that are held, and stops waiting for others. */
+  /** Releases all held locks and aborts pending requests. */
   letGo(): void
 }
 
@@ -14,7 +14,7 @@ export function pageLocks(locks: LockManager): PageLocks {
   const whenLeft = new Promise<void>((resolve) => left.signal.addEventListener('abort', () => resolve()))
   const request = (name: string, options: LockOptions, run: LockGrantedCallback<unknown>): Promise<unknown> => {
     const held: LockGrantedCallback<unknown> = (lock) => Promise.race([run(lock), whenLeft])
-    // The platform allows no signal here, since this does not wait.
+    // Web Locks rejects `signal` with these options, since such a request never waits.
     if (options.ifAvailable || options.steal) return locks.request(name, options, held)
     const waiting = new AbortController()
     for (const signal of [options.signal, left.signal]) {
@@ -26,7 +26,7 @@ export function pageLocks(locks: LockManager): PageLocks {
   return { locks: { request, query: () => locks.query() } as LockManager, letGo: () => left.abort() }
 }
 
-/** @param leave is called when the page may be frozen. */
+/** Calls `leave` when the page may enter the back/forward cache, and reloads the page when it is restored. */
 export function whenPutAside(leave: () => void): void {
   addEventListener('pagehide', ({ persisted }) => {
     if (persisted) leave()

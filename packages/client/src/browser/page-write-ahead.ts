@@ -3,7 +3,7 @@ import { UnwrittenUpdates } from '../local/unwritten-updates.ts'
 import { type PageWriteAhead, WriteBehind } from '../local/write-behind.ts'
 import { localWriteAhead, updatesKey } from './local-write-ahead.ts'
 
-/** `localWriteAhead` for a page that also writes to IndexedDB, and may defer that. */
+/** Extends `localWriteAhead` with support for deferring writes to IndexedDB. */
 export function pageWriteAhead(name: string, isGone: (actor: ActorId) => Promise<boolean>): PageWriteAhead | undefined {
   const edits = localWriteAhead(name, isGone)
   if (edits === undefined) return undefined

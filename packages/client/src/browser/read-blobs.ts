@@ -15,14 +15,14 @@ export class ReadBlobs {
     return blob
   }
 
-  /** Prompts a collection, so that removing a blob frees its room at once. */
+  /** Provokes a garbage collection, so that removing a blob frees its quota immediately. */
   async release(): Promise<void> {
     if (!this.#hasAny) return
     this.#hasAny = false
     try {
       await new Promise((resolve) => setTimeout(resolve, COLLECTION_MS, new ArrayBuffer(PRESSURE_BYTES)))
     } catch {
-      // A browser that cannot reserve the memory has collected before it gave up.
+      // The browser runs a garbage collection before it fails an allocation.
     }
   }
 }

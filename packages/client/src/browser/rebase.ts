@@ -1,4 +1,4 @@
-/** Puts the changes that this tab made on a state that is gone on top of the state that replaced it. */
+/** Rebases this tab's pending changes onto a replacement state. */
 import { type Actor, CoreError, type FieldSpecs, isSeedActor, type SchemaDoc } from '@joinery/core'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { type LocalChange, localChange, nameOf } from '../local/pending-changes.ts'
@@ -6,7 +6,7 @@ import { forIncarnation } from '../local/restamp.ts'
 import type { StateMessage } from './tab-messages.ts'
 
 /**
- * The document as its leader has it, with the changes of this tab that the leader lacks. Also answers which of the changes the server lacks.
+ * Returns the leader's document with this tab's missing changes applied, and the changes not yet on the server.
  * @param own this tab's pending changes.
  */
 export function rebased<S extends FieldSpecs>(
@@ -17,16 +17,16 @@ export function rebased<S extends FieldSpecs>(
 ): { readonly doc: SchemaDoc<S>; readonly pending: LocalChange[] } {
   const parts = [...base, ...unstored]
   const there = parts.length === 0 ? copy.blank(actor, incarnation) : copy.load(parts, actor)
-  // A seed is needed only where there is nothing else.
+  // Keep the seed only if the leader's document is empty.
   const isOwn = (each: LocalChange): boolean =>
     each.actor === actor.id || (parts.length === 0 && isSeedActor(each.actor))
   const mine = own.filter(isOwn)
   const orders = new Map(own.map((each) => [nameOf(each), each.order]))
-  // Changes of this tab's earlier actor, too, which survived when another edit was discarded.
+  // Include changes by this tab's previous actor that survived when another edit was discarded.
   const theirs = unstored
     .map((bytes) => localChange(bytes, 0, 'written'))
     .filter((each) => each.actor === actor.id || orders.has(nameOf(each)))
-  // The document leader may have rewritten the changes that these follow.
+  // The document leader may have rewritten the predecessors of these changes.
   const rest = forIncarnation(
     parts.length === 0 ? mine : mine.filter(({ last }) => last > there.known(actor.id)),
     incarnation,
@@ -38,7 +38,7 @@ export function rebased<S extends FieldSpecs>(
   return { doc: rest.length === 0 ? there : copy.load(all, actor), pending: [...known, ...rest] }
 }
 
-/** The same; undefined where one does not follow the other. */
+/** Like `rebased`, but returns undefined if the changes cannot be applied to the leader's state. */
 export function rebasedOr<S extends FieldSpecs>(
   ...args: Parameters<typeof rebased<S>>
 ): ReturnType<typeof rebased<S>> | undefined {

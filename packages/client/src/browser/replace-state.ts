@@ -1,4 +1,4 @@
-/** Replaces the state in this tab with another one of the document leader: changes made here are rebased onto it, or parked. */
+/** Replaces this tab's state with one from the document leader. Local changes are rebased onto it or parked. */
 import type { FieldSpecs } from '@joinery/core'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { ParkedEdits } from '../recovery/parked-edits.ts'
@@ -28,12 +28,12 @@ export function replaceState<S extends FieldSpecs>(
   let actor = same
   let next = isReady && state.goesOn !== true ? undefined : rebasedOr(copy, same, before, state)
   if (next === undefined) {
-    // Dots of changes that are dropped, or that do not follow what is there, are not used again.
+    // Switch to a new actor, so that the dots of dropped or inapplicable changes are never reused.
     actor = copy.drawActor()
     void lock.use(actor.id)
     next = rebased(copy, actor, before, state)
     if (before.length > 0) {
-      // The document leader parked what it had; what had not arrived there follows, and waits until that is written.
+      // The leader has parked the edits it received. Queue the rest until it confirms writing them.
       writer.park(new ParkedEdits(copy).describeUnwritten())
       copy.waiters.rejectParked(refusedError(copy.state.refusal))
     }

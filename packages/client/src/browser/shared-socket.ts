@@ -1,12 +1,12 @@
 /**
- * One connection for the sessions of several tabs. It reads of a frame only which session it belongs to: the first session's greeting goes to the
- * server, and the answer to all sessions; requests get new numbers; documents go to the session that asked for them.
+ * Multiplexes the sessions of several tabs over one WebSocket. The server gets only the first `hello`, and all sessions
+ * get its `welcome`. Requests are renumbered, and document frames are routed to the subscribing session.
  */
 import { Writer } from '@joinery/core'
 import { decodeServerFrame, encodeFrame, features, kinds } from '@joinery/sync'
 import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
 
-/** The end of one session. */
+/** One session's endpoint on the shared socket. */
 export interface Port {
   opened(): void
   frame(bytes: Uint8Array): void
@@ -15,7 +15,7 @@ export interface Port {
 
 interface Request {
   readonly port: Port
-  /** The number that its session gave it. */
+  /** The original request number, assigned by the session. */
   readonly number: number
 }
 
@@ -29,21 +29,21 @@ export class SharedSocket {
   #hello: Uint8Array | undefined
   /** The session whose credential the server got last. */
   #sponsor: Port | undefined
-  /** The newest version of the protocol that all tabs there were speak: they may be of different releases. */
+  /** The newest protocol version supported by all tabs seen so far, which may run different releases. */
   #newest = 0x7f
   #welcome: { readonly frame: Uint8Array; readonly atMs: number } | undefined
-  /** Sessions that have greeted the server and wait for its answer. */
+  /** Sessions that have sent `hello` and are waiting for `welcome`. */
   readonly #greeting = new Set<Port>()
   readonly #requests = new Map<number, Request>()
   readonly #handles = new Map<number, Port>()
-  /** Sessions that are told which documents they may open. */
+  /** Sessions subscribed to the list of accessible documents. */
   readonly #listing = new Set<Port>()
   #lastRequest = 0
-  /** Sessions whose greeting was not passed on, so that the credential after it is not either. */
+  /** Sessions whose `hello` was not forwarded. The `auth` frame that follows it is dropped too. */
   readonly #greeted = new Set<Port>()
-  /** Nothing came since it was opened, or since a session's greeting or ping. */
+  /** True if nothing was received since the socket was opened or since a session's `hello` or ping. */
   #silent = false
-  /** The session and document whose batch is sent in parts: the server takes one such batch at a time. */
+  /** The multipart batch being uploaded. The server accepts only one at a time. */
   #uploading: { readonly port: Port; readonly handle: number } | undefined
   #uploads: { readonly port: Port; readonly bytes: Uint8Array; readonly handle: number }[] = []
 
@@ -67,7 +67,7 @@ export class SharedSocket {
     else if (this.#socket.readyState === OPEN) queueMicrotask(() => this.#ports.has(port) && port.opened())
   }
 
-  /** A session has ended, or its tab. */
+  /** Removes a session after it has ended or its tab has closed. */
   detach(port: Port): void {
     if (!this.#ports.delete(port)) return
     this.#greeting.delete(port)
@@ -77,7 +77,7 @@ export class SharedSocket {
     for (const [handle, owner] of this.#handles) if (owner === port) this.#unsubscribe(handle)
     if (this.#ports.size > 0 && !this.#silent) return
     this.#socket?.close(1000)
-    // A session that leaves a silent connection found it dead. It ends for all sessions, or each would have to find out by itself.
+    // The session gave up on an unresponsive connection. Close it for all, or each would have to time out.
     if (this.#silent && this.#socket !== undefined) this.#closed(this.#socket)
   }
 
@@ -113,7 +113,7 @@ export class SharedSocket {
     for (const port of ports) port.closed()
   }
 
-  /** Takes a frame of a session. */
+  /** Handles an outgoing frame from a session. */
   send(port: Port, bytes: Uint8Array): void {
     if (!this.#ports.has(port)) return
     const [number, at] = varint(bytes, 1)
@@ -133,7 +133,7 @@ export class SharedSocket {
         this.#send(renumbered(bytes, this.#lastRequest, at))
         break
       case kinds.list:
-        // The whole list comes again, for all of them.
+        // The server resends the whole list, which goes to every subscribed session.
         this.#listing.add(port)
         this.#send(bytes)
         break
@@ -144,7 +144,7 @@ export class SharedSocket {
       case kinds.pong:
         break
       default:
-        // Ignores late frames for a document that another session has now.
+        // Ignore late frames for a document that now belongs to another session.
         if (this.#handles.get(number) !== port) break
         if (bytes[0] === kinds.upload) this.#upload(port, bytes, number)
         else this.#send(bytes)
@@ -190,7 +190,7 @@ export class SharedSocket {
         break
       case kinds.goodbye:
       case kinds.pong:
-        // The other sessions only see the connection end, and try their own credentials.
+        // Only the owner of a refused credential gets the refusal. The others reconnect with their own.
         for (const port of this.#ports) if (port === this.#sponsor || !refusesCredential(bytes)) port.frame(bytes)
         break
       case kinds.listed:
@@ -206,7 +206,7 @@ export class SharedSocket {
         this.#subscribed(bytes, number, at)
         break
       case kinds.refused:
-        // Batch 0: a request.
+        // Batch number 0 means that a request was refused, not a batch.
         if (bytes[at] === 0) this.#answer(bytes, number, at)
         else {
           this.#handles.get(number)?.frame(bytes)
@@ -239,13 +239,13 @@ export class SharedSocket {
     if (asked !== undefined && this.#ports.has(asked.port)) asked.port.frame(renumbered(bytes, asked.number, at))
   }
 
-  /** The subscription to a document ended. */
+  /** Cleans up after a document subscription has ended. */
   #left(handle: number): void {
     this.#handles.delete(handle)
     this.#voided(handle)
   }
 
-  /** The rest of a batch will not come. */
+  /** Abandons the document's multipart upload, if any, so that queued uploads can proceed. */
   #voided(handle: number): void {
     if (this.#uploading?.handle === handle) this.#uploaded()
   }
@@ -261,7 +261,7 @@ export class SharedSocket {
       return
     }
     const { isFirst, isLast } = placeOf(bytes)
-    // The rest of a batch that was refused meanwhile.
+    // Drop the remaining parts of a batch that has been refused.
     if (!isFirst && this.#uploading?.handle !== handle) return
     this.#uploading = { port, handle }
     this.#send(bytes)
@@ -293,7 +293,7 @@ function varint(bytes: Uint8Array, from: number): readonly [value: number, at: n
   return [value, bytes.length]
 }
 
-/** The frame with another first number; the rest of it begins at `at`. */
+/** Returns a copy of the frame with its first varint replaced. `at` is the offset just after that varint. */
 function renumbered(bytes: Uint8Array, number: number, at: number): Uint8Array {
   const writer = new Writer(bytes.length + 8)
   writer.byte(bytes[0] as number)
@@ -302,7 +302,7 @@ function renumbered(bytes: Uint8Array, number: number, at: number): Uint8Array {
   return writer.finish()
 }
 
-/** The server's greeting with its present time, by which a session sets its clock. */
+/** Advances the server time in a cached `welcome` frame, because sessions set their clocks from it. */
 function later(welcome: Uint8Array, sinceMs: number): Uint8Array {
   const frame = decodeServerFrame(welcome)
   if (frame.kind !== 'welcome') return welcome
@@ -314,7 +314,7 @@ function refusesCredential(bytes: Uint8Array): boolean {
   return frame.kind === 'goodbye' && (frame.code === 'unauthenticated' || frame.code === 'permission_denied')
 }
 
-/** Such a frame has handle, batch, flags, total and offset, then the part. */
+/** Reads the header of an upload frame. Layout: handle, batch, flags, total, offset, then the payload. */
 function placeOf(bytes: Uint8Array): { readonly isFirst: boolean; readonly isLast: boolean } {
   const numbers: number[] = []
   let at = 1
@@ -327,16 +327,16 @@ function placeOf(bytes: Uint8Array): { readonly isFirst: boolean; readonly isLas
   return { isFirst: offset === 0, isLast: offset + bytes.length - at >= total }
 }
 
-/** Where a greeting has the newest version that its session speaks: behind kind, magic and the oldest one, each version a byte. */
+/** Offset of the newest supported version in `hello`, after kind, magic and oldest version (one byte per version). */
 const NEWEST_AT = 6
 const FEATURES_AT = 7
 
-/** Whether two greetings name the same tenant and node. */
+/** Returns whether two `hello` frames have the same tenant and node. */
 function isSameReplica(a: Uint8Array, b: Uint8Array): boolean {
   return replicaIn(a).join() === replicaIn(b).join()
 }
 
-/** Tenant and node as a greeting has them, behind versions and features. */
+/** Returns the tenant and node bytes of a `hello` frame, which follow the versions and features. */
 function replicaIn(hello: Uint8Array): Uint8Array {
   const from = varint(hello, FEATURES_AT)[1]
   let at = from

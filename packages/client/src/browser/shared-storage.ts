@@ -1,4 +1,4 @@
-/** A storage that all tabs of an origin share: one of them has it open, with the connection, and when that tab ends another one takes over. */
+/** Storage shared by all tabs of an origin. One tab holds it and the connection; if it closes, another takes over. */
 import type { FieldSpecs } from '@joinery/core'
 import { type Store, StoreError } from '@joinery/sync'
 import type { StorageProvider } from '../storage-provider.ts'
@@ -10,8 +10,8 @@ import { TabSockets } from './tab-socket.ts'
 import { TabStore } from './tab-store.ts'
 
 /**
- * @param openStore opens the store, once the tab before has closed it.
- * @param answerMsMax how long another tab may take to answer.
+ * @param openStore opens the store once the previous storage tab has closed it.
+ * @param answerMsMax timeout for responses from another tab.
  */
 export function sharedStorage(
   bus: Bus,
@@ -45,7 +45,7 @@ export async function orNothing(opening: Promise<Store>): Promise<Store | undefi
   try {
     return await opening
   } catch (error) {
-    // There is none, or it may not be used. A damaged one, or that of another node, is reported.
+    // Storage is unavailable or denied. Errors for a corrupt store or another node's store are rethrown.
     if (error instanceof StoreError && error.code === 'STORE_IO') return undefined
     throw error
   }

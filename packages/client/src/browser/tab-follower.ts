@@ -1,4 +1,4 @@
-/** The part of a tab that is not the document leader: it has the document from that one, and hands over what is changed here. */
+/** The follower side of a shared document: receives it from the leader tab and forwards local changes. */
 import { type ActorId, CoreError, type FieldSpecs, openChange } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import { SessionRefusal } from '@joinery/sync'
@@ -19,14 +19,14 @@ export class TabFollower<S extends FieldSpecs> {
   readonly #copy: LocalCopy<S>
   readonly #lock: ActorLock
   readonly #onReady: () => void
-  /** The tab that is the document leader; undefined while there is none, and where it is this one. */
+  /** The id of the leader tab. Undefined if there is no leader or this tab is the leader. */
   #leader: string | undefined
-  /** The state of the document as the document leader names it; undefined while it has not said what there is. */
+  /** The leader's name for the current document state. Undefined until the leader has sent the state. */
   #stateName: string | undefined
-  /** What the document leader answered last when it was asked to discard. */
+  /** The leader's latest response to a discard or retry request. */
   #discarded: Extract<FromLeader, { is: 'discarded' }> | undefined
   #isClosed = false
-  /** Whether the document leader said what there is. */
+  /** Whether a state has been received from the document leader. */
   isReady = false
   status: LeaderStatus | undefined
 
@@ -37,12 +37,12 @@ export class TabFollower<S extends FieldSpecs> {
     this.#lock = lock
     this.#onReady = onReady
     this.writer = new LeaderWriter(copy, (changes) => {
-      // Otherwise they go when the document leader has said what there is.
+      // Without a state name, the changes are sent once the leader's state arrives.
       if (this.#stateName !== undefined) this.post({ is: 'changes', life: this.#stateName, changes })
     })
   }
 
-  /** Known once the storage is open, which says who used it first. */
+  /** Valid only once the storage is open, because the scope depends on who first used the storage. */
   get topic(): string {
     return topicOf(this.#options.context.scope, this.#options.id)
   }
@@ -51,14 +51,14 @@ export class TabFollower<S extends FieldSpecs> {
     return this.#leader !== undefined
   }
 
-  /** Another tab is the document leader now. */
+  /** Starts following a new document leader. */
   follow(leader: string): void {
     this.#leader = leader
     this.#stateName = undefined
     this.post({ is: 'hello' })
   }
 
-  /** This tab is the document leader from now on. */
+  /** Stops following, because this tab has become the document leader. */
   end(): void {
     this.#leader = undefined
     this.writer.wake()
@@ -69,14 +69,14 @@ export class TabFollower<S extends FieldSpecs> {
     this.writer.wake()
   }
 
-  /** Has the document leader decide about refused edits. */
+  /** Asks the document leader to discard or retry refused edits, and waits for the result. */
   async settle(decision: ToLeader): Promise<void> {
     if ('edit' in decision && !this.status?.settles)
       refuse('CLIENT_REFUSED', 'reload the other tabs of this application first')
     const [leader, before] = [this.#leader, this.#discarded]
     this.post(decision)
     const hasEnded = (): boolean => this.#leader !== leader
-    // What was made behind the dropped edit may be refused by then: the list need not become empty.
+    // The list may never become empty: edits made after the discarded one may have been refused meanwhile.
     const isDone = (): boolean =>
       this.#discarded !== before || (this.status?.answers !== true && !this.status?.refused.length)
     await this.writer.until(() => isDone() || hasEnded() || this.#isClosed)
@@ -136,7 +136,7 @@ export class TabFollower<S extends FieldSpecs> {
     this.#options.onStatus()
   }
 
-  /** Tells callers that wait for the server once that it refuses the document. */
+  /** Records the server's refusal of the document. Rejects waiting callers once per distinct refusal. */
   #takeRefusal(refusal: LeaderStatus['refusal']): void {
     const { state, waiters } = this.#copy
     if (refusal === undefined) state.refusal = undefined
@@ -146,7 +146,7 @@ export class TabFollower<S extends FieldSpecs> {
     }
   }
 
-  /** Changes that tabs made and could not hand over before they ended. */
+  /** Returns the changes that closed tabs left in the write-ahead log. */
   async leftBehind(): Promise<readonly Uint8Array[]> {
     const { id, context } = this.#options
     return (await context.writeAhead?.leftBehind(context.scope, id)) ?? []
@@ -154,7 +154,7 @@ export class TabFollower<S extends FieldSpecs> {
 
   async #follow(actors: readonly ActorId[]): Promise<void> {
     const leader = this.#leader
-    // The next dot of an actor is unknown while its last changes were not taken.
+    // Do not reuse an actor with unrecovered changes: its next dot is unknown.
     const left = await this.leftBehind()
     const unfinished = new Set(left.map((bytes) => openChange(bytes).header.actor))
     const free = actors.filter((each) => !unfinished.has(each))
@@ -166,7 +166,7 @@ export class TabFollower<S extends FieldSpecs> {
     this.post({ is: 'follow', actor, incarnation: this.isReady ? doc.incarnation : '', known })
   }
 
-  /** The document leader says what there is. */
+  /** Applies a state message from the document leader. */
   #enter(state: StateMessage): void {
     const told = this.isReady ? this.#copy.state.actor.id : this.#lock.actor
     if (state.anew)
@@ -174,11 +174,11 @@ export class TabFollower<S extends FieldSpecs> {
     else if (!state.base.every((bytes) => this.#apply(bytes))) return
     this.#stateName = state.life
     const { actor, doc } = this.#copy.state
-    // The document leader accepts changes only under the actor that this tab has named.
+    // The document leader accepts changes only from the actor that this tab has announced.
     if (actor.id !== told) {
       this.post({ is: 'follow', actor: actor.id, incarnation: doc.incarnation, known: [...doc.version().entries()] })
     }
-    // Whatever was on its way to the document leader before is not, or is known there.
+    // Resend all pending changes. Earlier messages may have been lost, and the leader ignores duplicates.
     const changes = this.#copy.state.pending.map(({ bytes }) => bytes)
     if (changes.length > 0) this.post({ is: 'changes', life: state.life, changes })
     if (this.writer.parkedCount > 0) this.post({ is: 'aside', edits: this.writer.parked })
@@ -189,7 +189,7 @@ export class TabFollower<S extends FieldSpecs> {
     this.#options.onStatus()
   }
 
-  /** Where what is here and what the document leader has are not of one past, or something is lacking, all of it is asked for. */
+  /** Applies changes from the leader. Requests the full state if histories diverge or dependencies are missing. */
   #apply(bytes: Uint8Array): boolean {
     try {
       if (this.#copy.state.doc.apply(bytes).waiting === 0) return true

@@ -1,6 +1,6 @@
 /**
- * Leads a document for the other tabs: tells them what becomes of it, and takes what they change as if it had been changed here. They are only
- * told of changes that are written: a dot that other tabs have seen must not be lost with this one.
+ * The leader side of a shared document: broadcasts updates to the other tabs and treats their changes as local ones.
+ * Only persisted changes are broadcast, so that a dot seen by other tabs cannot be lost when this tab closes.
  */
 
 import {
@@ -30,9 +30,9 @@ export interface TabLeaderOptions<S extends FieldSpecs> {
   readonly topic: string
   readonly copy: LocalCopy<S>
   readonly replica: Replica<S>
-  /** Changes that tabs may not have handed over before they ended. */
+  /** Returns the changes that closed tabs left in the write-ahead log. */
   readonly leftBehind: () => Promise<readonly Uint8Array[]>
-  /** Sends a state of presence to the server. */
+  /** Sends a presence state to the server. */
   readonly present: (state: Uint8Array) => void
 }
 
@@ -46,16 +46,16 @@ export class TabLeader<S extends FieldSpecs> {
   /** The other tabs, with the actor that each writes under. */
   readonly #followers = new Map<string, ActorId>()
   readonly #peers = new Map<string, Peers['peers'][number]>()
-  /** Presence by tab, the latest last. All tabs of a device are one client for others. */
+  /** Presence state by tab, most recent last. Peers see all tabs of a device as one client. */
   readonly #presence = new Map<string, Uint8Array>()
-  /** Tabs whose changes depend on updates that they got from the document leader before, and this one did not. */
+  /** Tabs whose changes depend on updates from the previous leader that this tab has not received. */
   readonly #ahead = new Set<string>()
-  /** Tabs that get the document once the edits of a burst are in the storage or at the server. */
+  /** Tabs waiting to receive the document until the current burst of edits is stored locally or on the server. */
   readonly #joining = new Map<string, Follow>()
   #states = 1
-  /** Pending edits of the state before: they went along, or were parked. */
+  /** Ids of the previous state's pending edits, which have been carried over or parked. */
   #gone: ReadonlySet<string> = new Set()
-  /** Written since the others were told last. */
+  /** Changes written since the last broadcast. */
   #written: LocalChange[] = []
   #scheduled = false
   #cancelStatus: (() => void) | undefined
@@ -96,7 +96,7 @@ export class TabLeader<S extends FieldSpecs> {
     return `${this.#options.bus.id}/${this.#states}`
   }
 
-  /** The status may have changed. Other tabs get it with a delay. */
+  /** Schedules a status broadcast to the other tabs. */
   touch(): void {
     if (this.#followers.size === 0) return
     this.#cancelStatus ??= this.#options.host.setTimer(STATUS_MS, () => {
@@ -104,7 +104,7 @@ export class TabLeader<S extends FieldSpecs> {
       this.#admit()
       this.#post(this.#status())
       if (this.#awaitsServer) return
-      // Each answers with its pending changes.
+      // Each tab responds by resending its pending changes.
       for (const tab of this.#ahead) this.#sendRest(tab, [])
       this.#ahead.clear()
     })
@@ -127,7 +127,7 @@ export class TabLeader<S extends FieldSpecs> {
     this.#post({ is: 'event', frame })
   }
 
-  /** A tab sets its presence, or renews it. */
+  /** Sets or renews a tab's presence. */
   present(tab: string, state: Uint8Array): void {
     const before = this.#presence.get(tab)
     const again = before?.length === state.length && state.every((byte, i) => byte === before[i])
@@ -140,7 +140,7 @@ export class TabLeader<S extends FieldSpecs> {
     if (!again || shown === tab) this.#options.present([...this.#presence.values()].at(-1) ?? state.subarray(0, 0))
   }
 
-  /** Tabs that hand over changes from now on do so again with the next document leader. */
+  /** Stops accepting messages. Tabs resend unconfirmed changes to the next document leader. */
   stopTaking(): void {
     this.#unlisten()
   }
@@ -217,16 +217,16 @@ export class TabLeader<S extends FieldSpecs> {
 
   #follow(said: Follow, from: string): void {
     const { bus, topic, copy } = this.#options
-    // The tab that used this actor before has gone, with what it sent and was not taken.
+    // Any other tab registered with this actor has closed, so clean up after it.
     for (const [tab, actor] of this.#followers) if (actor === said.actor && tab !== from) this.#left(tab)
     const isNew = this.#followers.get(from) !== said.actor
-    // A tab that has no document yet may take another actor.
+    // A tab that has not loaded the document yet can still switch actors.
     if (
       isNew &&
       said.incarnation === '' &&
       copy.state.pending.some((own) => own.actor === said.actor && own.state === 'made')
     ) {
-      // The tab would not learn of changes that are not written yet, and use their dots again.
+      // The tab would not receive this actor's unwritten changes and would reuse their dots.
       bus.post(topic, { is: 'taken' } satisfies FromLeader, from)
       return
     }
@@ -237,7 +237,10 @@ export class TabLeader<S extends FieldSpecs> {
     this.#admit()
   }
 
-  /** The next document leader would take an edit that only this tab has for an update, and never send it. */
+  /**
+   * Sends the document to joining tabs, but not while an edit exists only in this tab: the next leader would mistake
+   * that edit for a server update and never send it.
+   */
   #admit(): void {
     const { behind, state } = this.#options.copy
     if (behind?.ahead.size && state.pending.some((change) => behind.ahead.has(change))) return
@@ -258,7 +261,7 @@ export class TabLeader<S extends FieldSpecs> {
 
   #changes(changes: readonly Uint8Array[], from: string): void {
     const { copy } = this.#options
-    // Once the new state is written all tabs get it, and hand over their changes again.
+    // Once the new state is written, all tabs receive it and resend their changes.
     if (copy.isEntering) return
     const known: string[] = []
     const stored: string[] = []
@@ -269,7 +272,7 @@ export class TabLeader<S extends FieldSpecs> {
       if (isSeed) copy.plant()
       const writer = this.#followers.get(from)
       const isKnown = copy.state.doc.known(actor) >= first + length - 1
-      // Changes of a tab's earlier actor are here already: the tab only asks what became of them.
+      // Changes by a tab's previous actor are already applied; the tab only needs their confirmation.
       if (writer === undefined || (writer !== actor && !isKnown && !isSeed)) continue
       if (!isKnown) {
         if (this.#takes(bytes, from)) continue
@@ -285,7 +288,7 @@ export class TabLeader<S extends FieldSpecs> {
     this.touch()
   }
 
-  /** Takes a change of a tab, and returns whether it could. */
+  /** Applies a change from another tab. Returns whether it succeeded. */
   #takes(bytes: Uint8Array, from: string): boolean {
     try {
       if (this.#options.copy.take(bytes)) return true
@@ -296,12 +299,12 @@ export class TabLeader<S extends FieldSpecs> {
     } catch (error) {
       if (!(error instanceof CoreError)) throw error
     }
-    // The tab has another past. It gets the whole state, and begins again from that.
+    // The tab's history has diverged, so send it the full state.
     this.#state(from, true)
     return false
   }
 
-  /** Sends the rest of the state to a tab that has a part of it. */
+  /** Sends a tab the changes that it is missing, or the full state if necessary. */
   #catchUp({ incarnation, known }: Follow, from: string): void {
     this.#tell()
     if (this.#options.copy.isEntering) return
@@ -328,7 +331,7 @@ export class TabLeader<S extends FieldSpecs> {
     return unwritten(this.#options.copy.state.pending)
   }
 
-  /** Sends all of the state but what is not written: that follows when it is. */
+  /** Sends the full state except for unwritten changes, which follow once they are written. */
   #state(tab: string, goesOn: boolean): void {
     this.#tell()
     const { doc, pending } = this.#options.copy.state
@@ -338,8 +341,8 @@ export class TabLeader<S extends FieldSpecs> {
   }
 
   /**
-   * The same where it cannot be written as one: it has types that are not known here, or what is not written cannot be left out any more. What
-   * the storage has leads there, too.
+   * Sends the state as read from storage. Used when no snapshot can be encoded, because the document contains unknown
+   * types or its unwritten changes can no longer be excluded.
    */
   async #stateAsStored(tab: string, goesOn: boolean): Promise<void> {
     const { copy } = this.#options
@@ -347,7 +350,7 @@ export class TabLeader<S extends FieldSpecs> {
     const { doc } = copy.state
     const known = doc.version()
     const parts = await copy.log?.parts()
-    // Where another state replaced it meanwhile, the tab has got that one.
+    // If the state was replaced in the meantime, the tab has already received the new one.
     if (name !== this.#name || !this.#followers.has(tab)) return
     const since = doc.changesSince(known)
     if (parts === undefined || since === undefined || doc !== copy.state.doc) this.#state(tab, goesOn)

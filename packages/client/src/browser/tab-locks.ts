@@ -3,7 +3,7 @@ export class TabLocks {
   protected readonly name: string
   protected readonly locks: LockManager
 
-  /** @param name of the storage. */
+  /** @param name the name of the storage. */
   constructor(name: string, locks: LockManager) {
     this.name = `joinery-tabs:${name}`
     this.locks = locks
@@ -24,7 +24,7 @@ export class TabLocks {
     })
   }
 
-  /** Asks in shared mode, so that others who only probe the lock do not count as its holders. */
+  /** Probes a lock in shared mode, so that concurrent probes do not count as holders. */
   async isFree(name: string): Promise<boolean> {
     const release = await this.hold(name, { ifAvailable: true, mode: 'shared' })
     release?.()
@@ -32,7 +32,7 @@ export class TabLocks {
   }
 }
 
-/** The topic under which tabs talk about one person's copy of a document. */
+/** Returns the bus topic for one user's copy of a document. */
 export function topicOf(scope: string, id: string): string {
   return `doc/${JSON.stringify([scope, id])}`
 }

@@ -1,6 +1,6 @@
 /**
- * What the tabs of a document tell each other. Tabs of different releases talk to each other while a page is left open over a deployment, so
- * names stay as they are.
+ * Messages between the tabs that share a document. Do not rename anything here: tabs of different releases exchange
+ * these messages when a page stays open across a deployment.
  */
 
 import type { ActorId } from '@joinery/core'
@@ -12,57 +12,57 @@ import type { ServerContact } from '../storage-provider.ts'
 /** From a tab to the document leader. */
 export type ToLeader =
   | { readonly is: 'hello' }
-  /** From now on this tab writes under this actor, and has so much. */
+  /** Registers the tab as a follower, with its actor and its version vector. */
   | {
       readonly is: 'follow'
       readonly actor: ActorId
       readonly incarnation: string
       readonly known: readonly (readonly [ActorId, number])[]
     }
-  /** @param life names the state that they belong to. */
+  /** Local changes. `life` identifies the state that they were made on. */
   | { readonly is: 'changes'; readonly life: string; readonly changes: readonly Uint8Array[] }
-  /** Edits of a state that is gone, to be parked: `durable` names them by their ids. */
+  /** Edits made on a replaced state, to be parked. The leader confirms them by id in `durable`. */
   | { readonly is: 'aside'; readonly edits: readonly ParkedEdit[] }
-  /** Changes that pages left behind when they ended. */
+  /** Changes that closed pages left in the write-ahead log. */
   | { readonly is: 'left'; readonly changes: readonly Uint8Array[] }
   | { readonly is: 'present'; readonly state: Uint8Array }
   /** A one-off event. Tabs of earlier releases ignore it. */
   | { readonly is: 'broadcast'; readonly id: string; readonly payload: Uint8Array }
   | { readonly is: 'retry' | 'discard' | 'leave' }
-  /** Ask the server whether the user has a role by now. Tabs of earlier releases ignore it. */
+  /** Asks the server whether the user has gained a role. Tabs of earlier releases ignore it. */
   | { readonly is: 'ask-role' }
-  /** Retries or discards one edit. Only where the document leader `settles`: those of earlier releases would do it for all. */
+  /** Retries or discards one edit. Sent only if the leader's status has `settles`; older ones act on all edits. */
   | { readonly is: 'retry-one' | 'discard-one'; readonly edit: string }
 
 /** From the document leader to the others. */
 export type FromLeader =
-  /** Actors that no tab writes under now, unless a lock says so. */
+  /** Actors that appear unused. The tab must still acquire an actor's lock. */
   | { readonly is: 'actors'; readonly actors: readonly ActorId[] }
-  /** The actor cannot be had after all: take another. */
+  /** The requested actor is unavailable, so the tab must choose another. */
   | { readonly is: 'taken' }
   | StateMessage
   | { readonly is: 'changes'; readonly life: string; readonly bytes: Uint8Array }
-  /** By last dot and actor. */
+  /** Confirms local (`durable`) or server (`stored`) writes. A change's name is its last counter and actor. */
   | { readonly is: 'durable' | 'stored'; readonly names: readonly string[] }
-  /** What this tab has decided about refused edits is done: the status before says what is left. */
+  /** A discard or retry request has finished. The preceding status lists the edits that are still refused. */
   | { readonly is: 'discarded'; readonly failure: string | undefined }
   | { readonly is: 'peers'; readonly peers: Peers['peers'] }
   | { readonly is: 'event'; readonly frame: EventFrame }
-  /** Whose changes are. */
+  /** Author names for the document's changes. */
   | { readonly is: 'authors'; readonly authors: readonly AuthorName[] }
   | LeaderStatus
 
 export interface StateMessage {
   readonly is: 'state'
-  /** Names the state among those that this document had. */
+  /** Identifies this state. It changes whenever the state is replaced. */
   readonly life: string
   readonly incarnation: string
-  /** The document without what the server has not stored; where this is not all of it, what the tab lacks. */
+  /** The document without the `unstored` changes or, if `anew` is false, only the changes the tab is missing. */
   readonly base: readonly Uint8Array[]
   readonly unstored: readonly Uint8Array[]
-  /** Whether this replaces what the tab has. */
+  /** Whether this message replaces the tab's state instead of extending it. */
   readonly anew: boolean
-  /** Whether the dots of the state before went into this one. */
+  /** Whether this state continues the previous one and keeps its dots. */
   readonly goesOn?: boolean
 }
 
@@ -70,19 +70,19 @@ export interface LeaderStatus {
   readonly is: 'status'
   readonly live: boolean
   readonly pending: number
-  /** The same as people count. Tabs of earlier releases do not say so. */
+  /** Like `pending`, but counted for display to users. Not sent by earlier releases. */
   readonly unsaved?: number
   readonly storedAtMs: number | undefined
   readonly refusal: { readonly code: SessionRefusal['code']; readonly message: string } | undefined
   readonly refused: readonly ParkedEdit[]
-  /** What the server lets this device do. Tabs of earlier releases do not say so. */
+  /** This device's permissions. Not sent by earlier releases. */
   readonly access?: AccessState | undefined
-  /** Tabs of earlier releases do not say so. */
+  /** Not sent by earlier releases. */
   readonly contact?: ServerContact
-  /** Why edits wait. Tabs of earlier releases do not say so. */
+  /** The reason why edits are being held back. Not sent by earlier releases. */
   readonly held?: string | undefined
-  /** Whether the document leader says `discarded`: tabs of earlier releases do not. */
+  /** Set if the leader sends `discarded` responses, which earlier releases do not. */
   readonly answers?: true
-  /** Whether it takes decisions about one edit: tabs of earlier releases do not. */
+  /** Set if the leader supports `retry-one` and `discard-one`, which earlier releases do not. */
   readonly settles?: true
 }

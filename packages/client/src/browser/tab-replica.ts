@@ -1,7 +1,7 @@
 /**
- * A document that several tabs have open. One is the document leader: it writes the document to the storage and subscribes to it at the
- * server. The others have it from there, change it at once under actors of their own, and hand over what they changed. When the document leader
- * ends, another tab takes over.
+ * A document that is open in several tabs. The document leader stores it and subscribes to it on the server. The other
+ * tabs receive it from the leader, apply edits immediately under their own actors, and forward them. When the leader
+ * closes, another tab takes over.
  */
 
 import type { ActorId, ChangeNote, FieldSpecs, SchemaDoc, Seed } from '@joinery/core'
@@ -24,7 +24,7 @@ import { TabLeader } from './tab-leader.ts'
 import type { FromLeader } from './tab-messages.ts'
 
 export interface TabReplicaOptions<S extends FieldSpecs> extends ReplicaOptions<S> {
-  /** What the page shows already (`lazy/`). The tab goes on with it like one whose document leader has gone. */
+  /** The copy that the page already shows (see `lazy/`). The tab continues like a follower that lost its leader. */
   readonly early?: { readonly lock: ActorLock; adopt(options: ReplicaOptions<S>): LocalCopy<S> } | undefined
 }
 
@@ -35,7 +35,7 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
   readonly #copy: LocalCopy<S>
   #election: LeaderElection | undefined
   #unlisten: (() => void) | undefined
-  /** Present where this tab is the document leader. */
+  /** Set only if this tab is the document leader. */
   #replica: Replica<S> | undefined
   #tabLeader: TabLeader<S> | undefined
   readonly #follower: TabFollower<S>
@@ -78,11 +78,11 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
 
   async #begin(): Promise<void> {
     const { after, context } = this.#options
-    // The handle before this one is still handing over what it changed.
+    // Wait until the previous handle has flushed its changes.
     await after
     const storage = await usableStorage(context)
     if (this.#closed) return
-    // Without a storage each tab works by itself.
+    // Without storage, each tab works independently.
     if (storage === undefined) {
       this.#copy.delegate = undefined
       return this.#lead()
@@ -102,7 +102,7 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
     return this.#follower.topic
   }
 
-  /** Closed, and nothing is left to be handed over. */
+  /** Whether the replica is closed and has no changes left to send to the leader. */
   get #isDone(): boolean {
     return this.#closed && this.#follower.writer.isEmpty
   }
@@ -200,7 +200,7 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
     if (this.#replica !== undefined) return this.#replica.saved()
     if (this.#closed) refuse('CLIENT_CLOSED', 'the document was closed')
     await this.#copy.saved()
-    // Without a refusal, all that the document leader lists is parked.
+    // If the document itself is not refused, every edit that the leader lists is a parked one.
     if (this.refusal === undefined) this.#copy.waiters.report(this.refused[0])
   }
 
@@ -237,7 +237,7 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
     const replica = this.#replica
     if (replica === undefined || this.#closed) return
     if (this.#election !== undefined) return replica.move(storage)
-    // There was no storage to share. The first tab that is elected leads from now on; the others go on by themselves.
+    // There was no shared storage until now. The first tab elected becomes leader; the others stay independent.
     await new Promise<void>((resolve) => {
       this.#election = new LeaderElection({ bus: this.#bus, topic: this.#topic, onLead: resolve, onLeader: () => {} })
     })
@@ -257,7 +257,7 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
       this.#follower.post({ is: 'leave' })
     }
     this.#tabLeader?.stopTaking()
-    // The other tabs still hear of what is written now, such as a state that has replaced theirs.
+    // Close the replica first, so that other tabs still receive its final writes, such as a replaced state.
     await this.#replica?.close()
     this.#tabLeader?.close()
     this.#unlisten?.()
@@ -284,12 +284,12 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
     this.#follower.writer.giveUp()
   }
 
-  /** The tab that led is gone, or there was none. */
+  /** Makes this tab the document leader. */
   #lead(): void {
     if (this.#isDone) return
     const isAlone = this.#election && this.#bus.isFree(`early/${this.#topic}`)
     const claim = async (actor: ActorId): Promise<boolean> => {
-      // A tab that is still loading may end, and leave edits of this actor behind, after those were looked for.
+      // Reuse the actor only if no tab is still loading: that tab could leave edits behind after recovery has run.
       const actors = (await isAlone) ? [actor] : []
       return (await this.#lock.take(actors, this.state.actor.id)) === actor
     }
@@ -315,7 +315,7 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
     this.#tellLoaded(replica.loaded)
   }
 
-  /** The other tabs have the document from here. */
+  /** Starts serving the document to the other tabs. */
   #share(replica: Replica<S>): void {
     if (this.#closed) return
     this.#tabLeader = new TabLeader<S>({

@@ -1,6 +1,6 @@
 import type { Shelf } from '../storage-provider.ts'
 
-/** Texts of one tab, which survive a reload. */
+/** Returns per-tab string storage that survives a reload. */
 export function tabShelf(name: string): Shelf {
   const key = (of: string): string => `${name}/${of}`
   return {

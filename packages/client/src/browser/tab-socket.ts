@@ -1,11 +1,11 @@
-/** Sockets that lead to the connection that all tabs share: in the tab that has it open, or here. */
+/** Virtual sockets over the connection that all tabs share, whether this tab or another one holds it. */
 import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
 import type { OpenSharedSocket } from '../storage-provider.ts'
 import type { Bus } from './bus.ts'
 import { type Port, SharedSocket } from './shared-socket.ts'
 
 type Step =
-  /** Guests `join`, which a storage tab of an earlier release ignores. */
+  /** Sessions without a credential send `join`, which storage tabs of earlier releases ignore. */
   | { readonly op: 'open' | 'join'; readonly url: string }
   | { readonly op: 'frame'; readonly bytes: Uint8Array }
   | { readonly op: 'opened' | 'close' }
@@ -13,7 +13,7 @@ type Step =
 type Said = Step & { readonly socket: number }
 
 const TOPIC = 'socket'
-/** Stands for this tab, in place of an id. */
+/** Placeholder id for this tab. */
 const HERE = ''
 const CONNECTING = 0
 const OPEN = 1
@@ -21,15 +21,15 @@ const CLOSED = 3
 
 export class TabSockets {
   readonly #bus: Bus
-  /** The connections themselves, in the storage tab, by address. */
+  /** The real connections by URL. Used only in the storage tab. */
   readonly #shared = new Map<string, SharedSocket>()
   #open: (() => SharedSocket) | undefined
-  /** The tab that has them open; undefined while that is unknown. */
+  /** The tab that holds the real connections, or undefined if not yet known. */
   #leader: string | undefined
-  /** What opens the sockets that were made until then. */
+  /** Messages queued until the leader is known. */
   readonly #early: Said[] = []
   readonly #sockets = new Map<number, (step: Step) => void>()
-  /** Sockets of all tabs, where this one has the connection. */
+  /** The virtual sockets of all tabs, if this tab holds the connection. */
   readonly #ports = new Map<string, readonly [SharedSocket, Port]>()
   readonly #watched = new Set([HERE])
   #opened = 0
@@ -42,15 +42,15 @@ export class TabSockets {
     })
   }
 
-  /** Opens sockets that share a connection. `open` makes that where this tab is the storage tab. */
+  /** Returns a factory for virtual sockets. The storage tab uses `open` to create the real connection. */
   share(open: OpenWebSocket, nowMs: () => number): OpenSharedSocket {
     this.#shared.clear()
-    // The fragment only tells one from another.
+    // The URL fragment only serves to distinguish connections.
     this.#open = () => new SharedSocket((url) => open(url.replace(/#.*/, '')), nowMs)
     return (url, isGuest) => this.#socket(url, isGuest)
   }
 
-  /** Another tab has the connection, or, undefined, this one. */
+  /** Records which tab holds the connection. Without an argument, it is this tab. */
   moved(leader: string = HERE): void {
     const before = this.#leader
     this.#leader = leader
@@ -69,7 +69,7 @@ export class TabSockets {
     }
     const take = (step: Step): void => {
       if (step.op === 'frame') {
-        // Like the platform's sockets: a buffer of its own.
+        // Give each message its own buffer, as native WebSockets do.
         if (state === OPEN) tell('message', step.bytes.slice().buffer)
       } else if (step.op === 'opened') {
         if (state !== CONNECTING) return
@@ -102,7 +102,7 @@ export class TabSockets {
     }
   }
 
-  /** To the storage tab. */
+  /** Sends a message to the storage tab. */
   #post(said: Said): void {
     if (this.#leader === undefined) this.#early.push(said)
     else if (this.#leader === HERE) this.#serve(said, HERE)
@@ -141,7 +141,7 @@ export class TabSockets {
     served?.[0].detach(served[1])
   }
 
-  /** A tab ends without a message. */
+  /** Detaches a tab's sockets when the tab closes, which it does without sending a message. */
   #watch(tab: string): void {
     if (this.#watched.has(tab)) return
     this.#watched.add(tab)

@@ -1,6 +1,6 @@
 /**
- * One store for all tabs of an origin: the storage tab has it open, the others call it there. When the storage tab goes the next one
- * opens the store. Calls without an answer are made again, or fail where they must not be made twice.
+ * One store for all tabs of an origin. The storage tab opens it and serves calls from the others. When that tab closes,
+ * its successor opens the store. Unanswered calls are then retried if idempotent, and fail otherwise.
  */
 
 import { systemHost } from '@joinery/http-client/common'
@@ -15,12 +15,12 @@ import type { EarlierTabs } from './earlier-tabs.ts'
 import { LeaderElection } from './leader-election.ts'
 
 const methods = ['head', 'log', 'snapshot', 'value', 'values', 'setValue', 'commit', 'compact', 'documents'] as const
-/** Methods that may be called twice. */
+/** Idempotent methods, which are safe to retry. */
 const repeatable: ReadonlySet<string> = new Set(methods.filter((name) => name !== 'commit' && name !== 'compact'))
 
 type Method = (typeof methods)[number]
 
-/** All that a client needs of a store. */
+/** The subset of `Store` that a client uses. */
 export type SharedStore = Pick<Store, Method | 'identity' | 'lost' | 'close'>
 
 interface Failure {
@@ -28,7 +28,7 @@ interface Failure {
   readonly message: string
 }
 
-/** What the storage tab says: which store is open, or why none is. Earlier releases do not name their format. */
+/** The storage tab's announcement: the open store, or why opening failed. Earlier releases omit `format`. */
 type News = { readonly storeId: string } | { readonly failure: Failure; readonly format?: number }
 
 interface Call {
@@ -49,11 +49,11 @@ const TOPIC = 'store'
 
 export interface TabStoreOptions {
   readonly bus: Bus
-  /** Opens the store, once the tab before has closed it. */
+  /** Opens the store once the previous storage tab has closed it. */
   readonly openStore: () => Promise<Store>
-  /** Tells which tab has the store, and with it the connection; undefined: this one. */
+  /** Called with the tab that holds the store and the connection, or with undefined for this tab. */
   readonly onLeader: (leader: string | undefined) => void
-  /** How long another tab may take to answer. */
+  /** Timeout for responses from another tab. */
   readonly answerMsMax: number
   readonly earlier?: EarlierTabs | undefined
 }
@@ -66,10 +66,10 @@ export class TabStore {
   #news: News | undefined
   #onNews: (() => void)[] = []
   readonly #waiting = new Map<number, Waiting>()
-  /** Of these, those that a tab has refused because it was about to end. */
+  /** Pending calls that a storage tab rejected because it was closing. */
   readonly #refused = new Set<number>()
   #calls = 0
-  /** Whether any tab had a store since this one began: then edits may wait for it. */
+  /** Whether any tab has had the store open since this tab started. If so, edits may be waiting for it. */
   #isNeeded = false
   #closed = false
 
@@ -90,13 +90,13 @@ export class TabStore {
         this.#leader = leader
         this.#tell(news)
         this.#askAgain()
-        // Without a store each tab works by itself.
+        // Without a store, each tab works independently.
         onLeader('failure' in news ? undefined : leader)
       },
     })
   }
 
-  /** The store that is open now. Rejects with the reason if it cannot be opened. */
+  /** Returns a proxy for the shared store. Rejects if the store cannot be opened. */
   async open(): Promise<Store> {
     const news = await this.#firstNews()
     if ('failure' in news) throw refusalOf(news.failure)
@@ -104,14 +104,14 @@ export class TabStore {
     const calls = methods.map((method) => [method, (...args: unknown[]) => this.#call(storeId, method, args)])
     return {
       ...(Object.fromEntries(calls) as Pick<Store, Method> as Store),
-      // The tab that opened it has begun another epoch where it is not.
+      // If the store was not continuous, the tab that opened it has already started a new epoch.
       identity: { storeId, continuous: true },
       lost: this.#whenAnother(storeId),
       close: () => this.close(),
     }
   }
 
-  /** The announcement of the storage tab, once that answers. Rejects when it hangs. */
+  /** Waits for the storage tab's announcement and checks that the tab responds. Rejects on timeout. */
   async #firstNews(): Promise<News> {
     const { answerMsMax, onLeader } = this.#options
     const asked = async (): Promise<News> => {
@@ -123,7 +123,7 @@ export class TabStore {
     try {
       return await withTimeout(answerMsMax, answer)
     } catch (error) {
-      // This tab is opening the store, and knows itself when to give up.
+      // This tab is opening the store itself, which has its own timeout.
       if (this.#election.leads && this.#news === undefined) return answer
       onLeader(undefined)
       throw error
@@ -137,7 +137,7 @@ export class TabStore {
     }
   }
 
-  /** @param failures how often it was tried before. */
+  /** Opens the store as the storage tab. `failures` counts the previous failed attempts. */
   async #lead(failures = 0): Promise<void> {
     const { openStore, onLeader } = this.#options
     if (this.#closed) return
@@ -152,12 +152,12 @@ export class TabStore {
       this.#announce({ storeId: store.identity.storeId })
     } catch (error) {
       const failure = failureOf(error)
-      // It may work later.
+      // The failure may be temporary, so retry with backoff.
       if (this.#isNeeded || failure.code === 'STORE_IO') {
         this.#local = undefined
         systemHost.setTimer(storageWaitMs(defaultLiveLimits, failures), () => void this.#lead(failures + 1))
       }
-      // A failure that passes at once is not announced.
+      // If the store worked before, announce a failure only after a retry has also failed.
       if (!this.#isNeeded || failures > 0) this.#announce({ failure, format: STORAGE_FORMAT })
     }
     this.#leader = undefined
@@ -198,7 +198,7 @@ export class TabStore {
     if (this.#leader !== undefined) this.#options.bus.post(TOPIC, { call, storeId, method, args }, this.#leader)
   }
 
-  /** Another tab has the store now. */
+  /** Retries or rejects the pending calls after the storage tab has changed. */
   #askAgain(): void {
     const waiting = [...this.#waiting.values()]
     this.#waiting.clear()
@@ -225,7 +225,7 @@ export class TabStore {
 
   #answered(answer: Answer): void {
     const waiting = this.#waiting.get(answer.call)
-    // The call was not made; the next storage tab gets it.
+    // The call was not executed, so it is resent to the next storage tab.
     if ('failure' in answer && answer.failure.code === 'STORE_CLOSED') {
       this.#refused.add(answer.call)
       return
@@ -235,7 +235,7 @@ export class TabStore {
     else waiting?.resolve(answer.value)
   }
 
-  /** Another tab opens it then. */
+  /** Closes the store and lets another tab take over. */
   async close(): Promise<void> {
     if (this.#closed) return
     this.#closed = true
@@ -255,15 +255,15 @@ async function begun(store: Store): Promise<void> {
   try {
     if ((await boundValue(store, EPOCH_NAME)) === undefined) await setBoundValue(store, EPOCH_NAME, randomName())
   } catch (error) {
-    // Else it could not be opened again.
+    // Close the store, or it could not be opened again.
     await store.close().catch(() => {
-      // The error that is thrown below is the cause.
+      // The original error is rethrown below.
     })
     throw error
   }
 }
 
-/** A failure in the form in which other tabs get it: only codes and texts arrive there. */
+/** Reduces an error to its code and message, so that it can be posted to other tabs. */
 function failureOf(error: unknown): Failure {
   const { code, message } = error instanceof StoreError ? error : new StoreError('STORE_IO', String(error))
   return { code, message }

@@ -1,17 +1,17 @@
 /**
- * A text of a document in an input or textarea. What is typed becomes the smallest edit of the text, what others write appears
- * around the caret and the selection, which stay with their neighbours. While a word is being composed (input methods for Chinese,
- * Japanese, accents) the field is left alone: both sides meet when the composition ends.
+ * Binds a document text to an input or textarea. Typing produces minimal edits, and remote edits preserve the caret and
+ * selection. During IME composition (Chinese, Japanese, accents) the field is not updated; local and remote edits are
+ * merged when the composition ends.
  */
 import type { FieldSpecs, Fields, Text } from '@joinery/core'
 import type { LiveDoc } from '../document-types.ts'
 import { applied, type Edit, editBetween, moved, rebased } from './text-edit.ts'
 import { type Field, fieldOf, type TextElement } from './text-field.ts'
 
-/** What a field needs of a text. */
+/** The `Text` methods that the binding needs. */
 export type BoundText = Pick<Text, 'cursorAt' | 'delete' | 'insert' | 'resolveCursor' | 'toString'>
 
-/** A selection as positions that stay with their neighbours, for the others: `text.resolveCursor` tells where it is. */
+/** A selection as stable cursors, for sharing with peers. `text.resolveCursor` converts them to offsets. */
 export interface TextSelection {
   readonly anchor: string
   readonly head: string
@@ -19,23 +19,23 @@ export interface TextSelection {
 
 export interface TextOptions {
   /**
-   * Calls back when the caret or selection is elsewhere, with positions that stay with their neighbours, to be sent as
-   * presence; undefined when the field has lost the focus.
+   * Called when the caret or selection moves, with stable cursors that can be sent as presence. Called with undefined
+   * when the field loses focus.
    */
   readonly onSelect?: (selection: TextSelection | undefined) => void
 }
 
-/** Both ends of the selection, first one first: where they are in the field, and as cursors of the text. */
+/** The start and end of the selection, as offsets (`at`) and as text cursors. */
 interface Caret {
   readonly at: string
   readonly cursors: readonly string[]
 }
 
 /**
- * Binds a text to an input or textarea, until the function that this returns is called. In React use `useText`.
+ * Binds a text to an input or textarea, and returns a function that unbinds it. In React, use `useText`.
  *
- * @param doc is ready: before that it cannot be written to.
- * @param select finds the text in the document, or answers undefined while there is none.
+ * @param doc must be ready, since it is not writable before that.
+ * @param select returns the text in the document, or undefined if it does not exist.
  */
 export function bindText<S extends FieldSpecs>(
   element: TextElement,
@@ -47,13 +47,13 @@ export function bindText<S extends FieldSpecs>(
   const read = (): string => `${text() ?? ''}`
   const field = fieldOf(element, read())
   let caret: Caret | undefined
-  /** What others wrote while a word is being composed. */
+  /** Remote edits received during IME composition. Undefined when not composing. */
   let missed: Edit[] | undefined
-  /** What is typed here is in the field already, unless others wrote meanwhile. */
+  /** True while writing a local edit that the field already shows, so that no refresh is needed. */
   let isTyping = false
 
   const selected = (): void => {
-    // What is being composed is not in the text yet.
+    // Skip during IME composition: the composed characters are not in the text yet.
     if (missed || element.ownerDocument.activeElement !== element) return
     caret = caretIn(field, text())
     if (!caret) return
@@ -106,7 +106,7 @@ export function bindText<S extends FieldSpecs>(
     listen(element, 'beforeinput', (event) => {
       const [, step] = (event as InputEvent).inputType.split('history')
       if (!step) return
-      // The field does not show yet what others wrote.
+      // Use the document's undo history: the field's native one does not know about remote edits.
       event.preventDefault()
       doc.undo[step === 'Undo' ? 'undo' : 'redo']()
     }),
@@ -135,17 +135,17 @@ function writeInto(text: BoundText | undefined, { removals, insertion }: ReturnT
 function caretIn({ selection, text: { length } }: Field, text: BoundText | undefined): Caret | undefined {
   if (!text || !selection) return undefined
   const [first = 0, second = 0] = selection.map((at) => Math.min(at, length))
-  // A caret stays behind what was typed last, a selection grows by nothing that is written at its ends.
+  // A caret sticks to the preceding character. A selection does not grow when text is inserted at its ends.
   const cursors = [text.cursorAt(first, first === second ? 'former' : 'following'), text.cursorAt(second, 'former')]
   return { at: `${selection}`, cursors }
 }
 
-/** Where the ends of the selection are in the text that takes the place of this one. */
+/** Maps the selection from the field's current text to `next`. */
 function stay({ selection, text: before }: Field, next: string, caret: Caret | undefined, text: BoundText | undefined) {
   try {
     if (text && caret?.at === `${selection}`) return caret.cursors.map((cursor) => text.resolveCursor(cursor))
   } catch {
-    // Its neighbours belong to a state that was replaced.
+    // The cursors belong to a replaced state. Fall back to a diff.
   }
   const edit = editBetween(before, next)
   return edit && selection?.map((at) => moved(at, edit))

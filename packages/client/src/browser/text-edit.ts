@@ -1,4 +1,4 @@
-/** One stretch of a text that became another: what typing, pasting, deleting and correcting amount to. */
+/** The replacement of one range of text. Typing, pasting, deleting and autocorrection all reduce to this. */
 
 export interface Edit {
   readonly at: number
@@ -7,20 +7,20 @@ export interface Edit {
 }
 
 /**
- * What leads from one text to another; undefined when they are equal. Never cuts a surrogate pair.
+ * Returns the edit that turns `before` into `after`, or undefined if they are equal. Never splits a surrogate pair.
  *
- * @param caret where it stands in the second text, which tells apart what looks alike: what is behind it was there before.
+ * @param caret the caret offset in `after`. It resolves ambiguous diffs: text after the caret is presumed unchanged.
  */
 export function editBetween(before: string, after: string, caret: number = after.length): Edit | undefined {
   if (before === after) return undefined
   const shorter = Math.min(before.length, after.length)
-  // Mostly the texts differ only at the caret, which is quick to check.
+  // Fast path: the texts usually differ only at the caret.
   let suffix = Math.min(shorter, after.length - caret)
   if (!before.endsWith(after.slice(after.length - suffix))) suffix = 0
   let prefix = shorter - suffix
   if (!before.startsWith(after.slice(0, prefix))) prefix = 0
   while (prefix < shorter - suffix && before[prefix] === after[prefix]) prefix += 1
-  // The caret may be elsewhere than where the text changed.
+  // The change is not necessarily at the caret.
   while (suffix < shorter - prefix && before.at(-1 - suffix) === after.at(-1 - suffix)) suffix += 1
   if (isInPair(before, prefix)) prefix -= 1
   if (isInPair(before, before.length - suffix)) suffix -= 1
@@ -28,7 +28,7 @@ export function editBetween(before: string, after: string, caret: number = after
   return {
     at: prefix,
     removed,
-    // A text cannot hold half of a pair.
+    // Replace lone surrogates, which a text cannot store.
     inserted: after.slice(prefix, after.length - suffix).replace(/\p{Surrogate}/gu, '\ufffd'),
   }
 }
@@ -42,19 +42,19 @@ export function applied(text: string, { at, removed, inserted }: Edit): string {
   return text.slice(0, at) + inserted + text.slice(at + removed)
 }
 
-/** Where a position is after an edit; one inside of what was removed is where that was. */
+/** Maps a position through an edit. A position inside the removed range moves to its start. */
 export function moved(position: number, { at, removed, inserted }: Edit): number {
   if (position <= at) return position
   return position < at + removed ? at : position + inserted.length - removed
 }
 
-/** The same removal and insertion in a text that others have edited: removals from the back, so that each can be done as it stands. */
+/** Rebases an edit over concurrent edits. Removals are ordered last to first, so that their offsets stay valid. */
 export function rebased(edit: Edit, over: readonly Edit[]): { readonly removals: Edit[]; readonly insertion: Edit } {
   let units = Array.from({ length: edit.removed }, (_, i) => edit.at + i)
   let { at } = edit
   for (const other of over) {
     const isLeft = (unit: number): boolean => unit < other.at || unit >= other.at + other.removed
-    // Units shift by what others inserted before them.
+    // Shift each remaining character past the concurrent edit.
     units = units.filter(isLeft).map((unit) => moved(unit + 1, other) - 1)
     at = moved(at, other)
   }

@@ -5,13 +5,13 @@ import { applied, type Edit } from './text-edit.ts'
 export type TextElement = HTMLInputElement | HTMLTextAreaElement
 
 export interface Field {
-  /** The text, as the field was last told or has told. */
+  /** The text as of the last call to `show` or `typed`. */
   readonly text: string
-  /** Both ends, as positions in the text; undefined where a field has no selection. */
+  /** Selection start and end as offsets in the text. Undefined if the element does not support selection. */
   readonly selection: readonly number[] | undefined
-  /** Shows another text, with its selection at these positions. */
+  /** Displays `text` and optionally sets the selection. */
   show(text: string, selection?: readonly number[]): void
-  /** What was typed since, as an edit of the text. */
+  /** Returns the user's input since the last `show` or `typed` call, as an edit of the text. */
   typed(): Edit | undefined
 }
 

@@ -1,4 +1,4 @@
-/** One connection of a client: asks for the key, connects, and connects again with another key when the server no longer accepts it. */
+/** One client connection. Obtains a key, connects, and reconnects with a new key if the server rejects it. */
 import { encodeUtf8 } from '@joinery/core'
 import type { Host } from '@joinery/http-client/common'
 import { ClientError } from '@joinery/http-client/common'
@@ -19,7 +19,7 @@ export interface ConnectionOptions {
   readonly auth: string | AskKey | undefined
   readonly host: Host
   readonly limits: LiveLimits
-  /** The key that the next greeting sends. */
+  /** Returns the key to send in the next handshake. */
   readonly key: () => string
   readonly onKey: (key: string) => void
   readonly onChange: () => void
@@ -28,17 +28,17 @@ export interface ConnectionOptions {
 export class Connection {
   readonly #options: ConnectionOptions
   #socket: WebSocketConnection | undefined
-  /** Takes the place of the socket while `auth` gives no key. */
+  /** Another tab's connection, used instead of `#socket` while `auth` provides no key. */
   #guest: WebSocketConnection | undefined
   #cancelRetry: (() => void) | undefined
   #failed = false
   #attempts = 0
   #asking = false
   #closed = false
-  /** Why the present connection fails, where the platform said so. */
+  /** The cause of the current connection failure, if the platform reported one. */
   #cause: unknown
   #renewal: Renewal | undefined
-  /** Whom the server has named since `auth` was last asked. A connection that tabs share may be somebody else's. */
+  /** Users the server has reported since the last `auth` call. A shared connection may belong to another user. */
   readonly #named = new Set<string | undefined>()
   #refusedKey: string | undefined
   /** Why this client has no connection of its own. */
@@ -54,9 +54,9 @@ export class Connection {
     return this.#failed ? 'offline' : 'connecting'
   }
 
-  /** The session was connected or disconnected. */
+  /** Called when the session connects or disconnects. */
   changed(): void {
-    // A guest keeps its error, and `auth` is asked again as before.
+    // While borrowing another tab's connection, keep the error and continue retrying `auth`.
     if (!this.#guest) this.#react()
     this.#options.onChange()
   }
@@ -73,7 +73,7 @@ export class Connection {
       this.#failed = true
       this.#renewal?.stop()
       const failure = this.#failure()
-      // Of tabs that share an attempt, only one gets the refusal.
+      // When tabs share a connection attempt, only one of them receives the refusal.
       if (session.goodbye || key() !== this.#refusedKey) this.error = failure
       const isRefused = this.error?.code === 'CLIENT_UNAUTHENTICATED'
       this.#refusedKey = isRefused ? key() : undefined
@@ -81,12 +81,12 @@ export class Connection {
     }
   }
 
-  /** Replaces the token before it ends. Where that code cannot be loaded, the next connection gets the next token. */
+  /** Schedules renewal of the token before it expires. The renewal code is loaded on demand. */
   async #renew(auth: AskKey): Promise<void> {
     const { session, key } = this.#options
     if ((session.welcome?.version ?? 0) < protocolVersions.shortening) return
     const code = await import('./renewal.ts').catch(() => {
-      // Without renewal the session ends with its token, and the next connection gets a new one.
+      // Without renewal, the session ends when its token expires, and the next connection gets a new one.
       return undefined
     })
     if (code === undefined || this.#closed || !session.online) return
@@ -99,7 +99,7 @@ export class Connection {
     this.#renewal.begin(key())
   }
 
-  /** Sends a renewed token. One that is too long for this session needs another connection, which may report why. */
+  /** Sends a renewed token. If it is too long for this session, reconnects, which either works or reports why. */
   #replace(credential: string): void {
     const { session, onKey } = this.#options
     if (bytesOf(credential) > session.credentialBytesMax) this.again()
@@ -109,7 +109,7 @@ export class Connection {
     }
   }
 
-  /** Why there is no connection. */
+  /** Returns an error that explains why the connection failed. */
   #failure(): ClientError {
     const { session, url, key } = this.#options
     const { code, message } = session.goodbye ?? {}
@@ -132,15 +132,15 @@ export class Connection {
     )
   }
 
-  /** The connection fails for this reason. */
+  /** Records the cause of a connection failure. */
   failed(cause: unknown): void {
     this.#cause = cause
   }
 
-  /** Tries now instead of waiting, and checks whether an open connection still works. */
+  /** Reconnects without waiting for the backoff, or probes the connection if it is open. */
   now(): void {
     if (this.#closed) return
-    // An attempt in progress may have asked for its key too early. If it is refused, the next one follows at once.
+    // Reset the backoff: an attempt in progress may use a stale key, and should then be retried immediately.
     this.#attempts = 0
     if (this.#guest) this.joinAsGuest()
     const { session } = this.#options
@@ -149,7 +149,7 @@ export class Connection {
     else this.#socket.retryNow()
   }
 
-  /** Uses the connection of another tab while there is no key, since other tabs may wait for documents that this one leads. */
+  /** Borrows another tab's connection while there is no key: other tabs may need documents that this tab leads. */
   joinAsGuest(): void {
     const { tabs, session } = this.#options
     if (tabs && !this.#socket && !this.#closed && !session.online) this.#guest = this.#open(true)
@@ -174,7 +174,7 @@ export class Connection {
     this.#guest?.close()
   }
 
-  /** Ends the present connection, and makes another. */
+  /** Closes the current connection and opens a new one. */
   again(): void {
     this.#cancelRetry?.()
     this.#cancelRetry = undefined
@@ -183,7 +183,7 @@ export class Connection {
     void this.#connect()
   }
 
-  /** Waits between attempts with a server that accepts no key. */
+  /** Schedules a reconnect with a fresh key, backing off after repeated failures. */
   #askLater(): void {
     const waitMs = this.#attempts === 0 ? 0 : connectWaitMs(this.#options, this.#attempts)
     this.#attempts += 1

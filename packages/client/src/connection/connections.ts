@@ -1,4 +1,4 @@
-/** The connections of a client. One carries a limited number of documents; further ones are opened when it is full. */
+/** A client's connection pool. Each connection carries a limited number of documents; more are opened as needed. */
 import type { Host } from '@joinery/http-client/common'
 import { type Listed, type Scheduler, SyncSession } from '@joinery/sync'
 import type { WebSocketLike } from '@joinery/transport/websocket'
@@ -12,20 +12,20 @@ import { Credentials } from './credentials.ts'
 export interface ConnectionsOptions extends Pick<ClientOptions, 'url' | 'tenant' | 'nodeId' | 'auth' | 'compression'> {
   readonly host: Host
   readonly limits: LiveLimits
-  /** The platform's by default. */
+  /** Defaults to the platform's WebSocket. */
   readonly openSocket: ((url: string, connection: number, isGuest?: boolean) => WebSocketLike) | undefined
   readonly tabs: Tabs | undefined
-  /** The only person whom the client is for, if it has one. */
+  /** The user that the client is restricted to, if any. */
   readonly subject: string | undefined
-  /** The server sent its time, microseconds since 1970. */
+  /** Called with the server's time, in microseconds since 1970. */
   readonly onTime: (micros: number) => void
   /**
-   * The server said who a client without a `subject` is. Nothing was sent in that name yet.
-   * If it returns a promise, the session waits for that, and it is called again.
+   * Called when the server identifies the user of a client without a fixed `subject`, before anything is sent as that
+   * user. If it returns a promise, the session awaits it and then calls it again.
    */
   readonly onSubject: (subject: string) => Promise<void> | undefined
   readonly onChange: () => void
-  /** The server says which documents the client may open. */
+  /** Called when the server lists the documents that the client may open. */
   readonly onListed: (listed: Listed) => void
 }
 
@@ -41,7 +41,7 @@ export class Connections {
   #attempted: (() => void) | undefined
   readonly first: Line
   readonly credentials: Credentials
-  /** The option, with a function that is repeated if it does not settle. */
+  /** The `auth` option. A function is wrapped so that it is called again if it does not settle. */
   readonly auth: ClientOptions['auth']
   /** Resolves when the first attempt to connect has succeeded or failed, or the client is closed. */
   readonly firstAttempt: Promise<void> = new Promise((resolve) => {
@@ -49,7 +49,7 @@ export class Connections {
   })
   /** The key that was used last. */
   key = ''
-  /** Whom the client is for: its `user`, or else whom the server named last for the first connection. */
+  /** The client's `user` option, or else the user that the server last reported on the first connection. */
   subject: string | undefined
 
   constructor(options: ConnectionsOptions) {
@@ -65,13 +65,13 @@ export class Connections {
     })
     this.auth = typeof auth === 'function' ? () => this.credentials.ask(auth) : auth
     this.first = this.#open()
-    // This tab may lead documents that the other one waits for.
+    // Reconnect when another tab comes online: it may be waiting for documents that this tab leads.
     this.#tellOnline = options.tabs?.onOnline?.(() => {
       for (const { session, connection } of this.#lines) if (!session.online) connection.now()
     })
   }
 
-  /** The session to use where this one is full; undefined when there are as many connections as allowed. */
+  /** Returns the session after `full`, opening it if necessary, or undefined at the connection limit. */
   after(full: Session): SyncSession | undefined {
     const next = this.#lines.findIndex(({ session }) => session === full) + 1
     if (next === this.#options.limits.connectionsMax) return undefined
@@ -89,7 +89,7 @@ export class Connections {
     for (const { connection } of this.#lines) connection.close()
   }
 
-  /** Only the first connection can change the person. The others follow it, so that all are of one person. */
+  /** Only the first connection can switch users. The others then reconnect, so that all have the same user. */
   #subjectFor(line: number, named: string): string | Promise<void> | undefined {
     if (line === 0 && this.#options.subject === undefined && named !== this.subject) {
       const later = this.#options.onSubject(named)

@@ -6,7 +6,7 @@ import { ClientError } from '@joinery/http-client/common'
 import type { AskKey } from '../client-types.ts'
 import type { ClientContext } from '../context.ts'
 
-/** Each wait for a call is twice as long as the one before, up to this multiple of the first. */
+/** The timeout doubles with each repeated call, up to this multiple of `authTimeoutMs`. */
 const WAIT_FACTOR_MAX = 8
 
 interface CredentialsOptions extends Pick<ClientContext, 'host' | 'limits'> {
@@ -18,9 +18,9 @@ export class Credentials {
   readonly #onOverdue: () => void
   #answer: Promise<string> | undefined
   #cancel: (() => void) | undefined
-  /** Calls `auth` again; present while an answer is overdue. */
+  /** Calls `auth` again. Set only while its result is overdue. */
   again: (() => void) | undefined
-  /** Present while an answer is overdue. */
+  /** Set only while the result of `auth` is overdue. */
   error: ClientError | undefined
 
   constructor(options: CredentialsOptions, onOverdue: () => void) {

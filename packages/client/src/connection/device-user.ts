@@ -1,6 +1,6 @@
 /**
- * Who uses the device, as the server says with each connection. Each person has copies, actors and unsent edits of
- * their own in the storage. The first person has what was there before anybody was known.
+ * Tracks the device's user, as reported by the server on each connection. Each user has separate documents, actors and
+ * unsent edits in the storage. Data stored before any user was known belongs to the first user.
  */
 import type { Store } from '@joinery/sync'
 import { userName } from '../local/records.ts'
@@ -10,22 +10,22 @@ interface Users {
   readonly last: string
 }
 
-/** The time from one person's sign-in to the next one's. */
+/** The period from one user's sign-in until another user signs in. */
 export interface Turn {
-  /** Undefined until the application, the storage or the server has named anybody. */
+  /** Undefined until the application, the storage or the server has identified the user. */
   person: string | undefined
   isOver?: true
 }
 
 export interface DeviceUserOptions {
   readonly tenant: string
-  /** Who uses the device, if the application knows before the server does. */
+  /** The user, if the application knows it before connecting. */
   readonly subject: string | undefined
   /** Repeats a write until it succeeds, and reports its failures. Rejects once the client is closed. */
   readonly persist: (write: () => Promise<void>) => Promise<void>
-  /** Keeps other tabs from the record until the returned function is called. */
+  /** Locks the stored user record against other tabs. Resolves to a function that unlocks it. */
   readonly lock: () => Promise<() => void> | undefined
-  /** Another turn has begun. */
+  /** Called when a different user signs in. */
   readonly onTurn: () => void
 }
 
@@ -33,7 +33,7 @@ export class DeviceUser {
   readonly #options: DeviceUserOptions
   #store: Store | undefined
   #first: string | undefined
-  /** Whether the storage is in use, and had no record of anybody when it was opened. */
+  /** Whether the storage is in use and had no recorded user when it was opened. */
   #isUnclaimed = false
   turn: Turn
 
@@ -43,29 +43,29 @@ export class DeviceUser {
     this.turn = { person: options.subject }
   }
 
-  /** Names what the storage has for a person, in place of the tenant. No tenant has a line break in its name. */
+  /** Returns a user's storage scope, used in place of the tenant. Tenant names cannot contain a line break. */
   scopeOf({ person }: Turn): string {
     const { tenant } = this.#options
     return person === undefined || person === this.#first ? tenant : `${tenant}\n${person}`
   }
 
-  /** Reads who used the device first and, unless the person is known already, who used it last. */
+  /** Loads the device's first user and, unless the current user is known, resumes as the last one. */
   async resume(store: Store): Promise<void> {
     this.#store = store
     const stored = await this.read(store)
     this.turn.person ??= stored?.last
     this.#isUnclaimed = this.turn.person === undefined
     if (this.turn.person === stored?.last) return
-    // Before any document is read: another tab may be about to give the first scope to somebody else.
+    // Write before any document is read: another tab may be about to assign the first scope to another user.
     await this.#write().catch(() => {
-      // Repeated in the background, which reports the failure.
+      // Retry in the background, where failures are reported.
       this.#keep()
     })
   }
 
   /**
-   * The server says who it is. Ordinary keys do not say who uses them.
-   * Returns a promise if it is not known yet whose the open documents are. Call it again when that has resolved.
+   * Sets the user reported by the server; `subject` is empty for plain API keys. Returns a promise if the owner of the
+   * open documents is not known yet. In that case, call this method again once it resolves.
    */
   is(subject: string): Promise<void> | undefined {
     const { turn } = this
@@ -81,26 +81,26 @@ export class DeviceUser {
     this.#keep()
   }
 
-  /** The open documents are the first person's, who may have signed in in another tab meanwhile. */
+  /** Assigns the open documents to the first user, who may have signed in through another tab meanwhile. */
   async #claim(subject: string): Promise<void> {
     await this.#write(subject).catch(() => {
-      // Repeated in the background, which reports the failure.
+      // Retry in the background, where failures are reported.
       this.#keep()
     })
     this.#isUnclaimed = false
     this.turn.person ??= this.#first
   }
 
-  /** Without the record, the next client would give this person's documents and unsent edits to somebody else. */
+  /** Persists the user record. Without it, the next client would give this user's data to someone else. */
   #keep(): void {
     this.#options
       .persist(() => this.#write())
       .catch(() => {
-        // The client was closed, and with it the storage.
+        // The client and its storage were closed.
       })
   }
 
-  /** Reads the record, which says whose the first scope is. */
+  /** Reads the stored record of the device's first and last user. */
   async read(store: Pick<Store, 'value'>): Promise<Users | undefined> {
     const text = await store.value(userName(this.#options.tenant))
     if (text === undefined) return undefined

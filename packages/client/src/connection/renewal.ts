@@ -1,12 +1,12 @@
 /**
- * Replaces a token before it ends, so that the session goes on. Pages load this when they need it, so it imports nothing: what it shared with the
- * rest would make that larger.
+ * Renews a token before it expires, to keep the session alive. This module is loaded on demand and has no runtime
+ * imports, because shared code would enlarge the main bundle.
  */
 import type { Host } from '@joinery/http-client/common'
 import type { SyncSession } from '@joinery/sync'
 import type { AskKey } from '../client-types.ts'
 
-/** The part of a token's life after which it is replaced. */
+/** The fraction of a token's lifetime after which it is renewed. */
 const RENEWED_AT = 0.8
 /** The longest time that a timer can wait. */
 const TIMER_MS_MAX = 2 ** 31 - 1
@@ -15,7 +15,7 @@ export interface RenewalOptions {
   readonly auth: AskKey
   readonly session: SyncSession
   readonly host: Host
-  /** The time before an attempt that follows so many others. */
+  /** Returns the backoff delay after the given number of attempts. */
   readonly waitMs: (attempts: number) => number
   /** Sends a new token to the server. */
   readonly onToken: (token: string) => void
@@ -23,7 +23,7 @@ export interface RenewalOptions {
 
 export class Renewal {
   readonly #options: RenewalOptions
-  /** Attempts since there was a new token. */
+  /** Attempts since the last new token. */
   #attempts = 0
   #cancel: (() => void) | undefined
 
@@ -31,7 +31,7 @@ export class Renewal {
     this.#options = options
   }
 
-  /** The server has greeted a client with this credential. */
+  /** Schedules renewal of `key`, which the server has just accepted. */
   begin(key: string): void {
     this.stop()
     const { host, session } = this.#options
@@ -46,7 +46,7 @@ export class Renewal {
     this.#attempts = 0
   }
 
-  /** @param serverMs the server's clock, by which tokens end. */
+  /** @param serverMs returns the server's time, which determines when tokens expire. */
   #await(key: string, serverMs: () => number): void {
     const { host } = this.#options
     const dueMs = renewalMs(key, serverMs())
@@ -54,7 +54,7 @@ export class Renewal {
     let waitMs = dueMs - serverMs()
     if (waitMs > 0) this.#attempts = 0
     else {
-      // The sign-in service answers the same token until it has ended, or cannot be reached.
+      // Back off: the sign-in service is unreachable, or returns the same token until it expires.
       waitMs = this.#attempts === 0 ? 0 : this.#options.waitMs(this.#attempts)
       this.#attempts += 1
     }
@@ -64,7 +64,7 @@ export class Renewal {
     this.#cancel = cancel
   }
 
-  /** Resolves to the token that the session has from now on. */
+  /** Calls `auth` and resolves to the new token, or to `before` if there is none. */
   async #ask(before: string): Promise<string> {
     const { auth, session, onToken } = this.#options
     try {
@@ -80,7 +80,7 @@ export class Renewal {
   }
 }
 
-/** When a token has to be replaced, in milliseconds since 1970; undefined for credentials that do not say when they end, such as API keys. */
+/** Returns when to renew a token, in Unix milliseconds. Undefined for credentials without expiry, like API keys. */
 export function renewalMs(credential: string, nowMs: number): number | undefined {
   try {
     const claims = (credential.split('.')[1] ?? '').replaceAll('-', '+').replaceAll('_', '/')

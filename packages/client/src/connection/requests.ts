@@ -1,4 +1,4 @@
-/** The HTTP requests of a client, beside its sessions. Pages load this when they need it. */
+/** The client's HTTP requests. Loaded on demand in browsers. */
 import { ClientError, systemFetch } from '@joinery/http-client/common'
 import {
   type DocumentRequestOptions,
@@ -18,7 +18,7 @@ interface Sender {
   readonly options: ClientOptions
   readonly context: ClientContext
   readonly connections: Connections
-  /** Who was signed in when the request was made. */
+  /** The user who was signed in when the request was made. */
   readonly subject: string | undefined
 }
 

@@ -1,6 +1,6 @@
 /**
- * The server's time, as far as it is known: the clock of the device, corrected where the server's differs by more than a slow network
- * explains. The correction is stored, so that edits before the next connection get believable times.
+ * Estimates the server's time: the device clock, plus an offset if the two differ by more than network latency can
+ * explain. The offset is stored, so that edits made before the next connection get plausible timestamps.
  */
 
 import type { Host } from '@joinery/http-client/common'
@@ -30,18 +30,18 @@ export class ServerClock {
     return this.#known || this.#hadContact
   }
 
-  /** By how much the clock was wrong when it was first compared with the server's: what was changed before that has such times. */
+  /** The offset measured at first contact with the server. Earlier changes have timestamps that are off by it. */
   get firstOffsetMs(): number {
     return this.#firstOffsetMs
   }
 
-  /** Reads the correction from this store, and keeps it there from now on. */
+  /** Loads the offset from `store` and saves future offsets there. */
   resume(store: Store): Promise<void> {
     this.#store = store
     return this.read(store)
   }
 
-  /** Reads the stored correction, unless the server was faster. */
+  /** Loads the stored offset, unless the server's time has already been received. */
   async read(store: Pick<Store, 'value'>): Promise<void> {
     const kept = await store.value(CLOCK_NAME)
     this.#hadContact = kept !== NO_CONTACT
@@ -50,26 +50,26 @@ export class ServerClock {
     else if (this.#hadContact) this.#offsetMs = Number(kept ?? 0)
   }
 
-  /** Takes the server's time, microseconds since 1970. */
+  /** Updates the offset from the server's time, given in microseconds since 1970. */
   observe(serverMicros: number): void {
     const apart = Math.round(serverMicros / 1000 - this.#host.nowMs())
     const offsetMs = Math.abs(apart) <= this.#toleranceMs ? 0 : apart
     const isFirst = !this.isKnown
     this.#known = true
     if (isFirst) this.#firstOffsetMs = offsetMs
-    // Differences within the time that frames travel do not count.
+    // Ignore differences that network latency can explain.
     const isSame =
       Math.abs(offsetMs - this.#offsetMs) <= this.#toleranceMs && (offsetMs === 0) === (this.#offsetMs === 0)
     if (!isSame) this.#offsetMs = offsetMs
     if (!isSame || isFirst) this.#keep()
   }
 
-  /** A correction that is lost is made again at the next connection. */
+  /** Saves the offset on a best-effort basis. */
   #keep(): void {
     const store = this.#store
     if (store === undefined) return
     const first = this.#firstOffsetMs === 0 ? undefined : String(this.#firstOffsetMs)
-    // In this order: the second value says that the first one is valid.
+    // Order matters: the second value marks the first as valid.
     store
       .setValue(FIRST_OFFSET_NAME, first)
       .then(() => store.setValue(CLOCK_NAME, String(this.#offsetMs)))

@@ -1,4 +1,4 @@
-/** One attempt to send a file, and what its outcome makes of the file's record. */
+/** One attempt to upload a file, which records its outcome in the file's record. */
 import { ClientError } from '@joinery/http-client/common'
 import type { ClientParts } from '../parts.ts'
 import { missingDocument, readRefusal } from './missing-document.ts'
@@ -11,7 +11,7 @@ export interface Pending extends KeptFile {
   readonly upload: PendingUpload
 }
 
-/** Why a file has to wait, and a name that it shares with the files that wait for the same. */
+/** Why an upload is delayed. Files that wait for the same condition share a `cause` key. */
 export interface Wait {
   readonly reason: ClientError
   readonly cause: string
@@ -33,7 +33,7 @@ export class Attempt {
     this.#with = parts
   }
 
-  /** Records that the server has the file or has refused it, or returns why it has to wait. Rejects otherwise. */
+  /** Uploads the file and records success or refusal, or returns why it must wait. Rejects on other errors. */
   async run(): Promise<Wait | undefined> {
     const { parts, transfer } = this.#with
     transfer.requireOnline()
@@ -56,13 +56,13 @@ export class Attempt {
       const reason = origin === undefined ? await missingDocument(parts, transfer, file) : undefined
       return reason && { reason, cause: file.document }
     }
-    // Whoever creates the document first would get a file that is sent ahead of it.
+    // Never upload before the document exists: whoever created it first would get the file.
     const before = await missing()
     if (before) return before
     const send = () => sendFile(file, { ...this.#with, origin })
     const state = await send()
     if (state === undefined && !file.upload.isAgain) throw new ClientError('CLIENT_REFUSED', LOST)
-    // The server has had the file, so this was only a cached copy.
+    // The file was uploaded before, so only a cached copy has been lost.
     if (state === undefined) return void (await ledger.remove(file, (kept) => this.#isCurrent(kept)))
     if (state.incarnation === undefined && origin === undefined) {
       const after = await missing()
@@ -80,7 +80,7 @@ export class Attempt {
     return this.#settle({ upload: { ...this.#file.upload, refusal: { message, problem } } })
   }
 
-  /** Nobody decides about a file that is sent again, so it waits until the server takes it or its document has ended. */
+  /** Handles a refused re-upload. No user decides on it, so it waits until accepted or its document is gone. */
   async #refusedAgain(refusal: ClientError): Promise<Wait | undefined> {
     const { parts, transfer } = this.#with
     const code = refusal.problem?.code
@@ -96,7 +96,7 @@ export class Attempt {
     return { reason, cause: isAboutDocument ? JSON.stringify([file.document, this.#origin]) : nameOfKey(file) }
   }
 
-  /** The file may have been added again meanwhile. */
+  /** Returns false if the record no longer describes this upload, as when the file was added again. */
   #isCurrent({ upload }: KeptFile): boolean {
     return upload?.addedMs === this.#file.upload.addedMs && upload.isAgain === this.#file.upload.isAgain
   }

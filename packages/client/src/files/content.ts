@@ -1,4 +1,4 @@
-/** Hashes and types of files. */
+/** Hashing, MIME type filtering and validation of files. */
 import { sha256 } from '@joinery/core/sha256'
 import { refuse } from '@joinery/http-client/common'
 import type { FileContent, FileValue } from './types.ts'
@@ -7,7 +7,7 @@ interface Platform {
   readonly crypto?: { readonly subtle?: { digest(name: 'SHA-256', bytes: Uint8Array): Promise<ArrayBuffer> } }
 }
 
-/** SHA-256, hexadecimal. Pages that are not secure have no `crypto.subtle`. */
+/** Returns the SHA-256 hash in hex. Uses a JavaScript fallback in insecure contexts, which lack `crypto.subtle`. */
 export async function hashOf(content: Blob | ArrayBuffer): Promise<string> {
   const bytes = new Uint8Array('arrayBuffer' in content ? await content.arrayBuffer() : content)
   const { subtle } = (globalThis as Platform).crypto ?? {}
@@ -15,18 +15,18 @@ export async function hashOf(content: Blob | ArrayBuffer): Promise<string> {
   return Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('')
 }
 
-/** Types that browsers show without running anything in them. */
+/** MIME types that browsers display without running scripts. */
 const SHOWN =
   /^(image\/(a?png|jpeg|gif|webp|avif|bmp|hei[cf](-sequence)?|jxl|tiff)|(audio|video)\/[\w.+-]+|text\/plain|application\/(pdf|ogg))$/
 
-/** No value has a slash: browsers read a type as a list, and would take another type that follows a comma. */
+/** Values must not contain a slash: browsers parse the type as a list and would use a type after a comma. */
 const PARAMETER = /^ *(charset|codecs)=([\w., +-]+|"[\w., +-]+") *$/i
 
 const ANY = 'application/octet-stream'
 
 /**
- * The type under which a page may have a file. Whoever writes the document chose the other one, and an address of the page's own origin that is opened as HTML
- * or SVG runs its scripts there.
+ * Returns a MIME type that is safe to expose to the page. The declared type is untrusted, and a same-origin URL opened
+ * as HTML or SVG would run its scripts in the page's origin.
  */
 export function harmlessType({ type }: FileValue): string {
   const [first = '', ...parameters] = type.split(';')
@@ -36,16 +36,16 @@ export function harmlessType({ type }: FileValue): string {
   return [essence, ...parameters.filter((each) => PARAMETER.test(each))].join(';')
 }
 
-/** Throws `CLIENT_ARGUMENT`. */
+/** Converts file content to a `Blob`. Throws `CLIENT_ARGUMENT`. */
 export function blobOf(content: FileContent): Blob {
-  // By shape and tag, since the value may come from another frame or a polyfill.
+  // Avoid `instanceof`, since the value may come from another frame or a polyfill.
   if (typeof (content as Partial<Blob> | undefined)?.arrayBuffer === 'function') return content as Blob
   const isBytes = ArrayBuffer.isView(content) || Object.prototype.toString.call(content) === '[object ArrayBuffer]'
   if (!isBytes) refuse('CLIENT_ARGUMENT', 'the content of a file is a Blob, an ArrayBuffer or a typed array')
   return new Blob([content as ArrayBuffer])
 }
 
-/** Documents have what others wrote there. Throws `CLIENT_ARGUMENT`. */
+/** Validates a file reference, since document content is untrusted. Throws `CLIENT_ARGUMENT`. */
 export function checkFile(file: FileValue | undefined): FileValue {
   const { hash, size, type, name } = (file ?? {}) as Partial<FileValue>
   const isFile =

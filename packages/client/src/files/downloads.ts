@@ -7,15 +7,15 @@ import type { FileValue, ReadOptions } from './types.ts'
 
 interface Download {
   readonly key: FileKey
-  /** Ends it with content that came from elsewhere. */
+  /** Completes the download early with content obtained elsewhere. */
   readonly finish: (content: Blob) => void
   readonly content: Promise<Blob>
   readonly listeners: Set<(received: number) => void>
-  /** Those who wait. Without any, the download ends. */
+  /** The number of waiting readers. The download stops when it reaches 0. */
   waiting: number
 }
 
-/** The author of a file, or of the document, may still be sending it. */
+/** Error codes to retry, because the file or its document may still be uploading. */
 const ON_THE_WAY: ReadonlySet<string | undefined> = new Set(['FILE_UNKNOWN', 'NOT_FOUND'])
 
 export class Downloads {
@@ -23,16 +23,16 @@ export class Downloads {
   readonly #kept: (key: FileKey) => Promise<Blob | undefined>
   readonly #running = new Map<string, Download>()
 
-  /** @param kept reads the present person's copy on this device, and does not reject. */
+  /** @param kept reads the current user's local copy. Never rejects. */
   constructor(transfer: Transfer, kept: (key: FileKey) => Promise<Blob | undefined>) {
     this.#transfer = transfer
     this.#kept = kept
   }
 
-  /** A file was stored on this device, so its readers no longer need the server. @param name of its key. */
+  /** Completes pending downloads of a file that was just stored locally. `name` is its `nameOfKey`. */
   async noteStored(name: string): Promise<void> {
     for (const { key, finish } of [...this.#running.values()]) {
-      // The scope of a read changes when the first person signs in.
+      // Match by hash only, because the scope changes when the first user signs in.
       const content = name.includes(key.hash) ? await this.#kept(key) : undefined
       if (content !== undefined) finish(content)
     }
@@ -40,7 +40,7 @@ export class Downloads {
 
   async read(key: FileKey, file: FileValue, { onProgress, signal }: ReadOptions): Promise<Blob> {
     signal?.throwIfAborted()
-    // The size decides the outcome too, and another reader may have a wrong one.
+    // Include the size in the key: it affects the result, and another reader may have passed a wrong one.
     const name = `${nameOfKey(key)} ${file.size}`
     const download = this.#running.get(name) ?? this.#begin(name, key, file)
     if (onProgress !== undefined) download.listeners.add(onProgress)
@@ -65,7 +65,7 @@ export class Downloads {
       queueMicrotask(() => this.#fetch(key.document, file, { isWanted, tell }).then(resolve, reject))
     }).finally(() => this.#running.delete(name))
     content.catch(() => {
-      // Those who still wait get the error. All of them may have aborted.
+      // Waiting readers receive the error. This avoids an unhandled rejection if all have aborted.
     })
     const download: Download = { key, finish, content, listeners, waiting: 0 }
     this.#running.set(name, download)

@@ -1,6 +1,6 @@
 /**
- * Earlier releases kept the files of the first person of every storage under one scope, which names only the device and
- * the tenant. Such a file belongs to the person whose edit first referred to it.
+ * Earlier releases stored the first user's files under a scope that identifies only the device and tenant, shared by
+ * all storages. Such a file belongs to the user whose edit first referenced it.
  */
 import type { ClientContext } from '../context.ts'
 import { OWN } from '../local/stored-log.ts'
@@ -8,20 +8,20 @@ import type { KeptFile } from './storage.ts'
 import { storedCopy } from './stored-copy.ts'
 import { refusalOf } from './transfer.ts'
 
-/** Whether the person who uses the device added this file. Undefined until the server can be asked. */
+/** Returns whether the current user added this file, or undefined if that requires the unreachable server. */
 export async function wasAddedHere(context: ClientContext, file: KeptFile): Promise<boolean | undefined> {
-  // A file that the server has is not worth a request.
+  // An already uploaded file does not justify a request.
   if (file.upload === undefined) return isInOwnEdit(context, file)
   if (!context.session.online) return (await isInOwnEdit(context, file)) || undefined
   let author: string | undefined
   try {
     author = await authorOf(context, file)
   } catch (error) {
-    // Asked again later, unless the server keeps the history from this person.
+    // Retry later, unless the server denies this user access to the history.
     if (refusalOf(error) === undefined) return undefined
   }
   if (author !== undefined) return author === context.person
-  // Keys do not tell people apart.
+  // API keys do not identify individual users.
   return !context.person?.startsWith('user:') || isInOwnEdit(context, file)
 }
 
@@ -31,7 +31,7 @@ export async function hasCopyOf(context: ClientContext, document: string): Promi
   return copy !== undefined && (copy.snapshot !== undefined || copy.log.length > 0)
 }
 
-/** Who first referred to the file from this device, according to the server. */
+/** Returns the user who first referenced the file from this device, according to the server's history. */
 async function authorOf(context: ClientContext, { document, hash }: KeptFile): Promise<string | undefined> {
   let author: string | undefined
   let before: number | undefined

@@ -1,22 +1,22 @@
-/** Files of a client in a folder, for programs on Node. */
+/** Stores a client's files in a folder, for Node.js. */
 import { openFileStore } from '@joinery/storage/files'
 import { type FileKey, type FileStorage, type KeptFile, nameOfKey } from './storage.ts'
 
 const RECORD = '/record'
 const CONTENT = '/content'
-/** Anything else in the folder is left alone. */
+/** Matches record files. Anything else in the folder is ignored. */
 const OWN_RECORD = /^[0-9a-f]{64}\/record$/
 /** In every release, a scope is a JSON array that begins with the `nodeId`. Captures it with its quotes. */
 const NODE_OF_SCOPE = /^\[("(?:[^"\\]|\\.)*")/
 
-/** For `openFiles(client, { storage })`: keeps files in a folder of this client alone, which is made when the first one is added. */
+/** Returns a `storage` for `openFiles`. The folder is created on first write; do not share it between clients. */
 export function fileFolder(path: string): FileStorage {
   const opening = openFileStore({ kind: 'folder', path })
   const folderOf = async (key: FileKey): Promise<string> => {
     const digest = await crypto.subtle.digest('SHA-256', Buffer.from(nameOfKey(key)))
     return Buffer.from(digest).toString('hex')
   }
-  /** The client's `nodeId`, until the files were checked against it. */
+  /** The client's `nodeId`. Cleared once the stored files have been checked against it. */
   let unchecked: string | undefined
   return {
     openedBy(nodeId) {
@@ -44,7 +44,7 @@ export function fileFolder(path: string): FileStorage {
         if (content !== undefined) await store.write(folder + CONTENT, new Uint8Array(await content.arrayBuffer()))
         await store.write(folder + RECORD, Buffer.from(JSON.stringify(file)))
       } catch (error) {
-        // Content without a record is never listed, so it would take its room for good.
+        // Content without a record is never listed, so it would occupy space forever.
         if ((await store.read(folder + RECORD)) === undefined) await store.remove([folder + CONTENT])
         throw error
       }
@@ -57,7 +57,7 @@ export function fileFolder(path: string): FileStorage {
   }
 }
 
-/** A client neither lists nor sends the files of another `nodeId`. */
+/** Warns about unsent files of another `nodeId`, which this client neither lists nor uploads. */
 function warnOfOtherNodes(files: readonly KeptFile[], nodeId: string, path: string): void {
   const own = JSON.stringify(nodeId)
   const nodes = files.flatMap(({ scope, upload }) => (upload && NODE_OF_SCOPE.exec(scope)?.[1]) ?? [])
@@ -71,7 +71,7 @@ function warnOfOtherNodes(files: readonly KeptFile[], nodeId: string, path: stri
   }
 }
 
-/** A damaged record no longer says which file it was. It must not keep the others from being sent. */
+/** Parses a record. Skips a damaged one with a warning, so that it cannot block other uploads. */
 function parseRecord(bytes: Uint8Array, path: string): KeptFile[] {
   try {
     const record = JSON.parse(Buffer.from(bytes).toString()) as KeptFile

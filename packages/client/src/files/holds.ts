@@ -1,9 +1,9 @@
-/** Files that are set aside for a while, so that others go on. */
+/** Tracks postponed uploads, so that they do not block the others. */
 import type { Wait } from './attempt.ts'
 import { type FileKey, nameOfKey } from './storage.ts'
 import type { Transfer } from './transfer.ts'
 
-/** Without a reason, the attempt has failed. */
+/** A postponed upload. `reason` is absent if the attempt simply failed. */
 interface Hold extends Partial<Wait> {
   readonly document: string
   readonly attempts: number
@@ -11,7 +11,7 @@ interface Hold extends Partial<Wait> {
 }
 
 export class Holds {
-  /** In the order of their last attempts. */
+  /** Ordered by the time of the last attempt. */
   readonly #holds = new Map<string, Hold>()
   readonly #transfer: Transfer
   readonly #onDue: () => void
@@ -38,7 +38,7 @@ export class Holds {
 
   /**
    * @param wait undefined after a failed attempt.
-   * @param releases before the attempt. After a later one, the reason may be out of date.
+   * @param releases the value of `this.releases` before the attempt. If it has changed, the file is due immediately.
    */
   set(file: FileKey, wait: Wait | undefined, releases: number): void {
     const isDue = releases !== this.releases
@@ -60,7 +60,7 @@ export class Holds {
     for (const name of this.#holds.keys()) if (!names.has(name)) this.#holds.delete(name)
   }
 
-  /** Ends the wait of the files of a document; by default of all. */
+  /** Makes the postponed files of `document` due now, or those of all documents if it is omitted. */
   release(document?: string): void {
     this.releases += 1
     for (const hold of this.#holds.values()) hold.isDue ||= hold.document === (document ?? hold.document)

@@ -1,6 +1,6 @@
 /**
- * The device's record of its files, and the only way to their storage. It holds two rules, whatever happens to that:
- * an unsent file leaves the record only by `remove`, and content is returned only if it has the hash of its key.
+ * The index of a device's files, and the only access path to their storage. Two invariants hold even if the storage
+ * fails: only `remove` drops an unsent file, and content is returned only if it matches the hash in its key.
  */
 import { ClientError } from '@joinery/http-client/common'
 import { hashOf } from './content.ts'
@@ -20,13 +20,13 @@ export class FileLedger {
   readonly #rest: (failures: number) => Promise<void>
   readonly #unwritten = new UnwrittenRecords()
   #files = new Map<string, KeptFile>()
-  /** Whether the storage has to be listed: at first, and after another tab has written to it. */
+  /** Whether the index must be reloaded: initially, and after another tab has written to the storage. */
   #isStale = true
   #last: Promise<unknown> = Promise.resolve()
   #isCatchingUp = false
   #isClosed = false
 
-  /** @param rest waits before records that found no room are written again. */
+  /** @param rest the backoff before retrying records that could not be written for lack of space. */
   constructor(storage: FileStorage, rest: (failures: number) => Promise<void>) {
     this.#rest = rest
     this.#storage = storage
@@ -41,25 +41,25 @@ export class FileLedger {
     return this.#inTurn(() => this.#files.get(nameOfKey(key)))
   }
 
-  /** Also finds what another tab has written and not announced yet. */
+  /** Forces a reload on the next access, to pick up writes that other tabs have not announced yet. */
   refresh(): void {
     this.#isStale ||= this.#storage.tabs !== undefined
   }
 
-  /** A copy of the content, since a blob of IndexedDB can end with its record. Undefined if it is missing or damaged. */
+  /** Returns the content, or undefined if missing or damaged. Copies it: an IndexedDB blob can die with its record. */
   async content(key: FileKey): Promise<Blob | undefined> {
     const content = await this.#storage.content(this.#unwritten.formerKey(key) ?? key)
     try {
       const bytes = await content?.arrayBuffer()
       return bytes !== undefined && (await hashOf(bytes)) === key.hash ? new Blob([bytes]) : undefined
     } catch (error) {
-      // A browser still has the handle of a blob whose file was deleted or changed.
+      // The blob handle exists, but its backing file was deleted or changed.
       if (['NotFoundError', 'NotReadableError'].includes((error as Error).name)) return undefined
       throw error
     }
   }
 
-  /** Stores what `next` makes of the present record, unless it returns undefined. Makes room if there is none. */
+  /** Stores the record that `next` returns, if any. Evicts cached files if the storage is full. */
   put(key: FileKey, next: (kept: KeptFile | undefined) => KeptFile | undefined, content?: Blob): Promise<void> {
     return this.#inTurn(async () => {
       const file = next(this.#files.get(nameOfKey(key)))
@@ -67,21 +67,21 @@ export class FileLedger {
     })
   }
 
-  /** The same for a file that is still kept. Without room, the change holds in memory and is written later. */
+  /** Updates an existing record. If the storage is full, the change is kept in memory and written later. */
   update(key: FileKey, next: (kept: KeptFile) => KeptFile | undefined): Promise<void> {
     return this.#inTurn(async () => {
       const kept = this.#files.get(nameOfKey(key))
       const file = kept && next(kept)
       if (kept === undefined || file === undefined) return
       const content = await this.#contentToMove(key)
-      // Only the record of an unsent file is worth the copy of another.
+      // Evict other files only for the record of an unsent file.
       const isUnsent = file.upload !== undefined && !file.upload.isAgain
       if (await fits(isUnsent ? this.#writeEvicting(file, content) : this.#write(file, content))) return
       this.#postpone({ file, stored: this.#unwritten.storedOf(key) ?? kept })
     })
   }
 
-  /** Gives a file another scope while there is no room to copy it. Returns false if that scope has the file already. */
+  /** Moves a file to `scope` in memory, when there is no space to copy it. Returns false if it is already there. */
   moveLater(key: FileKey, scope: string): Promise<boolean> {
     return this.#inTurn(() => {
       const kept = this.#files.get(nameOfKey(key))
@@ -95,7 +95,7 @@ export class FileLedger {
     })
   }
 
-  /** Evicts files until so many bytes are free. Returns false if it has run out of them. */
+  /** Evicts files until `bytes` bytes are free. Returns false if no evictable files remain. */
   makeRoom(bytes: number): Promise<boolean> {
     this.refresh()
     return this.#inTurn(async () => {
@@ -143,7 +143,7 @@ export class FileLedger {
     }
   }
 
-  /** Evicts nothing for content that would not fit even without all spare files. Returns whether it was written. */
+  /** Evicts files and retries the write, unless the content could never fit. Returns whether it was written. */
   async #writeInPlaceOfOthers(file: KeptFile, content: Blob | undefined): Promise<boolean> {
     this.refresh()
     await this.#load()
@@ -158,10 +158,10 @@ export class FileLedger {
     return this.#evictUntil(spare, write)
   }
 
-  /** Evicts twice as many files before each attempt, so that large content is written a few times only. */
+  /** Doubles the number of evicted files before each attempt, to limit repeated writes of large content. */
   async #evictUntil(spare: KeptFile[], attempt: () => Promise<boolean>): Promise<boolean> {
     for (let count = 1; spare.length > 0; count *= 2) {
-      // Another tab may have queued one of them during the last attempt.
+      // Another tab may have queued one of these files for upload during the last attempt.
       this.refresh()
       await this.#load()
       for (const each of spare.splice(0, count)) {
@@ -202,7 +202,7 @@ export class FileLedger {
       if (this.#isClosed) return
       this.refresh()
       await this.#inTurn(() => this.#writePostponed()).catch(() => {
-        // The records still hold in memory, and the next round tries again.
+        // The records remain in memory, and the next round retries.
       })
     }
     this.#isCatchingUp = false
@@ -210,10 +210,10 @@ export class FileLedger {
 
   async #writePostponed(): Promise<void> {
     for (const unwritten of this.#unwritten.all) {
-      // Copying content is too much work for each round. The file's next change, or the next client, does that.
+      // Skip moved files: copying on every round is too costly. Their next update or the next client does it.
       const isMoved = this.#unwritten.formerKey(unwritten.file) !== undefined
       if (!isMoved && (await fits(this.#write(unwritten.file, undefined)))) continue
-      // A tab may have been opened since.
+      // Announce the record again, for tabs that have opened since.
       this.tell({ kind: 'changed', unwritten })
     }
   }
@@ -243,7 +243,7 @@ export class FileLedger {
   async #load(): Promise<void> {
     if (!this.#isStale) return
     const files = new Map((await this.#storage.list()).map((file) => [nameOfKey(file), file]))
-    // The storage may have been cleared. The attempt to send such a file reports that its content is gone.
+    // Keep unsent files even if the storage was cleared, so that their upload reports the lost content.
     const vanished = [...this.#files].filter(([name, { upload }]) => upload !== undefined && !files.has(name))
     this.#unwritten.applyTo(files)
     for (const [name, file] of vanished) if (!files.has(name)) files.set(name, file)

@@ -1,20 +1,20 @@
-/** Limits of files on a device: name with its unit last, default, reason. */
+/** Default limits for files on a device. */
 export const defaultFileLimits = {
-  /** The largest file, as at the server. It is in memory while its hash is computed. */
+  /** Maximum file size, the same as the server's. A file is held in memory while it is hashed. */
   fileBytesMax: 104_857_600,
-  /** Files kept for offline use. Beyond it, those that were not used for the longest time are removed; unsent ones stay. */
+  /** Size of the offline cache. Above it, the least recently used files are evicted; unsent files never are. */
   keptBytesMax: 524_288_000,
-  /** The first part of a file in one request. Later ones grow and shrink with the line, so that each takes about a second. */
+  /** Initial size of the part sent per request. The size then adapts so that a request takes about a second. */
   partBytesFirst: 262_144,
-  /** The smallest such part: below it, most of the time is spent on the requests. */
+  /** Minimum part size. Below it, request overhead dominates. */
   partBytesMin: 65_536,
-  /** The largest such part: what a broken connection may cost. */
+  /** Maximum part size, which bounds the work lost when a connection breaks. */
   partBytesMax: 4_194_304,
-  /** A request with a part is given up after this time. The server keeps what has arrived. */
+  /** Timeout for transferring one part. The server keeps the bytes it has received. */
   partTimeoutMs: 60_000,
-  /** First wait before a failed transfer is tried again; each failure doubles it. */
+  /** Initial delay before retrying a failed transfer. It doubles with each failure. */
   retryMsMin: 500,
-  /** Longest such wait. A new connection ends it. */
+  /** Maximum retry delay. Reconnecting ends the delay early. */
   retryMsMax: 30_000,
 } as const
 

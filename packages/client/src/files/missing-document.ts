@@ -11,8 +11,8 @@ import type { KeptFile } from './storage.ts'
 import { refusalOf, type Transfer } from './transfer.ts'
 
 /**
- * Returns the server's reason if it lacks the document of a file while this device has unsent edits of it.
- * Throws that reason if the document will not arrive: the edits were refused, or the file needs it and there are none.
+ * Returns the server's error if it does not have the file's document yet but local edits will create it. Throws that
+ * error if the document will never arrive: the edits were refused, or there are none and `needsDocument` is set.
  */
 export async function missingDocument(
   parts: ClientParts,

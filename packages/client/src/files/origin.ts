@@ -1,6 +1,6 @@
 /**
- * Where a file may go. Every upload, whether it is the first or not, names the incarnation that the file was added to
- * and the stored changes that this device has seen of it. The server takes the file only if it has both.
+ * A file's origin restricts where it may be uploaded. Every upload states the incarnation that the file was added to
+ * and the stored changes this device has seen of it. The server accepts the file only if it has both.
  */
 import {
   type ActorId,
@@ -27,14 +27,14 @@ export interface Origin {
 
 type Dot = readonly [actor: ActorId, last: number]
 
-/** Actors travel in the address of a request, so their number is limited for each kind. */
+/** Maximum number of actors of each kind, limited because they are sent in the request URL. */
 const ACTORS_MAX = { server: 24, own: 8, others: 4 }
 
 export function openDocument({ documents }: ClientParts, id: string): Document | undefined {
   return [...documents.living].findLast((each) => each.id === id && each.isReady)
 }
 
-/** What this device knows now. Undefined until the server has had its copy, whose edits may still move to another incarnation. */
+/** Returns a document's current origin. Undefined before its first sync, when the incarnation can still change. */
 export async function presentOrigin(parts: ClientParts, id: string): Promise<Origin | undefined> {
   const { context } = parts
   const isForeign = ([actor]: Dot): boolean => replicaOf(actor) !== context.nodeId
@@ -53,7 +53,7 @@ export async function presentOrigin(parts: ClientParts, id: string): Promise<Ori
   return { incarnation: copy.head.incarnation, seen: seenOf(stored, context.nodeId) }
 }
 
-/** Whether the device's copy has all that was seen, and so can bring it back to a server that has lost it. */
+/** Returns whether the local copy contains all `seen` changes, and so can resend them if the server lost them. */
 export async function isInCopy(parts: ClientParts, id: string, { incarnation, seen }: Origin): Promise<boolean> {
   const open = openDocument(parts, id)
   const copy = open?.incarnation === undefined ? await storedCopy(parts.context, id) : undefined
@@ -62,7 +62,7 @@ export async function isInCopy(parts: ClientParts, id: string, { incarnation, se
   return Object.entries(seen).every(([actor, last]) => dots.some((dot) => dot[0] === actor && dot[1] >= last))
 }
 
-/** The origin of a file, with what the device has seen of it since. A file that has none yet takes the present one. */
+/** Returns a file's origin, merged with changes seen since. A file without an origin gets the current one. */
 export function originOf(file: KeptFile, present: Origin | undefined, nodeId: string): Origin | undefined {
   const { incarnation, seen = {} } = file
   if (incarnation === undefined) return present?.incarnation === file.upload?.movedFrom ? undefined : present
@@ -71,8 +71,8 @@ export function originOf(file: KeptFile, present: Origin | undefined, nodeId: st
 }
 
 /**
- * Whether the device can show that a file without an origin belongs to its present copy of the document. An unsent one
- * follows the edits. For a sent one, the copy may be that of a successor.
+ * Returns whether a file without an origin provably belongs to the current local copy of its document. An unsent file
+ * always does. An uploaded one may belong to an earlier incarnation.
  */
 export async function belongsToCopy({ context }: ClientParts, file: KeptFile): Promise<boolean> {
   if (file.upload !== undefined && !file.upload.isAgain) return true
@@ -81,11 +81,11 @@ export async function belongsToCopy({ context }: ClientParts, file: KeptFile): P
   return isInOwnEdit(context, file)
 }
 
-/** The changes of servers include all grants. The actor of a server's later run sorts after those of earlier runs. */
+/** Builds `Seen` within `ACTORS_MAX`. Favors the newest server actors, since server changes carry all grants. */
 function seenOf(dots: readonly Dot[], nodeId: string): Seen {
   const latest = new Map<ActorId, number>()
   for (const [actor, last] of dots) {
-    // Seeds and migrations are made on each device.
+    // Skip seeds and migrations, which every device generates itself.
     if (!isReservedActor(actor) && last > (latest.get(actor) ?? 0)) latest.set(actor, last)
   }
   const room = { ...ACTORS_MAX }

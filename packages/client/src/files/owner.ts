@@ -1,6 +1,6 @@
 /**
- * Whose files are whose. All clients of an origin keep their files in one database, so each file has a scope that names
- * the device, the tenant, the client's storage and the person.
+ * Tracks which user owns which files. All clients of an origin share one file database, so each file has a scope that
+ * identifies the device, the tenant, the client's storage and the user.
  */
 import type { Turn } from '../connection/device-user.ts'
 import type { ClientContext } from '../context.ts'
@@ -15,7 +15,7 @@ export interface OwnFiles {
   readonly files: readonly KeptFile[]
 }
 
-/** Of two records of a file, the higher one stays: the latest unsent one, then one that was sent, then a download. */
+/** Ranks duplicate records of a file. The newest unsent one wins, then an uploaded one, then a download. */
 const rankOf = ({ upload, storeId }: KeptFile): number =>
   upload ? (upload.isAgain ? 0 : upload.addedMs) : storeId ? -1 : -2
 
@@ -23,10 +23,10 @@ export class FileOwner {
   readonly #context: ClientContext
   readonly #ledger: FileLedger
   readonly #isShared: boolean
-  /** Files of earlier releases that somebody else has added, by scope and key. */
+  /** Files from earlier releases known to belong to another user, by scope and key. */
   readonly #foreign = new Set<string>()
   #claimed: Promise<unknown> = Promise.resolve()
-  /** Whether only the server can tell who added some unsent file, and has not answered yet. */
+  /** True while waiting for the server to reveal who added an unsent file. */
   isUndecided = false
 
   /** @param isShared whether other clients keep their files in the same storage. */
@@ -36,13 +36,13 @@ export class FileOwner {
     this.#isShared = isShared
   }
 
-  /** The scope of the person who uses the device now. The client's storage knows who used it last. */
+  /** Returns the current user's scope. Waits for the client's storage, which records the last user. */
   async scope(): Promise<string> {
     await usableStorage(this.#context)
     return this.#scopeOf(this.#context.person)
   }
 
-  /** The files of a turn's person, and those from before the first sign-in that have not been moved yet. */
+  /** Returns a user's files, plus those added before the first sign-in that have not been moved yet. */
   async filesOf({ person }: Turn): Promise<readonly KeptFile[]> {
     const scopes = [this.#scopeOf(person), this.#scopeOf(undefined)]
     return (await this.#ledger.list()).filter(({ scope }) => scopes.includes(scope))
@@ -88,17 +88,17 @@ export class FileOwner {
       if (isFull(error) && (await this.#ledger.moveLater(file, scope))) return
       throw error
     }
-    // It may have been added again meanwhile. The next claim moves that record.
+    // Keep the old record if the file was added again meanwhile. The next claim moves it.
     await this.#ledger.remove(file, (kept) => rankOf(kept) <= rankOf(file))
   }
 
-  /** Whether this person added a file of another scope. Undefined if that cannot be told yet. */
+  /** Returns whether this user added a file that is in another scope, or undefined if not yet known. */
   async #wasAdded(file: KeptFile, scope: string): Promise<boolean | undefined> {
     const { nodeId, tenant, person, session } = this.#context
-    // Downloads stay where they are.
+    // Downloaded files are never moved.
     if (file.upload === undefined && file.storeId === undefined) return false
     if (this.#ownScopes().includes(file.scope)) return true
-    // Without a storage, only the server knows who is back.
+    // Without storage, the user is unknown until the server identifies them.
     const isOfThisClient = file.scope.startsWith(this.#scopeOf(undefined).replace(/null]$/, ''))
     if (isOfThisClient && file.upload !== undefined && person === undefined && !session.online) return undefined
     const name = scope + nameOfKey(file)
@@ -108,7 +108,7 @@ export class FileOwner {
     return isOwn
   }
 
-  /** Scopes that belong to this person for certain: from before anybody signed in, and those of earlier releases. */
+  /** Returns other scopes that certainly belong to this user: from before any sign-in, and from earlier releases. */
   #ownScopes(): string[] {
     const { nodeId, tenant, scope, person } = this.#context
     const scopes = [JSON.stringify([nodeId, `${tenant}\n${person}`])]

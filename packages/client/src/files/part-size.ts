@@ -1,7 +1,7 @@
-/** The size of the next part of a file, which follows the speed of the line and avoids sizes that do not get through. */
+/** Adapts the size of file parts to the connection speed, and avoids sizes that have recently failed. */
 import type { FileLimits } from './limits.ts'
 
-/** A part that takes longer is followed by a smaller one, and a fast one by a larger one. */
+/** Target transfer time per part. Much slower parts halve the size, and much faster ones double it. */
 const PART_MS = 1_000
 
 /** A proxy may limit the size of requests, so a size that has failed is tried again only after this many parts. */

@@ -1,4 +1,4 @@
-/** Repeats what the server has refused for lack of a role, when the open document shows that the user has one. */
+/** Retries transfers that were denied, once the open document shows that the user has gained access. */
 import type { ClientError } from '@joinery/http-client/common'
 import type { ClientParts } from '../parts.ts'
 import type { FileLedger } from './ledger.ts'
@@ -6,11 +6,11 @@ import { openDocument } from './origin.ts'
 import type { KeptFile } from './storage.ts'
 import { isAnswered, watchDocuments } from './watch-documents.ts'
 
-/** @param refusal an error, or the record of one. */
+/** @param refusal a `ClientError` or its stored form. */
 const isDenied = (refusal: unknown): boolean =>
   (refusal as Pick<ClientError, 'problem'> | undefined)?.problem?.code === 'PERMISSION_DENIED'
 
-/** Puts the denied ones of these files back into the queue, if their documents may be changed now. */
+/** Requeues uploads that were denied, if their documents are now writable. */
 export async function requeuePermitted(
   { parts, ledger }: { readonly parts: ClientParts; readonly ledger: FileLedger },
   files: readonly KeptFile[],
@@ -33,7 +33,7 @@ export interface RepeatedRead {
   readonly signal: AbortSignal
 }
 
-/** Reads, and after a denial again whenever the document may have become readable. Reports each failure. */
+/** Calls `read` and, if it is denied, retries whenever access may have been granted. Reports each failure. */
 export async function readWhenPermitted(
   parts: ClientParts,
   { document, read, onError, signal }: RepeatedRead,
@@ -42,7 +42,7 @@ export async function readWhenPermitted(
   let wake = (): void => {}
   signal.addEventListener('abort', () => wake(), { once: true })
   while (!signal.aborted) {
-    // The role may return while the request is under way.
+    // Start listening first: access may be granted while the request is in flight.
     const isDue = new Promise<void>((resolve) => {
       wake = resolve
     })

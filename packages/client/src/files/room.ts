@@ -1,7 +1,7 @@
-/** When a device lacks room, and which files it can do without. */
+/** Detects full storage and selects files to evict. */
 import type { FileStorage, KeptFile } from './storage.ts'
 
-/** Of the ledger, of `fileFolder`, and of the file system under an application's own storage. */
+/** Out-of-space codes from the ledger, from `fileFolder`, and from the file system behind a custom storage. */
 const FULL: ReadonlySet<unknown> = new Set(['CLIENT_STORAGE_FULL', 'STORE_FULL', 'ENOSPC', 'EDQUOT'])
 
 export function isFull(error: unknown): boolean {
@@ -28,8 +28,8 @@ export async function fits(write: Promise<void>): Promise<boolean> {
 }
 
 /**
- * Writes the content and removes it again: the port cannot report free room, and browsers only estimate it.
- * What a crash leaves behind is the first spare file.
+ * Tests for free space by writing and removing `content`: `FileStorage` cannot report free space, and browsers only
+ * estimate it. A probe left behind by a crash is the first file to be evicted.
  */
 export async function hasRoomFor(storage: FileStorage, content: Blob): Promise<boolean> {
   const hash = '0'.repeat(64)

@@ -1,4 +1,4 @@
-/** Which entries of the queue a call of the application means. The same content may be queued for several documents. */
+/** Selects the queue entries for `retry` and `discard`. The same content may be queued for several documents. */
 import type { Pending } from './attempt.ts'
 import type { KeptFile } from './storage.ts'
 import type { DocumentOfFile } from './types.ts'
@@ -18,7 +18,7 @@ export function entriesOf(all: readonly Pending[], hash?: string, document?: Doc
   )
 }
 
-/** Where several entries match, those whose loss costs least: the device has the only copy of an unsent file. */
+/** Selects entries to discard. Prefers refused or once-uploaded ones, since an unsent file has no other copy. */
 export function entriesToDiscard(
   all: readonly Pending[],
   hash?: string,

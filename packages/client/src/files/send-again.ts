@@ -1,6 +1,6 @@
 /**
- * A server may lack a file that it once had: it is another store after a restore, or it has removed the file as unused.
- * The device that added the file puts it back into the queue, if it knows the incarnation that the file belongs to.
+ * A server can lose a file through a restore from backup, or by removing it as unused. The device that added the file
+ * then queues it again, provided that it knows the file's incarnation.
  */
 import type { FileLedger } from './ledger.ts'
 import { readRefusal } from './missing-document.ts'
@@ -14,7 +14,7 @@ const canBeSentAgain = ({ upload, storeId, incarnation }: KeptFile): boolean =>
 
 const queued = (file: KeptFile): KeptFile => ({ ...file, upload: { addedMs: file.usedMs, isAgain: true } })
 
-/** Queues the files that another store had. @param storeId of the server, if it is known. */
+/** Requeues files that were uploaded to a store other than `storeId`, the server's current one (if known). */
 export async function sendAgain(
   ledger: FileLedger,
   files: readonly KeptFile[],
@@ -26,7 +26,7 @@ export async function sendAgain(
     await ledger.update(file, (kept) => (mayBeLost(kept) ? queued(kept) : undefined))
 }
 
-/** Asks about a file that was just read, at most once a day, and queues it if it is gone. Returns whether it was. */
+/** Checks, at most daily, that the server still has a file. If not, requeues the file and returns true. */
 export async function sendAgainIfGone(ledger: FileLedger, transfer: Transfer, file: KeptFile): Promise<boolean> {
   const { usedMs, checkedMs = 0 } = file
   if (!canBeSentAgain(file) || usedMs - checkedMs < CHECK_MS) return false

@@ -1,4 +1,4 @@
-/** Sends one file in parts. What the server has of it is asked first, and not sent again. */
+/** Uploads one file in parts, resuming from the bytes that the server already has. */
 import { ClientError } from '@joinery/http-client/common'
 import type { Received } from '@joinery/http-client/file-requests'
 import type { FileLedger } from './ledger.ts'
@@ -15,13 +15,13 @@ export interface Sending {
   readonly onProgress: (bytes: number) => void
 }
 
-/** Times that a file is sent from its beginning because other bytes have arrived. */
+/** Maximum number of restarts after the server has discarded a partial upload. */
 const DAMAGED_MAX = 3
 
-/** Refusals of a part after which the server has discarded what had arrived: other bytes, or too many pieces. */
+/** Errors after which the server has discarded the partial upload: wrong content, or too many parts. */
 const DISCARDED: ReadonlySet<string | undefined> = new Set(['FILE_DIFFERS', 'LIMIT_EXCEEDED'])
 
-/** Returns undefined if the server lacks the file, and its content is missing or damaged here or it has left the queue. */
+/** Uploads a file. Returns undefined if it leaves the queue or its local content is missing or damaged. */
 export async function sendFile(kept: KeptFile, sending: Sending): Promise<Received | undefined> {
   const { ledger, transfer, onProgress } = sending
   const send = partSender(kept, sending)
@@ -38,7 +38,7 @@ export async function sendFile(kept: KeptFile, sending: Sending): Promise<Receiv
       state = await send({ from, content: content.slice(from, from + transfer.partBytes) })
     } catch (error) {
       const code = refusalOf(error)?.problem?.code
-      // Another device sends the same file, or has sent something else.
+      // Another device is uploading the same file, or has sent different bytes for it.
       damaged += Number(DISCARDED.has(code))
       if ((!DISCARDED.has(code) && code !== 'UPLOAD_ELSEWHERE') || damaged > DAMAGED_MAX) throw error
       state = await send()
@@ -59,7 +59,7 @@ function partSender(kept: KeptFile, { ledger, transfer, owner, origin }: Sending
       // The device may have synced the document since this attempt began.
       const incarnation = bound === undefined ? (await ledger.get(kept))?.incarnation : undefined
       if (incarnation !== undefined) bound = { incarnation, seen: {} }
-      // With `seen`, the server requires a document, which may have been deleted since it was asked.
+      // Sending `seen` makes the server require the document, which may have been deleted since the check.
       const required = kept.upload?.needsDocument && { seen: {} }
       const conditions = hasConditions && { ...required, ...bound, by: transfer.subject }
       return sendPart({ ...file, ...conditions }, part, options).catch((error: unknown) => {

@@ -1,9 +1,9 @@
-/** The port for files on a device, and the storage in memory. */
+/** The interface for local file storage, and an in-memory implementation. */
 import type { FileValue } from './types.ts'
 
-/** Where a file is on the device. The same content in two documents is kept twice, since each document has its own permissions. */
+/** Identifies a local file. Content used in two documents is stored twice, since permissions are per document. */
 export interface FileKey {
-  /** Client, tenant and person. */
+  /** Identifies the client, tenant and user. */
   readonly scope: string
   readonly document: string
   readonly hash: string
@@ -11,17 +11,17 @@ export interface FileKey {
 
 export interface KeptFile extends FileKey {
   readonly file: FileValue
-  /** When it was added, or last read, milliseconds since 1970. */
+  /** When the file was added or last read, in milliseconds since 1970. */
   readonly usedMs: number
-  /** Absent once the server has it. */
+  /** Absent once the file is uploaded. */
   readonly upload?: PendingUpload
-  /** Of a file that was added here: the store of the server that has it. */
+  /** For locally added files: the id of the server store that received the upload. */
   readonly storeId?: string | undefined
-  /** Of a file that was added here: when the server was last asked whether it still has it. */
+  /** For locally added files: when the file's presence on the server was last checked. */
   readonly checkedMs?: number
-  /** Of a file that was added here: the incarnation of its document, once the server has had that. */
+  /** For locally added files: the document's incarnation, once it has reached the server. */
   readonly incarnation?: string | undefined
-  /** Of a file that was added here: what the device has seen of that incarnation. Earlier releases omit it. */
+  /** For locally added files: the changes seen in that incarnation. Earlier releases omit it. */
   readonly seen?: Seen
 }
 
@@ -30,13 +30,13 @@ export type Seen = Readonly<Record<string, number>>
 
 export interface PendingUpload {
   readonly addedMs: number
-  /** The server had it, and may have lost it. */
+  /** Set for a re-upload of a file that the server may have lost. */
   readonly isAgain?: boolean
-  /** The incarnation that the application has taken it out of. The device's copy may still be of that one. */
+  /** The incarnation that `retry` detached the file from. The local document may still have this incarnation. */
   readonly movedFrom?: string | undefined
-  /** It was refused because its document had ended, so it is not sent to an id that has no document. */
+  /** Set after a refusal because the document was gone. The file is then sent only if the document exists. */
   readonly needsDocument?: boolean | undefined
-  /** Why the server does not take it. */
+  /** The reason why the server refused the upload. */
   readonly refusal?: { readonly message: string; readonly problem?: unknown }
 }
 
@@ -44,25 +44,25 @@ export interface FileStorage {
   /** All files, without their content. */
   list(): Promise<readonly KeptFile[]>
   content(key: FileKey): Promise<Blob | undefined>
-  /** Durable when it resolves. Without `content`, the one that is there stays. */
+  /** Stores a record and resolves once it is durable. If `content` is omitted, the existing content is kept. */
   put(file: KeptFile, content?: Blob): Promise<void>
   remove(key: FileKey): Promise<void>
-  /** Present where several tabs share the storage. */
+  /** Set if several tabs share the storage. */
   readonly tabs?: FileTabs
   /** Called by `openFiles`, before anything is read. @internal */
   openedBy?(nodeId: string): void
   close(): void
 }
 
-/** A record as it should be, and as the storage has it. */
+/** A postponed update: the new record (`file`) and the one still in the storage (`stored`). */
 export interface UnwrittenRecord {
   readonly file: KeptFile
   readonly stored: KeptFile
 }
 
-/** What tabs tell each other. */
+/** A message between tabs about files. */
 export type TabNote =
-  /** What is kept has changed. `removed` names a file that was removed on purpose, `written` one that was stored. */
+  /** The stored files have changed. `removed` names a deliberately removed file, `written` a stored one. */
   | {
       readonly kind: 'changed'
       readonly removed?: string
@@ -71,15 +71,15 @@ export type TabNote =
     }
   | { readonly kind: 'sent'; readonly key: string; readonly bytes: number }
 
-/** One tab sends; the others show the progress. */
+/** Coordinates tabs, so that one uploads and the others show its progress. */
 export interface FileTabs {
-  /** Resolves when this tab is the one that sends the files of a person, to what gives that up. */
+  /** Acquires the lock for uploading a user's files. Resolves to a function that releases it. */
   turn(scope: string): Promise<() => void>
   tell(note: TabNote): void
   listen(listener: (note: TabNote) => void): void
 }
 
-/** The queue names all its files after each change. */
+/** Caches key names, which the queue needs for all files after every change. */
 const names = new WeakMap<FileKey, string>()
 
 export function nameOfKey(key: FileKey): string {

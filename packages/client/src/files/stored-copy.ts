@@ -1,4 +1,4 @@
-/** What the client's storage has of a document, for the person who uses the device. */
+/** Reads the current user's stored copy of a document. */
 import type { DocumentHead, StoredContent } from '@joinery/sync'
 import type { ClientContext } from '../context.ts'
 import { type DocRecord, documentKey, readRecord, recordName } from '../local/records.ts'
@@ -15,7 +15,7 @@ export async function storedRecord(context: ClientContext, document: string): Pr
     const text = await (await usableStorage(context))?.store.value(recordName(context.scope, document))
     return text === undefined ? undefined : readRecord(text)
   } catch {
-    // An unreadable record proves nothing. Opening the document reports the failure.
+    // Treat an unreadable record as missing. Opening the document reports the failure.
     return undefined
   }
 }
@@ -28,12 +28,12 @@ export async function storedCopy(context: ClientContext, document: string): Prom
     const stored = await readStored(store, documentKey(context.scope, document, record.generation))
     return stored && { ...stored.content, head: stored.head, record }
   } catch {
-    // An unreadable copy proves nothing. Opening the document reports the failure.
+    // Treat an unreadable copy as missing. Opening the document reports the failure.
     return undefined
   }
 }
 
-/** Whether the server has had the copy. */
+/** Returns whether the copy has ever been synchronized with the server and is not deleted. */
 export function isSynced({ head, snapshot, record, log }: StoredCopy): boolean {
   const hasStored = [record, ...record.former].some(({ stored }) => stored > 0)
   return !head.deleted && (snapshot !== undefined || hasStored || log.some(({ attributes }) => attributes !== OWN))

@@ -1,4 +1,4 @@
-/** What uploads and downloads have in common: requests in the name of the client, parts that fit the line, and waits between attempts. */
+/** Shared by uploads and downloads: authenticated requests, adaptive part sizes, and retry backoff. */
 import { ClientError } from '@joinery/http-client/common'
 import type { DocumentRequestOptions } from '@joinery/http-client/document-requests'
 import type * as FileRequests from '@joinery/http-client/file-requests'
@@ -16,7 +16,7 @@ export class Transfer {
   readonly #partSize: PartSize
   readonly #ends = new Set<() => void>()
   readonly #endStatus: () => void
-  /** The greeting of the present session, and the subject of the token that it began with. */
+  /** The current session's `welcome` frame, and the subject of the token that started the session. */
   #session: { readonly welcome: unknown; readonly subject: unknown } | undefined
   isClosed = false
 
@@ -33,7 +33,7 @@ export class Transfer {
     return this.#partSize.bytes
   }
 
-  /** Whom the server has named for the present session. */
+  /** The user that the server reported for the current session. */
   get subject(): string | undefined {
     return this.#parts.context.session.welcome?.subject
   }
@@ -48,12 +48,12 @@ export class Transfer {
     return this.#client.status.online
   }
 
-  /** The server says with each connection who uses the device, in whose name requests are then sent. */
+  /** Throws if offline. Requests need a connection, because it establishes which user they are sent for. */
   requireOnline(): void {
     if (!this.isOnline) throw new ClientError('CLIENT_OFFLINE', 'there is no connection')
   }
 
-  /** Calls back while the client has no credential, also at once. Returns a function that stops watching. */
+  /** Calls `listener` now and on status changes while unauthenticated. Returns a function that stops watching. */
   whileSignedOut(listener: () => void): () => void {
     const check = (): void => {
       if (this.#client.status.lastError?.code === 'CLIENT_UNAUTHENTICATED') listener()
@@ -62,7 +62,7 @@ export class Transfer {
     return this.#client.onStatus(check)
   }
 
-  /** Sends one request. Adapts the size of later parts to the time that it takes. @param bytes of the part that travels. */
+  /** Sends one request that transfers `bytes` bytes, and adapts the part size to its duration. */
   async request<A>(
     bytes: number,
     send: (requests: typeof FileRequests, options: DocumentRequestOptions) => Promise<A>,
@@ -83,13 +83,13 @@ export class Transfer {
       this.#partSize.succeeded(bytes, host.nowMs() - startedMs)
       return answer
     } catch (error) {
-      // Only a part that did not get through says something about the line.
+      // Shrink parts only after a failed transfer; a refusal says nothing about the connection.
       if (bytes > 0 && refusalOf(error) === undefined) this.#partSize.failed()
       throw error
     }
   }
 
-  /** Waits before the next attempt, or until there is a new connection. @param failures in a row, at least 1. */
+  /** Waits for the backoff delay or a reconnect. `failures` counts consecutive failures, starting at 1. */
   async rest(failures: number): Promise<void> {
     const { host } = this.#parts.context
     const { retryMsMin: minMs, retryMsMax: maxMs } = this.#limits
@@ -118,7 +118,7 @@ export class Transfer {
   }
 }
 
-/** Why the server would refuse a request again; undefined if it is worth another attempt. */
+/** Returns `error` if it is a permanent refusal, or undefined if the request can be retried. */
 export function refusalOf(error: unknown): ClientError | undefined {
   return error instanceof ClientError && error.code === 'CLIENT_REFUSED' ? error : undefined
 }
@@ -128,7 +128,7 @@ function subjectOf(credential = ''): unknown {
   try {
     return JSON.parse(atob((credential.split('.')[1] ?? '').replaceAll('-', '+').replaceAll('_', '/'))).sub
   } catch {
-    // Not a JWT, so only the server can tell whose it is.
+    // Not a JWT, so only the server can identify the user.
     return undefined
   }
 }

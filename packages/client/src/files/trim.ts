@@ -1,13 +1,13 @@
-/** Bounds what a device keeps of files that the server has. */
+/** Limits the size of the local file cache. */
 import type { FileLedger } from './ledger.ts'
 import { bytesOf, spareFiles } from './room.ts'
 import type { KeptFile } from './storage.ts'
 
-/** Removes those that were not used for the longest time, until the others fit. Unsent files count and stay. */
+/** Evicts the least recently used files until the rest fit. Unsent files count toward the limit but are kept. */
 export async function trimFiles(ledger: FileLedger, keptBytesMax: number): Promise<void> {
   const files = await ledger.list()
   let bytes = bytesOf(files)
-  // A file that exceeds the limit by itself would displace all others before its own turn came.
+  // Evict oversized files first, or they would push out all the others.
   const rankOf = ({ file }: KeptFile): number => (file.size > keptBytesMax ? 0 : 1)
   for (const each of spareFiles(files).sort((a, b) => rankOf(a) - rankOf(b))) {
     if (bytes <= keptBytesMax) return

@@ -1,4 +1,4 @@
-/** Calls that are under way when somebody else signs in. */
+/** Handles calls that are in progress when another user signs in. */
 import { ClientError } from '@joinery/http-client/common'
 import type { Turn } from '../connection/device-user.ts'
 import type { ClientContext } from '../context.ts'
@@ -7,13 +7,13 @@ import { openDocument } from './origin.ts'
 
 export const turnOverError = (): ClientError => new ClientError('CLIENT_CLOSED', 'somebody else has signed in')
 
-/** The turn that an edit of this document belongs to. A former person's copy is shown until the next one's is loaded. */
+/** Returns the sign-in period that edits belong to. The previous user's copy is shown until the next has loaded. */
 export function turnOfEdits(parts: ClientParts, document: string): Turn {
   const open = openDocument(parts, document)
   return open?.isReady ? open.turn : parts.context.turn
 }
 
-/** Repeats a read until it begins and ends in one turn, so that nobody gets what was read for somebody else. */
+/** Repeats a read if the user changed during it, so that no user receives data read for another. */
 export async function readInOneTurn<A>(context: ClientContext, read: () => Promise<A>): Promise<A> {
   for (;;) {
     const { turn } = context

@@ -1,16 +1,16 @@
-/** Files and images of documents, as an application works with them. */
+/** The public types for files and images attached to documents. */
 import type { ClientError } from '@joinery/http-client/common'
 import type { FileLimits } from './limits.ts'
 import type { FileStorage } from './storage.ts'
 
-/** What documents have of a file: plain JSON, to be stored in any field. */
+/** A reference to a file. It is plain JSON and can be stored in any field. */
 export type FileValue = {
   /** SHA-256 of the content, hexadecimal. */
   readonly hash: string
   readonly size: number
   /** Media type, such as `image/png`. */
   readonly type: string
-  /** Empty for none. */
+  /** The file name, or an empty string. */
   readonly name: string
 }
 
@@ -21,65 +21,70 @@ export type DocumentOfFile = string | { readonly id: string }
 
 export interface FilesOptions {
   /**
-   * Keeps files on this device. By default IndexedDB in pages, and elsewhere memory, which ends with the process: there pass `fileFolder` of
-   * `@joinery/client/node`.
+   * Stores files on this device. Defaults to IndexedDB in browsers and to memory elsewhere. For persistence in Node.js,
+   * pass `fileFolder` from `@joinery/client/node`.
    */
   readonly storage?: FileStorage
   readonly limits?: Partial<FileLimits>
 }
 
 export interface FileDetails {
-  /** By default that of a `File`. */
+  /** Defaults to the content's `name` if it is a `File`. */
   readonly name?: string
-  /** By default that of a `Blob`. */
+  /** Defaults to the content's `type` if it is a `Blob`. */
   readonly type?: string
 }
 
 export interface ReadOptions {
   /** Called with the number of bytes that have arrived. */
   readonly onProgress?: (received: number) => void
-  /** Ends the wait. */
+  /** Aborts the read. */
   readonly signal?: AbortSignal
 }
 
 export interface Files {
   /**
-   * Adds a file to a document. Resolves when it is safe on this device, also offline, with the value to store in the document. It is sent in the background.
-   * Rejects with `CLIENT_ARGUMENT` for other content or a file that is too large, and with `CLIENT_STORAGE…`: `CLIENT_STORAGE_FULL` if it does not fit even in place of sent files.
-   * Rejects with `CLIENT_CLOSED` if somebody else signs in meanwhile.
+   * Adds a file to a document and uploads it in the background. Resolves to the reference to store in the document, as
+   * soon as the file is stored locally, even offline. Rejects with `CLIENT_ARGUMENT` for unsupported or oversized
+   * content, with `CLIENT_CLOSED` if another user signs in meanwhile, or with a `CLIENT_STORAGE…` code:
+   * `CLIENT_STORAGE_FULL` if evicting uploaded files cannot free enough space.
    */
   add(document: DocumentOfFile, content: FileContent, details?: FileDetails): Promise<FileValue>
   /**
-   * The content, from this device or the server. Waits for a connection, and for a file that another device is still sending. Rejects with `CLIENT_REFUSED`
-   * where the document may not be read. Its type is `application/octet-stream` for everything that could run as a page, such as HTML and SVG.
+   * Reads a file from this device or the server, waiting for a connection or another device's upload if necessary.
+   * Rejects with `CLIENT_REFUSED` if read access is denied. Content that could run scripts, such as HTML and SVG, gets
+   * the type `application/octet-stream`.
    */
   read(document: DocumentOfFile, file: FileValue, options?: ReadOptions): Promise<Blob>
-  /** The same as an address for `<img src>` and links. It holds a copy of the content, and works until `close` or the end of the page. */
+  /** Like `read`, but returns an object URL for images and links. It holds a copy until `close` or page unload. */
   url(document: DocumentOfFile, file: FileValue, options?: ReadOptions): Promise<string>
   readonly uploads: Uploads
-  /** Resolves when all files added until now are at the server. Rejects with `CLIENT_REFUSED` if it refuses one, and with `CLIENT_CLOSED`, also if somebody else signs in first. */
+  /**
+   * Resolves when all files added so far are uploaded. Rejects with `CLIENT_REFUSED` if the server refuses one, and
+   * with `CLIENT_CLOSED` after `close` or if another user signs in first.
+   */
   saved(): Promise<void>
-  /** Ends transfers, as closing the client does. What was not sent stays on this device, if its storage is durable, and is sent by the next client. */
+  /** Stops transfers, as closing the client does. With durable storage, the next client uploads unsent files. */
   close(): Promise<void>
 }
 
 /** Files that the server does not have yet. */
 export interface Uploads {
-  /** The oldest first. The same array until it changes. */
+  /** Pending uploads, oldest first. The array's identity changes only when its content does. */
   readonly list: readonly Upload[]
-  /** Calls back when `list` changed. Answers a function that ends it. */
+  /** Calls `listener` when `list` changes. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void
   /**
-   * Sends refused files again.
-   * @param hash of one file; by default all.
-   * @param document that it was added to; by default any.
+   * Retries refused uploads.
+   * @param hash selects one file. Defaults to all files.
+   * @param document selects the document that the file was added to. Defaults to all documents.
    */
   retry(hash?: string, document?: DocumentOfFile): Promise<void>
   /**
-   * Gives up files: they are removed from this device. A file that was saved before it was added again keeps its copy.
-   * @param hash of one file; by default all that were refused.
-   * @param document that it was added to. Without it, an unsent file is given up only if no other entry with this hash
-   * was refused or is being sent again.
+   * Cancels uploads and removes their files from this device. A file that was uploaded and then added again is kept.
+   * @param hash selects one file. Defaults to all refused files.
+   * @param document selects the document that the file was added to. If omitted, an unsent file is discarded only if no
+   *   other entry with this hash was refused or is being re-uploaded.
    */
   discard(hash?: string, document?: DocumentOfFile): Promise<void>
 }
@@ -87,7 +92,7 @@ export interface Uploads {
 export interface Upload {
   readonly document: string
   readonly file: FileValue
-  /** So many bytes are at the server. */
+  /** The number of bytes that the server has received. */
   readonly sent: number
   readonly state: 'waiting' | 'sending' | 'refused'
   /** Why it was refused, why it waits for its document, or why the last attempt failed. */

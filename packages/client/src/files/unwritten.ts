@@ -1,6 +1,6 @@
 /**
- * Changes of records that the storage had no room for. They hold in memory meanwhile, since sending a file is what
- * frees its room. If the client ends before they are written, the next one learns the same from the server.
+ * Record updates that did not fit in the storage. They take effect in memory, because uploading a file is what makes
+ * its space reclaimable. If they are never written, the next client learns the same facts from the server.
  */
 import { type FileKey, type KeptFile, nameOfKey, type UnwrittenRecord } from './storage.ts'
 
@@ -11,12 +11,12 @@ export class UnwrittenRecords {
     return [...this.#records.values()]
   }
 
-  /** The record that the storage has instead. Its scope differs if the file was moved. */
+  /** Returns the outdated record that is still in the storage. Its scope differs if the file was moved. */
   storedOf(key: FileKey): KeptFile | undefined {
     return this.#records.get(nameOfKey(key))?.stored
   }
 
-  /** The key that the content of a moved file still has. */
+  /** Returns the old key under which a moved file's content is still stored. */
   formerKey(key: FileKey): FileKey | undefined {
     const stored = this.storedOf(key)
     return stored?.scope === key.scope ? undefined : stored
@@ -30,7 +30,7 @@ export class UnwrittenRecords {
     this.#records.delete(name)
   }
 
-  /** Applies the changes to the records of the storage. Drops those whose record has changed there since. */
+  /** Overlays the pending updates on `files`. Drops an update if its stored record has changed since. */
   applyTo(files: Map<string, KeptFile>): void {
     for (const [name, { file, stored }] of this.#records) {
       if (JSON.stringify(files.get(nameOfKey(stored))) === JSON.stringify(stored)) {

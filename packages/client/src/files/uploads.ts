@@ -1,6 +1,6 @@
 /**
- * The queue of unsent files. It sends them in the background, one after the other, in the order in which they were added.
- * A file whose attempt fails is set aside, so that it does not hold up the others.
+ * Uploads unsent files in the background, one at a time, in the order they were added. A file whose upload fails is
+ * postponed, so that it does not block the others.
  */
 import { ClientError } from '@joinery/http-client/common'
 import type { Turn } from '../connection/device-user.ts'
@@ -28,12 +28,12 @@ export interface UploadQueueOptions {
   readonly ledger: FileLedger
   readonly tabs: FileTabs | undefined
   readonly transfer: Transfer
-  /** Names the person who uses the device now. Files of others wait until they are back. */
+  /** Identifies the current user. Other users' files wait until those users sign in again. */
   readonly owner: FileOwner
   readonly keptBytesMax: number
 }
 
-/** Of a storage that cannot be read: it is tried again after a few seconds. */
+/** The backoff step for retrying an unreadable storage, which gives a delay of a few seconds. */
 const FAILURES = 4
 
 /** Refusals that `retry` overrides: the application has decided that the file belongs in the present document. */
@@ -68,7 +68,7 @@ export class UploadQueue implements Uploads {
   #isUnreadable = false
   /** The person and store for which the origins of files were looked up. */
   #boundFor: string | undefined
-  /** Whose files this tab sends, or waits to send. */
+  /** The upload lock that this tab holds or is waiting for. */
   #turn: { readonly scope: string; isMine: boolean; release: () => void } | undefined
 
   constructor(options: UploadQueueOptions) {
@@ -86,7 +86,7 @@ export class UploadQueue implements Uploads {
 
   readonly subscribe = (listener: () => void): (() => void) => this.#watched.listen(listener)
 
-  /** What is kept has changed, here or in another tab. */
+  /** Reloads the queue after the stored files have changed, in this tab or another. */
   async changed(): Promise<void> {
     const { transfer } = this.#options
     const kept = await this.#read()
@@ -104,7 +104,7 @@ export class UploadQueue implements Uploads {
     void this.#send()
   }
 
-  /** Undefined while the storage fails. */
+  /** Returns the current user's files, or undefined if the storage fails. */
   async #read(): Promise<OwnFiles | undefined> {
     const { parts, ledger, owner, transfer } = this.#options
     const { session, onStorageError } = parts.context
@@ -131,7 +131,7 @@ export class UploadQueue implements Uploads {
     return all.filter((each) => each.scope === scope && each.document === (document ?? each.document))
   }
 
-  /** A document has come further, and so may its files. */
+  /** Re-evaluates a document's files after its sync state or permissions have changed. */
   async #follow(document: Document): Promise<void> {
     const { owner, parts, transfer } = this.#options
     try {
@@ -141,7 +141,7 @@ export class UploadQueue implements Uploads {
       if (document.incarnation === undefined && document.isReady) await document.durable()
       await bindFiles(this.#options, files)
       await this.changed()
-      // An attempt that is refused from here on sees the release, and looks at the role itself.
+      // An attempt refused after this point notices the release and rechecks the permissions itself.
       this.#holds.release(document.id)
       await requeuePermitted(this.#options, await this.#filesOf(await owner.scope(), document.id))
     } catch (error) {
@@ -153,7 +153,7 @@ export class UploadQueue implements Uploads {
     await this.changed()
   }
 
-  /** One tab sends the files of a person. */
+  /** Requests the upload lock for a scope, so that only one tab uploads a user's files. */
   #queueUp(scope: string): void {
     const { tabs } = this.#options
     if (this.#turn?.scope === scope) return
@@ -169,7 +169,7 @@ export class UploadQueue implements Uploads {
     })
   }
 
-  /** Queues up behind the other tabs, whose connections or credentials may be better. */
+  /** Yields the upload lock to other tabs, whose connection or credentials may work. */
   #passTurn(): void {
     if (this.#options.tabs === undefined) return
     this.#turn?.release()
@@ -202,7 +202,7 @@ export class UploadQueue implements Uploads {
     await this.changed()
   }
 
-  /** Resolves when nothing waits that waits now. @param turn in which the application has asked. */
+  /** Resolves when all currently queued files are uploaded. `turn` is the caller's sign-in period. */
   async saved(turn: Turn): Promise<void> {
     this.#options.ledger.refresh()
     await this.changed()
@@ -211,7 +211,7 @@ export class UploadQueue implements Uploads {
     const nameOf = ({ document, hash }: KeptFile): string => hash + document
     const mine = new Set(this.#pending.map(nameOf))
     for (;;) {
-      // The queue has only the files of the present person.
+      // The queue holds only the current user's files, so check the previous user's separately.
       if (turn.isOver && (await this.#options.owner.filesOf(turn)).some(isPending)) throw turnOverError()
       const left = this.#pending.filter((each) => mine.has(nameOf(each)) && !this.#waitsForOthers(each))
       if (left.length === 0) return
@@ -222,7 +222,7 @@ export class UploadQueue implements Uploads {
     }
   }
 
-  /** Whether a file that was saved once cannot return until somebody opens its document or grants a role. */
+  /** Returns whether a re-upload is blocked until someone opens its document or grants a role. */
   #waitsForOthers(file: Pending): boolean {
     if (!file.upload.isAgain) return false
     // Only the tab that sends knows why the file waits.
@@ -282,7 +282,7 @@ export class UploadQueue implements Uploads {
     }
   }
 
-  /** Returns whether the queue can go on at once. */
+  /** Attempts one upload. Returns whether the queue can continue without a delay. */
   async #try(next: Pending): Promise<boolean> {
     const { ledger, transfer, keptBytesMax } = this.#options
     const { releases } = this.#holds
@@ -305,7 +305,7 @@ export class UploadQueue implements Uploads {
       if (sentBytes() > sentBefore) this.#holds.delete(next)
       if (isOnline) this.#holds.set(next, undefined, releases)
       this.#passTurn()
-      // Another person has files of their own.
+      // Reload the queue, since the user may have changed.
       await this.changed()
       return isOnline && !OF_SERVER.has(failure.problem?.code)
     }
@@ -315,7 +315,7 @@ export class UploadQueue implements Uploads {
     return true
   }
 
-  /** A request may wait for `auth` for good, so a tab without a credential does not keep the turn meanwhile. */
+  /** Runs one attempt. Releases the upload lock if this tab is signed out, since `auth` may never return. */
   async #attempt(next: Pending): Promise<Wait | undefined> {
     const onProgress = (bytes: number): void => this.#progress(next, bytes)
     let isReleased = false
@@ -340,7 +340,7 @@ export class UploadQueue implements Uploads {
   }
 }
 
-/** Earlier releases also queued files again whose incarnation is unknown. */
+/** Returns whether a file is queued. Ignores re-uploads without an incarnation, queued by earlier releases. */
 function isPending(file: KeptFile): file is Pending {
   return file.upload !== undefined && !(file.upload.isAgain && file.incarnation === undefined)
 }

@@ -1,4 +1,4 @@
-/** Gives files that were added before the server had their document the incarnation that it gets there. */
+/** Binds files that were added before their document was synchronized to its incarnation on the server. */
 import type { Document } from '../documents.ts'
 import type { ClientParts } from '../parts.ts'
 import type { FileLedger } from './ledger.ts'
@@ -13,7 +13,7 @@ interface Binding {
   readonly transfer: Transfer
 }
 
-/** Records the origin of those of these files that were added here and lack one, as far as it is known by now. */
+/** Records the origin, if it is known by now, of locally added files that have none. */
 export async function bindFiles({ parts, ledger, transfer }: Binding, files: readonly KeptFile[]): Promise<void> {
   const unbound = files.filter((each) => each.incarnation === undefined && (each.upload ?? each.storeId) !== undefined)
   for (const id of new Set(unbound.map(({ document }) => document))) {
@@ -29,14 +29,14 @@ export async function bindFiles({ parts, ledger, transfer }: Binding, files: rea
   }
 }
 
-/** Whether the server has said what may be done in a document, so that its role is not just the stored one. */
+/** Returns whether the document's role was confirmed by the server, rather than only loaded from storage. */
 export const isAnswered = ({ status }: Document): boolean =>
   status.connection === 'live' || status.connection === 'refused'
 
 /**
- * Calls back for each open document, and when one is loaded, connects, has its first edits stored or gets other rights.
- * Returns a function that ends it.
- * @param id of the only document to watch.
+ * Calls `onProgress` for each open document, and again when one loads, connects, has its first edits stored, or changes
+ * permissions. Returns a function that stops watching.
+ * @param id restricts watching to one document.
  */
 export function watchDocuments(
   { documents }: ClientParts,

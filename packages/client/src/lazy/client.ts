@@ -4,7 +4,7 @@ import type { Client, ClientOptions } from '../client-types.ts'
 import { LiveClient } from '../live-client.ts'
 import { LoadingBackend } from './loading-backend.ts'
 
-/** Made by `browserStorage` of `@joinery/client/lazy`. */
+/** Created by `browserStorage` from `@joinery/client/lazy`. */
 export interface LazyStorage {
   readonly options: BrowserStorageOptions
 }
@@ -13,16 +13,16 @@ export interface LazyClientOptions extends Omit<ClientOptions, 'storage'> {
   readonly storage: LazyStorage
 }
 
-/** The same storage as `browserStorage` of `@joinery/client/browser`, for `createClient` of this module. */
+/** Like `browserStorage` from `@joinery/client/browser`, but for this module's `createClient`. */
 export function browserStorage(options: BrowserStorageOptions): LazyStorage {
-  // Only the other `createClient` opens it.
+  // Only the non-lazy `createClient` calls `open`, which means that the imports were mixed up.
   const storage = { options, open: mixedImports }
   return storage
 }
 
 /**
- * Makes a client, and starts to load the rest of its code. Throws `CLIENT_ARGUMENT`. If that code cannot be loaded,
- * `status.lastError` is `CLIENT_OFFLINE`, and edits wait in `localStorage`.
+ * Creates a client and starts loading the rest of its code. Throws `CLIENT_ARGUMENT`. If that code fails to load,
+ * `status.lastError` is `CLIENT_OFFLINE` and edits are kept in `localStorage`.
  */
 export function createClient({ storage, ...options }: LazyClientOptions): Client {
   const place = storage?.options ?? mixedImports()

@@ -14,17 +14,17 @@ import type { OpenStorage } from '../storage-provider.ts'
 const WRITE_LATER: PersistenceDelegate = {
   parkedCount: 0,
   write() {
-    // The change stays pending, and in the write-ahead, until a replica has adopted the copy.
+    // The change stays pending in the write-ahead log until a replica adopts this copy.
   },
 }
 
 export class EarlyCopy<S extends FieldSpecs> extends LocalCopy<S> {
   readonly #options: ReplicaOptions<S>
-  /** What the storage had when the copy was shown. */
+  /** The stored state at the time this copy was loaded. */
   #read: { readonly state: ReplicaState<S>; readonly log: LogStart; readonly version: VersionVector } | undefined
-  /** For the replica that adopts the copy. Undefined unless it shows a stored document. */
+  /** Passed to the replica that adopts this copy. Undefined unless a stored document was loaded. */
   shown: TabReplicaOptions<S>['early']
-  /** Releases the lock that tells other tabs of this copy. */
+  /** Releases the lock that signals this copy's existence to other tabs. */
   release: (() => void) | undefined
 
   constructor(given: ReplicaOptions<S>) {
@@ -39,7 +39,7 @@ export class EarlyCopy<S extends FieldSpecs> extends LocalCopy<S> {
     return this.#options.id
   }
 
-  /** Does nothing if another tab has the document open: that tab may know more than the storage. */
+  /** Loads the stored document, unless another tab has it open and may be ahead of the storage. */
   async show(storage: OpenStorage, locks: TabLocks): Promise<void> {
     const topic = topicOf(this.#options.context.scope, this.#options.id)
     const lock = new ActorLock(locks)
@@ -74,7 +74,7 @@ export class EarlyCopy<S extends FieldSpecs> extends LocalCopy<S> {
     this.shown = { lock, adopt }
   }
 
-  /** Usually nobody has written since the copy was read, and the document need not be decoded again. */
+  /** Avoids decoding the document again in the usual case that nothing was written since it was read. */
   override takeOver(loaded: LoadedReplica): boolean {
     const { found, log } = loaded
     const read = this.#read

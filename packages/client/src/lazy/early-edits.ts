@@ -7,7 +7,7 @@ interface Edits {
   readonly scope: string
   readonly id: string
   readonly changes: Outgoing[]
-  /** How many are written. They have no gap: the next page could not apply edits that follow a missing one. */
+  /** Length of the written prefix of `changes`. Gaps are not allowed: edits after one could not be applied. */
   written: number
 }
 
@@ -21,7 +21,7 @@ export class EarlyEdits {
     this.#writeAhead = writeAhead
   }
 
-  /** Whether all edits have fitted. */
+  /** Whether all edits fit in `localStorage`. */
   get isComplete(): boolean {
     return this.#incomplete.size === 0
   }
@@ -39,12 +39,12 @@ export class EarlyEdits {
     return changes.every((change) => this.#writeAhead.has(scope, id, change))
   }
 
-  /** The document is closed, so other tabs may take and remove its edits. */
+  /** Stops tracking a closed document, so that other tabs can recover and remove its edits. */
   release(id: string): void {
     this.#documents.delete(id)
   }
 
-  /** The backend has taken over, or the client is closed. */
+  /** Called when the backend takes over or the client closes. */
   close(): void {
     this.#endHide()
     this.#documents.clear()

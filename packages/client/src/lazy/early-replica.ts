@@ -56,8 +56,8 @@ export class EarlyReplica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   /**
-   * A shown copy is handed over only when the storage is open. Without one, its edits would be sent unwritten, and the
-   * next page would use their dots again.
+   * Passes the document to the backend's replica. A shown copy must wait until the storage is open: otherwise its edits
+   * would be sent without being stored, and the next page would reuse their dots.
    */
   #handOver(): DocReplica<S> | undefined {
     if (this.#next !== undefined || this.#isClosed) return this.#next
@@ -182,7 +182,7 @@ export class EarlyReplica<S extends FieldSpecs> implements DocReplica<S> {
     const copy = this.#copy
     if (copy.undurable > 0) {
       await this.durable().catch(() => {
-        // `client.status` has reported it.
+        // The failure is already reported in `client.status`.
         return this.#keepEdits()
       })
     }
@@ -195,7 +195,7 @@ export class EarlyReplica<S extends FieldSpecs> implements DocReplica<S> {
     copy.release?.()
   }
 
-  /** Edits in `localStorage` can wait for the next page. The others have to wait here for the backend. */
+  /** Waits for the backend to store any edits that are not safe in `localStorage`. */
   async #keepEdits(): Promise<void> {
     const { storage, closing } = this.#loading
     const { context, id } = this.#options

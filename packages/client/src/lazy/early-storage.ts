@@ -36,15 +36,15 @@ export class EarlyStorage implements BackendStorage {
   readonly #place: BrowserStorageOptions
   readonly #client: LiveClient
   readonly #reads: Promise<void>[] = []
-  /** Undefined if no document may be shown early, or none any more. */
+  /** Undefined if documents cannot, or can no longer, be shown before the backend loads. */
   #locks: TabLocks | undefined
-  /** Gives those who wait for the storage the real one, or none. */
+  /** Resolves `storage` with the real storage, or with none. */
   continueIn!: (next?: BackendStorage) => void
   readonly #next = new Promise<BackendStorage | undefined>((resolve) => {
     this.continueIn = resolve
   })
   error: ClientError | undefined
-  /** Whether the storage has said who uses the device. */
+  /** Whether the device's user has been read from the storage. */
   hasRead = false
   isClosed = false
 
@@ -89,7 +89,7 @@ export class EarlyStorage implements BackendStorage {
     if (this.status === FULL) refuse('CLIENT_STORAGE', 'edits that did not fit into localStorage are lost')
   }
 
-  /** Fills the copy with what is stored, if that is safe. */
+  /** Loads the stored document into `copy`, if that is safe. */
   async show<S extends FieldSpecs>(copy: EarlyCopy<S>): Promise<void> {
     if (this.#locks === undefined) return
     const read = this.#read(copy, this.#locks).catch(() => {
@@ -112,14 +112,14 @@ export class EarlyStorage implements BackendStorage {
     if (indexedDB === undefined) return
     await readIndexedDb({ indexedDB, name, answerMsMax }, async (store) => {
       const epoch = await this.#resume(store)
-      // The edits of a burst can depend on these updates, which only the backend recovers.
+      // Stored edits may depend on deferred updates, which only the backend can recover.
       if (localStorage.getItem(updatesKey(name, this.#client.context.scope, copy.id)) !== null) return
-      // A copy without a log writer only reads.
+      // The cast is safe: a copy without a log writer only reads.
       if (epoch !== undefined) await copy.show({ store: store as Store, epoch }, locks)
     })
   }
 
-  /** Returns the epoch of the storage, or undefined if the backend would write to the storage before it used it. */
+  /** Returns the storage epoch, or undefined if the backend must first write to the storage before it is usable. */
   async #resume(store: StoreReader): Promise<string | undefined> {
     const { context, user, clock } = this.#client
     const [node, epoch] = await Promise.all([store.value(nodeName(context.tenant)), boundValue(store, EPOCH_NAME)])

@@ -1,4 +1,4 @@
-/** The backend of a client until the real one is loaded, which then replaces it. */
+/** A placeholder backend, used until the real one has loaded. */
 import type { FieldSpecs } from '@joinery/core'
 import { type ClientError, refuse } from '@joinery/http-client/common'
 import type { Backend, SendRequest } from '../backend.ts'

@@ -2,7 +2,7 @@ import type { Session } from '../context.ts'
 
 type Followed = Parameters<Session['add']>[0]
 
-/** The session until the real one is loaded: it is offline, and remembers the lists that are to be followed. */
+/** A placeholder session until the real one has loaded. It is always offline and records list subscriptions. */
 export class OfflineSession implements Session {
   readonly online = false
   readonly welcome: undefined

@@ -1,4 +1,4 @@
-/** The root of the code that loads later. */
+/** Entry point of the lazily loaded chunk. */
 import type { Backend } from '../backend.ts'
 import { type BrowserStorageOptions, browserStorage } from '../browser/browser-storage.ts'
 import type { ClientOptions } from '../client-types.ts'
@@ -7,7 +7,7 @@ import type { LiveClient } from '../live-client.ts'
 import { usableStorage } from '../local/usable-storage.ts'
 import { SyncBackend } from '../sync-backend.ts'
 
-/** @param hasRead whether the page has read from the storage who uses the device. */
+/** @param hasRead whether the page has already read the device's user from the storage. */
 export function startBackend(
   options: ClientOptions,
   place: BrowserStorageOptions,
@@ -19,8 +19,8 @@ export function startBackend(
 }
 
 /**
- * Another user may have signed in from another tab since the page read its documents. That person gets a new turn, so
- * the edits that were made here stay with the person whose copy was shown.
+ * Rechecks the user, since someone else may have signed in through another tab after this page read its documents. That
+ * counts as a user switch, so edits made here stay with the user whose copy was shown.
  */
 function recheckedUser({ user, context }: LiveClient): Pick<DeviceUser, 'resume' | 'is'> {
   let isChecked = false

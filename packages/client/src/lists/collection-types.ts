@@ -1,4 +1,4 @@
-/** Lists of documents as an application uses them. */
+/** The public types for collections and live lists of documents. */
 import type { FieldSpecs, JsonOf, Schema } from '@joinery/core'
 import type { Comparison } from '@joinery/query'
 import type { PlainValue } from '@joinery/sync'
@@ -12,10 +12,10 @@ export type PlainField<S extends FieldSpecs> = {
 /** The value of a field. */
 type ValueOf<S extends FieldSpecs, F> = NonNullable<JsonOf<S>[F & keyof JsonOf<S>]>
 
-/** What a list shows of a document. A value that was never set, or is null, is left out. */
+/** The fields of a document in a list. Unset and null values are omitted. */
 export type ShownFields<S extends FieldSpecs, K extends string> = { readonly [F in K]?: ValueOf<S, F> }
 
-/** A value that the field has, several of which it has one, or a comparison. Text ignores case. */
+/** A value to match, a list of alternatives, or a comparison. Text is matched case-insensitively. */
 type ConditionOn<V> =
   | V
   | readonly V[]
@@ -25,47 +25,47 @@ type ConditionsOn<S extends FieldSpecs, K extends string> = {
   readonly [F in K]?: ConditionOn<ValueOf<S, F>>
 } & { readonly id?: ConditionOn<string> }
 
-/** Conditions on fields, all of which hold; words to search for; or several of both. */
+/** A filter: conditions on fields that must all hold, search words, or an array of both. */
 export type ListWhere<S extends FieldSpecs, K extends string> =
   | string
   | ConditionsOn<S, K>
   | readonly (string | ConditionsOn<S, K>)[]
 
 export interface ListOptions<S extends FieldSpecs, K extends string> {
-  /** Which documents. By default, all that the user may read. */
+  /** Filters the documents. Defaults to all that the user may read. */
   readonly where?: ListWhere<S, K>
-  /** A field, or `id`; with a minus in descending order. Documents without the field come last. By default `id`. */
+  /** The field to sort by; default `id`. A `-` prefix sorts descending. Documents without the field come last. */
   readonly sort?: K | 'id' | `-${K | 'id'}`
   /**
    * Sorts texts as people expect in this language, such as `de` or `navigator.language`: "Äpfel" beside "Apfel", and
    * "Part 2" before "Part 10". By default texts are sorted by their code units, ignoring case.
    */
   readonly locale?: string
-  /** Only the first so many. */
+  /** Maximum number of items. */
   readonly limit?: number
   /**
-   * Keeps the documents themselves on this device while the list is open, so that they can be opened without a connection. Each takes memory: choose with
-   * `where` and `limit` what people need on the way.
+   * Keeps the listed documents on this device while the list is open, so that they can be opened offline. Each one uses
+   * memory, so narrow the list with `where` and `limit`.
    */
   readonly keep?: boolean
 }
 
 /** `type`, `types`, `seed` and `migrations` apply wherever the collection opens a document, also for `keep`. */
 export interface CollectionOptions<S extends FieldSpecs, K extends PlainField<S>> extends OpenOptions {
-  /** Of the documents. */
+  /** The schema of the documents. */
   readonly schema: Schema<S>
-  /** What lists show of each document: root fields with plain values. */
+  /** The fields included in list items. They must be root fields with plain values. */
   readonly fields: readonly K[]
 }
 
-/** Documents whose ids begin with the same text. */
+/** A set of documents whose ids share a prefix. */
 export interface Collection<S extends FieldSpecs, K extends PlainField<S>> {
   /**
-   * A list of these documents, kept up to date until it is closed. Without a connection it has the documents that lists on this device have shown, and those
-   * that were edited here. Throws `CLIENT_ARGUMENT`.
+   * Returns a list that stays up to date until it is closed. Offline, it draws on the documents that were previously
+   * listed or edited on this device. Throws `CLIENT_ARGUMENT`.
    */
   find(options?: ListOptions<S, K>): DocumentList<S, K>
-  /** Opens one of the documents, as `client.open` does. @param name its id without the beginning that all have. */
+  /** Opens a document like `client.open`. `name` is its id without the collection's prefix. */
   open(name: string, options?: OpenOptions): OpenDoc<S>
 }
 
@@ -75,15 +75,15 @@ export interface ListItem<S extends FieldSpecs, K extends PlainField<S>> {
 }
 
 export interface DocumentList<S extends FieldSpecs = FieldSpecs, K extends PlainField<S> = PlainField<S>> {
-  /** The same array until it changes. */
+  /** The current items. The array's identity changes only when its content does. */
   readonly items: readonly ListItem<S, K>[]
   /** Whether the server keeps the list up to date at the moment. */
   readonly isLive: boolean
-  /** Why the server gives no list. */
+  /** The reason why the server refused the list, if it did. */
   readonly refusal: string | undefined
   /** Resolves when the server has sent the list for the first time, or refuses it. */
   readonly loaded: Promise<void>
-  /** Calls back when any of this changed. Answers a function that ends it. */
+  /** Calls `listener` when `items`, `isLive` or `refusal` changes. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void
   close(): void
 }

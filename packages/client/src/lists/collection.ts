@@ -1,5 +1,5 @@
 /**
- * Many documents of one kind, as live lists of some of their fields: an application shows thousands without opening them.
+ * Live lists of selected fields from documents of one kind, for showing thousands without opening them.
  *
  *     const cards = collection(client, 'card/', { schema: cardSchema, fields: ['title', 'status', 'due'] })
  *     const open = cards.find({ where: { status: 'open' }, sort: 'due', limit: 50 })
@@ -18,7 +18,7 @@ import { KeptDocuments } from './kept-documents.ts'
 import { ListSource, type ListSourceOptions } from './list-source.ts'
 import { LiveList } from './live-list.ts'
 
-/** @param prefix what the ids of the documents begin with, such as `card/`. Throws `CLIENT_ARGUMENT` for what `createClient` has not made. */
+/** Creates a collection for an id prefix, such as `card/`. Throws `CLIENT_ARGUMENT` for an invalid client. */
 export function collection<S extends FieldSpecs, K extends PlainField<S>>(
   client: Client,
   prefix: string,
@@ -45,7 +45,7 @@ interface Known {
   readonly source: ListSource
 }
 
-/** What lists share is kept: an application may make the same collection again and again. */
+/** Caches list sources, because an application may create the same collection repeatedly. */
 const sources = new WeakMap<Client, Map<string, Known>>()
 
 function sourceFor<S extends FieldSpecs>(
@@ -66,7 +66,7 @@ function sourceFor<S extends FieldSpecs>(
   return source
 }
 
-/** Opens documents with edits of an earlier process or page until the server has them. Meanwhile, lists show these edits. */
+/** Keeps documents with unsent edits from an earlier run open until they are saved, so that lists show the edits. */
 async function sendUnsent(client: Client, prefix: string, open: Open): Promise<void> {
   const ids = (await client.unsent()).filter((id) => id.startsWith(prefix))
   await Promise.all(
@@ -80,7 +80,7 @@ async function sendUnsent(client: Client, prefix: string, open: Open): Promise<v
   )
 }
 
-/** What fields show that hold nothing yet: 0 for a counter, null for a value. */
+/** Returns the value that each field has when unset, such as 0 for a counter and null for a register. */
 function emptyValues<S extends FieldSpecs>(
   schema: Schema<S>,
   fields: readonly (keyof S & string)[],

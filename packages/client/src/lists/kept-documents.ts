@@ -1,7 +1,7 @@
 /** Keeps the documents of a list open, so that all of them are on the device and up to date. */
 import type { LiveDoc } from '../document-types.ts'
 
-/** Documents that are fetched at a time: others that the application opens meanwhile come in between. */
+/** Maximum concurrent fetches, so that documents opened by the application are not starved. */
 const FETCHED_MAX = 16
 
 type Held = Pick<LiveDoc, 'close'> & { readonly loaded: Promise<void> }
@@ -16,7 +16,7 @@ export class KeptDocuments {
     this.#open = open
   }
 
-  /** From now on keeps these, and no others. */
+  /** Sets the documents to keep open, and closes all others. */
   keep(ids: readonly string[]): void {
     const wanted = new Set(ids)
     for (const [id, document] of this.#held) {

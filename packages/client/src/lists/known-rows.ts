@@ -1,4 +1,4 @@
-/** What the lists of a collection showed last, on this device: lists are made of it while there is no connection. */
+/** A local cache of the rows that a collection's lists last showed, used to serve lists offline. */
 
 import type { ClientContext } from '../context.ts'
 import { listName } from '../local/records.ts'
@@ -7,24 +7,24 @@ import type { Shown } from './shown-fields.ts'
 
 export interface KnownRowsOptions {
   readonly context: ClientContext
-  /** Of the collection, in the storage. */
+  /** The collection's name in the storage. */
   readonly name: string
 }
 
-/** They are written as a whole, so at most this often. */
+/** Minimum interval between writes, because each one rewrites all rows. */
 const WRITE_MS = 1_000
 
 export class KnownRows {
   readonly #options: KnownRowsOptions
   #rows = new Map<string, Shown>()
-  /** Whose rows these are. */
+  /** The storage scope of the user who owns these rows. */
   #scope: string
-  /** Set while a write is due. */
+  /** Set while a write is scheduled. */
   #cancelWrite: (() => void) | undefined
-  /** Documents that were found to be gone, until the stored rows are read. */
+  /** Ids removed while the stored rows were still loading. Undefined afterwards. */
   #gone: Set<string> | undefined = new Set()
   #writtenMs = Number.NEGATIVE_INFINITY
-  /** Resolves when what is stored was read. */
+  /** Resolves when the stored rows have been loaded. */
   readonly ready: Promise<void>
 
   constructor(options: KnownRowsOptions) {
@@ -39,7 +39,7 @@ export class KnownRows {
       })
   }
 
-  /** The rows of the person who uses the device now. */
+  /** The current user's rows. */
   get #own(): Map<string, Shown> {
     const { scope } = this.#options.context
     if (scope !== this.#scope) this.#rows = new Map()
@@ -67,7 +67,7 @@ export class KnownRows {
     this.#cancelWrite = host.setTimer(waitMs, () => this.flush())
   }
 
-  /** Writes what is due at once, for instance because the client is closing. */
+  /** Performs a scheduled write immediately, for example because the client is closing. */
   flush(): void {
     if (this.#cancelWrite === undefined) return
     this.#cancelWrite()
@@ -93,7 +93,7 @@ export class KnownRows {
     const text = await storage?.store.value(listName(scope, name))
     if (scope !== context.scope) return this.#resume()
     const stored = JSON.parse(text ?? '[]') as [string, Shown][]
-    // What has come from the server meanwhile is newer.
+    // Rows received from the server in the meantime are newer.
     this.#rows = new Map([...stored.filter(([id]) => !this.#gone?.has(id)), ...this.#own])
   }
 }

@@ -1,22 +1,22 @@
-/** What the lists of a collection share: the rows that this device knows, and its own edits. */
+/** State shared by a collection's lists: cached rows and unsent local edits. */
 import type { ClientContext } from '../context.ts'
 import { KnownRows } from './known-rows.ts'
 import { OwnRows, type OwnRowsOptions } from './own-rows.ts'
 import { isSameRow, type Shown } from './shown-fields.ts'
 
-/** What an open list offers to its source. */
+/** The interface through which a source accesses an open list. */
 export interface OpenList {
-  /** The row that the server has in this list now, if any. */
+  /** Returns the server's current row for a document in this list, if any. */
   sent(id: string): Shown | undefined
-  /** The own edits of a document may have changed. */
+  /** Recomputes a document's row after its local edits may have changed. */
   show(id: string): void
-  /** The server has confirmed that a document has this row, or is deleted. */
+  /** Called when the server has confirmed a document's new row or its deletion. */
   expect(id: string, row: Shown | undefined): void
 }
 
 export interface ListSourceOptions extends Pick<OwnRowsOptions, 'documents' | 'prefix' | 'fields'> {
   readonly context: ClientContext
-  /** Of the collection, in the storage. */
+  /** The collection's name in the storage. */
   readonly name: string
 }
 
@@ -26,7 +26,7 @@ export class ListSource {
   readonly known: KnownRows
   readonly own: OwnRows
   readonly lists: Set<OpenList> = new Set()
-  /** Open documents that have changed their known row. */
+  /** Open documents that have updated their cached row. */
   readonly #refreshed = new Set<string>()
 
   constructor(options: ListSourceOptions) {
@@ -42,12 +42,12 @@ export class ListSource {
       onStored: (id, row) => this.#confirm(id, row),
       onCurrent: (id, row) => this.#refresh(id, row),
     })
-    // No list may be open to write the row when the client closes.
+    // Flush now, since there might be no open list to do so when the client closes.
     documents.ended.add(({ id }) => this.#refreshed.delete(id) && this.known.flush())
     documents.removed.add((id, isDeleted) => isDeleted && id.startsWith(prefix) && this.#confirm(id, undefined))
   }
 
-  /** The row that any live list has. */
+  /** Returns a document's row from the first live list that has it. */
   sent(id: string): Shown | undefined {
     for (const list of this.lists) {
       const row = list.sent(id)
@@ -56,7 +56,7 @@ export class ListSource {
     return undefined
   }
 
-  /** Keeps a known row as new as the copy of its document, since offline edits of the copy are applied to it. */
+  /** Updates a cached row from its open document, since later offline edits are applied on top of that row. */
   #refresh(id: string, read: () => Shown): void {
     const known = this.known.get(id)
     if (known === undefined || this.sent(id) !== undefined) return

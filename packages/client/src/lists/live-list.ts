@@ -1,4 +1,4 @@
-/** One list of a collection: what the server sends of it, with the edits made here on top; without a connection, what this device knows. */
+/** A live list: the server's rows, or the cached rows when offline, with local edits applied on top. */
 import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import { LiveQuery, QueryError, type Where } from '@joinery/query'
@@ -15,7 +15,7 @@ interface State<S extends FieldSpecs, K extends PlainField<S>> {
   readonly refusal: string | undefined
 }
 
-/** What the server has confirmed of a document, but has not sent in this list yet. */
+/** A row or deletion that the server has confirmed but not yet sent in this list. */
 interface Expected {
   readonly row: Shown | undefined
   readonly cancel: () => void
@@ -89,7 +89,7 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
     this.#kept?.keep([])
   }
 
-  /** @param fallback what to ask a server that does not understand the query. The list sorts and limits by itself. */
+  /** @param fallback the query to use if the server rejects `query`. The list then sorts and limits locally. */
   #remoteOf(query: ListQuery, fallback?: ListQuery): RemoteList {
     const { prefix, context } = this.#source
     const onStatus = (): void => {
@@ -108,7 +108,7 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
     const { context, lists } = this.#source
     const refused = this.#remote
     this.#remote = this.#remoteOf(query)
-    // Not from inside the session, which is in the middle of a frame.
+    // Defer the call, because the session is in the middle of handling a frame.
     void Promise.resolve().then(() => {
       context.session.unfollow(refused)
       if (lists.has(this.#open)) context.session.add(this.#remote)
@@ -127,15 +127,15 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
     const { state } = this.#remote
     if (state !== 'live' && this.#rows !== undefined) {
       this.#remember()
-      // Other lists have lost the connection, too, and leave what they know first.
+      // Defer, so that other lists that lost the connection can cache their rows first.
       void Promise.resolve().then(() => this.#showAll())
     }
-    // Listeners are told before those who wait.
+    // Notify listeners before `loaded` resolves.
     this.#watched.touch()
     if (state !== 'connecting') this.#load()
   }
 
-  /** Looks at all documents again. Items that are the same stay the same objects. */
+  /** Recomputes all rows. Unchanged items keep their identity. */
   #showAll(): void {
     const { known, own, lists } = this.#source
     if (!lists.has(this.#open)) return
@@ -144,7 +144,7 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
     for (const id of own.ids()) this.#show(id)
   }
 
-  /** A document may have other fields, or none any more. */
+  /** Recomputes one document's row, or removes it. */
   #show(id: string): void {
     const { known, own } = this.#source
     const sent = this.#open.sent(id)
@@ -155,7 +155,7 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
     this.#watched.touch()
   }
 
-  /** Shows a row until the server's list has caught up, so that an edit does not vanish for a moment when it is stored. */
+  /** Shows a row until the server's list catches up, so that an edit does not flicker when it is stored. */
   #expect(id: string, row: Shown | undefined): void {
     this.#settle(id)
     if (this.#rows === undefined || !isSameRow(row, this.#rows.get(id))) {
@@ -187,7 +187,7 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
       const before = this.#rows.get(id)
       this.#settle(id)
       this.#rows.delete(id)
-      // It may only have left this list. Then another one has it, or has made a newer row known.
+      // The document may only have left this list, so keep a newer cached row or another list's row.
       if (isSameRow(known.get(id), before)) known.set(id, this.#source.sent(id))
     }
     if (isWhole) {
@@ -196,7 +196,7 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
     } else for (const id of [...rows.map(([id]) => id), ...gone]) this.#show(id)
   }
 
-  /** The server stops sending this list: from now on, what the device knows takes its place. */
+  /** Caches the rows when the server stops updating this list. The cache serves the list from then on. */
   #remember(): void {
     if (this.#rows === undefined) return
     const { known } = this.#source
@@ -206,7 +206,7 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
     known.flush()
   }
 
-  /** What this device knew and would show, but the server does not, is deleted, forbidden or changed. */
+  /** Drops cached rows that match the query but that the server omitted: they are deleted, forbidden or stale. */
   #forgetOthers(): void {
     const { known } = this.#source
     const { limit = Number.POSITIVE_INFINITY, ...unlimited } = this.#asked

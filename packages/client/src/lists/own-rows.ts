@@ -1,4 +1,4 @@
-/** Documents with edits that the server has not stored, as lists show them: people see their own edits at once. */
+/** List rows for documents with unsent edits, so that users see their own edits immediately. */
 import type { Container } from '@joinery/core'
 import { isUnwritten } from '@joinery/core/internal'
 import type { ListQuery } from '@joinery/sync'
@@ -12,25 +12,25 @@ export interface OwnRowsOptions {
   readonly documents: Documents
   readonly prefix: string
   readonly fields: ListQuery['fields']
-  /** A document has other unsent edits, or none any more. */
+  /** Called when a document's unsent edits change or are cleared. */
   readonly onChange: (id: string) => void
-  /** The server has stored the edits of a document, which has this row now. */
+  /** Called with a document's new row once the server has stored its edits. */
   readonly onStored: (id: string, row: Shown) => void
-  /** An open document is up to date, and has no unsent edits. */
+  /** Called when an open document is up to date and has no unsent edits. */
   readonly onCurrent: (id: string, row: () => Shown) => void
 }
 
 interface Edited {
   readonly row: Shown
-  /** The fields that have changed here. The device may never have loaded the others, or long ago. */
+  /** The fields changed locally. The local values of other fields may be missing or stale. */
   readonly names: ReadonlySet<string>
-  /** Whether the document has been live since, so that all its fields are up to date. */
+  /** Whether the document has been live since it was edited, so that all its fields are up to date. */
   readonly isCurrent: boolean
-  /** The fields whose edits merge with what the copy may lack. None if it is current. */
+  /** Counter and text fields, whose edits must be merged with the server's row. Empty if `isCurrent`. */
   readonly merging: readonly string[]
   /** The row of the copy without these edits, if that was needed and could be read. */
   readonly unedited: Shown | undefined
-  /** Whose edits these are. */
+  /** The storage scope of the user who made these edits. */
   readonly scope: string
 }
 
@@ -54,9 +54,9 @@ export class OwnRows {
   }
 
   /**
-   * A document with its unsent edits.
+   * Returns a document's row with its unsent edits applied, or undefined if it has none.
    * @param sent its row in a live list.
-   * @param known the row that a list on this device has shown last.
+   * @param known its cached row.
    */
   apply(id: string, sent: Shown | undefined, known: Shown | undefined): Shown | undefined {
     const edited = this.#of(id)
@@ -91,7 +91,7 @@ export class OwnRows {
     const look = (): void => {
       if (isDue) return
       isDue = true
-      // Several changes at once are looked at together, and the document counts them first.
+      // Defer, to batch changes and to let the document update its pending count first.
       void Promise.resolve().then(() => {
         isDue = false
         if (this.#options.documents.living.has(document)) this.#look(document)
@@ -122,7 +122,7 @@ export class OwnRows {
     const row = shownDocument(fields, root)
     const isCurrent = before?.isCurrent === true || status.connection === 'live'
     const merging = isCurrent ? [] : mergingFields(document, fields)
-    // No patch tells which fields were changed by edits from before this handle was watched.
+    // Edits made before this handle was watched produced no patches, so their fields are unknown.
     const isUnwatched = before === undefined && changed.size === 0
     const isNeeded = before === undefined && !isCurrent && (isUnwatched || merging.length > 0)
     const unedited = isNeeded ? uneditedRow(document, fields) : before?.unedited

@@ -1,4 +1,4 @@
-/** What lists show of a document: plain values by field. Fields that hold nothing are left out. */
+/** The row that a list shows for a document: plain values by field name. Unset fields are omitted. */
 import type { Container } from '@joinery/core'
 import { type ListQuery, type ListValues, type PlainValue, plainValueOf } from '@joinery/sync'
 
@@ -9,7 +9,7 @@ function shown(names: readonly string[], valueAt: (name: string, i: number) => P
   return Object.fromEntries(values.filter(([, value]) => value !== null))
 }
 
-/** @param values as the server sends them. */
+/** Builds a row from the values that the server sent. */
 export function shownRow(names: readonly string[], values: ListValues): Shown {
   return shown(names, (_, i) => values[i] ?? null)
 }

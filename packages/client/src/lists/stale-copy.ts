@@ -1,6 +1,6 @@
 /**
- * Edits of a copy that is behind the server's row, or was never loaded. A value replaces the row's, but a counter or a
- * text merges with what the copy lacks, so the copy's own value would be wrong.
+ * Applies edits made on a stale or never-loaded copy to the server's row. A plain value replaces the row's value. A
+ * counter or text also depends on changes that the copy is missing, so its local value would be wrong.
  */
 import { type Container, CoreError, isSeedActor, tags } from '@joinery/core'
 import { tagOf } from '@joinery/core/internal'
@@ -17,7 +17,7 @@ export function mergingFields({ root }: Document, fields: ListQuery['fields']): 
   return Object.keys(fields).filter((name) => MERGING.includes(tagOf(root[name] as Container)))
 }
 
-/** The row of a document without its unsent edits, or undefined if its history is too short. Costs a load. */
+/** Returns a document's row without unsent edits, or undefined if its history is too short. As slow as a load. */
 export function uneditedRow(document: Document, fields: ListQuery['fields']): Shown | undefined {
   const { state } = partsOfDocument(document.facade).replica
   if (state === undefined) return undefined
@@ -34,8 +34,8 @@ export function uneditedRow(document: Document, fields: ListQuery['fields']): Sh
 type Value = PlainValue | undefined
 
 /**
- * A counter or text of the server's row, with the edits that led from `unedited` to `edited` in the copy. Where an edit
- * lands in a text that the copy does not have is unknown until they merge, so that text stays as it is.
+ * Applies the difference between `unedited` and `edited` to a counter or text in the server's row. A text that differs
+ * from `unedited` is returned unchanged, since the position of the edit in it is not known yet.
  */
 export function merged(row: Value, unedited: Value, edited: Value): Value {
   if (row === unedited) return edited

@@ -1,4 +1,4 @@
-/** Removes documents from the device: one by one, and those that were not opened for long. The server keeps what it has. */
+/** Removes documents from the device, on request or after long disuse. The server's copies are unaffected. */
 
 import { refuse } from '@joinery/http-client/common'
 import type { DamagedRecordError } from '@joinery/sync'
@@ -11,7 +11,7 @@ import { documentKey, parkedPrefix, readRecord, recordName, undoName, writeRecor
 import { storeCode } from './storage-error.ts'
 import { endGeneration } from './stored-document.ts'
 
-/** Throws `CLIENT_DOCUMENT_OPEN`, `CLIENT_UNSENT`, and what the store throws. */
+/** Removes one document. Throws `CLIENT_DOCUMENT_OPEN`, `CLIENT_UNSENT` or a store error. */
 export async function forgetDocument(
   storage: OpenStorage,
   context: ClientContext,
@@ -29,8 +29,8 @@ export async function forgetDocument(
 }
 
 /**
- * Forgets documents that were not opened for `idleDocumentMsMax`, have nothing to be sent, and are in the server's store.
- * @param forget rejects for a document that is to stay.
+ * Removes documents that were idle for `idleDocumentMsMax`, have no unsent edits, and are in the server's store.
+ * @param forget removes one document, or rejects if it must be kept.
  */
 export async function forgetIdle(
   storage: OpenStorage,
@@ -44,14 +44,14 @@ export async function forgetIdle(
       const id = documentOf(name)
       if (openedAtMs < before && !(await isFromAnotherStore(storage, context, id))) await forget(id)
     } catch {
-      // It is open, has unsent edits, or is damaged, which opening it reports. It stays, and the others go on.
+      // Skip a document that is open, has unsent edits, or is damaged. Opening it reports any damage.
     }
   }
 }
 
 /**
- * The same for what people left here who used the device before.
- * @param isOpen whether a document is in use: one of them may be signing in right now.
+ * Like `forgetIdle`, for the documents of the device's previous users.
+ * @param isOpen returns whether a document is in use, since one of those users may be signing in right now.
  */
 export async function forgetIdleOfOthers(
   storage: OpenStorage,
@@ -69,7 +69,7 @@ export async function forgetIdleOfOthers(
   }
 }
 
-/** After a restore, the server has another store, and a copy that this store has not confirmed may be the only one. */
+/** Returns whether the copy was last synced with another store. After a server restore, it may be the only copy. */
 async function isFromAnotherStore(storage: OpenStorage, context: ClientContext, id: string): Promise<boolean> {
   const { found, position } = await inspect(storage, context, id)
   const storeId = found?.storeId ?? position?.storeId
@@ -83,7 +83,7 @@ function inspect(storage: OpenStorage, context: ClientContext, id: string): Prom
 async function requireSent(storage: OpenStorage, context: ClientContext, id: string): Promise<void> {
   const { pending, parked, leftBehind, found } = await inspect(storage, context, id)
   const { lacking, role } = found?.access ?? {}
-  // Without a role, a loss is only suspected, and applications forget documents for that very reason.
+  // Without a role, data loss on the server is unconfirmed, and lost access is a normal reason to forget.
   if (lacking && role !== 'none') refuse('CLIENT_UNSENT', lacking)
   const count = pending.length + parked.length + leftBehind.length
   if (count > 0) refuse('CLIENT_UNSENT', `${count} edits of "${id}" are not at the server`)
@@ -95,7 +95,7 @@ async function remove({ store, epoch }: OpenStorage, context: ClientContext, id:
   const text = await withoutDamaged(store, () => store.value(name))
   const generation = text === undefined ? 0 : generationOf(text)
   context.writeAhead?.forget(scope, id)
-  // First: should this end half-way, the document is loaded under another actor.
+  // Remove the record first, so that after an interruption the document loads under a new actor.
   await store.setValue(name, undefined)
   const parked = await withoutDamaged(store, () => store.values(parkedPrefix(scope, id)))
   for (const edit of parked) await store.setValue(edit.name, undefined)
@@ -104,11 +104,11 @@ async function remove({ store, epoch }: OpenStorage, context: ClientContext, id:
     await endGeneration(store, documentKey(scope, id, generation))
   } catch (error) {
     if (storeCode(error) === 'STORE_FULL') {
-      // The content is still there. With its record, the next attempt finds it.
+      // The content still exists, so restore its record for the next attempt.
       await store.setValue(name, text)
       throw error
     }
-    // It is damaged, so the document begins again beside it.
+    // The stored generation is damaged, so start a new one.
     const record = { generation: generation + 1, actor: context.drawActorId(), epoch, stored: 0, former: [] }
     await store.setValue(name, writeRecord(record))
   }
@@ -128,7 +128,7 @@ async function withoutDamaged<T>(store: OpenStorage['store'], read: () => Promis
   }
 }
 
-/** Of a record that may be damaged. */
+/** Returns a record's generation, or 0 if the record is damaged. */
 function generationOf(text: string): number {
   try {
     return readRecord(text).generation

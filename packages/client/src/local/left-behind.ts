@@ -1,9 +1,9 @@
-/** Changes that pages left behind when they ended: they go on top of the document when it is loaded next. */
+/** Recovers changes that closed pages left in the write-ahead log, when the document is next loaded. */
 import { CoreError, type FieldSpecs, type SchemaDoc } from '@joinery/core'
 import { type LocalChange, localChange } from './pending-changes.ts'
 import { forIncarnation } from './restamp.ts'
 
-/** Those that are not in the document. */
+/** Returns the changes in `left` that the document does not contain. */
 export function lackingIn<S extends FieldSpecs>(
   doc: SchemaDoc<S> | undefined,
   left: readonly Uint8Array[],
@@ -13,8 +13,8 @@ export function lackingIn<S extends FieldSpecs>(
 }
 
 /**
- * A document with these changes on top of it; undefined where they do not follow what is there.
- * @param load makes a document of what the storage has and these.
+ * Returns the document with the changes in `left` applied, or undefined if there are none or they do not apply.
+ * @param load builds a document from the stored content plus the given changes.
  */
 export function withLeft<S extends FieldSpecs>(
   there: SchemaDoc<S> | undefined,
@@ -22,7 +22,7 @@ export function withLeft<S extends FieldSpecs>(
   load: (changes: readonly Uint8Array[]) => SchemaDoc<S>,
 ): { readonly doc: SchemaDoc<S>; readonly changes: readonly LocalChange[] } | undefined {
   if (left.length === 0) return undefined
-  // The document may have begun in another tab as well.
+  // Another tab may have created the same document with a different incarnation.
   const attempts = [() => left, ...(there === undefined ? [] : [() => forIncarnation(left, there.incarnation)])]
   for (const attempt of attempts) {
     try {

@@ -1,4 +1,4 @@
-/** Reads what the storage has of a document, and decides under which actor it is continued. */
+/** Reads a stored document and chooses the actor for further edits. */
 import { type ActorId, openChange } from '@joinery/core'
 import type { DocumentKey, LogEntry, Position } from '@joinery/sync'
 import { blocksOf } from '@joinery/sync/internal/device'
@@ -17,40 +17,40 @@ import {
 import type { LogStart } from './stored-document.ts'
 import { freeGeneration, OWN, readPosition, readStored } from './stored-log.ts'
 
-/** The record tells to this precision when a document was opened last. */
+/** Granularity of the last-opened time in a document's record. */
 const OPENED_MS = 86_400_000
 
 export interface LoadOptions {
   readonly id: string
   readonly context: ClientContext
-  /** The actor to take where none can be continued. */
+  /** A new actor, used if the previous one cannot be reused. */
   readonly drawn: ActorId
-  /** Whether that actor wrote here before, in a tab that another one led. */
+  /** Whether this tab has already used `drawn` while following another leader tab. */
   readonly isTakingOver: boolean
-  /** Whether the actor that wrote here last may go on; always by default. */
+  /** Resolves to whether the last actor may be reused. If omitted, it always may. */
   readonly claim?: ((actor: ActorId) => Promise<boolean>) | undefined
 }
 
 export interface LoadedReplica {
   readonly log: LogStart
-  /** Where it was found: another person may use the device by now. */
+  /** The scope that the document was read from. The current user may have changed since. */
   readonly scope: string
   /** The record as it was found. */
   readonly found: DocRecord | undefined
   /** The document, as parts to load. */
   readonly parts: readonly Uint8Array[]
-  /** Those of them that were made here and the server has not stored. */
+  /** The local changes among `parts` that the server has not stored. */
   readonly pending: readonly Uint8Array[]
   readonly position: Position | undefined
   readonly parked: readonly ParkedEdit[]
-  /** Changes that pages left behind when they ended; the storage may have them. */
+  /** Changes that closed pages left in the write-ahead log. Some may already be in the storage. */
   readonly leftBehind: readonly Uint8Array[]
 }
 
 export async function loadReplica({ store, epoch }: OpenStorage, options: LoadOptions): Promise<LoadedReplica> {
   const { id, context, drawn, claim } = options
   const { scope, host } = context
-  // Before an actor is taken: from then on a page writes under it again.
+  // Read these before claiming an actor, which makes its entries appear to belong to an open page.
   const leftBehind = (await context.writeAhead?.leftBehind(scope, id)) ?? []
   const text = await store.value(recordName(scope, id))
   const found = text === undefined ? undefined : readRecord(text)
@@ -60,7 +60,7 @@ export async function loadReplica({ store, epoch }: OpenStorage, options: LoadOp
   const record = { ...continued(found, epoch, drawn, isOther), timed, openedAtMs: host.nowMs() }
   const keyOf = (generation: number): DocumentKey => documentKey(scope, id, generation)
   const stored = await readStored(store, keyOf(record.generation))
-  // A document that was forgotten begins again here, and may go on at the server.
+  // A forgotten document starts a new local generation. It may still exist on the server.
   const isForgotten = stored?.head.deleted === true
   const generation = isForgotten ? await freeGeneration(store, keyOf, record.generation + 1) : record.generation
   const { snapshot, log } = stored?.content ?? { snapshot: undefined, log: [] }
@@ -84,8 +84,8 @@ export async function loadReplica({ store, epoch }: OpenStorage, options: LoadOp
 }
 
 /**
- * Whether an actor has left changes behind that may not load together with the storage: one depends on others, or they
- * are not one unbroken run. They are then taken one by one, which a document refuses for changes of its own actor.
+ * Returns whether an actor's write-ahead changes might not load together with the stored content, because they have
+ * dependencies or gaps. They would then be applied one by one, which a document refuses for its own actor.
  */
 function mayBeUnfinished(actor: ActorId, leftBehind: readonly Uint8Array[]): boolean {
   const headers = leftBehind.map((bytes) => openChange(bytes).header)
@@ -96,7 +96,7 @@ function mayBeUnfinished(actor: ActorId, leftBehind: readonly Uint8Array[]): boo
   return !isRun && headers.some((header) => header.actor === actor)
 }
 
-/** Writes down that a document was opened, and by which actor, before that actor is used: no later epoch of the storage may use it. */
+/** Records the opening time and the actor before it is used, so that no later storage epoch reuses the actor. */
 export function noteOpening(log: LogWriter, found: DocRecord | undefined): void {
   const { actor, openedAtMs = 0 } = log.record
   if (found === undefined) return
@@ -104,12 +104,12 @@ export function noteOpening(log: LogWriter, found: DocRecord | undefined): void 
   else if (openedAtMs - (found.openedAtMs ?? 0) > OPENED_MS) log.mark({})
 }
 
-/** Whether the server has, or ever had, something of it. */
+/** Returns whether the server has ever stored any part of the document. */
 export function isSynced({ log, parts, pending }: LoadedReplica): boolean {
   return parts.length > pending.length || log.record.stored > 0
 }
 
-/** The record as it goes on: under another actor where the storage may have lost or forked something. */
+/** Returns the record to continue with. Switches to a new actor if the storage may have lost or forked changes. */
 function continued(found: DocRecord | undefined, epoch: string, drawn: ActorId, isOther: boolean): DocRecord {
   if (found === undefined) return { generation: 0, actor: drawn, epoch, stored: 0, former: [] }
   if (found.epoch === epoch && (!isOther || found.actor === drawn)) return found

@@ -1,6 +1,6 @@
 /**
- * The copy of a document on this device: its present state, the list of changes that the server has not stored, and their way into the storage.
- * A change is written before it is sent, except in a burst (`WriteBehind`); what comes from the server is written beside it.
+ * The local copy of a document: its current state, its pending changes, and their persistence. A change is stored
+ * before it is sent, except during a burst (see `WriteBehind`). Updates from the server go into the same log.
  */
 import {
   type Actor,
@@ -34,14 +34,14 @@ import { writePosition } from './stored-log.ts'
 import { joinPending, unstoredUpdates } from './take-over.ts'
 import type { WriteBehind } from './write-behind.ts'
 
-/** Writes changes where another tab keeps the document. */
+/** Persists changes when another tab is the document leader. */
 export interface PersistenceDelegate {
-  /** Edits of an earlier state that are not written yet. */
+  /** The number of edits from a replaced state that are not written yet. */
   readonly parkedCount: number
   write(change: LocalChange): void
 }
 
-/** Hears what becomes of the copy, to tell other tabs. */
+/** Observes the copy in order to notify other tabs. */
 export interface CopyObserver<S extends FieldSpecs> {
   /** Whether another tab has the document open. */
   isShared(): boolean
@@ -49,7 +49,7 @@ export interface CopyObserver<S extends FieldSpecs> {
   received(payload: Uint8Array): void
   stored(names: ReadonlySet<string>): void
   named(authors: readonly AuthorName[]): void
-  /** Another state replaced the one before, and is written. */
+  /** Called once a replacement state has been written. */
   replaced(state: ReplicaState<S>, before: ReplicaState<S>): void
 }
 
@@ -63,23 +63,23 @@ export class LocalCopy<S extends FieldSpecs> {
   #state: ReplicaState<S>
   #source: LogSource
   #log: LogWriter | undefined
-  /** Where the storage has the document. */
+  /** The storage scope that the document was loaded from. */
   #found: string | undefined
-  /** The state before, until the present one is written. */
+  /** The previous state, kept until the current one is written. */
   #before: ReplicaState<S> | undefined
-  /** Changes that pages left behind, and that depend on changes of another tab or of the server that are not here yet. */
+  /** Recovered write-ahead changes that are waiting for dependencies from another tab or the server. */
   left: readonly Uint8Array[] = []
   /** Whether the change that is being applied was made in another tab. */
   #isTaking = false
   #made = 0
   delegate: PersistenceDelegate | undefined
-  /** In pages, decides when the log is written. */
+  /** Decides when the log is written. Set only in browsers. */
   behind: WriteBehind<S> | undefined
   observer: CopyObserver<S> | undefined
-  /** Set by the replica that writes the copy to the storage. A page can show the copy before it has that code. */
+  /** Injected by the replica that stores the copy, so that a page can show the copy before that code loads. */
   LogWriter: typeof LogWriter | undefined
   storedAtMs: number | undefined
-  /** Whether what the server has was ever here, or it had nothing. */
+  /** Whether this device has ever received the server's copy, or learned that there is none. */
   hasSeenServer = false
   #access: AccessState | undefined
 
@@ -99,34 +99,34 @@ export class LocalCopy<S extends FieldSpecs> {
     return this.#seed
   }
 
-  /** What the server lets this device do; undefined before it said so. */
+  /** This device's permissions, or undefined until the server has reported them. */
   get access(): AccessState | undefined {
     return this.#access
   }
 
-  /** Keeps what the server said. */
+  /** Records the permissions reported by the server. */
   permit(access: AccessState): void {
-    // Most documents forbid nothing, and say so over each connection.
+    // The server repeats the permissions on every connection, usually unchanged.
     if (JSON.stringify(access) === JSON.stringify(this.#access)) return
     const isNews = this.#access !== undefined || access.fields.length > 0 || !mayWrite(access)
     this.#access = access
     this.#log?.mark({ access })
-    // Otherwise a reload would bring back the former rights, and take edits that the server refuses.
+    // Save now, or a reload would restore the old permissions and accept edits that the server refuses.
     if (isNews) void this.#log?.save()
     this.#options.onStatus()
   }
 
-  /** Another person may use the device by now. */
+  /** Prefers the scope that the document was loaded from, since the user may have changed. */
   get #scope(): string {
     return this.#found ?? this.#options.context.scope
   }
 
-  /** Undefined where there is no storage, or another tab writes to it. */
+  /** Undefined if there is no storage, or if another tab writes the document. */
   get log(): LogWriter | undefined {
     return this.#log
   }
 
-  /** Changes made here that would be lost with this process. */
+  /** The number of local changes that would be lost if this process ended. */
   get undurable(): number {
     return unwritten(this.#state.pending).length + (this.delegate?.parkedCount ?? 0) + (this.behind?.ahead.size ?? 0)
   }
@@ -145,7 +145,7 @@ export class LocalCopy<S extends FieldSpecs> {
     return randomName(this.#options.context.randomBytes)
   }
 
-  /** A document that nobody has written in, of an incarnation of its own unless one is named. */
+  /** Creates a document that is empty except for the seed. The incarnation is random by default. */
   blank(actor: Actor, incarnation: string = this.drawName() + (this.#options.incarnationSuffix ?? '')): SchemaDoc<S> {
     const doc = new SchemaDoc<S>({ ...this.#docOptions(actor), incarnation })
     if (this.#seed !== undefined) doc.apply(this.#seed.change(incarnation))
@@ -161,7 +161,7 @@ export class LocalCopy<S extends FieldSpecs> {
     return { actor, schema, copies: true, ...(types && { types }) }
   }
 
-  /** Goes on with what the storage has. */
+  /** Replaces the state with the one loaded from storage. */
   resume(loaded: LoadedReplica): void {
     const { log, parts, pending, leftBehind } = loaded
     const actor = this.drawActor(log.record.actor)
@@ -189,9 +189,9 @@ export class LocalCopy<S extends FieldSpecs> {
   }
 
   /**
-   * Goes on with what the storage has and what is here: the tab that wrote to the storage is gone, or there was none. Answers false where the
-   * storage has another state, which is to replace this one.
-   * @param version what the storage has, if all of that is known to be here.
+   * Merges the stored state into the current one when this tab becomes the document leader. Returns false if they are
+   * incompatible, in which case the stored state must replace the current one.
+   * @param version the stored version, if this copy is known to contain all of it.
    */
   takeOver(loaded: LoadedReplica, version?: VersionVector): boolean {
     const { parts, pending, leftBehind } = loaded
@@ -264,10 +264,10 @@ export class LocalCopy<S extends FieldSpecs> {
       remote: undefined,
       refusal: undefined,
       unsubscribe: doc.subscribe(({ origin, header, bytes, patches }) => {
-        // Before listeners are called: what they change depends on it.
+        // Queue the change before notifying listeners, since their own changes would depend on it.
         if ((origin === 'local' || this.#isTaking) && bytes !== undefined) this.#add(state, bytes)
         this.#isTaking = false
-        // Whoever has changed it has sent the seed, or will.
+        // The author of this change has sent the seed, or will.
         state.seed = undefined
         this.#options.onChange({ origin, patches, ...(header && { change: this.authors.describe(header) }) })
         this.#options.onStatus()
@@ -276,14 +276,14 @@ export class LocalCopy<S extends FieldSpecs> {
     return state
   }
 
-  /** The seed, where the document has nothing else. */
+  /** Returns the seed change if the document contains nothing else. */
   #seedOf(doc: SchemaDoc<S>): Uint8Array | undefined {
     const seed = this.#seed
     const isShown = seed !== undefined && doc.known(seed.actor) > 0 && showsOnlySeed(doc)
     return isShown ? seed.change(doc.incarnation) : undefined
   }
 
-  /** Shows a seed in a document that was opened without one, unless something is there. */
+  /** Shows a seed in a document that was opened without one, provided that it is empty. */
   sow(seed: Seed): void {
     this.#seed = seed
     const state = this.#state
@@ -292,7 +292,7 @@ export class LocalCopy<S extends FieldSpecs> {
     state.seed = this.#seedOf(state.doc)
   }
 
-  /** From now on the seed is a change like others. */
+  /** Queues the seed as an ordinary pending change. */
   plant(state: ReplicaState<S> = this.#state): void {
     const { seed } = state
     state.seed = undefined
@@ -317,7 +317,7 @@ export class LocalCopy<S extends FieldSpecs> {
     void writer.write(change)
   }
 
-  /** The tab that writes for this one has written these. */
+  /** Marks changes as written by the document leader. */
   confirm(changes: readonly LocalChange[]): void {
     this.#written(this.#state, changes)
   }
@@ -339,15 +339,15 @@ export class LocalCopy<S extends FieldSpecs> {
   }
 
   /**
-   * Takes a change that was made in another tab as if it had been made here. Returns false, with nothing changed, if it
-   * depends on a change that is not here. Throws `CoreError`.
+   * Applies a change from another tab as if it were local. Returns false, without changing anything, if a dependency is
+   * missing. Throws `CoreError`.
    */
   take(bytes: Uint8Array): boolean {
     const { doc } = this.#state
     const { actor, first, length, deps } = openChange(bytes).header
     const isKnown = (): boolean => doc.known(actor) >= first + length - 1
     if (isKnown()) return true
-    // The document would buffer it and apply it later by itself. It would never be pending, so never be sent.
+    // Do not let the document buffer the change: applied later, it would never become pending or be sent.
     if (doc.known(actor) < first - 1 || deps.some((dep) => doc.known(dep.actor) < dep.counter)) return false
     this.#isTaking = true
     try {
@@ -358,14 +358,14 @@ export class LocalCopy<S extends FieldSpecs> {
     return isKnown()
   }
 
-  /** Takes what pages left behind when they ended. Changes whose dependencies are missing are tried after each write. */
+  /** Applies write-ahead changes of closed pages. Changes with missing dependencies are retried after each write. */
   takeLeftBehind(left: readonly Uint8Array[] = []): void {
     const all = [...this.left, ...left]
     this.left = all.filter((bytes) => {
       try {
         return this.isEntering || !this.take(bytes)
       } catch (error) {
-        // It belongs to a state that is gone.
+        // Drop the change: it belongs to a state that was replaced.
         if (error instanceof CoreError) return false
         throw error
       }
@@ -373,7 +373,7 @@ export class LocalCopy<S extends FieldSpecs> {
     if (this.left.length < all.length) this.takeLeftBehind()
   }
 
-  /** Throws `CLIENT_READ_ONLY`, `CLIENT_QUEUE_FULL`. */
+  /** Checks that another change is allowed. Throws `CLIENT_READ_ONLY` or `CLIENT_QUEUE_FULL`. */
   requireRoom(pending: number): void {
     if (this.#access !== undefined && !mayWrite(this.#access)) {
       refuseReadOnly(`the role is ${this.#access.role}: ${this.#access.reason}`)
@@ -383,14 +383,14 @@ export class LocalCopy<S extends FieldSpecs> {
     refuse('CLIENT_QUEUE_FULL', `${pendingChangesMax} changes of this document wait for the server`)
   }
 
-  /** Resolves when everything that was changed here until now is stored at the server. */
+  /** Resolves when the server has stored all local changes made so far. */
   async saved(): Promise<void> {
     const { refusal, pending } = this.#state
     if (refusal !== undefined && pending.length > 0) throw refusedError(refusal)
     return this.waiters.until(pending.at(-1)?.order)
   }
 
-  /** Another state replaces the present one. @param isWritten whether the storage has it already. */
+  /** Switches to a new state. `isWritten` indicates whether it is already in the storage. */
   enter(state: ReplicaState<S>, isWritten = true): void {
     const before = this.#state
     const names = new Set(state.pending.map(nameOf))
@@ -412,14 +412,14 @@ export class LocalCopy<S extends FieldSpecs> {
     if (before !== undefined) this.observer?.replaced(this.#state, before)
   }
 
-  /** Whether the present state replaced another and is not written yet: other tabs hear of it when it is. */
+  /** Whether a replacement state is still being written. Other tabs are notified only afterwards. */
   get isEntering(): boolean {
     return this.#before !== undefined
   }
 
   /**
-   * Replaces the state, here at once. Resolves when the storage has it, which is before anything of it is sent.
-   * @param remote the document at the server, where that goes on with the new state.
+   * Replaces the state in memory immediately. Resolves once it is stored; none of its changes are sent before that.
+   * @param remote the server subscription, if it carries over to the new state.
    */
   async replace(rebuilt: RebuiltState<S>, remote?: RemoteDocument): Promise<void> {
     const { doc, actor, base, pending, position, parked } = rebuilt
@@ -433,14 +433,14 @@ export class LocalCopy<S extends FieldSpecs> {
     this.dropWrittenAhead(before)
   }
 
-  /** Goes on in another storage, because the one before was taken away. @param parked all parked edits. */
+  /** Rewrites the document and all its parked edits to a new storage, after the previous one was lost. */
   async move(storage: OpenStorage, parked: readonly ParkedEdit[]): Promise<void> {
     const { doc, pending, remote } = this.#state
     const base = baseOf(this.#state) ?? [doc.snapshot()]
     await this.#log?.move(storage, { base, pending: [...pending], position: remote?.position, parked })
   }
 
-  /** The server said over a new connection how much of the actor's changes it has. */
+  /** Called on each new connection with the last counter of this actor that the server has stored. */
   known(last: number): void {
     const { actor, pending } = this.#state
     this.#drop(pending.filter((change) => change.actor === actor.id && change.last <= last))
@@ -450,18 +450,18 @@ export class LocalCopy<S extends FieldSpecs> {
     this.#options.onStatus()
   }
 
-  /** The server said whose changes are. */
+  /** Records author names reported by the server. */
   named(authors: readonly AuthorName[]): void {
     this.authors.add(authors)
     this.observer?.named(authors)
   }
 
-  /** The server has stored these. */
+  /** Removes changes that the server has acknowledged from the pending list. */
   stored(names: ReadonlySet<string>): void {
     const state = this.#state
     this.#drop(state.pending.filter((change) => names.has(nameOf(change))))
     if (state.refusal === undefined || state.pending.length > 0) return
-    // What was refused was taken after all: others have sent what it follows.
+    // The refused changes were accepted after all, because other clients sent their dependencies.
     state.refusal = undefined
     this.#options.onStatus()
   }
@@ -479,12 +479,12 @@ export class LocalCopy<S extends FieldSpecs> {
     this.observer?.stored(new Set(stored.map(nameOf)))
     const log = this.#log
     log?.mark({ storedAtMs, ...withStored(log.record, state.actor.id, stored) })
-    // Without this mark the changes would be written into the next incarnation of the document, whichever that is.
+    // Save now: changes that appear never to have been synced would be replayed into a later incarnation.
     if (isFirst) void log?.save()
     this.#options.onStatus()
   }
 
-  /** Writes what came from the server and was applied. */
+  /** Stores an update from the server after it has been applied. */
   received(payload: Uint8Array, position: Position): void {
     this.#state.synced = true
     this.observer?.received(payload)

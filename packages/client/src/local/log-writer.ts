@@ -1,10 +1,10 @@
 /**
- * Writes a document to the storage: a log of what was changed here and what came from the server, folded into a snapshot now and then, and a
- * record of what of it the server has. It takes changes from the document's list of pending changes, and marks them as written. A step that
- * fails is tried again until it works, or is given up.
+ * Writes a document to the storage: a log of local changes and server updates, periodically compacted into a snapshot,
+ * and a record of what the server has acknowledged. Reads the document's pending changes and marks them as written. A
+ * failed step is retried until it succeeds or is abandoned.
  *
- * A state that replaces the one before is written beside it, as a new generation; then the record names the new one. So a crash leaves one or the
- * other.
+ * A replacement state is written as a new generation before the record is switched to it, so a crash leaves either the
+ * old or the new state intact.
  */
 
 import type { Host } from '@joinery/http-client/common'
@@ -24,12 +24,12 @@ export interface LogWriterOptions {
   readonly host: Host
   readonly limits: LiveLimits
   readonly source: () => LogSource
-  /** A step failed; undefined when it worked at last. */
+  /** Called when a step fails, and with undefined once it succeeds. */
   readonly onError: (error: unknown) => void
 }
 
 interface Step {
-  /** Whether something that was made here would be lost without it. */
+  /** Whether local edits would be lost without this step. */
   readonly isOwn: boolean
   readonly replaces?: true
   run(): Promise<unknown>
@@ -40,20 +40,20 @@ const isOwnEntry = ({ attributes }: NewEntry): boolean => attributes === OWN
 export class LogWriter {
   readonly #options: LogWriterOptions
   readonly #stored: StoredDocument
-  /** Came from the server, or was sent ahead, and is not written yet. In the order in which it was applied. */
+  /** Unwritten server updates and changes sent ahead, in the order in which they were applied. */
   #queued: NewEntry[] = []
-  /** Callers that wait for these entries. */
+  /** Callers waiting for `#queued` to be written. */
   #waitingForQueued: (() => void)[] = []
-  /** Present while these entries may wait. */
+  /** Set while the write of `#queued` is being deferred. */
   #cancelDelay: (() => void) | undefined
   #replacement: Replacement | undefined
-  /** What else is to be done, before changes are written. */
+  /** Other work, which runs before changes are written. */
   #tasks: Step[] = []
-  /** What is being written, one after the other. */
+  /** The steps of the current batch, which run sequentially. */
   #steps: Step[] = []
-  /** Callers that wait for these steps. */
+  /** Callers waiting for the current batch. */
   #waitingForSteps: (() => void)[] = []
-  /** Callers that wait for what comes after them. */
+  /** Callers waiting for the next batch. */
   #waiting: (() => void)[] = []
   #running: Promise<void> | undefined
   #cancelMark: (() => void) | undefined
@@ -70,12 +70,12 @@ export class LogWriter {
     return this.#stored.record
   }
 
-  /** Whether the storage has the present state up to some entry, and takes writes. */
+  /** Whether the storage holds a prefix of the current state's log and is accepting writes. */
   get isSteady(): boolean {
     return !(this.#stored.isEmpty || this.#stored.isUnsure || this.#replacement || this.#steps[0]?.replaces)
   }
 
-  /** Writes what there is to be written. Resolves when all of it is. */
+  /** Writes everything outstanding, and resolves when that is done. */
   write(): Promise<void> {
     this.#cancelDelay?.()
     this.#cancelDelay = undefined
@@ -90,16 +90,16 @@ export class LogWriter {
     return this.write()
   }
 
-  /** Writes what came from the server. */
+  /** Writes an update from the server. */
   receive(change: Uint8Array, position: Position | undefined): void {
     this.#queued.push({ change, attributes: writePosition(position) })
     void this.write()
   }
 
-  /** Writes an entry with the next write, within `markDelayMs`. */
+  /** Queues an entry for the next write, which happens within `markDelayMs`. */
   defer(entry: NewEntry, onWritten: () => void): void {
     const { host, limits } = this.#options
-    // Otherwise it goes with a write that is due already.
+    // Start a timer only if no write is scheduled yet.
     if (this.#queued.length === 0 && this.#waiting.length === 0) {
       this.#cancelDelay = host.setTimer(limits.markDelayMs, () => void this.write())
     }
@@ -113,7 +113,7 @@ export class LogWriter {
     return this.save()
   }
 
-  /** Changes the record, which need not be written at once. */
+  /** Updates the record in memory and schedules a delayed write. */
   mark(record: Partial<DocRecord>): void {
     this.#stored.record = { ...this.#stored.record, ...record }
     this.#cancelMark ??= this.#options.host.setTimer(this.#options.limits.markDelayMs, () => void this.save())
@@ -126,7 +126,7 @@ export class LogWriter {
     return this.#do(false, () => this.#stored.writeRecord())
   }
 
-  /** Writes the present state of the document in place of the one before. Resolves when that is done. */
+  /** Replaces the stored state of the document. Resolves once the new state is written. */
   replace(replacement: Replacement): Promise<void> {
     this.#queued = []
     this.#waiting.push(...this.#waitingForQueued.splice(0))
@@ -134,9 +134,9 @@ export class LogWriter {
     return this.write()
   }
 
-  /** Goes on in another store, which has nothing of the document yet. */
+  /** Switches to a new store and writes the whole document to it. */
   move({ store, epoch }: OpenStorage, whole: Omit<Replacement, 'record'>): Promise<void> {
-    // The document was opened there: it waited for the handle before it, which has moved.
+    // Already there: this handle was opened after its predecessor had moved the document.
     if (store === this.#stored.store) return Promise.resolve()
     this.#steps = []
     this.#tasks = []
@@ -147,17 +147,17 @@ export class LogWriter {
     return moved
   }
 
-  /** Parks edits beside those that are. Resolves when that is written. */
+  /** Stores additional parked edits. Resolves once they are written. */
   park(name: string, edits: readonly ParkedEdit[]): Promise<void> {
     return this.#do(true, () => this.#stored.park(name, edits))
   }
 
-  /** Removes all parked edits, except some. */
+  /** Removes all parked edits except `kept`. */
   dropParked(name: string, kept: readonly ParkedEdit[]): Promise<void> {
     return this.#stored.dropParked(name, kept)
   }
 
-  /** All that there is until now, as parts to load; undefined where the storage was taken away meanwhile. */
+  /** Flushes, then reads the stored document as loadable parts. Undefined if the storage was lost meanwhile. */
   async parts(): Promise<readonly Uint8Array[] | undefined> {
     await this.write()
     let parts: readonly Uint8Array[] | undefined
@@ -167,7 +167,7 @@ export class LogWriter {
     return parts
   }
 
-  /** Resolves when everything until now is written. Rejects with `CLIENT_STORAGE` when an edit was given up. */
+  /** Resolves when everything so far is written. Rejects with `CLIENT_STORAGE` if an edit was abandoned. */
   async flush(): Promise<void> {
     if (this.#cancelMark !== undefined) void this.save()
     if (this.#cancelDelay !== undefined) void this.write()
@@ -175,7 +175,7 @@ export class LogWriter {
     if (this.#hasOwn) refuse('CLIENT_STORAGE', 'closed before the storage took what was changed')
   }
 
-  /** The same for what was made here: everything else the server has. */
+  /** Like `flush`, but retries only for local edits, since the server has everything else. Never rejects. */
   close(): Promise<void> {
     this.#isClosing = true
     this.#wakeUp?.()
@@ -184,7 +184,7 @@ export class LogWriter {
     })
   }
 
-  /** Gives up what cannot be written with one more try. */
+  /** Makes one last attempt at failing writes, then gives up. */
   abandon(): void {
     this.#isAbandoned = true
     this.#wakeUp?.()
@@ -196,7 +196,7 @@ export class LogWriter {
   }
 
   async #run(): Promise<void> {
-    // What is changed in this turn shares a step.
+    // Wait a microtask, so that changes made synchronously share a step.
     await Promise.resolve()
     let failures = 0
     while (this.#steps.length > 0 || this.#gather()) {
@@ -205,7 +205,7 @@ export class LogWriter {
       const isLast = this.#isAbandoned
       try {
         await step.run()
-        // In another store everything is written anew.
+        // The store was replaced meanwhile, so everything is being rewritten.
         if (store !== this.#stored.store) continue
         this.#steps.shift()
         if (this.#steps.length === 0) for (const resolve of this.#waitingForSteps.splice(0)) resolve()
@@ -222,7 +222,7 @@ export class LogWriter {
           this.#options.onError(undefined)
           break
         }
-        // The tab that had the storage may just have gone, and another one have it now.
+        // Retry even after `abandon`, without a pause: another tab may just have taken over the storage.
         if (!this.#isAbandoned) await this.#pause(failures)
         failures += 1
       }
@@ -241,7 +241,7 @@ export class LogWriter {
     })
   }
 
-  /** Makes steps of all that is to be written now. Answers whether there is anything. */
+  /** Collects all due writes into steps. Returns whether there are any. */
   #gather(): boolean {
     if (this.#cancelDelay !== undefined) return false
     this.#waitingForSteps = this.#waiting.splice(0)
@@ -260,7 +260,7 @@ export class LogWriter {
       return
     }
     this.#steps.push(...this.#tasks.splice(0))
-    // A change that was not sent may build on what is queued, never the other way round.
+    // Queued entries go first: unsent changes may depend on them, but never the reverse.
     const queued = this.#queued.splice(0)
     this.#waitingForSteps = [...this.#waitingForQueued.splice(0), ...this.#waitingForSteps]
     const made = unwritten(source.pending)
@@ -282,7 +282,7 @@ export class LogWriter {
     this.#fold(source)
   }
 
-  /** A long log becomes a snapshot, once the server has all of it: what may be refused must come out again. */
+  /** Compacts a long log, but only if nothing is pending: a change that may be refused must stay removable. */
   #fold(source: LogSource): void {
     const { incarnation, pending } = source
     const isLong = this.#stored.isLong(this.#options.limits)

@@ -1,6 +1,6 @@
 /**
- * Changes made on this device that the server has not stored. Each document has one list of them, oldest first: the storage, the session and
- * other tabs all work on it. A change is `made`, then `written` to the storage, then `sent`, and leaves the list when the server has it.
+ * Local changes that the server has not stored. Each document has one list, oldest first, shared by the storage, the
+ * session and other tabs. A change goes from `made` to `written` to `sent`, and is removed once acknowledged.
  */
 import { editedPlace, isSeedActor, openChange } from '@joinery/core'
 import type { Outgoing, PendingChange } from '@joinery/sync'
@@ -8,11 +8,11 @@ import type { Outgoing, PendingChange } from '@joinery/sync'
 export interface LocalChange extends PendingChange {
   readonly first: number
   readonly timeMicros: number
-  /** Place in the order in which changes of this document were made here. */
+  /** Sequence number among the document's local changes. */
   readonly order: number
-  /** Whether the change was given another time, because the clock was wrong. */
+  /** Whether the timestamp was rewritten because the clock was wrong. */
   readonly restamped: boolean
-  /** The text or register that it edits; undefined for all else. */
+  /** The text or register that the change edits. Undefined for other kinds of change. */
   readonly place: string | undefined
 }
 
@@ -23,12 +23,12 @@ export function localChange(bytes: Uint8Array, order: number, state: LocalChange
   return { bytes, actor, first, last: first + length - 1, timeMicros, order, state, restamped: false, place }
 }
 
-/** Whether they begin with a seed, which goes before the first edit and is none itself. */
+/** Returns whether the first change is a seed. A seed precedes the first edit and does not count as one. */
 export function beginsWithSeed([first]: readonly LocalChange[]): boolean {
   return first !== undefined && isSeedActor(first.actor)
 }
 
-/** Changes as a seed, if there is one, and edits. */
+/** Splits pending changes into the seed, if any, and the edits. */
 export function splitSeed(pending: readonly LocalChange[]): readonly [LocalChange[], LocalChange[]] {
   const at = beginsWithSeed(pending) ? 1 : 0
   return [pending.slice(0, at), pending.slice(at)]
@@ -43,10 +43,10 @@ interface Counted {
   readonly count: number
 }
 
-/** Lists grow by each typed character, so only what is new is counted. */
+/** Caches counts, so that each keystroke only needs to count the new changes. */
 const counted = new WeakMap<readonly LocalChange[], Counted>()
 
-/** The same as people count: what was typed in one text, or set in one value, is one edit until something else changes. */
+/** Counts edits for display to users. Consecutive changes to the same text or value count as one. */
 export function countForPeople(pending: readonly LocalChange[]): number {
   const first = beginsWithSeed(pending) ? 1 : 0
   let { length, count } = counted.get(pending) ?? { length: 0, count: 0 }
@@ -58,17 +58,17 @@ export function countForPeople(pending: readonly LocalChange[]): number {
   return count
 }
 
-/** Names a change. */
+/** Returns a unique name for a change. */
 export function nameOf({ actor, last }: Pick<Outgoing, 'actor' | 'last'>): string {
   return `${last}@${actor}`
 }
 
-/** Names an edit where it is listed as refused. */
+/** Returns the id of an edit in `doc.refused`. */
 export function editIdOf({ actor, first }: Pick<LocalChange, 'actor' | 'first'>): string {
   return `${actor}:${first}`
 }
 
-/** Changes that are not written yet. They are the last ones of the list. */
+/** Returns the changes that are not written yet, which are always at the end of the list. */
 export function unwritten(pending: readonly LocalChange[]): readonly LocalChange[] {
   let from = pending.length
   while (pending[from - 1]?.state === 'made') from -= 1

@@ -1,26 +1,26 @@
-/** Prefixes for listing the records of all documents, and parsers for their names, which `records.ts` makes. */
+/** Prefixes and parsers for listing the storage keys defined in `records.ts`. */
 
-/** What the names of the records of all documents of a tenant begin with. */
+/** Returns the key prefix of all document records in a tenant. */
 export function recordPrefix(tenant: string): string {
   return `client/doc/${JSON.stringify([tenant]).slice(0, -1)},`
 }
 
-/** The same for all people but the first who use a device in this tenant. */
+/** Returns the key prefix of a tenant's document records for all users except the device's first. */
 export function scopePrefix(tenant: string): string {
   return `client/doc/${JSON.stringify([`${tenant}\n`]).slice(0, -2)}`
 }
 
-/** The same of their parked edits. */
+/** Returns the key prefix of all parked edits in a tenant. */
 export function allParkedPrefix(tenant: string): string {
   return `client/parked/${JSON.stringify([tenant]).slice(0, -1)},`
 }
 
-/** The document that a record or parked edits are of. */
+/** Extracts the document id from the key of a record or of parked edits. */
 export function documentOf(name: string): string {
   return keyOf(name)[1]
 }
 
-/** For whom a record is kept. */
+/** Extracts the user's scope from the key of a record. */
 export function scopeOf(name: string): string {
   return keyOf(name)[0]
 }

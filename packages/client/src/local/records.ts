@@ -1,38 +1,38 @@
-/** Names and forms of the values that the client keeps in the storage beside the documents. */
+/** Keys and formats of the metadata that the client stores alongside its documents. */
 import { type ActorId, isSeedActor } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import type { AccessState, DocumentKey, Outgoing } from '@joinery/sync'
 import type { RefusedEdit } from '../document-types.ts'
 
-/** An actor that wrote here before, and how much of its changes the server has. */
+/** An actor previously used on this device, with its last counter that the server has stored. */
 export interface FormerActor {
   readonly actor: ActorId
   readonly stored: number
-  /** The epoch of the storage in which it may write again, where it was that of a tab. */
+  /** For a tab's actor, the storage epoch in which it may be reused. */
   readonly epoch?: string
 }
 
 export interface DocRecord {
-  /** The generation that counts; others are left over. */
+  /** The current generation. Any others in the storage are leftovers. */
   readonly generation: number
   readonly actor: ActorId
   /** The epoch of the storage in which the actor may write. */
   readonly epoch: string
-  /** The last dot of the actor that the server has stored, as far as it said. */
+  /** The actor's last counter that the server has acknowledged. */
   readonly stored: number
   readonly storedAtMs?: number
   /** The server's store that last had this incarnation. */
   readonly storeId?: string
-  /** Whether the times of its changes are those of a clock that was compared with the server's. */
+  /** Whether the changes were timestamped by a clock that had been checked against the server's. */
   readonly timed?: boolean
-  /** By the device's clock. */
+  /** When the document was last opened, by the device's clock. */
   readonly openedAtMs?: number
   readonly former: readonly FormerActor[]
-  /** What the server let this device do when it said so last. */
+  /** The permissions last reported by the server. */
   readonly access?: AccessState
 }
 
-/** The record once the server has stored these changes as well. */
+/** Returns the record's updated counters after the server has acknowledged `changes`. */
 export function withStored(
   { stored, epoch, former }: DocRecord,
   writer: ActorId,
@@ -43,7 +43,7 @@ export function withStored(
   for (const { actor, last } of changes) {
     if (actor === writer) own = Math.max(own, last)
     else {
-      // No tab writes under the actor of a seed.
+      // A seed's actor gets no epoch, so that no tab reuses it.
       const known = latest.get(actor) ?? (isSeedActor(actor) ? {} : { epoch })
       latest.set(actor, { ...known, actor, stored: last })
     }
@@ -53,20 +53,20 @@ export function withStored(
 
 /** A refused edit as it is stored and exported. */
 export interface ParkedEdit extends RefusedEdit {
-  /** The change as it is encoded, base64. */
+  /** The encoded change, in base64. */
   readonly change: string
 }
 
 export const EPOCH_NAME = 'client/epoch'
-/** The epoch of an actor that may be ahead of the log. No storage has it, so no release uses that actor again. */
+/** Marks an actor that may be ahead of the log. It matches no storage epoch, so no release reuses the actor. */
 export const AHEAD_EPOCH = 'ahead'
 export const CLOCK_NAME = 'client/clock'
-/** In place of a correction of the clock: the storage is new, and nothing in it was ever sent. */
+/** Stored instead of a clock offset while the storage is new and nothing in it has ever been sent. */
 export const NO_CONTACT = 'no contact'
-/** What the first connection found the clock to be wrong by. */
+/** Key of the clock offset measured on the first connection. */
 export const FIRST_OFFSET_NAME = 'client/clock/first'
 
-/** What the names of the nodes of all tenants begin with. */
+/** Key prefix of the node ids, one per tenant. */
 export const NODES_PREFIX = 'client/node/'
 
 export function nodeName(tenant: string): string {
@@ -89,22 +89,22 @@ export function undoName(tenant: string, id: string): string {
   return `client/undo/${JSON.stringify([tenant, id])}`
 }
 
-/** Who uses the device. */
+/** Returns the key of the record of the device's users. */
 export function userName(tenant: string): string {
   return `client/user/${JSON.stringify(tenant)}`
 }
 
-/** The documents that the client may open, as the server said last. */
+/** Returns the key of the cached list of documents that the client may open. */
 export function sharedName(tenant: string): string {
   return `client/shared/${JSON.stringify(tenant)}`
 }
 
-/** What lists of a collection showed last. */
+/** Returns the key of a collection's cached rows. */
 export function listName(tenant: string, collection: string): string {
   return `client/list/${JSON.stringify([tenant, collection])}`
 }
 
-/** Where a generation of a document is kept. */
+/** Returns the store key of one generation of a document. */
 export function documentKey(tenant: string, id: string, generation: number): DocumentKey {
   return { tenant, id: `${generation}/${id}` }
 }
@@ -113,7 +113,7 @@ export function writeRecord(record: DocRecord): string {
   return JSON.stringify(record)
 }
 
-/** Throws `CLIENT_STORAGE` for what this client cannot have written. */
+/** Parses a document record. Throws `CLIENT_STORAGE` if it is malformed. */
 export function readRecord(text: string): DocRecord {
   const record = parse(text) as Partial<DocRecord> | undefined
   if (typeof record?.generation !== 'number' || typeof record.actor !== 'string' || !Array.isArray(record.former)) {

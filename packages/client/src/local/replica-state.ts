@@ -1,7 +1,4 @@
-/**
- * The state of a document on this device: what it holds, the actor that writes in it, and the changes that the server has not stored. Discarding
- * edits, for example, replaces the state by another one.
- */
+/** A document's local content, actor and pending changes. Discarding edits, for example, replaces all of it. */
 import {
   type Actor,
   type ActorId,
@@ -22,17 +19,17 @@ export interface ReplicaState<S extends FieldSpecs> {
   pending: LocalChange[]
   /** The seed, while the document shows nothing else: it is sent with the first edit. */
   seed: Uint8Array | undefined
-  /** Whether anything of it is, or ever was, at the server. */
+  /** Whether the server has ever stored any part of the document. */
   synced: boolean
-  /** How far in the server's log everything was here when the state began. */
+  /** The position in the server's log up to which this state was complete when it was created. */
   position: Position | undefined
   remote: RemoteDocument | undefined
-  /** What the server refused, until the application decides. */
+  /** The server's refusal, kept until the application retries or discards. */
   refusal: SessionRefusal | undefined
   unsubscribe: () => void
 }
 
-/** A state that is to replace the present one. */
+/** A replacement for the current state. */
 export interface RebuiltState<S extends FieldSpecs> {
   readonly doc: SchemaDoc<S>
   readonly actor: Actor
@@ -40,11 +37,11 @@ export interface RebuiltState<S extends FieldSpecs> {
   readonly base: readonly Uint8Array[]
   readonly pending: LocalChange[]
   readonly position: Position | undefined
-  /** Edits of the present state that are parked with it. */
+  /** Edits of the current state to park as part of the replacement. */
   readonly parked?: readonly ParkedEdit[]
 }
 
-/** Whether nobody has written anything in a document. */
+/** Returns whether a document is empty or contains only a seed. */
 export function showsOnlySeed(doc: Pick<SchemaDoc, 'version'>): boolean {
   for (const [actor] of doc.version().entries()) if (!isSeedActor(actor)) return false
   return true
@@ -56,14 +53,14 @@ export type Contents<S extends FieldSpecs> = Pick<ReplicaState<S>, 'doc' | 'pend
 export function storedVersion<S extends FieldSpecs>({ doc, pending }: Contents<S>): VersionVector {
   const counters = new Map<ActorId, number>(doc.version().entries())
   for (const { actor, first } of pending.toReversed()) counters.set(actor, first - 1)
-  // What only shows a seed has nothing yet.
+  // A document that only shows a seed has sent nothing yet.
   if (pending.length === 0 && showsOnlySeed(doc)) counters.clear()
   return new VersionVector([...counters])
 }
 
 /**
- * The document without its pending changes, as parts to load: none where it is empty without them, undefined where its history no longer
- * reaches back so far.
+ * Returns the document without its pending changes, as loadable parts. Returns no parts if that leaves it empty, and
+ * undefined if its history does not go back far enough.
  */
 export function baseOf<S extends FieldSpecs>({ doc, pending }: Contents<S>): readonly Uint8Array[] | undefined {
   const stored = storedVersion({ doc, pending })

@@ -2,7 +2,7 @@
 import { type ActorId, restampChanges } from '@joinery/core'
 import { type LocalChange, localChange } from './pending-changes.ts'
 
-/** @param after the change that the first of them follows, where that was written anew before. */
+/** @param after the predecessor of the first change, if that predecessor was already rewritten. */
 export function forIncarnation(
   changes: readonly LocalChange[],
   incarnation: string,
@@ -11,7 +11,7 @@ export function forIncarnation(
   return restamped(changes, (each) => restampChanges(each, { incarnation, ...(after && { after }) }))
 }
 
-/** Writes the changes of each actor together, and keeps the order of the list: changes of several tabs follow one another. */
+/** Rewrites changes actor by actor. Keeps the list order, since changes of different tabs depend on each other. */
 export function restamped(
   changes: readonly LocalChange[],
   write: (changes: readonly Uint8Array[]) => readonly Uint8Array[],

@@ -5,20 +5,20 @@ import { restamped } from './restamp.ts'
 
 export interface Retiming {
   readonly nowMicros: number
-  /** The time of the change that they follow. */
+  /** The timestamp of the preceding change. */
   readonly afterMicros: number
-  /** By how much their clock was wrong; by default the last of them gets the present time. */
+  /** The clock correction. By default, timestamps are shifted back so that the latest is not in the future. */
   readonly offsetMicros?: number | undefined
 }
 
-/** Gives changes times that are not later than now and keep their order. */
+/** Rewrites timestamps so that they are not in the future, preserving their order. */
 export function retimed(
   changes: readonly LocalChange[],
   { nowMicros, afterMicros, offsetMicros }: Retiming,
 ): LocalChange[] {
   const latest = changes.reduce((max, { timeMicros }) => Math.max(max, timeMicros), 0)
   const offset = offsetMicros ?? Math.min(0, nowMicros - latest)
-  // Over the changes of all actors: those of several tabs follow one another.
+  // Use one mapping for all actors, since changes of different tabs depend on each other.
   const times = new Map<number, number>()
   let last = afterMicros
   // A seed keeps its time, which is the same everywhere.

@@ -1,4 +1,4 @@
-/** Waits between attempts, longer each time. */
+/** Exponential backoff for storage and connection retries. */
 import { backoffMs, equalJitter } from '@joinery/sync/backoff'
 import type { ClientContext } from '../context.ts'
 import type { LiveLimits } from '../limits.ts'
@@ -8,13 +8,13 @@ export function storageWaitMs(limits: LiveLimits, failures: number): number {
   return backoffMs(failures, { minMs: limits.storageRetryMsMin, maxMs: limits.storageRetryMsMax })
 }
 
-/** The same for the server, partly at random: clients that lost it at once do not come back at once. */
+/** Returns the reconnect delay, with jitter so that clients disconnected together do not return together. */
 export function connectWaitMs({ host, limits }: Pick<ClientContext, 'host' | 'limits'>, failures: number): number {
   const waitMs = backoffMs(failures, { minMs: limits.connectRetryMsMin, maxMs: limits.connectRetryMsMax })
   return equalJitter(waitMs, (bound) => host.random() * bound)
 }
 
-/** Does something with the storage until it works. Throws a `ClientError` when it fails and nobody needs it any more. */
+/** Retries a storage operation until it succeeds. Throws a `ClientError` if it fails once `isOver` is true. */
 export async function retryUntil(
   isOver: () => boolean,
   run: () => Promise<void>,

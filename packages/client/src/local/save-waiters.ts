@@ -1,4 +1,4 @@
-/** Callers that wait until the server has stored what was changed here. */
+/** Tracks callers waiting for the server to store local changes. */
 import { refusedError } from '../recovery/refused-error.ts'
 import type { ParkedEdit } from './records.ts'
 
@@ -10,16 +10,16 @@ interface Waiter {
 
 export class SaveWaiters {
   #waiting: Waiter[] = []
-  /** Whether a caller was told that edits are parked. */
+  /** Whether parked edits have been reported to a caller. */
   #isReported = false
 
-  /** Resolves when a change, and all before it, are stored; at once without one. */
+  /** Resolves when all changes up to `order` are stored, or immediately if `order` is undefined. */
   until(order: number | undefined): Promise<void> {
     if (order === undefined) return Promise.resolve()
     return new Promise((resolve, reject) => this.#waiting.push({ order, resolve, reject }))
   }
 
-  /** For a caller that does not know its change yet. It is rejected with the others. */
+  /** Waits for the next `wake` or `settle`, for callers whose change is not known yet. `reject` applies too. */
   untilWoken(): Promise<void> {
     return this.until(-1)
   }
@@ -28,7 +28,7 @@ export class SaveWaiters {
     this.settle(0)
   }
 
-  /** @param oldest the oldest change that is not stored; by default all are. */
+  /** Resolves the waiters before `oldest`, the oldest change still pending. By default, resolves all. */
   settle(oldest: number = Number.POSITIVE_INFINITY): void {
     const done = this.#waiting.filter(({ order }) => order < oldest)
     this.#waiting = this.#waiting.filter(({ order }) => order >= oldest)
@@ -39,16 +39,16 @@ export class SaveWaiters {
     for (const { reject } of this.#waiting.splice(0)) reject(error)
   }
 
-  /** Rejects because edits were parked. Where no caller waits, `report` tells the next one. */
+  /** Rejects all waiters because edits were parked. If there are none, `report` throws for the next caller. */
   rejectParked(error: Error): void {
     this.#isReported = this.#waiting.length > 0
     this.reject(error)
   }
 
   /**
-   * Throws `CLIENT_REFUSED` where edits are parked and no caller was told. Only once: the document is without them, and what is changed in it
-   * from then on is saved.
-   * @param parked the first of them.
+   * Throws `CLIENT_REFUSED` if parked edits have not been reported yet. They are reported only once, because they are
+   * no longer in the document and do not affect later changes.
+   * @param parked the first parked edit.
    */
   report(parked: ParkedEdit | undefined): void {
     if (parked === undefined || this.#isReported) return

@@ -1,4 +1,4 @@
-/** Failures of the storage, as the application sees them. */
+/** Converts storage failures to `ClientError`. */
 import { CoreError } from '@joinery/core'
 import { ClientError, type ClientErrorCode } from '@joinery/http-client/common'
 import { StoreError } from '@joinery/sync/internal/device'
@@ -13,13 +13,13 @@ const codes: Readonly<Record<string, ClientErrorCode>> = {
 export function storageError(cause: unknown): ClientError {
   if (cause instanceof ClientError) return cause
   const reason = cause instanceof Error ? cause.message : String(cause)
-  // What was read and is no document was damaged, not the medium.
+  // A `CoreError` means that the read succeeded but the data is corrupt.
   const damaged = cause instanceof CoreError ? 'CLIENT_STORAGE_DAMAGED' : undefined
   const code = damaged ?? codes[storeCode(cause) ?? ''] ?? 'CLIENT_STORAGE'
   return new ClientError(code, `the storage failed: ${reason}`, { cause })
 }
 
-/** The code of a store's refusal. */
+/** Returns the code of a `StoreError`, or undefined for other errors. */
 export function storeCode(error: unknown): string | undefined {
   return error instanceof StoreError ? error.code : undefined
 }

@@ -1,6 +1,6 @@
 /**
- * The storage of a client. It is opened, and opened again when it was taken away, as browsers do that need the room or whose user clears the
- * data. Without one documents live in memory, and the status says so.
+ * Opens a client's storage, and reopens it if it is lost, as when the browser evicts it or the user clears site data.
+ * Without storage, documents are kept in memory and the status reports that.
  */
 
 import { ClientError, type Host } from '@joinery/http-client/common'
@@ -17,9 +17,9 @@ import { statusOf } from './storage-status.ts'
 export interface StorageManagerOptions extends Pick<ClientOptions, 'tenant' | 'nodeId' | 'randomBytes' | 'storage'> {
   readonly host: Host
   readonly limits: LiveLimits
-  /** The store is open; nothing was read from it yet. */
+  /** Called after the store is opened, before any document is read. */
   readonly onOpen: (store: Store) => Promise<void>
-  /** The storage was replaced, or there is one at last. Resolves when everything that is open is written there. */
+  /** Called when a new storage becomes available. Resolves once all open documents are written to it. */
   readonly onMoved: (storage: OpenStorage) => Promise<void>
   readonly onStatus: () => void
 }
@@ -42,11 +42,11 @@ export class StorageManager {
     this.#status = statusOf(this.#provider !== undefined)
     this.#opened = this.#begin()
     this.#opened.catch(() => {
-      // Documents that read from it fail with the same error, and the status has it.
+      // The error is reported in the status, and by each document that tries to load.
     })
   }
 
-  /** Undefined where there is none. Rejects with a `ClientError`. */
+  /** Resolves to undefined if there is no storage. Rejects with a `ClientError`. */
   get storage(): Promise<OpenStorage | undefined> {
     return this.#opened
   }
@@ -69,7 +69,7 @@ export class StorageManager {
     return store && { read: (name) => store.value(name), write: (name, text) => store.setValue(name, text) }
   }
 
-  /** Why something could not be written or read; undefined once it could. */
+  /** The last read or write error, cleared when the storage works again. */
   get error(): ClientError | undefined {
     return this.#error
   }
@@ -84,7 +84,7 @@ export class StorageManager {
     this.#closed = true
     this.#cancelRetry?.()
     const storage = await this.#opened.catch(() => {
-      // The status has the reason why it was never opened.
+      // The status already reports why opening failed.
       return undefined
     })
     if (storage === undefined) await this.#provider?.close?.()
@@ -104,7 +104,7 @@ export class StorageManager {
       this.#status = { durable: false, warning: this.#error.message }
       throw this.#error
     } finally {
-      // While the client is made nobody listens yet.
+      // Defer, because no listeners exist while the client is being constructed.
       void Promise.resolve().then(this.#options.onStatus)
     }
   }
@@ -118,20 +118,20 @@ export class StorageManager {
     try {
       const epoch = await claimStore(store, this.#options)
       await onOpen(store)
-      // Also while nothing is being written: what was durable is not any more.
+      // React to a lost store even when idle, because data that was durable no longer is.
       void store.lost?.then((error) => this.#closed || this.failed(error))
       return { store, epoch }
     } catch (error) {
-      // Otherwise it stays locked until this process ends.
+      // Close the store, or it stays locked until this process ends.
       if (this.#provider?.close === undefined)
         await store.close().catch(() => {
-          // The error that is thrown below is the cause.
+          // The original error is rethrown below.
         })
       throw error
     }
   }
 
-  /** Everything that is open is in memory, and is written to the new storage. */
+  /** Opens a new storage and writes all open documents to it from memory. */
   async #move(): Promise<void> {
     if (this.#moving || this.#closed) return
     this.#moving = true
@@ -166,15 +166,15 @@ export class StorageManager {
   }
 }
 
-/** The application opened this store, so it cannot be opened again, and stays open where it is not the right one. */
+/** Wraps a store opened by the application. It cannot be reopened, and is left open if the client rejects it. */
 function providerOf(storage: ClientOptions['storage']): StorageProvider | undefined {
   if (storage === undefined || 'open' in storage) return storage
   return { open: async () => storage, close: async () => {} }
 }
 
 /**
- * Checks that a store belongs to this node, and answers its epoch. Throws `CLIENT_STORAGE…`; `CLIENT_STORAGE_FOREIGN`, whose cause is the name,
- * for the store of another node.
+ * Checks that a store belongs to this node, and returns its epoch. Throws `CLIENT_STORAGE…`. For another node's store
+ * the code is `CLIENT_STORAGE_FOREIGN`, with that node's id as `cause`.
  */
 async function claimStore(
   store: Store,

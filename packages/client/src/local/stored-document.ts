@@ -1,6 +1,6 @@
 /**
- * What the storage has of a document: a log in one generation, the record that names it, and parked edits. Its methods each do one step of
- * `LogWriter`, which repeats those that fail.
+ * A document in the storage: the log of its current generation, its record, and its parked edits. Each method performs
+ * one step for `LogWriter`, which retries failures.
  */
 
 import type { DocumentKey, NewEntry, Position, Store } from '@joinery/sync'
@@ -19,27 +19,27 @@ import {
 } from './records.ts'
 import { freeGeneration, OWN, readStored, writePosition } from './stored-log.ts'
 
-/** The document that is written, as it is at the moment. */
+/** A live view of the document being written. */
 export interface LogSource {
   readonly incarnation: string
   readonly pending: readonly LocalChange[]
-  /** All of it; undefined where it has types that are not known here: its log stays. */
+  /** Returns a snapshot, or undefined if the document has unknown types. The log is then not compacted. */
   snapshot(): NewEntry | undefined
-  /** These survive the end of this process now. */
+  /** Called when these changes have become durable. */
   written(changes: readonly LocalChange[]): void
 }
 
-/** What the storage has, to go on from. */
+/** The stored state from which a log writer continues. */
 export interface LogStart {
   readonly store: Store
   readonly record: DocRecord
   readonly version: number
-  /** Entries behind the snapshot, and their size: what opening the document has to read. */
+  /** The number and size of the log entries after the snapshot, which opening the document must read. */
   readonly entries: number
   readonly bytes: number
 }
 
-/** A state that replaces the one before: the document without its pending changes, and these. */
+/** A replacement state, split into its base content and its pending changes. */
 export interface Replacement {
   readonly base: readonly Uint8Array[]
   readonly pending: readonly LocalChange[]
@@ -56,11 +56,11 @@ export class StoredDocument {
   #version: number
   #entries: number
   #bytes: number
-  /** A write failed, and may have been done all the same. */
+  /** Set after a write that failed but may still have been committed. */
   isUnsure = false
-  /** Others may have changes of the actor that the log lacks. */
+  /** Whether the actor may have sent changes that are not in the log yet. */
   isAhead = false
-  /** The log has entries that were never read here: it must not be folded. */
+  /** Set if the log has entries that this tab never read, so it must not be compacted. */
   #hasUnread = false
 
   constructor(tenant: string, id: string, { store, record, version, entries, bytes }: LogStart) {
@@ -73,7 +73,7 @@ export class StoredDocument {
     this.#bytes = bytes
   }
 
-  /** Goes on in another store, which has nothing of the document yet. */
+  /** Switches to a store that does not contain the document yet. */
   move(store: Store): void {
     this.store = store
     this.#version = 0
@@ -92,19 +92,19 @@ export class StoredDocument {
     return readParts(this.store, this.#key(this.record.generation))
   }
 
-  /** Parks edits beside those that are. */
+  /** Stores additional parked edits under `name`. */
   park(name: string, edits: readonly ParkedEdit[]): Promise<void> {
     return this.store.setValue(parkedPrefix(this.#tenant, this.#id) + name, JSON.stringify(edits))
   }
 
-  /** Removes all parked edits, except some, which are written under a new name. */
+  /** Removes all parked edits except `kept`, which are rewritten under `name`. */
   async dropParked(name: string, kept: readonly ParkedEdit[]): Promise<void> {
     const parked = await this.store.values(parkedPrefix(this.#tenant, this.#id))
     if (kept.length > 0) await this.park(name, kept)
     for (const before of parked) await this.store.setValue(before.name, undefined)
   }
 
-  /** These entries are in the log, or about to be written. */
+  /** Adds written or queued entries to the log's size counters. */
   count(entries: readonly NewEntry[]): void {
     this.#entries += entries.length
     for (const { change } of entries) this.#bytes += change.length
@@ -114,19 +114,19 @@ export class StoredDocument {
     return this.#entries > journalEntriesMax || this.#bytes > journalBytesMax
   }
 
-  /** The log is about to be folded into a snapshot. */
+  /** Resets the size counters before the log is compacted or replaced. */
   countAnew(): void {
     this.#entries = 0
     this.#bytes = 0
   }
 
-  /** Folds the log into this snapshot of it. What cannot be folded stays a log, and nothing waits for it. */
+  /** Compacts the log into the given snapshot. Failures are ignored. */
   async fold(incarnation: string, { change: bytes, attributes }: NewEntry): Promise<void> {
     const version = this.#version
     if (version === 0 || this.#hasUnread) return
     const folded = { version, incarnation, bytes, attributes }
     await this.store.compact(this.#key(this.record.generation), folded, version).catch(() => {
-      // The log stays complete, and is folded when it has grown again.
+      // The log is still complete. Compaction is retried once it has grown again.
     })
   }
 
@@ -142,7 +142,7 @@ export class StoredDocument {
     }
     const rest = entries.slice(there)
     const expectedVersion = this.#version + there
-    // The actor is recorded before anything that it wrote: no later epoch of the storage may use it.
+    // Record the actor before any of its changes, so that no later storage epoch can reuse it.
     if (expectedVersion === 0) await this.writeRecord()
     const kind = expectedVersion === 0 ? 'begin' : 'append'
     if (rest.length > 0) await store.commit({ key, expectedVersion, kind, incarnation, entries: rest })
@@ -164,7 +164,7 @@ export class StoredDocument {
       const key = this.#key(generation)
       await store.commit({ key, expectedVersion: 0, kind: 'begin', incarnation, attributes: '', entries })
     }
-    // What was marked since then is newer than what is replaced.
+    // Start from the current record, to keep updates made while the replacement was being written.
     const next = { ...this.record, ...record, generation }
     await this.writeRecord(next)
     const version = this.#version
@@ -186,15 +186,15 @@ export class StoredDocument {
   }
 }
 
-/** The document as it is in the storage now, as parts to load. */
+/** Reads the stored document as loadable parts. */
 export async function readParts(store: Store, key: DocumentKey): Promise<Uint8Array[]> {
   const stored = await readStored(store, key)
   return stored === undefined ? [] : blocksOf(stored.content)
 }
 
 /**
- * How many of these entries are stored, after a write that failed. Before them there may be others: what the tab before was writing when it
- * ended, and this one did not see when it read.
+ * Determines how many of `entries` a failed write actually stored. `others` counts unexpected entries before them,
+ * which the previous leader tab wrote after this tab had read the log.
  */
 export async function findWritten(
   store: Store,
@@ -216,7 +216,7 @@ function isSame(a: Uint8Array, b: Uint8Array): boolean {
   return a.length === b.length && a.every((byte, i) => byte === b[i])
 }
 
-/** Ends a generation that no record names any more, and frees its space. */
+/** Deletes a generation that no record refers to any more. */
 export async function endGeneration(store: Store, key: DocumentKey): Promise<void> {
   const head = await store.head(key)
   if (head === undefined || head.deleted) return

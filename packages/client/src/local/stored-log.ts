@@ -1,11 +1,11 @@
-/** Reads the stored log of a document, and finds its next generation. The previous leader may still be folding it. */
+/** Reads a document's stored log, which the previous leader may still be compacting, and finds free generations. */
 import type { DocumentHead, DocumentKey, Position, Store, StoredContent } from '@joinery/sync'
 import { readConsistently, readContent } from '@joinery/sync/internal/device'
 
-/** Marks an entry as made here. */
+/** The attribute that marks a log entry as a local change. */
 export const OWN = 'own'
 
-/** The attributes of an entry that came from the server: where in its log the entry leads to. */
+/** Encodes the attributes of a server update: the position in the server's log that it reaches. */
 export function writePosition(position: Position | undefined): string {
   return position === undefined ? '' : JSON.stringify(position)
 }
@@ -14,7 +14,7 @@ export function readPosition(attributes: string): Position | undefined {
   return attributes === '' || attributes === OWN ? undefined : (JSON.parse(attributes) as Position)
 }
 
-/** With the head that the content belongs to; undefined where there is no document. A forgotten one has no content. */
+/** Reads a consistent head and content, or undefined if there is no document. A forgotten one has no content. */
 export function readStored(
   store: Store,
   key: DocumentKey,
@@ -25,7 +25,7 @@ export function readStored(
   })
 }
 
-/** The first generation from this one on that is not used: a crash may have left one behind that no record names. */
+/** Returns the first unused generation, starting at `from`. A crash may have left orphaned ones. */
 export async function freeGeneration(
   store: Store,
   keyOf: (generation: number) => DocumentKey,

@@ -1,12 +1,12 @@
-/** Joins what this tab has of a document with what the storage has, when the tab that kept it is gone. */
+/** Merges this tab's copy of a document with the stored one after the leader tab has closed. */
 import { encodeBundle, type FieldSpecs, readBundle, type VersionVector } from '@joinery/core'
 import { type LocalChange, localChange, nameOf } from './pending-changes.ts'
 import type { ReplicaState } from './replica-state.ts'
 
 /**
- * What came from the server, was shared with this tab, and is not in the storage, because the other tab ended first. Without it the storage
- * would go on to later positions over a gap.
- * @param known the version that the storage has.
+ * Returns server updates that the previous leader shared with this tab but did not store before it closed. Without
+ * them, the stored log would have a gap.
+ * @param known the stored version.
  */
 export function unstoredUpdates<S extends FieldSpecs>(
   { doc, pending }: ReplicaState<S>,
@@ -20,8 +20,8 @@ export function unstoredUpdates<S extends FieldSpecs>(
 }
 
 /**
- * What the server has not stored: of the storage, oldest first, then what only this tab has.
- * @param stored the pending changes of all tabs, as the storage has them.
+ * Returns the merged pending changes: the stored ones, oldest first, then those that only this tab has.
+ * @param stored the pending changes of all tabs, as read from the storage.
  */
 export function joinPending<S extends FieldSpecs>(
   { actor, pending }: ReplicaState<S>,

@@ -6,7 +6,7 @@ import { isPending } from './load.ts'
 import { allParkedPrefix, documentOf, recordPrefix } from './record-listing.ts'
 import { documentKey, readRecord } from './records.ts'
 
-/** Documents of which the server has not stored all that was changed here, as far as the storage knows; parked edits count. */
+/** Returns the ids of stored documents that have unsent or parked edits. */
 export async function unsentIn({ store }: OpenStorage, { scope, writeAhead }: ClientContext): Promise<string[]> {
   const found = new Set(writeAhead?.documents(scope))
   for (const { name } of await store.values(allParkedPrefix(scope))) found.add(documentOf(name))

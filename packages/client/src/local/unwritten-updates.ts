@@ -1,10 +1,10 @@
 /**
- * Updates of the server that the storage does not have yet. They are copied to `localStorage` when an edit may depend
- * on them and when the page is left, so that the next page shows both without a connection.
+ * Server updates that are not in the storage yet. They are copied to `localStorage` when an edit may depend on them and
+ * when the page is left, so that the next page can show both updates and edits offline.
  */
 import { fromBase64, toBase64 } from '@joinery/core/base64'
 
-/** More is committed at once: each edit may copy all of it. */
+/** Above this size, updates are committed immediately, because each edit may copy all of them. */
 const BYTES_MAX = 32_768
 
 interface Texts {
@@ -43,7 +43,7 @@ export class UnwrittenUpdates {
     }
   }
 
-  /** Returns whether all of them survive the page. */
+  /** Copies the updates to `localStorage`. Returns whether they would all survive closing the page. */
   keep(generation: number): boolean {
     this.#isKept &&= this.#updates.size === 0 || this.#key in this.#texts
     if (this.#isKept || this.isFull) return this.#isKept
@@ -51,19 +51,19 @@ export class UnwrittenUpdates {
       this.#texts.setItem(this.#key, [generation, ...[...this.#updates].map((update) => toBase64(update))].join())
       this.#isKept = true
     } catch {
-      // There is no room, which the caller learns from the result.
+      // `localStorage` is full, which the return value reports.
     }
     return this.#isKept
   }
 
-  /** Removes what an earlier page kept, and returns it if it continues this generation. */
+  /** Removes the updates saved by an earlier page, and returns them if they belong to `generation`. */
   leftBehind(generation: number): Uint8Array[] {
     const [keptFor, ...updates] = this.#texts.getItem(this.#key)?.split(',') ?? []
     this.#texts.removeItem(this.#key)
     try {
       return keptFor === `${generation}` ? updates.map((text) => fromBase64(text)) : []
     } catch {
-      // Another script has changed it. The server sends the updates again.
+      // Another script corrupted the value. The server will resend the updates.
       return []
     }
   }

@@ -1,8 +1,8 @@
 /**
- * Lets a live document commit about once a second instead of once per key. `DESIGN.md` says why no edit is lost.
+ * Lets a live document commit about once a second instead of per keystroke. `DESIGN.md` explains why this is safe.
  *
- * Updates and edits wait only during a burst: while the stored record retires the actor, so that nobody uses its dots
- * again if the page ends or the power fails.
+ * Writes are deferred only during a burst. The stored record then marks the actor as retired, so that its dots are not
+ * reused if the page closes or the power fails.
  */
 import { CoreError, type FieldSpecs } from '@joinery/core'
 import type { Position } from '@joinery/sync'
@@ -15,10 +15,10 @@ import { type LocalChange, unwritten } from './pending-changes.ts'
 import { OWN, writePosition } from './stored-log.ts'
 import type { UnwrittenUpdates } from './unwritten-updates.ts'
 
-/** So many commits within `markDelayMs` begin a burst, which costs two more. */
+/** This many commits within `markDelayMs` start a burst. A burst itself costs two extra commits. */
 const BURST_COMMITS_MIN = 3
 
-/** Only the write-ahead of pages brings this module along. */
+/** Only the browser's write-ahead log provides `writeBehind`, so other bundles omit this module. */
 export interface PageWriteAhead extends WriteAhead {
   writeBehind?<S extends FieldSpecs>(tenant: string, id: string, options: WriteBehindOptions<S>): WriteBehind<S>
 }
@@ -28,7 +28,7 @@ interface WriteBehindOptions<S extends FieldSpecs> extends Pick<ReplicaOptions<S
   readonly log: LogWriter
 }
 
-/** What `localStorage` has of one document. */
+/** One document's data in `localStorage`. */
 interface Interim {
   readonly updates: UnwrittenUpdates
   /** Returns whether the change fits. */
@@ -43,7 +43,7 @@ export class WriteBehind<S extends FieldSpecs> {
   readonly #interim: Interim
   readonly #endHide = onHide(() => this.#keepAll())
   #burst: { isRecorded?: true } | undefined
-  /** Updates and edits of the present period that would each need a commit. */
+  /** The number of updates and edits in the current period that would each need a commit. */
   #entries = 0
   #cancelPeriod: (() => void) | undefined
 
@@ -52,14 +52,14 @@ export class WriteBehind<S extends FieldSpecs> {
     this.#interim = interim
   }
 
-  /** Applies the updates that a page left behind, in turn with its edits: each may depend on the other. */
+  /** Applies the updates that a closed page left, interleaved with its edits, since they can depend on each other. */
   recover(): void {
     const { copy, log } = this.#options
     for (const update of this.#interim.updates.leftBehind(log.record.generation)) {
       try {
         copy.state.doc.apply(update)
       } catch (error) {
-        // It belongs to a state that is gone.
+        // The update belongs to a state that was replaced.
         if (error instanceof CoreError) break
         throw error
       }
@@ -76,18 +76,18 @@ export class WriteBehind<S extends FieldSpecs> {
     if (updates.isFull || !this.#joinBurst()) void log.write()
   }
 
-  /** Takes the newest pending change, and either sends it ahead or commits it. */
+  /** Handles the newest pending change: either sends it before its commit, or commits it first. */
   write(change: LocalChange): void {
     const { copy, log } = this.#options
     const isKept = this.#interim.put(change) && this.#keepUpdates()
     const isNext = copy.state.pending.at(-2)?.state !== 'made' && change.actor === log.record.actor
     if (isKept && isNext && !copy.observer?.isShared() && this.#joinBurst()) this.#sendAhead(change)
     else void log.write()
-    // A listener makes its edit before the update that it reacts to arrives here.
+    // Check again later: a listener's edit arrives here before the update that triggered it.
     queueMicrotask(() => this.#keepUpdates() || log.write())
   }
 
-  /** Commits the edits that are ahead, and then reinstates the actor. */
+  /** Commits the edits that were sent ahead, then marks the actor as reusable again. */
   endBurst(): void {
     this.#cancelPeriod?.()
     this.#cancelPeriod = undefined
@@ -104,7 +104,7 @@ export class WriteBehind<S extends FieldSpecs> {
     this.#endHide()
   }
 
-  /** The user or another script may have cleared `localStorage`. */
+  /** Saves everything to `localStorage` again, in case the user or another script has cleared it. */
   #keepAll(): void {
     const { copy } = this.#options
     this.#keepUpdates()
@@ -130,10 +130,10 @@ export class WriteBehind<S extends FieldSpecs> {
     copy.state.remote?.send()
   }
 
-  /** Counts an entry towards a burst, and returns whether it may wait. */
+  /** Counts an entry towards a burst, and returns whether its commit may be deferred. */
   #joinBurst(): boolean {
     const { copy, log } = this.#options
-    // Offline, the storage has the only lasting copy of an edit.
+    // Never defer while offline: the storage then holds the only durable copy of an edit.
     if (!copy.state.synced || copy.state.remote?.state !== 'live' || !log.isSteady) return false
     if (this.#cancelPeriod === undefined) this.#beginPeriod()
     this.#entries += 1

@@ -1,7 +1,7 @@
 /**
- * Handles that components hold. A component may render and never appear, or go and come back at once (StrictMode, Suspense,
- * Activity), so a handle is opened while rendering, counted by effects, and closed shortly after no component holds it and its edits are durable,
- * or sent where there is no storage.
+ * Reference-counted document handles. A component may render without mounting, or remount immediately (StrictMode,
+ * Suspense, Activity). A handle is therefore opened during render and counted by effects. It closes shortly after its
+ * last release, once its edits are stored locally or, without storage, sent.
  */
 import type { FieldSpecs, Schema, Seed } from '@joinery/core'
 import type { Client } from '../client-types.ts'
@@ -13,18 +13,18 @@ export interface Handle<S extends FieldSpecs> {
   readonly seed: Seed | undefined
   readonly migrations: OpenOptions['migrations']
   readonly isClosed: boolean
-  /** The error that kept it from loading. */
+  /** The error, if the document failed to load. */
   readonly error: unknown
-  /** Holds it. Answers a function that releases it. */
+  /** Retains the handle. Returns a function that releases it. */
   hold(): () => void
 }
 
-/** How long a handle stays open that no component holds. */
+/** How long a handle stays open after its last release. */
 const LINGER_MS = 1000
 
 const handles = new WeakMap<Client, Map<string, unknown>>()
 
-/** The handle of a document, opened now if it is not open. Throws what `client.open` throws. */
+/** Returns a document's handle, opening it if necessary. Throws the same errors as `client.open`. */
 export function handleOf<S extends FieldSpecs>(
   client: Client,
   id: string,
@@ -60,12 +60,12 @@ function newHandle<S extends FieldSpecs>(
     clearTimeout(ending)
     ending = setTimeout(() => {
       if (holders > 0 || handle.isClosed) return
-      // Closed now, it would lose its edits, or could not be opened again before there is room for them.
+      // Closing now would lose edits, or block reopening until the storage has space for them.
       if (!mayClose()) return endWhenKept()
       handle.isClosed = true
       onClose()
       doc.close().catch(() => {
-        // The client's status has the failure.
+        // The failure is reported in `client.status`.
       })
     }, LINGER_MS)
   }
@@ -82,7 +82,7 @@ function newHandle<S extends FieldSpecs>(
       endSoon()
     }
   }
-  // A component that waits for it to be ready does not hold it yet.
+  // Start the timer only after loading, since a suspended component does not hold the handle yet.
   doc.ready
     .catch((error: unknown) => {
       handle.error = error

@@ -1,4 +1,4 @@
-/** The document that a server renders: empty, not ready, not connected. */
+/** A placeholder document for server-side rendering: empty, not ready and not connected. */
 import { type FieldSpecs, type Schema, SchemaDoc } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { ClientError } from '@joinery/http-client/common'
@@ -9,17 +9,17 @@ import { never, nothing } from './provider.ts'
 
 const docs = new WeakMap<object, unknown>()
 
-/** The same one for the same schema. */
+/** Returns the placeholder document for a schema, cached per schema. */
 export function inertDoc<S extends FieldSpecs>(schema: Schema<S>): OpenDoc<S> {
   const doc = (docs.get(schema) as OpenDoc<S> | undefined) ?? makeInert(schema)
   docs.set(schema, doc)
   return doc
 }
 
-/** Documents of a client have an id. */
+/** Only placeholder documents have an empty id. */
 export const isInert = (doc: { readonly id: string }): boolean => doc.id === ''
 
-/** It is never ready, so waiting for it does not end. */
+/** Never settles, because a placeholder never becomes ready. */
 const endless = new Promise<void>(nothing)
 const lastError = undefined
 

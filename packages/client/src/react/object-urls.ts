@@ -1,8 +1,8 @@
-/** Components that show the same content share one address, and so one copy of it. */
+/** Components that show the same content share one object URL, and thus one copy of the content. */
 
 export interface HeldUrl {
   readonly url: string
-  /** The last holder revokes the address. */
+  /** Revokes the URL if this was the last holder. */
   release(): void
 }
 

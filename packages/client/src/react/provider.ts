@@ -1,4 +1,4 @@
-/** Provides the client to the components below. */
+/** The React context for the client. */
 import type { FieldSpecs, JsonValue, Schema } from '@joinery/core'
 import {
   createContext,
@@ -11,15 +11,15 @@ import {
 import type { Client } from '../client-types.ts'
 import type { LiveDoc, OpenOptions } from '../document-types.ts'
 
-/** A client whose documents may return any JSON, such as one that an application makes for its tests. */
+/** A client whose documents may return any JSON, such as an application's test double. */
 export interface AnyClient extends Omit<Client, 'open'> {
   open<S extends FieldSpecs>(id: string, schema: Schema<S>, options?: OpenOptions): LiveDoc<S, JsonValue>
 }
 
 export interface JoineryProviderProps {
   /**
-   * The client, or a function that makes it: the function is called once, and only in a browser, so that a page that is rendered on a server
-   * connects nowhere. Make it outside of components. The client is not closed with the provider.
+   * The client, or a factory for it, defined outside of components. A factory is called once and only in the browser,
+   * so server-side rendering opens no connection. Unmounting the provider does not close the client.
    */
   readonly client: AnyClient | (() => AnyClient)
   readonly children?: ReactNode
@@ -28,12 +28,12 @@ export interface JoineryProviderProps {
 const Source = createContext<JoineryProviderProps['client'] | undefined>(undefined)
 const made = new WeakMap<() => AnyClient, AnyClient>()
 
-/** Gives the components below their client. */
+/** Provides the client to descendant components. */
 export function JoineryProvider({ client, children }: JoineryProviderProps): ReactElement {
   return createElement(Source.Provider, { value: client }, children)
 }
 
-/** The client of the provider above; undefined on a server, and while what it rendered is taken over. */
+/** Returns the nearest provider's client, or undefined during server-side rendering and hydration. */
 export function useClient(): Client | undefined {
   const source = useContext(Source)
   const isHere = useSyncExternalStore(never, yes, no)

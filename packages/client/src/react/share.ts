@@ -1,6 +1,6 @@
 /**
- * Keeps the identity of unchanged objects when a value is read again, so that components that compare their properties re-render only where
- * something changed. What is not plain data, such as a container, equals only itself.
+ * Structural sharing: returns `next`, reusing the unchanged objects of `former`, so that memoized components re-render
+ * only if their data changed. Values other than plain data, such as containers, are compared by identity.
  */
 import { isPlain } from '@joinery/core/internal'
 

@@ -1,8 +1,8 @@
 'use client'
 /**
- * Live lists of documents in React, apart from the other hooks, so that only pages with such lists load them.
+ * Live document lists for React. A separate entry point, so that only pages with lists load this code.
  *
- *     const { items } = useCollection('card/', { schema, fields: ['title', 'due'], where: { status: 'open' }, sort: 'due' })
+ *     const { items } = useCollection('card/', { schema, fields: ['title', 'status'], where: { status: 'open' } })
  */
 import type { FieldSpecs, Schema } from '@joinery/core'
 import { useSyncExternalStore } from 'react'
@@ -23,10 +23,10 @@ export type ShownList<S extends FieldSpecs, K extends PlainField<S>> = Pick<
 const NOTHING: ShownList<FieldSpecs, never> = { items: [], isLive: false, refusal: undefined }
 
 /**
- * The documents whose ids begin with `prefix`, and that match. Renders again when the list changes; items that did not change are the same objects. Components
- * with the same question share one list. Empty on a server.
+ * Returns the matching documents whose ids begin with `prefix`, and re-renders when they change. Unchanged items keep
+ * their identity. Components with the same query share one list. Empty during server-side rendering.
  *
- * @param options `schema` is made once, outside of components; the others may be new objects each time.
+ * @param options `schema` must be defined outside of components; the other options may be new on each render.
  */
 export function useCollection<S extends FieldSpecs, K extends PlainField<S>>(
   prefix: string,
@@ -38,7 +38,7 @@ export function useCollection<S extends FieldSpecs, K extends PlainField<S>>(
   return useSyncExternalStore(list?.subscribe ?? never, read, read)
 }
 
-/** React takes effects back and makes them again at once, and a component may give way to another with the same list. */
+/** Delay before closing an unused list: React may re-run effects, or another component may need the same list. */
 const LINGER_MS = 1000
 
 const lists = new WeakMap<Client, Map<string, HeldList<FieldSpecs, never>>>()
@@ -89,7 +89,7 @@ class HeldList<S extends FieldSpecs, K extends PlainField<S>> {
     }
   }
 
-  /** The same object until something in it changes. */
+  /** Returns a snapshot whose identity changes only when its content does. */
   read(): ShownList<S, K> {
     const { items, isLive, refusal } = this.#list ?? this.#shown
     const { items: before, isLive: wasLive, refusal: reason } = this.#shown

@@ -1,4 +1,4 @@
-/** A document, for as long as a component shows it. */
+/** Keeps a document open while a component uses it. */
 import type { FieldSpecs, Schema } from '@joinery/core'
 import { useCallback, useEffect, useState, useSyncExternalStore } from 'react'
 import type { OpenDoc, OpenOptions } from '../document-types.ts'
@@ -7,16 +7,16 @@ import { inertDoc } from './inert.ts'
 import { nothing, useClient } from './provider.ts'
 
 export interface UseDocOptions extends OpenOptions {
-  /** Waits, in the `Suspense` above, until the document is loaded; a storage that fails goes to the error boundary. */
+  /** Suspends until the document is ready. Storage errors are thrown to the nearest error boundary. */
   readonly suspense?: boolean
 }
 
 /**
- * The document with this id: opened with the first component that asks for it, closed a moment after the last is gone. Renders again when
- * it `isReady`; use `useValue` for what is in it. On a server, and while a page takes over what a server rendered, it is one that is empty
- * and not ready.
+ * Returns a document, which stays open until shortly after the last component that uses it unmounts. Re-renders when
+ * `isReady` changes; use `useValue` to read content. During server-side rendering and hydration, returns an empty
+ * placeholder that is not ready.
  *
- * @param schema made once, outside of components. Throws `CLIENT_ARGUMENT` when the document is open with another one.
+ * @param schema must be defined outside of components. Throws `CLIENT_ARGUMENT` if the document is open with another.
  */
 export function useDoc<S extends FieldSpecs>(id: string, schema: Schema<S>, options: UseDocOptions = {}): OpenDoc<S> {
   const client = useClient()
@@ -26,7 +26,7 @@ export function useDoc<S extends FieldSpecs>(id: string, schema: Schema<S>, opti
   useEffect(() => {
     if (handle === undefined) return
     const release = handle.hold()
-    // A component that was hidden for long comes back without rendering.
+    // The handle was closed while this component was hidden, so render again to reopen it.
     if (handle.isClosed) renderAgain({})
     return release
   }, [handle])

@@ -6,10 +6,10 @@ import { type DocumentEvents, documentEvents, type ReceivedEvent } from '../even
 import { isInert } from './inert.ts'
 
 /**
- * Returns a function that sends an event to the others in the document, as `send` of `documentEvents` does. It stays
- * the same while the document does.
+ * Returns a function that sends an event to the document's peers, like `documentEvents(doc).send`. Its identity is
+ * stable for a given `doc`.
  *
- * @param listener gets the events of others while the component is mounted. It may be a new function at each render.
+ * @param listener receives peers' events while the component is mounted. It may be a new function on each render.
  */
 export function useEvents<E = JsonValue>(
   doc: Pick<LiveDoc, 'id' | 'status' | 'onStatus'>,

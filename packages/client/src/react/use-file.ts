@@ -1,6 +1,6 @@
 'use client'
 /**
- * Files and images in React, apart from the other hooks, so that only pages with files load them.
+ * Files and images for React. A separate entry point, so that only pages with files load this code.
  *
  *     const { url, received } = useFile(doc, cover)
  *     return url ? <img src={url} /> : <progress value={received} max={cover.size} />
@@ -14,28 +14,28 @@ import { type HeldUrl, holdUrl } from './object-urls.ts'
 import { never, useClient } from './provider.ts'
 
 export interface ShownFile {
-  /** For `<img src>` and links; undefined until the file is on this device. Revoked when no component shows the file. */
+  /** An object URL, or undefined until the file is on this device. Revoked when no component shows the file. */
   readonly url: string | undefined
-  /** So many bytes have arrived. */
+  /** The number of bytes downloaded so far. */
   readonly received: number
-  /** Why it cannot be shown. After `PERMISSION_DENIED`, it is read again when the open document has a role. */
+  /** The read error, if any. `PERMISSION_DENIED` is retried when the user gains a role in the open document. */
   readonly error: unknown
 }
 
 const NOTHING: ShownFile = { url: undefined, received: 0, error: undefined }
 
-/** The files of the client of the provider above; undefined on a server. */
+/** Returns the file API of the nearest provider's client, or undefined during server-side rendering. */
 export function useFiles(): Files | undefined {
   const client = useClient()
   return client && openFiles(client)
 }
 
-/** A file of a document, for as long as a component shows it. @param file what the document has of it; undefined for none. */
+/** Loads a file while the component is mounted. `file` is the reference stored in the document, if any. */
 export function useFile(document: DocumentOfFile, file: FileValue | undefined): ShownFile {
   const client = useClient()
   const files = useFiles()
   const [shown, setShown] = useState({ of: '', ...NOTHING })
-  // Applications may make a new object for each render.
+  // Compare by value, since the arguments may be new objects on each render.
   const asked = JSON.stringify([typeof document === 'string' ? document : document.id, file])
   useEffect(() => {
     const [id, value] = JSON.parse(asked) as [string, FileValue | null | undefined]
@@ -55,7 +55,7 @@ export function useFile(document: DocumentOfFile, file: FileValue | undefined): 
     }
     void readWhenPermitted(partsOf(client), { document: id, read, onError: (error) => show({ error }), signal })
     return () => {
-      // The component may return to this file, and must not get the revoked address then.
+      // Reset, so that the component does not get the revoked URL if it returns to this file.
       show(NOTHING)
       gone.abort()
       held?.release()

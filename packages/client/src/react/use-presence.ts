@@ -5,11 +5,10 @@ import type { LiveDoc, OpenDoc } from '../document-types.ts'
 import type { DocPresence, Presence, PresencePeer, Sendable } from '../presence-types.ts'
 
 /**
- * The other clients in the document, with their states. Re-renders when that changes.
+ * Returns the other clients in the document with their states, and re-renders when they change.
  *
- * @param mine this client's state while the component is mounted: compared by value, so it may be made anew at each render. A
- *   document has one state per client: the component that tells it is the only one that does. Throws `CLIENT_ARGUMENT` above
- *   `presenceBytesMax`.
+ * @param mine this client's state while the component is mounted, compared by value. A client has one state per
+ *   document, so only one component may pass it. Throws `CLIENT_ARGUMENT` above `presenceBytesMax`.
  */
 export function usePresence<P = JsonValue>(doc: Pick<LiveDoc, 'presence'>, mine?: P): readonly PresencePeer<P>[] {
   const { presence } = doc
@@ -27,14 +26,14 @@ export function usePresence<P = JsonValue>(doc: Pick<LiveDoc, 'presence'>, mine?
 }
 
 /**
- * Merges some properties into this client's state while the component is mounted, so that several components can each
- * show their own part. `part` is compared by value. Does not re-render when others change. Throws as `presence.update`.
+ * Merges `part` into this client's presence while the component is mounted, so that several components can each
+ * contribute. `part` is compared by value. Does not re-render when peers change. Throws like `presence.update`.
  */
 export function usePartialPresence<P extends object>(doc: Pick<OpenDoc, 'presence'>, part: P & Sendable<P>): void {
   const { presence } = doc
   const json = JSON.stringify(part)
   const names = JSON.stringify(Object.keys(part))
-  // Not with each value: others would see the properties disappear in between.
+  // Clean up only when the keys change, or peers would see the properties disappear between values.
   useEffect(() => () => withdraw(presence, JSON.parse(names) as string[]), [presence, names])
   // biome-ignore lint/correctness/useExhaustiveDependencies: the part is compared by value.
   useEffect(() => presence.update<P>(part), [presence, json, names])

@@ -5,7 +5,7 @@ import { never, useClient } from './provider.ts'
 
 const NONE: readonly SharedDocument[] = []
 
-/** Re-renders when somebody shares a document, or takes one back. */
+/** Returns the documents that the user may open. Re-renders when access is granted or revoked. */
 export function useSharedDocuments(): readonly SharedDocument[] {
   const client = useClient()
   const shared = client && sharedDocuments(client)

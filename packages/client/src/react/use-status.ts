@@ -1,4 +1,4 @@
-/** Whether edits are saved, and what failed. */
+/** A hook for the sync status and errors. */
 import { useCallback, useSyncExternalStore } from 'react'
 import type { ClientStatus } from '../client-types.ts'
 import type { DocStatus, LiveDoc } from '../document-types.ts'

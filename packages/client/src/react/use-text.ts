@@ -1,4 +1,4 @@
-/** A text of a document that several people can type in at a time. */
+/** A hook for collaborative text fields. */
 import type { FieldSpecs, Fields, JsonValue } from '@joinery/core'
 import { useEffect, useRef, useState } from 'react'
 import { type BoundText, bindText, type TextOptions, type TextSelection } from '../browser/text-binding.ts'
@@ -17,11 +17,11 @@ export interface TextProps {
 }
 
 /**
- * Binds a text to an input or textarea: what is typed becomes edits of the text, and what others write appears there, with caret and
- * selection kept. Typing renders nothing. An edit that the document refuses (`CLIENT_QUEUE_FULL`) is taken out of the field
- * again and thrown where the browser reports errors.
+ * Binds a text to an input or textarea. Typing edits the text without re-rendering, and remote edits preserve the caret
+ * and selection. If the document rejects an edit (`CLIENT_QUEUE_FULL`), the field is reverted and the error is thrown
+ * from the event handler.
  *
- * @param select finds the text in the document, or answers undefined while there is none.
+ * @param select returns the text in the document, or undefined if it does not exist.
  */
 export function useText<S extends FieldSpecs>(
   doc: LiveDoc<S, JsonValue>,

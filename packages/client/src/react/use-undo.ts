@@ -1,4 +1,4 @@
-/** Undo and redo of what was changed here. */
+/** A hook for undoing and redoing local changes. */
 import type { FieldSpecs, JsonValue } from '@joinery/core'
 import { useCallback, useEffect, useMemo, useState, useSyncExternalStore } from 'react'
 import type { LiveDoc, Undo, UndoGestures } from '../document-types.ts'
@@ -6,11 +6,11 @@ import { no } from './provider.ts'
 
 export type UndoState = Readonly<Undo>
 
-/** Undo and redo of what was changed here since the first component asked for it; re-renders when `canUndo` or `canRedo` changes. */
+/** Returns undo and redo for local changes since its first use. Re-renders when `canUndo` or `canRedo` changes. */
 export function useUndo<S extends FieldSpecs>(doc: LiveDoc<S, JsonValue>): UndoState & Readonly<UndoGestures> {
   const subscribe = useCallback(
     (listener: () => void) => {
-      // Saved undo steps are available then, which causes no event.
+      // Saved undo steps become available on `ready`, without a change event.
       doc.ready.then(listener, listener)
       return doc.subscribe(listener)
     },
@@ -19,7 +19,7 @@ export function useUndo<S extends FieldSpecs>(doc: LiveDoc<S, JsonValue>): UndoS
   const canUndo = useSyncExternalStore(subscribe, () => doc.undo.canUndo, no)
   const canRedo = useSyncExternalStore(subscribe, () => doc.undo.canRedo, no)
   const gestures = useMemo(() => gesturesOf(doc), [doc])
-  // A component that is removed during a drag gets no event for its end.
+  // End an open step on unmount, since a component removed mid-drag never gets the drag's end event.
   useEffect(() => gestures.release, [gestures])
   // A step without visible effect is dropped without an event.
   const [, renderAgain] = useState({})
@@ -40,7 +40,7 @@ export function useUndo<S extends FieldSpecs>(doc: LiveDoc<S, JsonValue>): UndoS
   }, [doc, canUndo, canRedo, gestures])
 }
 
-/** `release` ends the step only if it was begun here. */
+/** Wraps `beginStep` and `endStep`. `release` ends the step only if this wrapper began it. */
 function gesturesOf(doc: { readonly undo: Undo & Partial<UndoGestures> }): UndoGestures & { release(): void } {
   let isBegun = false
   const endStep = (): void => {

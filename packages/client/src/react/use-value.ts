@@ -1,4 +1,4 @@
-/** What a function reads of a document; the component re-renders only when it changes. */
+/** A hook that selects data from a document and re-renders only when that data changes. */
 import type { FieldSpecs, JsonValue, RootFields } from '@joinery/core'
 import { useEffect, useMemo, useRef, useSyncExternalStore } from 'react'
 import type { LiveDoc } from '../document-types.ts'
@@ -13,12 +13,12 @@ interface Selected<T> {
 }
 
 /**
- * What `selector` reads of a document. Re-renders only when it changes, compared by value. Unchanged objects in it keep their identity, so that
- * memoised components below need not re-render either.
+ * Returns the result of `selector`, and re-renders only when it changes by value. Unchanged objects within it keep
+ * their identity, so memoized children need not re-render either.
  *
- * @param selector answers plain values (`root.items.toJSON()`), or live fields and elements to be passed on, such as a text for an editor. These stay
- *   the same objects; the component re-renders when their data changes. The function is called again only when something that
- *   it has read changed, or when it is another function.
+ * @param selector returns plain values (`root.items.toJSON()`) or live fields and elements, such as a text for an
+ *   editor. Live objects keep their identity, and the component re-renders when their data changes. The selector runs
+ *   again only if data that it read has changed, or if a different function is passed.
  */
 export function useValue<S extends FieldSpecs, T>(doc: LiveDoc<S, JsonValue>, selector: (root: RootFields<S>) => T): T {
   const last = useRef<Selected<T> | undefined>(undefined)
@@ -38,7 +38,7 @@ export function useValue<S extends FieldSpecs, T>(doc: LiveDoc<S, JsonValue>, se
 
 const readers = new WeakMap<object, Readers<FieldSpecs>>()
 
-/** One for each document, for as long as that exists. */
+/** Returns the `Readers` of a document, cached for its lifetime. */
 function readersOf<S extends FieldSpecs>(doc: LiveDoc<S, JsonValue>): Readers<S> {
   const known = readers.get(doc) ?? (new Readers(doc) as unknown as Readers<FieldSpecs>)
   readers.set(doc, known)

@@ -1,4 +1,4 @@
-/** Finds the pending edits that build on others, and so cannot stay as they are without them. */
+/** Finds pending edits that depend on others and cannot be kept unchanged without them. */
 import { CoreError, type FieldSpecs, leaveOutChanges, type Patch, type Path, type SchemaDoc } from '@joinery/core'
 import type { LocalCopy } from '../local/local-copy.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
@@ -11,8 +11,8 @@ export function leaveOut(changes: readonly LocalChange[], leftOut: ReadonlySet<n
 }
 
 /**
- * The edits that are left out, by default the first one, and those that have no effect without them, such as words typed in an item that was added.
- * Counters send their sums, so a later edit of a counter contains what the former did to it.
+ * Returns the indices in `leftOut`, plus those of edits that have no effect without them, such as typing in an added
+ * item. Also includes later edits of the same counters, because a counter change carries the running total.
  */
 export function buildingOn<S extends FieldSpecs>(
   copy: LocalCopy<S>,
@@ -49,9 +49,9 @@ export function countedIn<S extends FieldSpecs>(doc: SchemaDoc<S>, patches: read
 
 export interface Replay<S extends FieldSpecs> {
   readonly doc: SchemaDoc<S>
-  /** Answers what a change changed; undefined where it names an author whose changes are missing. */
+  /** Applies a change and returns its patches, or undefined if it refers to an actor whose changes are missing. */
   apply(bytes: Uint8Array): readonly Patch[] | undefined
-  /** From now on the document is an ordinary one. */
+  /** Stops recording patches. */
   end(): void
 }
 
@@ -76,7 +76,7 @@ export function replayOn<S extends FieldSpecs>(doc: SchemaDoc<S>): Replay<S> {
   }
 }
 
-/** Indices in lists differ without the edits before. */
+/** Returns a key for a path that ignores list indices, since those shift when earlier edits are omitted. */
 export function placeOf(path: Path): string {
   return JSON.stringify(path.map((step) => (typeof step === 'number' ? 0 : step)))
 }

@@ -1,4 +1,4 @@
-/** Describes refused edits for people: what each changed, and its bytes to be kept elsewhere. */
+/** Describes refused edits: their patches for display, and their bytes for export. */
 import { type FieldSpecs, openChange, type Patch, type SchemaDoc } from '@joinery/core'
 import { toBase64 } from '@joinery/core/base64'
 import type { RefusalCode } from '@joinery/sync'
@@ -28,7 +28,7 @@ export function describeEdits<S extends FieldSpecs>(
     try {
       scratch.apply(edit.bytes)
     } catch {
-      // It needs its past, which is not here: it is described without patches.
+      // The edit's dependencies are missing, so it is described without patches.
     }
     const { code, message } = i === 0 ? reason : { code: 'behind' as const, message: 'made on top of a refused edit' }
     const madeAtMs = Math.floor(openChange(edit.bytes).header.timeMicros / 1000)

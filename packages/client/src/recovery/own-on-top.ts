@@ -1,4 +1,4 @@
-/** Puts what was changed here on a document that turned out to exist at the server. */
+/** Rebases local changes onto a document that turned out to exist on the server already. */
 import { type FieldSpecs, isSeedActor, type JsonValue, leaveOutChanges, type SchemaDoc } from '@joinery/core'
 import { separatorOf } from '@joinery/core/internal'
 import type { LocalCopy } from '../local/local-copy.ts'
@@ -7,9 +7,9 @@ import { forIncarnation } from '../local/restamp.ts'
 import { buildingOn, placeOf, replayOn } from './building-on.ts'
 
 /**
- * The pending changes that the document lacks, as changes of its incarnation. A seed that it was not begun with is left
- * out, or emptied if edits have overwritten its values. Only where an edit needs its content are both seeds there.
- * @param there the document as the server has it, made of `base`.
+ * Returns the pending changes missing from `there`, rewritten for its incarnation. A local seed that `there` does not
+ * have is dropped, or emptied if edits have overwritten its values. It is kept only if an edit needs its content.
+ * @param there the server's document, loaded from `base`.
  */
 export function ownOnTop<S extends FieldSpecs>(
   copy: LocalCopy<S>,
@@ -24,7 +24,7 @@ export function ownOnTop<S extends FieldSpecs>(
     separatorOf(copy.seed)?.(changes, content).map((bytes, i) =>
       localChange(bytes, (own[i] as LocalChange).order, 'made'),
     ) ?? own
-  // So that the seed's nodes do not merge with those of another seed.
+  // Keep the seed's nodes from merging with those of another seed.
   const meetsSeed = [...there.version().entries()].some(([actor]) => isSeedActor(actor))
   const whole = meetsSeed ? separated(copy.load(changes.slice(0, 1), copy.drawActor()).toJSON()) : own
   // Another device with the same seed may have added it already.
@@ -43,7 +43,7 @@ export function ownOnTop<S extends FieldSpecs>(
   return lacking.slice(1).map(({ order }, i) => localChange(written[i] as Uint8Array, order, 'made'))
 }
 
-/** What the edits behind a seed change, without what the seed itself alters: indices in paths, and sums of counters. */
+/** Serializes the effects of the edits after a seed, ignoring list indices and counter totals, which it shifts. */
 function effectsOf<S extends FieldSpecs>(
   copy: LocalCopy<S>,
   base: readonly Uint8Array[],

@@ -1,4 +1,4 @@
-/** Edits that the server will not take: parked ones, which the document is without, and those that wait for the application to decide. */
+/** Tracks refused edits: parked ones, which were removed from the document, and those awaiting a decision. */
 import type { FieldSpecs, JsonValue } from '@joinery/core'
 import { toBase64 } from '@joinery/core/base64'
 import type { LocalCopy } from '../local/local-copy.ts'
@@ -17,13 +17,13 @@ export class ParkedEdits<S extends FieldSpecs> {
     this.#copy = copy
   }
 
-  /** Goes on with what the storage has. */
+  /** Restores the parked edits loaded from storage. */
   resume(parked: readonly ParkedEdit[]): void {
     this.#parked = []
     this.#add(parked)
   }
 
-  /** Of an edit that was parked twice, as where a crash came between, the last one counts. */
+  /** Adds edits. If one was parked twice, for example across a crash, the later entry wins. */
   #add(edits: readonly ParkedEdit[]): void {
     const byId = new Map([...this.#parked, ...edits].map((edit) => [edit.id, edit]))
     this.#parked = [...byId.values()]
@@ -33,7 +33,7 @@ export class ParkedEdits<S extends FieldSpecs> {
     return this.#parked
   }
 
-  /** The parked edits, then the refused ones that wait. The same list until something in it changes. */
+  /** The parked edits, followed by the refused pending ones. Cached until its content changes. */
   get list(): readonly ParkedEdit[] {
     const { refusal, pending } = this.#copy.state
     const of = [this.#parked, refusal, refusal && pending.length]
@@ -48,7 +48,7 @@ export class ParkedEdits<S extends FieldSpecs> {
     return this.#parked.length + (refusal === undefined ? 0 : countEdits(pending))
   }
 
-  /** Describes changes that the server does not take, and why; by default all that it has not stored. */
+  /** Describes changes as refused for `reason`. Defaults to all pending changes. */
   describe(reason: Reason, pending: LocalChange[] = this.#copy.state.pending): readonly ParkedEdit[] {
     const [seed, edits] = splitSeed(pending)
     if (edits.length === 0) return []
@@ -59,7 +59,7 @@ export class ParkedEdits<S extends FieldSpecs> {
     return describeEdits(scratch, edits, reason)
   }
 
-  /** Parks all that the server has not stored. Answers it, to be written with the state that replaces this one. */
+  /** Parks all pending edits and returns them, to be written with the replacement state. */
   take(reason: Reason): readonly ParkedEdit[] {
     const edits = this.describe(reason)
     this.#add(edits)
@@ -67,7 +67,7 @@ export class ParkedEdits<S extends FieldSpecs> {
     return edits
   }
 
-  /** Parks the whole document, which may be the only copy of it. Returns it like `take`. */
+  /** Parks the whole document, since this may be the only copy. Returns the entry as `take` does. */
   takeCopy(): readonly ParkedEdit[] {
     const { state, storedAtMs } = this.#copy
     const copy: ParkedEdit = {
@@ -85,7 +85,7 @@ export class ParkedEdits<S extends FieldSpecs> {
     return [copy]
   }
 
-  /** Describes the changes that only this tab has, while their state is still here: another one is about to replace it. */
+  /** Describes the changes that only this tab has. Must be called before their state is replaced. */
   describeUnwritten(): readonly ParkedEdit[] {
     const reason = {
       code: 'incarnation_mismatch',
@@ -104,7 +104,7 @@ export class ParkedEdits<S extends FieldSpecs> {
     await this.#copy.log?.park(this.#copy.drawName(), edits)
   }
 
-  /** Removes the parked edits here, or one of them; answers whether there were any. */
+  /** Removes one or all parked edits from memory. Returns whether any were removed. */
   remove(id?: string): boolean {
     const before = this.#parked
     this.#parked = id === undefined ? [] : before.filter((edit) => edit.id !== id)

@@ -1,17 +1,17 @@
-/** Rebuilds a document without, or with other, changes than those that the server did not take. */
+/** Rebuilds a document with its refused changes removed or rewritten. */
 import type { FieldSpecs } from '@joinery/core'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { baseOf, type RebuiltState } from '../local/replica-state.ts'
 import { forIncarnation } from '../local/restamp.ts'
 import { retimed } from '../local/retime.ts'
 
-/** Nothing, under another actor: dots that were used for dropped changes are not used again. */
+/** Returns an empty state under a new actor, so that the dots of dropped changes are not reused. */
 export function emptyState<S extends FieldSpecs>(copy: LocalCopy<S>): RebuiltState<S> {
   const actor = copy.drawActor()
   return { doc: copy.blank(actor), actor, base: [], pending: [], position: undefined }
 }
 
-/** What was written here, for the incarnation that the server has. */
+/** Returns a state with the local changes rewritten for the server's incarnation. */
 export function adoptedState<S extends FieldSpecs>(copy: LocalCopy<S>, incarnation: string): RebuiltState<S> {
   const { actor } = copy.state
   const pending = forIncarnation(copy.state.pending, incarnation)
@@ -22,7 +22,7 @@ export function adoptedState<S extends FieldSpecs>(copy: LocalCopy<S>, incarnati
   return { doc, actor, base: [], pending, position: undefined }
 }
 
-/** The document as the server has it, under another actor. */
+/** Returns the state without its pending changes, under a new actor. */
 export function storedState<S extends FieldSpecs>(copy: LocalCopy<S>): RebuiltState<S> {
   const { state } = copy
   const base = baseOf(state)
@@ -32,8 +32,8 @@ export function storedState<S extends FieldSpecs>(copy: LocalCopy<S>): RebuiltSt
 }
 
 /**
- * The same edits with other times; undefined where the history no longer reaches back so far.
- * @param offsetMicros by how much their clock was wrong, where that is known.
+ * Returns the state with corrected timestamps on its pending edits, or undefined if the history is too short.
+ * @param offsetMicros the clock correction, if known.
  */
 export function retimedState<S extends FieldSpecs>(
   copy: LocalCopy<S>,
@@ -43,7 +43,7 @@ export function retimedState<S extends FieldSpecs>(
   const base = baseOf(state)
   if (base === undefined) return undefined
   const actor = copy.drawActor(state.actor.id)
-  // Loading shows the clock the times that the edits follow.
+  // Loading advances the actor's clock past the timestamps in `base`.
   if (base.length > 0) copy.load(base, actor)
   const { lastMicros: afterMicros } = actor.clock
   const pending = retimed(state.pending, { nowMicros: actor.clock.wallMicros(), afterMicros, offsetMicros })

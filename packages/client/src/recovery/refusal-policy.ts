@@ -4,29 +4,29 @@ import type { RefusalCode } from '@joinery/sync'
 import { baseOf, type ReplicaState } from '../local/replica-state.ts'
 
 export type RefusalAction =
-  /** It passes: subscribe again later. */
+  /** The failure is temporary: resubscribe later. */
   | 'wait'
-  /** The document began here and elsewhere at the same time: what was written here goes on top of what is there. */
+  /** The document was created concurrently elsewhere: rebase the local changes onto the server's copy. */
   | 'adopt'
-  /** The times are wrong: send the same edits with others. */
+  /** The timestamps are wrong: correct them and resend the edits. */
   | 'retime'
-  /** Subscribe again at once: the server says which incarnation it has, and what it lacks. */
+  /** Resubscribe immediately, to learn the server's incarnation and which changes it is missing. */
   | 'resubscribe'
-  /** The connection follows as many documents as it may. */
+  /** The connection has reached its document limit: use the next one. */
   | 'another-connection'
-  /** Another incarnation is current, or the history here is not that of the server: park the edits, and begin from the server. */
+  /** The incarnation differs or the history has forked: park the edits and reload from the server. */
   | 'begin-again'
   /** The application has to decide. */
   | 'ask'
-  /** The application may decide; meanwhile it is tried again, since other clients may help. */
+  /** Report to the application but keep retrying, since another client may resolve the problem. */
   | 'ask-and-wait'
-  /** The same, because this device has no snapshot for the server, and its history did not help. */
+  /** Like `ask-and-wait`, when this device has no snapshot for the server and sending its history did not help. */
   | 'cannot-restore'
 
-/** So often other clients are given time to send what the edits made here follow, before the application is asked. */
+/** Retries that give other clients time to resend missing dependencies before the application is notified. */
 const OTHERS_ATTEMPTS = 10
 
-/** @param attempts how often something was tried since the server last stored something. */
+/** @param attempts the number of attempts since the server last stored a change. */
 export function actionFor<S extends FieldSpecs>(
   state: ReplicaState<S>,
   code: RefusalCode,
@@ -40,16 +40,16 @@ export function actionFor<S extends FieldSpecs>(
     case 'internal':
       return 'wait'
     case 'incarnation_mismatch':
-      // Another client began it in between: the server has to say first which incarnation that is.
+      // Another client created the document meanwhile. Its incarnation must be learned from the server first.
       if (!isNamed(state)) return attempts === 0 ? 'resubscribe' : 'wait'
       return !state.synced && state.pending.length > 0 ? 'adopt' : 'begin-again'
     case 'forked':
       return 'begin-again'
     case 'payload_too_large':
-      // Either a change made here, or the request to follow the document, which never is too large itself.
+      // If the subscription itself was refused, this code means that the connection is full.
       return state.remote?.followable ? 'ask' : 'another-connection'
     case 'permission_denied':
-      // The server reports a new role only to those who follow the document.
+      // The server reports role changes only to subscribers, so poll if the subscription was refused.
       return state.remote?.followable ? 'ask' : 'ask-and-wait'
     case 'clock_skew':
       return state.pending.some(({ restamped }) => !restamped) ? 'retime' : 'ask'
@@ -63,7 +63,7 @@ export function actionFor<S extends FieldSpecs>(
   }
 }
 
-/** Whether the server said which other incarnation it has. */
+/** Returns whether the server has reported an incarnation that differs from the local one. */
 function isNamed<S extends FieldSpecs>({ doc, remote }: ReplicaState<S>): boolean {
   const { incarnationThere = '' } = remote ?? {}
   return incarnationThere !== '' && incarnationThere !== doc.incarnation

@@ -1,4 +1,4 @@
-/** Words for people about refused edits. */
+/** User-facing messages for refused edits. */
 import type { RefusedEdit } from '../document-types.ts'
 
 const texts: Readonly<Record<string, string>> = {
@@ -14,8 +14,8 @@ const texts: Readonly<Record<string, string>> = {
 }
 
 /**
- * Says in English why an edit was refused, ready for a notice: `You may not change “cards”.`
- * @param names how the application calls its fields: `{ cards: 'the cards' }`.
+ * Returns an English message that explains why an edit was refused, such as `You may not change “cards”.`
+ * @param names display names for fields, such as `{ cards: 'the cards' }`.
  */
 export function refusalText(
   { code, patches, value }: RefusedEdit,

@@ -1,4 +1,4 @@
-/** What callers are told that wait for the server, where it will not store their changes. */
+/** Errors for callers that are waiting for the server to store their changes. */
 
 import { ClientError } from '@joinery/http-client/common'
 
@@ -7,7 +7,7 @@ export function closedError(): ClientError {
   return new ClientError('CLIENT_CLOSED', message)
 }
 
-/** @param refusal why the server refused something, or a parked edit, which says so too. */
+/** @param refusal the server's refusal, or a parked edit, which has the same `code` and `message` fields. */
 export function refusedError(refusal: { readonly code: string; readonly message: string } | undefined): ClientError {
   const message = refusal === undefined ? 'the edits were dropped' : `${refusal.code}: ${refusal.message}`
   return new ClientError('CLIENT_REFUSED', message, { cause: refusal })

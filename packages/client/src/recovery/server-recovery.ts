@@ -1,4 +1,4 @@
-/** Brings back what the server had stored of a document and has lost, as after it was restored from a backup. */
+/** Resends document data that the server has lost, for example after a restore from backup. */
 import { CoreError, type FieldSpecs, type VersionVector } from '@joinery/core'
 import { partsAt } from '@joinery/core/internal'
 import { protocolVersions, type StoredThere, type SyncSession } from '@joinery/sync'
@@ -11,7 +11,7 @@ type Copy<S extends FieldSpecs> = Pick<LocalCopy<S>, 'state' | 'access'>
 export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
   readonly #copy: Copy<S>
   readonly #session: Pick<SyncSession, 'storeId' | 'welcome'>
-  /** The store that does not take it from this client. */
+  /** The id of the server store that refused recovery data from this client. */
   refusedBy: string | undefined
 
   constructor(copy: Copy<S>, session: Pick<SyncSession, 'storeId' | 'welcome'>) {
@@ -43,8 +43,8 @@ export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
   }
 
   /**
-   * The last resort if a snapshot was merged while edits were pending: those cannot be left out any more. Without a
-   * result, the application is told when an edit is refused.
+   * The fallback if a snapshot was merged while edits were pending, so that they can no longer be excluded. If this
+   * returns undefined too, the application is notified when an edit is refused.
    */
   #withPending(): readonly Uint8Array[] | undefined {
     const { state } = this.#copy
@@ -53,7 +53,7 @@ export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
     return parts.length > 0 ? parts : undefined
   }
 
-  /** The server refused it: it is not offered to that store again. */
+  /** Records a refusal, so that recovery data is not offered to the same store again. */
   refused(): void {
     this.refusedBy = this.#session.storeId
   }

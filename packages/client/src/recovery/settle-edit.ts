@@ -1,6 +1,6 @@
 /**
- * Rebuilds a document without one of its pending edits, or with one before all others. What was made after that edit is kept. Where it builds on the
- * edit, as an item that stands after one that is gone, it is made again.
+ * Rebuilds a document with one pending edit removed or moved to the front. Later edits are kept. Those that depend on
+ * that edit, such as an insertion after a removed item, are recreated.
  */
 import type { FieldSpecs, Patch } from '@joinery/core'
 import { type Difference, RepeatedEdits, stepsIn } from '@joinery/core/repeat'
@@ -11,8 +11,8 @@ import type { Replay } from './building-on.ts'
 import type { SettleTools } from './settle-tools.ts'
 
 /**
- * The document as the server has it, under another actor, and with the pending edits except one. Undefined where the history does not reach back so
- * far: the server has to say first what there is.
+ * Returns the state with all pending edits except one, under a new actor. Returns undefined if the history is too
+ * short, in which case the document must first be fetched from the server.
  */
 export function withoutEdit<S extends FieldSpecs>(
   copy: LocalCopy<S>,
@@ -32,7 +32,7 @@ export function withoutEdit<S extends FieldSpecs>(
   }
 }
 
-/** The same with all pending edits, one of them first. Undefined where that edits what others have made. */
+/** Returns the state with one pending edit moved to the front, or undefined if it depends on earlier ones. */
 export function withEditFirst<S extends FieldSpecs>(
   copy: LocalCopy<S>,
   index: number,
@@ -43,10 +43,10 @@ export function withEditFirst<S extends FieldSpecs>(
   rebuilding.replay((i) => i !== index)
   if (!rebuilding.isComplete || rebuilding.state.pending.length === rebuilding.seed.length) return undefined
   rebuilding.replay((i) => i === index)
-  // Nothing may be lost by trying again.
+  // A retry must not lose any content.
   if (!rebuilding.isComplete || !rebuilding.isUnchanged) return undefined
   const { state, seed, edits } = rebuilding
-  // Whoever waits for it does not wait for those that were made before.
+  // Order the edit first, so that waiting for it does not also wait for earlier edits.
   const order = (edits[0] as LocalChange).order - 0.5
   return { ...state, pending: state.pending.map((each, i) => (i === seed.length ? { ...each, order } : each)) }
 }
@@ -54,11 +54,11 @@ export function withEditFirst<S extends FieldSpecs>(
 class Rebuilding<S extends FieldSpecs> {
   readonly seed: readonly LocalChange[]
   readonly edits: readonly LocalChange[]
-  /** The document as the server has it. */
+  /** The state without its pending changes. */
   readonly stored: RebuiltState<S>
-  /** The same with the seed, as parts to load. */
+  /** The content of `stored` plus the seed, as loadable parts. */
   readonly base: readonly Uint8Array[]
-  /** Whether the history reaches back so far. */
+  /** Whether the history goes back far enough to remove the pending changes. */
   readonly isPossible: boolean
   readonly #copy: LocalCopy<S>
   readonly #tools: SettleTools
@@ -95,19 +95,19 @@ class Rebuilding<S extends FieldSpecs> {
     return { ...this.stored, doc: this.#now.doc, pending: [...this.seed, ...this.#pending] }
   }
 
-  /** Whether everything could be made again. */
+  /** Whether all edits could be recreated. */
   get isComplete(): boolean {
     return this.#again.isComplete && !this.#hasFailed
   }
 
-  /** Whether the document shows what it did before. In another order, an older write can replace a newer one. */
+  /** Whether the content is the same as before. After reordering, an older write can replace a newer one. */
   get isUnchanged(): boolean {
     return this.#again.corresponds(this.#now.doc.toJSON(), this.#copy.state.doc.toJSON())
   }
 
   /**
-   * Finds the edits that apply without another one, but wrongly: its undo would insert a second copy of what it has
-   * deleted. It tries making all later edits of the same fields again, after which this object is used up.
+   * Finds edits that would apply without edit `index`, but incorrectly: undoing it, for example, would duplicate what
+   * it deleted. Does a trial replay of all later edits to the same fields, so this object cannot be used afterwards.
    */
   dependentOn(index: number): number[] {
     const fields = this.edits.map((edit) => fieldsOf(edit, this.#tools))
@@ -119,8 +119,8 @@ class Rebuilding<S extends FieldSpecs> {
   }
 
   /**
-   * Adds the edits except some. Answers those that have another effect without them.
-   * @param building those that cannot stay as they are, by default all. They are made again.
+   * Applies all edits that are not left out. Returns the indices of those whose effect has changed as a result.
+   * @param building the edits that must be recreated rather than copied. Defaults to all.
    */
   replay(isLeftOut: (index: number) => boolean, building?: ReadonlySet<number>): readonly number[] {
     const tools = this.#tools
@@ -150,18 +150,18 @@ class Rebuilding<S extends FieldSpecs> {
       const { patches, text, counted } = effect
       const bytes = building?.has(i) === false ? (written?.next().value as Uint8Array) : undefined
       const isRepeated = bytes === undefined && !isLeftOut(i)
-      // What was typed is made again as a whole: each letter costs as much as the text is long.
+      // Recreate a run of typing in one go, since each recreation takes time linear in the text's length.
       if (!isRepeated || text === undefined || text !== effects[i - 1]?.text) catchUp()
       after.apply(edit.bytes)
       if (isRepeated) {
         waiting.push(edit)
-        // Typing in one text always has the same.
+        // All edits in a run of typing have the same steps.
         steps = effect.steps
       } else before.apply(edit.bytes)
       if (bytes !== undefined) {
         const shown = this.#now.apply(bytes)
         this.#pending.push(tools.localChange(bytes, edit.order, 'made'))
-        // Sums of a counter contain what was counted before.
+        // A counter change carries a total that includes earlier increments.
         const isCounted = counted.some((place) => counters.has(place))
         const isSame = shown !== undefined && effectOf(shown, tools) === effectOf(patches, tools)
         const hasValidIds = this.#again.corresponds(patches, patches)
@@ -179,7 +179,7 @@ class Rebuilding<S extends FieldSpecs> {
     const fields = new Set(edits.flatMap((edit) => fieldsOf(edit, this.#tools)))
     const { order, timeMicros, bytes: last } = edits.at(-1) as LocalChange
     const { message } = openChange(last).header
-    // The time decides between writes, so it stays as long as the order does.
+    // Timestamps resolve conflicts, so keep the original one unless the new order forbids it.
     this.#lastMicros = Math.max(timeMicros, this.#lastMicros + 1)
     const options = { timeMicros: this.#lastMicros, ...(message !== undefined && { message }) }
     try {
@@ -187,7 +187,7 @@ class Rebuilding<S extends FieldSpecs> {
       if (bytes !== undefined) this.#pending.push(localChange(bytes, order, 'made'))
       if (this.#again.isDependent) for (const edit of edits) this.#dependent.add(edit)
     } catch (error) {
-      // Such as a counter that cannot go below zero.
+      // The edit may have become invalid, as when a bounded counter would go below zero.
       if (!(error instanceof CoreError)) throw error
       this.#hasFailed = true
     }
@@ -199,7 +199,7 @@ function fieldsOf({ bytes }: LocalChange, { writtenFields, openChange }: SettleT
   return writtenFields(openChange(bytes)).map(({ name }) => name)
 }
 
-/** The text that an edit types in; undefined for other edits. */
+/** Returns the path key of the text that an edit types in, or undefined for other edits. */
 function textOf(patches: readonly Patch[], { placeOf }: SettleTools): string | undefined {
   const isTyping = (patch: Patch): boolean =>
     patch.type === 'delete' || (patch.type === 'insert' && typeof patch.value === 'string')
@@ -207,7 +207,7 @@ function textOf(patches: readonly Patch[], { placeOf }: SettleTools): string | u
   return places.size === 1 && patches.every(isTyping) ? [...places][0] : undefined
 }
 
-/** What an edit changed, without values and indices. */
+/** Summarizes an edit's patches, ignoring values and indices. */
 function effectOf(patches: readonly Patch[], { placeOf }: SettleTools): string {
   return patches.map(({ type, path }) => type + placeOf(path)).join()
 }

@@ -1,6 +1,6 @@
 /**
- * What `settle.ts` shares with the rest of a page. It is loaded on demand, so it is passed these instead of importing them
- * (see "Code that loads on demand" in docs/architecture.md).
+ * Functions that `settle.ts` shares with the main bundle. It is loaded on demand, so it receives them as arguments
+ * instead of importing them (see "Code that loads on demand" in docs/architecture.md).
  */
 import { CoreError, openChange } from '@joinery/core'
 import { anchoringIn, writtenFields } from '@joinery/core/internal'

@@ -1,4 +1,4 @@
-/** Does what the application has decided about refused edits. Pages load this when the server refuses the first one. */
+/** Discards or retries refused edits. Loaded on demand when the server first refuses one. */
 import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import type { SessionRefusal } from '@joinery/sync'
@@ -17,7 +17,7 @@ export interface Refused<S extends FieldSpecs> {
   readonly tools: SettleTools
 }
 
-/** @param which the id of one edit, or `all`; by default all parked edits and the first one that waits. */
+/** @param which an edit's id, or `all`. Defaults to all parked edits and the first refused pending one. */
 export async function discard<S extends FieldSpecs>(refused: Refused<S>, which?: string): Promise<void> {
   const { copy, parked, subscription, onStatus } = refused
   const { refusal } = copy.state
@@ -38,7 +38,7 @@ function without<S extends FieldSpecs>(
   refusal: SessionRefusal,
   id: string | undefined,
 ): RebuiltState<S> {
-  // Where the document itself is refused, so is everything that was changed in it.
+  // If the document itself is refused, so are all its edits.
   const isWhole = !copy.state.remote?.followable || copy.access?.role === 'none'
   if (id === 'all' || (id === undefined && isWhole)) return tools.storedState(copy)
   const rebuilt = withoutEdit(copy, index, tools)
@@ -50,8 +50,8 @@ function without<S extends FieldSpecs>(
 }
 
 /**
- * Sends one edit before all others. Resolves when the server has stored it. Answers false where all have to be sent again, because it is the first
- * one or edits what others have made.
+ * Sends one edit ahead of the others and resolves once the server has stored it. Returns false if the edit is already
+ * first or depends on earlier ones, in which case all must be resent.
  */
 export async function retryFirst<S extends FieldSpecs>(refused: Refused<S>, id: string): Promise<boolean> {
   const { copy, subscription, onStatus, tools } = refused
@@ -66,7 +66,7 @@ export async function retryFirst<S extends FieldSpecs>(refused: Refused<S>, id: 
   return true
 }
 
-/** The place of an edit among those that the server has not stored; -1 for others. */
+/** Returns the index of a pending edit, or -1 if there is none with this id. */
 function placeOf<S extends FieldSpecs>({ copy, tools }: Refused<S>, id: string): number {
   return tools.splitSeed(copy.state.pending)[1].findIndex((edit) => tools.editIdOf(edit) === id)
 }

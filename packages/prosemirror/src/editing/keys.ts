@@ -1,4 +1,4 @@
-/** Keys, pasting, and text that becomes formatting while it is typed, for any schema: what it does not have is left out. */
+/** Key bindings, paste handling and input rules for any schema. Features that it does not support are skipped. */
 import { baseKeymap, chainCommands, exitCode, toggleMark } from 'prosemirror-commands'
 import { type InputRule, inputRules, textblockTypeInputRule, wrappingInputRule } from 'prosemirror-inputrules'
 import { keymap } from 'prosemirror-keymap'

@@ -1,11 +1,11 @@
-/** What the buttons for lists do. */
+/** Commands for the list buttons. */
 import type { NodeType } from 'prosemirror-model'
 import { liftListItem, wrapInList } from 'prosemirror-schema-list'
 import { AllSelection, type Command, EditorState, Selection, TextSelection } from 'prosemirror-state'
 
 const LISTS = ['bullet_list', 'ordered_list']
 
-/** Makes a list of a kind. Where there is one, it takes the selected items out of it, or changes a list of the other kind. */
+/** Wraps the selection in a list of `type`. Lifts it out of such a list, or converts a list of the other type. */
 export function toggleList(type: NodeType, item: NodeType): Command {
   return (shown, dispatch) => {
     const state = selectText(shown)
@@ -17,7 +17,7 @@ export function toggleList(type: NodeType, item: NodeType): Command {
   }
 }
 
-/** Whether the innermost list at the selection is of a kind. */
+/** Returns a predicate for whether the innermost list around the selection has the given type. */
 export const isInList =
   (type: NodeType) =>
   (shown: EditorState): boolean => {
@@ -26,7 +26,7 @@ export const isInList =
     return depth !== undefined && state.selection.$from.node(depth).type === type
   }
 
-/** Where everything is selected, that is the document, and not the items in it. */
+/** Converts select-all to a text selection, because it would target the document rather than its list items. */
 function selectText(state: EditorState): EditorState {
   const { doc, selection } = state
   if (!(selection instanceof AllSelection)) return state

@@ -1,15 +1,15 @@
-/** Pasted text keeps the look that it had in a word processor. */
+/** Preserves the formatting of text pasted from word processors. */
 import { DOMParser, type ParseOptions, type Schema, type Slice } from 'prosemirror-model'
 import { Plugin } from 'prosemirror-state'
 import { numberOfMarker } from '../markdown/list-marker.ts'
 
-/** Reads the lists of Word, and inline styles that a content security policy would hide, in pasted HTML. */
+/** Parses Word lists in pasted HTML, and inline styles that a content security policy would suppress. */
 export function pastePlugin(schema: Schema): Plugin {
   const clipboardParser = new PasteParser(schema, DOMParser.fromSchema(schema).rules)
   return new Plugin({ props: { clipboardParser, transformPastedHTML: keepListStyles } })
 }
 
-/** ProseMirror inlines a pasted style sheet, and the browser then drops unknown properties, but not custom ones. */
+/** Makes `mso-list` a custom property. Browsers drop unknown ones when ProseMirror inlines a style sheet. */
 const keepListStyles = (html: string): string =>
   html.replace(/<(?:p|span)\s[^<>]*>/gi, (tag) => tag.replace('mso-list:', '--mso-list:'))
 
@@ -21,14 +21,14 @@ class PasteParser extends DOMParser {
   }
 }
 
-/** A content security policy may forbid styles in HTML, but not by scripts. Google Docs says in them what is bold. */
+/** Reapplies inline styles by script, since a CSP may block them in HTML. Google Docs marks bold text this way. */
 function readStyles(pasted: HTMLElement): void {
   for (const element of pasted.querySelectorAll<HTMLElement>('[style]')) {
     element.style.cssText = element.getAttribute('style') ?? ''
   }
 }
 
-/** Word writes the items of lists as paragraphs, which say their level and begin with a bullet or number. */
+/** Converts Word's list items, which are paragraphs with a level and a leading marker, to HTML lists. */
 function listItemsOfWord(pasted: HTMLElement): void {
   /** The open lists, the outermost first. */
   let lists: Element[] = []

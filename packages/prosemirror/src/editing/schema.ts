@@ -1,9 +1,9 @@
-/** Headings, lists, quotes, code, links, pictures by address, and comments: what most texts need. */
+/** A general-purpose schema with headings, lists, quotes, code, links, images by URL, and comments. */
 import { type MarkSpec, Schema } from 'prosemirror-model'
 import { marks, nodes } from 'prosemirror-schema-basic'
 import { addListNodes } from 'prosemirror-schema-list'
 
-/** Several people may comment on the same words. */
+/** Comment marks can overlap, since several people may comment on the same words. */
 const comment: MarkSpec = {
   attrs: { id: {} },
   excludes: '',

@@ -1,4 +1,4 @@
-/** One editor and its rich text: decides when each side gets the changes of the other. */
+/** Connects one editor view to its rich text, and schedules the exchange of changes between them. */
 import type { RichText } from '@joinery/core'
 import { arrangedView, settleTables } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
@@ -23,7 +23,7 @@ import { bindingAfter, dispatchRemote, isUndoable, markHandled, nextBatch, unhan
 /** The rich text of a document. */
 export interface Source {
   readonly isReady: boolean
-  /** Whether the device has seen what the server has. */
+  /** Whether this device has received the server's copy of the document. */
   readonly isLoaded: boolean
   readonly text: RichText
   readonly mayWrite: boolean
@@ -42,21 +42,21 @@ export type Suggester = (
   caret?: number,
 ) => { binding: Binding; caret?: number | undefined }
 
-/** Rolls back an edit whose author has been told why. */
+/** Thrown to roll back an edit after the reason has been reported to the user. */
 export class Refusal extends Error {}
 
 export const attached: WeakMap<EditorView, Attachment> = new WeakMap()
 
-/** Editors that can suggest. The function returns undefined while edits are made directly. */
+/** Editors that support suggestions. The function returns undefined while suggestion mode is off. */
 export const suggesting: WeakMap<EditorView, (text: RichText) => Suggester | undefined> = new WeakMap()
 
-/** Wraps the write of each direct edit of an editor. */
+/** Per-editor hooks that wrap the storing of each direct (not suggested) edit. */
 export const aroundEdits: WeakMap<
   EditorView,
   (edit: Edit, before: Binding, text: RichText, write: () => Binding) => Binding
 > = new WeakMap()
 
-/** Adds to the next direct edit of an editor, in the same change. It gets the binding of the edited document. */
+/** One-shot hooks that run after an editor's next direct edit, in the same change, with the new binding. */
 export const afterNextEdit: WeakMap<
   EditorView,
   (transforms: readonly Transform[], binding: Binding, text: RichText) => void
@@ -102,19 +102,19 @@ export class Attachment {
     return !this.#isOver && this.#source.isReady
   }
 
-  /** With the positions that applications use. */
+  /** The rich text, addressed by the positions that applications use. */
   get shown(): RichText {
     return this.#source.text
   }
 
-  /** With the indices of the stored text as positions, which need no conversion at each keystroke. */
+  /** The rich text, addressed by stored indices, which avoids converting positions on each keystroke. */
   get text(): RichText {
     return this.shown.parts.storedView()
   }
 
   /**
    * Brings the editor up to date.
-   * @param isOwn whether the change was made on this device, as by undo. Then the caret goes there.
+   * @param isOwn whether the change is local, such as an undo. If so, the caret moves to it.
    */
   show(isOwn = false): void {
     const view = this.#view
@@ -162,7 +162,7 @@ export class Attachment {
     }
   }
 
-  /** The view is in the middle of an update, in which it takes no transaction. */
+  /** Defers `show`, because the view cannot accept a transaction in the middle of an update. */
   #showSoon(): void {
     if (this.#isDue) return
     this.#isDue = true
@@ -172,7 +172,7 @@ export class Attachment {
     })
   }
 
-  /** The state of the view has changed. */
+  /** Called when the view's state has changed. */
   update(): void {
     const { state } = this.#view
     if (this.#isWriting) return
@@ -190,7 +190,7 @@ export class Attachment {
     this.#formerCaret = state.selection.empty ? state.selection.head : undefined
   }
 
-  /** Stores the edits that wait for the end of a composition. */
+  /** Stores edits that were held back until the end of an IME composition. */
   writeWaiting(): void {
     if (this.isReady && !this.#isWriting && unhandled(this.#view.state).length > 0) this.#flush(false)
   }
@@ -206,7 +206,7 @@ export class Attachment {
     this.#caret = new Caret(state, text, ends)
   }
 
-  /** Handles the transactions that the view shows. Returns false if some wait for the end of a composition. */
+  /** Processes the view's unhandled transactions. Returns false if some must wait for an IME composition to end. */
   #flush(composing: boolean): boolean {
     const view = this.#view
     while (view.state.doc !== this.#binding.doc) {
@@ -228,7 +228,7 @@ export class Attachment {
     return true
   }
 
-  /** Text that was composed in a block that others have deleted meanwhile needs the block back. */
+  /** Restores the caret's block if another user deleted it while text was being composed in it. */
   #withCaretBlock(rendering: Rendering): Rendering {
     const caret = this.#caret
     if (!unhandled(this.#view.state).some(inserts) || !caret?.isOrphaned(this.#binding, rendering.binding, this.text))
@@ -247,7 +247,7 @@ export class Attachment {
     this.#binding = Binding.of(doc)
   }
 
-  /** The view shows a rendering, and what plugins have appended to it. */
+  /** Acknowledges a remote transaction and handles any transactions that plugins appended to it. */
   #accept(binding: Binding, batch: readonly Transaction[]): void {
     markHandled(batch)
     this.#binding = binding
@@ -267,21 +267,21 @@ export class Attachment {
     this.#binding = this.#binding.withLayout(layout)
     if (!hasValues || this.#view.editable === false || this.#values.hold(this.text)) return
     this.#changeAutomatically((stored) => {
-      // Empty cells have only now been stored, and have ids.
+      // Recompute, because empty table cells have only just been stored and given ids.
       const { first, end, blocks } = reactionTo(former, edit, stored)
       stored.replace(first, end, blocks)
     })
   }
 
-  /** A reader sees what plugins add, and a writer's editor stores its own. */
+  /** Reports a failed automatic change. Read-only errors are ignored: a writer's editor will store the values. */
   #reportAutomatic(error: unknown): void {
     if ((error as { code?: unknown }).code !== 'CLIENT_READ_ONLY') this.#source.onError(error)
   }
 
   #write(transforms: readonly Transform[], { tr: missed, binding: present }: Rendering, undo: boolean): void {
     const [outdated, edit] = [this.#binding, asOneEdit(transforms)]
-    // A plugin that maintains an attribute sets it again whenever it is reverted. So that is never a suggestion, and it
-    // stays in the editor if it is not stored.
+    // A plugin that maintains an attribute sets it again whenever it is reverted. Such edits therefore never become
+    // suggestions, and stay in the editor even if they are not stored.
     const isAutomatic = !undo && isFormatting(outdated.doc, edit)
     const stays = isAutomatic && !missed.docChanged
     this.#binding = stays ? present.withLayout(present.layout.withDoc(edit.doc)) : Binding.of(edit.doc)
@@ -309,7 +309,7 @@ export class Attachment {
   #rebase(transforms: readonly Transform[], outdated: Binding, present: Binding): Rebase {
     const rebase = new Rebase(outdated.doc, present.doc, this.#caret?.pin(outdated, present, this.text))
     this.#formerCaret &&= rebase.map(this.#formerCaret)
-    // The blocks of an editor that has not shown the text yet are not the stored ones, so their formatting is dropped.
+    // Before the first render, the editor's blocks are unrelated to the stored ones, so drop formatting steps.
     const isUnrelated = !this.#hasShown && this.text.length > 0
     for (const step of asOneEdit(transforms).steps) if (!isUnrelated || step instanceof ReplaceStep) rebase.repeat(step)
     return rebase
@@ -354,7 +354,7 @@ export class Attachment {
 const inserts = ({ steps }: Transform): boolean =>
   steps.some((step) => step instanceof ReplaceStep && step.slice.size > 0)
 
-/** Browsers end a composition when its block is changed or drawn again. */
+/** Returns whether `tr` changes the caret's block, which would make the browser end an IME composition. */
 function touchesCaretBlock({ state }: EditorView, tr: Transform): boolean {
   const { $head } = state.selection
   return tr.doc.resolve(tr.mapping.map($head.pos)).parent !== $head.parent

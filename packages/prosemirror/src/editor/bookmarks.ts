@@ -1,6 +1,6 @@
 /**
- * The selections from before the user's edits, for undo and redo to return to. An editor cannot see the steps of undo,
- * so it recognises a selection by its block, which is again as it was.
+ * Remembers the selections before the user's edits, so that undo and redo can restore them. The editor has no access to
+ * undo steps, so a selection is matched when its block returns to its earlier content.
  */
 import type { RichText } from '@joinery/core'
 import { resolveRestored } from '@joinery/core/internal'
@@ -11,12 +11,12 @@ import type { Binding } from '../binding.ts'
 export interface Bookmark {
   /** Anchor and head. */
   readonly cursors: readonly string[]
-  /** The text block of the head. */
+  /** The text block that contains the selection's head. */
   readonly block: Node
   readonly depth: number
 }
 
-/** Each keystroke takes one. Undo of earlier edits puts the caret behind the change. */
+/** Each keystroke adds a bookmark. Undoing an edit older than this puts the caret after the change. */
 const BOOKMARKS_MAX = 300
 
 export class Bookmarks {
@@ -26,7 +26,7 @@ export class Bookmarks {
     if (bookmark && this.#all.push(bookmark) > BOOKMARKS_MAX) this.#all.shift()
   }
 
-  /** Removes and returns the latest selection that is in the changed range, and whose block the transaction restores. */
+  /** Removes and returns the latest selection in the changed range whose block the transaction restores. */
   take({ before, doc }: Transaction, binding: Binding, text: RichText): TextSelection | undefined {
     const ends = [before.content.findDiffStart(doc.content), before.content.findDiffEnd(doc.content)?.b].map(Number)
     for (const [i, { cursors, block, depth }] of [...this.#all.entries()].reverse()) {
@@ -42,7 +42,7 @@ export class Bookmarks {
   }
 }
 
-/** Returns no positions if the text was replaced by one that does not know the cursors. */
+/** Resolves cursors to editor positions. Returns none if the text was replaced and the cursors are invalid. */
 export function positionsOf(
   cursors: readonly string[],
   binding: Binding,

@@ -1,4 +1,4 @@
-/** The user's selection as cursors of the text, which stay at their characters whatever happens to the blocks. */
+/** Tracks the user's selection with text cursors, which stay attached to their characters as blocks change. */
 import type { RichText } from '@joinery/core'
 import { isInDeletedBlock, reviveBlock } from '@joinery/core/internal'
 import { type EditorState, Selection, TextSelection, type Transaction } from 'prosemirror-state'
@@ -7,7 +7,7 @@ import type { Binding } from '../binding.ts'
 import type { Pin } from '../write/rebase.ts'
 import { type Bookmark, positionsOf } from './bookmarks.ts'
 
-/** Anchor and head, as positions of the text. */
+/** Anchor and head, as text offsets. */
 export type Ends = readonly (number | undefined)[]
 
 export class Caret {
@@ -16,7 +16,7 @@ export class Caret {
 
   constructor(state: EditorState, text: RichText, [anchor, head]: Ends) {
     this.#state = state
-    // A selection does not grow when others type beside it, and a caret stays behind what the user has typed.
+    // A selection does not grow when others type next to it, and a caret sticks to the preceding character.
     const cursorAt = (end: number, other: number): string =>
       text.cursorAt(end, end < other || (end === 0 && (text.slice(0, 1)[0]?.to ?? 0) > 0) ? 'following' : 'former')
     this.#cursors = anchor === undefined || head === undefined ? [] : [cursorAt(anchor, head), cursorAt(head, anchor)]
@@ -31,7 +31,7 @@ export class Caret {
     return { cursors: this.#cursors, block, depth }
   }
 
-  /** Where the caret was in an outdated document, and where it is in the present one. */
+  /** Returns the caret's position in the outdated document and in the current one. */
   pin(outdated: Binding, present: Binding, text: RichText): Pin | undefined {
     const [, head] = this.#state.doc === outdated.doc ? this.#positions(present, text) : []
     return head === undefined ? undefined : [this.#state.selection.head, head]
@@ -43,13 +43,13 @@ export class Caret {
     return isValid && isInDeletedBlock(text, this.#cursors[1] as string)
   }
 
-  /** Restores that block, and returns the caret in it. */
+  /** Restores the caret's deleted block, and returns a caret inside it. */
   revived(text: RichText): Caret {
     const position = reviveBlock(text, this.#cursors[1] as string)
     return new Caret(this.#state, text, [position, position])
   }
 
-  /** Sets the selection of a transaction that begins at `state`, unless the user has selected something else. */
+  /** Restores this selection in `tr`, which starts from `state`, unless the user has changed the selection. */
   restore(state: EditorState, tr: Transaction, binding: Binding, text: RichText): void {
     const { doc, selection } = this.#state
     if (doc !== state.doc || !selection.eq(state.selection)) return
@@ -60,13 +60,13 @@ export class Caret {
   }
 }
 
-/** The ends of a text selection, as positions of the editor. Other selections, and those inside an inline node, have none. */
+/** Returns a text selection's anchor and head. Returns nothing for other selections or inside an inline node. */
 export function textEnds({ selection }: EditorState): number[] {
   const isText = selection instanceof TextSelection && !selection.$head.parent.isInline
   return isText ? [selection.anchor, selection.head] : []
 }
 
-/** In text: if a leading image were selected, the first key would replace it. */
+/** Puts the caret at the first text position. If a leading image were selected, typing would replace it. */
 export function placeCaretAtStart(tr: Transaction): void {
   tr.setSelection(Selection.findFrom(tr.doc.resolve(0), 1, true) ?? tr.selection)
 }

@@ -1,13 +1,13 @@
-/** Follows the compositions of an input method, during which an editor can be behind the text and ahead of it. */
+/** Tracks IME compositions, during which the editor and the stored text can each have changes the other lacks. */
 import type { EditorView } from 'prosemirror-view'
 
-/** ProseMirror reads the page 20 ms after the end of a composition. */
+/** Delay after a composition ends. ProseMirror reads the DOM after 20 ms. */
 const COMPOSED_MS = 50
 
-/** The first comes before the client saves for the last time, but phones do not send it. */
+/** `beforeunload` fires before the client's final save, but mobile browsers do not send it. */
 const EXITS = ['beforeunload', 'pagehide']
 
-/** A view that becomes read-only misses the end of its composition, and reports it until the next click or key. */
+/** Views that became read-only during a composition. Their `composing` stays true until the next click or key. */
 const abandoned = new WeakSet<EditorView>()
 
 const exitListeners = new WeakMap<EditorView, () => void>()
@@ -26,7 +26,7 @@ export function beginComposition(view: EditorView, onExit: () => void): void {
   for (const type of EXITS) view.dom.ownerDocument.defaultView?.addEventListener(type, onExit)
 }
 
-/** @param onEnd is called when the view has the result. */
+/** @param onEnd called once the view contains the composed text. */
 export function endComposition(view: EditorView, onEnd: () => void): void {
   setTimeout(() => {
     if (!isComposing(view)) ignoreExit(view)

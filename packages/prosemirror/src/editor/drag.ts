@@ -1,4 +1,4 @@
-/** A drop deletes the dragged range as it is then, but inserts the slice that was taken when the drag began. */
+/** Keeps dragged content current. A drop deletes the current range but inserts the slice captured at drag start. */
 import type { Selection } from 'prosemirror-state'
 import type { Transform } from 'prosemirror-transform'
 import type { EditorView } from 'prosemirror-view'
@@ -6,7 +6,7 @@ import type { EditorView } from 'prosemirror-view'
 /** ProseMirror sets `node` for a draggable node that is not selected. */
 type Drag = NonNullable<EditorView['dragging']> & { readonly node?: Selection | undefined }
 
-/** Runs the dispatch of a transaction, and gives a drag in progress the resulting content. */
+/** Calls `dispatch`, then updates the slice of a drag in progress. */
 export function keepDragCurrent(view: EditorView, tr: Transform, dispatch: () => void): void {
   const drag: Drag | null = view.dragging
   const former = drag?.node ?? view.state.selection
@@ -18,7 +18,7 @@ export function keepDragCurrent(view: EditorView, tr: Transform, dispatch: () =>
   const rangeBefore = tr.before.slice(former.from, former.to)
   const range = doc.slice(present.from, present.to)
   const isSame = present.content().eq(former.content())
-  // Drag handles take the range without its parents.
+  // Drag handles capture the range without its parent nodes.
   const slice = isSame
     ? drag.slice
     : drag.slice.eq(rangeBefore)

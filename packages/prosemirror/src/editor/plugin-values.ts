@@ -2,14 +2,14 @@
 import type { RichText } from '@joinery/core'
 import { hasOnlySeed } from '@joinery/core/internal'
 
-/** Such a text may only be waiting for the server. */
+/** A blank text may simply not have been received from the server yet. */
 const isBlank = (text: RichText): boolean => text.length === 0 && text.slice(0, 1)[0]?.type === 'paragraph'
 
 export class PluginValues {
   /** Whether the editor has values that were not stored, because the text may be replaced. */
   #areHeld = false
 
-  /** Whether values must not be stored. They would create the document, or overwrite those of the server. */
+  /** Returns whether to withhold values, because they would create the document or overwrite the server's. */
   hold(text: RichText): boolean {
     const isSeed = hasOnlySeed(text)
     this.#areHeld ||= isSeed

@@ -1,9 +1,9 @@
-/** The browser tells editors a little later that the user has moved the caret. Until then, an update of the editor would put it back. */
+/** Browsers report caret moves asynchronously. An editor update in the meantime would move the caret back. */
 import { TextSelection } from 'prosemirror-state'
 import type { EditorView } from 'prosemirror-view'
 import { isComposing } from './composition.ts'
 
-/** Makes the editor select what the user has selected in the page. Call it before an update that is due to others. */
+/** Copies the DOM selection into the editor state. Call this before applying a remote update. */
 export function readCaret(view: EditorView): void {
   const { state, root } = view
   if (!(state.selection instanceof TextSelection) || isComposing(view) || !view.hasFocus?.()) return

@@ -1,17 +1,17 @@
-/** The transactions of an editor that the binding has not handled yet, and who caused each. */
+/** Tracks the editor transactions that the binding has not handled yet, and their origins. */
 import { type EditorState, PluginKey, type StateField, type Transaction } from 'prosemirror-state'
 import type { EditorView } from 'prosemirror-view'
 import type { Binding } from '../binding.ts'
 
 export const key: PluginKey<readonly Transaction[]> = new PluginKey('joinery')
 
-/** Marks the transactions that show the stored text. Applications read it, so its name stays. */
+/** The meta key of transactions that render the stored text. Applications read it, so do not rename it. */
 const REMOTE = 'joinery$'
 
 const handled = new WeakSet<Transaction>()
 const bindings = new WeakMap<Transaction, Binding>()
 
-/** It only collects: a state may be speculative, and counts once a view shows it. */
+/** Only collects transactions, since a state may be speculative. They are handled once a view shows the state. */
 export const transactionLog: StateField<readonly Transaction[]> = {
   init: () => [],
   apply: (tr, log) => (tr.docChanged ? [...log.filter((each) => !handled.has(each)), tr] : log),
@@ -34,10 +34,10 @@ export const isRemoteTransaction = (tr: Transaction): boolean => rootOf(tr).getM
 
 export const isUndoable = (tr: Transaction): boolean => rootOf(tr).getMeta('addToHistory') !== false
 
-/** The binding of the document that a remote transaction gives. */
+/** Returns the binding for the document that results from a remote transaction. */
 export const bindingAfter = (tr: Transaction): Binding | undefined => bindings.get(tr)
 
-/** The first unhandled transactions that belong together: a remote one with what was appended to it, or the user's. */
+/** Returns the next batch: a remote transaction with those appended to it, or a run of the user's transactions. */
 export function nextBatch(state: EditorState): Transaction[] {
   const all = unhandled(state)
   const [first] = all
@@ -47,7 +47,7 @@ export function nextBatch(state: EditorState): Transaction[] {
   return end < 0 ? all : all.slice(0, end)
 }
 
-/** Filters are for the user's edits, and ProseMirror has no flag to skip them. So the state's method is shadowed. */
+/** Dispatches a remote transaction. Shadows `filterTransaction`, since ProseMirror has no flag to skip filters. */
 export function dispatchRemote(view: EditorView, tr: Transaction, binding: Binding): void {
   const { state } = view
   bindings.set(tr, binding.withLayout(binding.layout.withDoc(tr.doc)))

@@ -1,19 +1,19 @@
-/** What the history needs of an open document, and of its entries: `joinery/client` has them. */
+/** The subset of the `joinery/client` document and history types that the history view needs. */
 import type { Patch } from '@joinery/core'
 
-/** A change, as the server tells it. */
+/** A history entry, as reported by the server. */
 export interface PastChange {
-  /** The version of the document that it led to. */
+  /** The document's version after this change. */
   readonly version: number
   readonly changes: number
-  /** Who it was, as the server verified: `user:ID`, or `node:NAME`. */
+  /** The author as verified by the server: `user:ID` or `node:NAME`. */
   readonly who: string | undefined
   /** Name of the device. */
   readonly node: string
   readonly madeAtMs: number
   readonly message: string | undefined
   readonly patches: readonly Patch[]
-  /** Everybody who took part, if several edited at the same time. */
+  /** All authors, if several people edited at the same time. */
   readonly authors?: readonly PastAuthor[]
 }
 
@@ -31,10 +31,10 @@ export interface LastingVersion {
   readonly namedBy?: PastAuthor
 }
 
-/** The newest first. */
+/** One page of history entries, newest first. */
 export interface PastChanges {
   readonly entries: readonly PastChange[]
-  /** `before` of the next page; undefined on the last. */
+  /** The `before` value for requesting the next page, or undefined on the last page. */
   readonly next: number | undefined
 }
 

@@ -1,4 +1,4 @@
-/** A text as it was, with marks where it differs from how it is now. */
+/** Displays an earlier version of a text and highlights its differences from the current one. */
 import type { RichDocument } from '@joinery/core'
 import { fromTree } from '@joinery/core/internal'
 import { ChangeSet, simplifyChanges } from 'prosemirror-changeset'
@@ -9,13 +9,13 @@ import { project } from '../render/project.ts'
 
 interface PastTextOptions {
   readonly past: RichDocument
-  /** What to compare it with; nothing is marked without it. */
+  /** The version to compare with. If undefined, nothing is highlighted. */
   readonly now: RichDocument | undefined
   readonly schema: Schema
   readonly plugins: readonly Plugin[]
 }
 
-/** Shows it in an element, for reading. Returns a function that ends this. */
+/** Renders the earlier version read-only in `element`. Returns a function that destroys the view. */
 export function showPastText(element: HTMLElement, { past, now, schema, plugins }: PastTextOptions): () => void {
   const doc = documentOf(schema, past)
   const marks = now === undefined ? [] : differences(doc, documentOf(schema, now))
@@ -34,7 +34,7 @@ export function showPastText(element: HTMLElement, { past, now, schema, plugins 
   return () => view.destroy()
 }
 
-/** A text as an editor shows it, also where the schema does not know or allow all of it. */
+/** Converts a rich text to an editor document, tolerating content that the schema does not know or allow. */
 export function documentOf(schema: Schema, { content }: RichDocument): Node {
   const isInline = (type: string): boolean => schema.nodes[type]?.isInline === true
   return project(
@@ -43,7 +43,7 @@ export function documentOf(schema: Schema, { content }: RichDocument): Node {
   ).doc
 }
 
-/** Marks in an earlier text what was deleted since, and adds what was inserted. */
+/** Returns decorations for the earlier document that mark later deletions and show later insertions. */
 export function differences(then: Node, now: Node): Decoration[] {
   const { tr } = EditorState.create({ doc: now })
   tr.replaceWith(0, now.content.size, then.content)

@@ -1,4 +1,4 @@
-/** The rows of a history: recent changes, named versions among them, and checkpoints of the time before. */
+/** Builds the rows of the history view: recent changes, named versions, and older checkpoints. */
 import type { LastingVersion, PastChange, PastChanges } from './past-document.ts'
 import { joinSessions } from './sessions.ts'
 
@@ -6,7 +6,7 @@ export interface Row extends PastChange {
   readonly kind: 'change' | 'named' | 'checkpoint'
 }
 
-/** Returns them newest first. A name stands above the change that led to its version, and ends that session. */
+/** Returns the rows, newest first. A named version appears above its last change and ends that editing session. */
 export function rowsOf({ entries, next }: PastChanges, versions: readonly LastingVersion[]): readonly Row[] {
   const oldest = entries.at(-1)
   const isBeforeLog = (version: number): boolean =>

@@ -5,7 +5,7 @@ import type { PastChange } from './past-document.ts'
 const TOGETHER_MS = 300_000
 const SHOWN_MAX = 60
 
-/** @param entries the newest first. */
+/** @param entries ordered newest first. */
 export function joinSessions(entries: readonly PastChange[]): readonly PastChange[] {
   const joined: PastChange[] = []
   for (const entry of entries) {
@@ -25,7 +25,7 @@ function belongsTo(later: PastChange, { who, node, authors, message, madeAtMs }:
   return isSamePerson && !isNamed && later.madeAtMs - madeAtMs < TOGETHER_MS
 }
 
-/** What was written in a field, or what kind of change it was. */
+/** Summarizes a change by its message, the text inserted in `field`, or the kind of change. */
 export function describe({ message, patches }: PastChange, field: string | number | undefined): string {
   if (message !== undefined) return message
   const body = patches.filter(({ path }) => path[0] === field)

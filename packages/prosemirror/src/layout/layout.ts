@@ -1,4 +1,4 @@
-/** Which stored block each leaf of an editor shows. Both are in the same order, so only the exceptions are listed. */
+/** Maps editor leaves to stored blocks. They mostly correspond one to one, so only exceptions are recorded. */
 import { firstWhere } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import { countLeaves, leafAt, leafOf, recount, type Span } from './leaves.ts'
@@ -8,8 +8,8 @@ import { offsetAfter, unitsBefore } from './units.ts'
 export const FILLER = -1
 
 /**
- * `FILLER`, or the unit of its block at which a leaf begins. That is 0 unless the block shows as several leaves, as a
- * paragraph with an image does where images are blocks.
+ * The offset in its stored block at which a leaf begins, or `FILLER`. Nonzero only if the block is rendered as several
+ * leaves, such as a paragraph containing an image in a schema where images are blocks.
  */
 export type LeafStart = number
 
@@ -74,7 +74,7 @@ export class Layout {
     ])
   }
 
-  /** Undefined between blocks and in fillers. */
+  /** Converts an editor position to a stored block and offset. Undefined between blocks and in fillers. */
   placeAt(position: number): BlockOffset | undefined {
     const leaf = leafAt(this.doc, position)
     if (!leaf?.node.inlineContent || this.startOf(leaf.index) === FILLER) return undefined
@@ -82,7 +82,7 @@ export class Layout {
     return { block: this.blocksBefore(leaf.index + 1) - 1, offset }
   }
 
-  /** Undefined for a block without text, such as a rule. */
+  /** Converts a block and offset to an editor position. Undefined for a block without text, such as a rule. */
   positionOf({ block, offset }: BlockOffset): number | undefined {
     const first = this.leafOf(block)
     for (let index = this.leafOf(block + 1) - 1; index >= first; index -= 1) {

@@ -10,19 +10,19 @@ export interface Located {
 }
 
 export interface Leaf extends Located {
-  /** Its number among the leaves of the document. */
+  /** The leaf's index among all leaves of the document. */
   readonly index: number
-  /** The containers around it, the outermost first. Leaves that are listed together share these objects. */
+  /** The enclosing containers, outermost first. Leaves from one `listLeaves` call share these objects. */
   readonly parents: readonly Located[]
 }
 
-/** From `first` to before `end`. */
+/** A range from `first` (inclusive) to `end` (exclusive). */
 export interface Span {
   readonly first: number
   readonly end: number
 }
 
-/** For each child of a node, and for its end: the number of leaves before it, and its offset. */
+/** Prefix sums of the leaf counts and sizes of a node's children. The last entries are the totals. */
 interface Sums {
   readonly leaves: Uint32Array
   readonly offsets: Uint32Array
@@ -42,7 +42,7 @@ export const offsetOf = (parent: Node, child: number): number => sumsOf(parent).
 
 const sumsOf = (node: Node): Sums => knownSums.get(node) ?? addUp(node, NO_SUMS, { start: 0, end: 0 })
 
-/** @param same how many children at both ends are those of the node with the `former` sums. */
+/** @param same the number of leading and trailing children that are unchanged since `former` was computed. */
 function addUp(node: Node, former: Sums, same: Difference): Sums {
   const sums = {
     leaves: prefixSums(node, countLeaves, former.leaves, same),

@@ -1,4 +1,4 @@
-/** The text of a leaf in units of the stored text, where an inline node takes one unit, whatever it contains. */
+/** Offsets in stored units, in which an inline node counts as one unit regardless of its content. */
 import type { Node } from 'prosemirror-model'
 
 export const EMBED = '\uFFFC'

@@ -69,7 +69,7 @@ function basicTablePart({ attrs, ...part }: RichNode): RichNode {
 const present = (attrs: Readonly<Record<string, JsonValue | undefined>>): Attributes =>
   Object.fromEntries(Object.entries(attrs).filter(([, value]) => value !== undefined)) as Attributes
 
-/** The names that BlockNote shares with TipTap stay basic. */
+/** Converts to BlockNote's structure. Names that it shares with TipTap are converted later, by `toTiptap`. */
 export const toBlockNote = (nodes: readonly RichNode[]): RichNode[] => grouped(nodes.flatMap(containersOf))
 
 const grouped = (containers: readonly RichNode[]): RichNode[] =>
@@ -100,7 +100,7 @@ function itemOf(list: RichNode, { type, attrs = {}, content = [] }: RichNode, in
   return contained({ ...line, ...head }, [...parts.map((part) => contained(part)), ...rest.flatMap(containersOf)])
 }
 
-/** A cell cannot hold an image, so it gets a link to it. */
+/** Converts a table node. BlockNote cells cannot contain images, so those become links. */
 function tablePart(part: RichNode): RichNode {
   const { align, ...attrs } = part.attrs ?? {}
   if (part.type === 'paragraph') return { ...part, type: 'tableParagraph' }
@@ -109,7 +109,7 @@ function tablePart(part: RichNode): RichNode {
   return { type: 'text', text: stringOf(attrs.alt) || href, marks: [{ type: 'link', attrs: { href } }] }
 }
 
-/** Images are blocks. */
+/** Splits a block at its inline images, because images are blocks in BlockNote. */
 function splitAtImages(block: RichNode): RichNode[] {
   const parts: RichNode[] = []
   let line: RichNode[] = []

@@ -1,6 +1,6 @@
-/** Text that stays text in Markdown. */
+/** Escapes text so that Markdown parsers read it literally. */
 
-/** Escapes a word, or a text in which no line begins. */
+/** Escapes text that is not at the start of a line. */
 export function escapeText(text: string): string {
   return text
     .replace(/[\\`*[\]<~]/g, '\\$&')
@@ -9,22 +9,22 @@ export function escapeText(text: string): string {
     .replace(/^#+$/, '\\$&')
 }
 
-/** Also escapes what would begin a heading, a list, a quote or a table as the first word of a line. */
+/** Escapes the first word of a line, including syntax that would start a heading, list, quote or table. */
 export function escapeFirstWord(word: string): string {
   if (/^(?:\+|[-=|:]+|>.*)$/.test(word)) return `\\${escapeText(word)}`
   return escapeText(word).replace(/^(\d{1,9})([.)])$/, '$1\\$2')
 }
 
-/** As a number, which stands for any character and counts as punctuation. */
+/** Returns a numeric character reference, which Markdown treats as punctuation. */
 export const escapeCharacter = (character: string): string => `&#${character.codePointAt(0)};`
 
-/** Readers replace the numbers of control characters and noncharacters with U+FFFD. */
+/** Parsers replace references to control characters and noncharacters with U+FFFD. */
 export const canEscape = (character: string): boolean => !/[\p{Cc}\p{Cs}\p{NChar}]/u.test(character)
 
 export function codeSpan(code: string): string {
   const text = code.replace(/\r\n?|\n/g, ' ')
   const ticks = '`'.repeat(longestRun(text, /`+/g) + 1)
-  // Readers take one space off both ends, unless there is nothing else.
+  // Parsers strip one space from each end, unless the span contains only spaces.
   const loses = text.startsWith(' ') && text.endsWith(' ') && /[^ ]/.test(text)
   const pad = loses || /^`|`$/.test(text) ? ' ' : ''
   return ticks + pad + text + pad + ticks

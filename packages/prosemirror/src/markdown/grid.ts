@@ -10,7 +10,7 @@ export const alignmentOf = (value: unknown): Alignment | undefined => ALIGNMENTS
 export const alignmentInStyle = (style: string): Alignment | undefined =>
   alignmentOf(/(?:^|;)\s*text-align\s*:\s*(\w+)/.exec(style.toLowerCase())?.[1])
 
-/** The limit of browsers. */
+/** The maximum `colspan` that browsers support. */
 const COLSPAN_MAX = 1000
 
 export interface Cell {

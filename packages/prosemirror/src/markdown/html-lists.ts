@@ -1,9 +1,9 @@
-/** Lists as other programs write them in HTML: the paragraphs of Word, and items with checkboxes. */
+/** Recognizes lists in HTML from other programs: Word's list paragraphs, and items with checkboxes. */
 import type { DefaultTreeAdapterTypes as Dom } from 'parse5'
 import { attributeOf, isElement } from './html-marks.ts'
 import { numberOfMarker } from './list-marker.ts'
 
-/** How deep within an item its bullet or checkbox is searched for. */
+/** Maximum depth at which to search an item for its bullet or checkbox. */
 const MARKER_DEPTH_MAX = 8
 
 interface WordItem {

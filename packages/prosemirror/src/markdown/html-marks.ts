@@ -1,4 +1,4 @@
-/** The marks of elements, which word processors also write as styles. */
+/** Derives marks from HTML tags and from the inline styles that word processors write. */
 import type { RichMark } from '@joinery/core'
 import type { DefaultTreeAdapterTypes as Dom } from 'parse5'
 import { safeAddress } from './tokenizer.ts'
@@ -30,7 +30,7 @@ export function attributeOf({ attrs }: Dom.Element, name: string): string | unde
   return attrs.find((each) => each.name === name)?.value
 }
 
-/** The marks of what stands in an element. @param around those of the element itself. */
+/** Returns the marks for an element's content. `around` holds the marks inherited from its ancestors. */
 export function marksOf(element: Dom.Element, around: readonly RichMark[]): readonly RichMark[] {
   const marks = new Map(around.map((mark) => [mark.type, mark]))
   const tag = Object.hasOwn(TAGS, element.tagName) ? TAGS[element.tagName] : undefined

@@ -1,4 +1,4 @@
-/** Elements of HTML as rich text, also as word processors write them. */
+/** Converts HTML, including the output of word processors, to rich text nodes. */
 import { type Attributes, CoreError, type RichMark, type RichNode } from '@joinery/core'
 import type { DefaultTreeAdapterTypes as Dom } from 'parse5'
 import { alignmentInStyle, alignmentOf } from './grid.ts'
@@ -7,15 +7,15 @@ import { attributeOf, isElement, marksOf } from './html-marks.ts'
 import { addTo, container, node } from './nodes.ts'
 import { safeAddress } from './tokenizer.ts'
 
-/** Pages of word processors have some dozens. */
+/** Maximum element nesting. Word processor output has a few dozen levels. */
 const DEPTH_MAX = 500
 
 const HIDDEN = /^(?:head|script|style|template|noscript|iframe|object|svg|annotation|annotation-xml|select|title)$/
-/** They begin a line of their own, and say no more. */
+/** Block elements that start a new line but carry no other formatting. */
 const LINES =
   /^(?:html|body|p|div|section|article|header|footer|main|nav|aside|address|figure|figcaption|dl|dt|dd|details|summary|form|fieldset|legend|center|caption|tbody|thead|tfoot|tr|td|th|li)$/
 
-/** Browsers show a footer last, also if it precedes the body, as HTML 4 required. */
+/** Browsers show `tfoot` last, even if it precedes the body, as HTML 4 required. */
 const sectionRank = ({ tagName }: Dom.Element): number => Number(tagName === 'tfoot')
 
 const CODE_LINES = /^(?:div|p|li|tr)$/
@@ -62,7 +62,7 @@ function checkDepth(depth: number): void {
   if (depth > DEPTH_MAX) throw new CoreError('CORE_LIMIT_EXCEEDED', 'elements in this HTML are nested too deeply')
 }
 
-/** The blocks of an element; undefined for one that stands within a line. */
+/** Converts a block element to blocks. Returns undefined for an inline element. */
 function blocksOf(element: Dom.Element, marks: readonly RichMark[], depth: number): RichNode[] | undefined {
   const { tagName: tag } = element
   const inside = (): RichNode[] => readHtml(element, marksOf(element, marks), depth)
@@ -82,7 +82,7 @@ function blocksOf(element: Dom.Element, marks: readonly RichMark[], depth: numbe
 /** Editors write an empty paragraph for an empty line. */
 const orEmpty = (blocks: RichNode[]): RichNode[] => (blocks.length > 0 ? blocks : [{ type: 'paragraph' }])
 
-/** The text of blocks in one, such as a heading, with a break between them. */
+/** Flattens blocks into inline content separated by hard breaks, for example for a heading. */
 function lineOf(blocks: readonly RichNode[]): RichNode[] {
   const lines = blocks.map(({ type, content = [] }) => (type === 'paragraph' ? content : lineOf(content)))
   return lines.flatMap((each, i) => (i === 0 ? each : [{ type: 'hard_break' }, ...each]))
@@ -93,17 +93,17 @@ function addText(line: RichNode[], text: string, marks: readonly RichMark[]): vo
   if (shown !== '') addTo(line, { type: 'text', text: shown }, marks)
 }
 
-/** Text with its spaces as browsers show them. @param before what stands before it in the line. */
+/** Collapses whitespace as browsers do. `before` is the preceding node in the line. */
 function collapsed(text: string, before: RichNode | undefined): string {
   const isAfterSpace = before === undefined || before.type === 'hard_break' || endsInSpace(before)
   return text.replace(/[ \t\n\r\f]+/g, ' ').slice(isAfterSpace && /^[ \t\n\r\f]/.test(text) ? 1 : 0)
 }
 
-/** Spaces in code are a part of it. */
+/** Whitespace in code is significant. */
 const isCode = ({ marks = [] }: Pick<RichNode, 'marks'>): boolean => marks.some(({ type }) => type === 'code')
 const endsInSpace = (text: RichNode): boolean => text.text?.endsWith(' ') === true && !isCode(text)
 
-/** Browsers show no space at the end of a line, and one break there only ends it. */
+/** Removes a line's trailing space and one trailing break, neither of which browsers show. */
 function trimmed(line: readonly RichNode[]): readonly RichNode[] {
   const content = line.at(-1)?.type === 'hard_break' ? line.slice(0, -1) : line
   const last = content.at(-1)
@@ -121,7 +121,7 @@ function addImage(line: RichNode[], element: Dom.Element, marks: readonly RichMa
 
 interface Item {
   readonly blocks: RichNode[]
-  /** Only tasks have it. */
+  /** Set only for task items. */
   readonly checked?: boolean | undefined
 }
 
@@ -132,7 +132,7 @@ function itemOf(element: Dom.Element, marks: readonly RichMark[], depth: number)
 const itemNode = ({ blocks, checked }: Item): RichNode =>
   container(checked === undefined ? 'list_item' : 'task_item', checked ? { checked } : {}, blocks)
 
-/** Items, and what stands between them: nested lists, which belong to the item before, and text. */
+/** Converts a list. A list between items is nested in the previous item; other stray content becomes an item. */
 function listOf(element: Dom.Element, marks: readonly RichMark[], depth: number): RichNode {
   const around = marksOf(element, marks)
   const items: Item[] = []
@@ -160,7 +160,7 @@ function codeOf(element: Dom.Element, depth: number): RichNode {
   return node('code_block', language ? { params: language } : {}, text === '' ? [] : [{ type: 'text', text }])
 }
 
-/** Highlighters put each line of code into a block, with or without a line feed behind it. */
+/** Extracts code text. Highlighters wrap each line in a block element, with or without a line feed after it. */
 function textIn(top: Dom.ParentNode, depth: number): string {
   const parts: string[] = []
   let isAtStart = true
@@ -201,7 +201,7 @@ function tableOf(table: Dom.Element, marks: readonly RichMark[], depth: number):
   return filled.length > 0 ? [...before, node('table', {}, filled)] : before
 }
 
-/** Cells that span a dropped row get shorter, or they would displace the cells below. */
+/** Removes empty rows, and reduces the `rowspan` of cells that span them so that lower cells are not displaced. */
 function withoutEmptyRows(rows: readonly RichNode[]): RichNode[] {
   const droppedBefore = [0]
   for (const { content } of rows) droppedBefore.push((droppedBefore.at(-1) as number) + (content ? 0 : 1))

@@ -1,4 +1,4 @@
-/** The number that a marker of Word, such as `3.`, `c)` or `三、`, stands for; undefined for a bullet. */
+/** Returns the number of a Word list marker such as `3.`, `c)` or `三、`, or undefined for a bullet. */
 export function numberOfMarker(marker: string): number | undefined {
   const digits = marker.match(/\d+/g)?.at(-1)
   if (digits !== undefined) return Number(digits)

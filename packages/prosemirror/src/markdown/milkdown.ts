@@ -23,7 +23,7 @@ function basicNode(each: RichNode): RichNode {
   if (type === 'list_item' && typeof attrs.checked === 'boolean') return { ...each, type: 'task_item' }
   if (type === 'hardbreak' && attrs.isInline === true) return { ...each, type: 'text', text: ' ' }
   if (type === 'footnote_reference' && attrs.label) return { ...each, attrs: { label: `[${stringOf(attrs.label)}]` } }
-  // Unlike text, a label does not make the siblings inline, which matters in schemas where `html` is a block.
+  // Use a label: a text node would make its siblings count as inline, but `html` is a block in some schemas.
   if (type === 'html' && attrs.value) return { ...each, attrs: { label: attrs.value } }
   const [first, ...rest] = content
   if (type !== 'footnote_definition' || first?.type !== 'paragraph' || !attrs.label) return each
@@ -40,7 +40,7 @@ function milkdownNode(each: RichNode): RichNode {
 
 const numbered = (item: RichNode): RichNode => ({ ...item, attrs: { ...item.attrs, listType: 'ordered' } })
 
-/** The first row has only header cells, and the others have none. */
+/** Milkdown requires header cells in the first row and allows them nowhere else. */
 function tableRow({ content = [] }: RichNode, index: number): RichNode {
   const cells = content.map((cell) => ({ ...cell, type: index === 0 ? 'table_header' : 'table_cell' }))
   return node(index === 0 ? 'table_header_row' : 'table_row', {}, cells)

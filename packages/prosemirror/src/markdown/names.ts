@@ -1,4 +1,4 @@
-/** Names of nodes, marks and attributes: this folder uses those of `prosemirror-schema-basic`, and TipTap has others for the same things. */
+/** Maps node, mark and attribute names between `prosemirror-schema-basic`, used in this folder, and TipTap. */
 import type { RichNode } from '@joinery/core'
 
 const TIPTAP: Readonly<Record<string, string>> = {

@@ -1,27 +1,27 @@
-/** Nodes as editors have them. Attributes and content are left out where there are none. */
+/** Helpers for building editor nodes as JSON. Empty attributes and content are omitted. */
 import type { Attributes, RichMark, RichNode } from '@joinery/core'
 
 const HOLD_BLOCKS: ReadonlySet<string> = new Set(['blockquote', 'list_item', 'task_item', 'table_header', 'table_cell'])
 
-/** Whether text in a node of this type stands in a paragraph of its own. */
+/** Returns whether text inside this node type must be wrapped in a paragraph. */
 export const holdsBlocks = (type: string): boolean => HOLD_BLOCKS.has(type)
 
 export function node(type: string, attrs: Attributes, content: readonly RichNode[] = []): RichNode {
   return { type, ...(Object.keys(attrs).length > 0 && { attrs }), ...(content.length > 0 && { content }) }
 }
 
-/** An attribute as an integer within bounds. */
+/** Clamps an integer attribute to a range. Returns `otherwise` if the value is not an integer. */
 export function whole(value: unknown, otherwise: number, min: number, max: number): number {
   return Number.isInteger(value) ? Math.min(max, Math.max(min, value as number)) : otherwise
 }
 
-/** A container. Editors want a paragraph first in an item, and something in each container. */
+/** Creates a container. Editors require it to be non-empty, and list items to start with a paragraph. */
 export function container(type: string, attrs: Attributes, content: readonly RichNode[]): RichNode {
   const wantsText = type.endsWith('_item') ? content[0]?.type !== 'paragraph' : content.length === 0
   return node(type, attrs, holdsBlocks(type) && wantsText ? [{ type: 'paragraph' }, ...content] : content)
 }
 
-/** Adds to the content of a block. Text with the same marks as that before it continues it. */
+/** Appends an inline node, merging adjacent text that has the same marks. */
 export function addTo(nodes: RichNode[], added: RichNode, marks: readonly RichMark[]): void {
   const last = nodes.at(-1)
   const sorted = [...marks].sort((a, b) => (a.type < b.type ? -1 : 1))

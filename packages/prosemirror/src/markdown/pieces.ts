@@ -1,13 +1,13 @@
-/** The content of a block as words, blanks and objects, each with the marks that Markdown knows. */
+/** Splits a block's content into words, whitespace and objects, each with the marks that Markdown supports. */
 import type { RichMark, RichNode } from '@joinery/core'
 import { codeSpan, destination, escapeText } from './escape.ts'
 import { safeAddress } from './tokenizer.ts'
 
-/** `object` is Markdown already. */
+/** A run of inline content. For kind `object`, `text` is already Markdown. */
 export interface Piece {
   readonly kind: 'word' | 'code' | 'object' | 'blank' | 'break'
   readonly text: string
-  /** Each as what ends it, so links differ by their address. */
+  /** Each mark is represented by its closing delimiter, so links with different URLs are distinct. */
   readonly marks: ReadonlySet<string>
 }
 
@@ -33,7 +33,7 @@ function withoutIndents(pieces: readonly Piece[]): Piece[] {
 
 export const isSpace = (piece: Piece | undefined): boolean => piece?.kind === 'blank' || piece?.kind === 'break'
 
-/** Marks cannot begin or end with a space. */
+/** Returns the marks that continue on both sides of a space, since marks cannot begin or end with one. */
 function marksOfSpace(pieces: readonly Piece[], at: number): Set<string> {
   let [before, after] = [at, at]
   while (isSpace(pieces[before])) before -= 1
@@ -56,7 +56,7 @@ function split(node: RichNode, hasLines: boolean): Piece[] {
   })
 }
 
-/** The text in a node of any kind; of an object such as a mention its label. */
+/** Returns the plain text of a node, or the label of an object such as a mention. */
 export function textOf({ type, text, attrs, content }: RichNode): string {
   if (text !== undefined) return text
   if (type === 'hard_break') return '\n'
@@ -107,7 +107,7 @@ export function withoutEmphasis(pieces: readonly Piece[]): Piece[] {
   return joined(pieces.map((piece) => ({ ...piece, marks: new Set([...piece.marks].filter(isLinkMark)) })))
 }
 
-/** Neighbours that only differed by marks which Markdown does not know are one. */
+/** Merges adjacent pieces that differed only in marks that Markdown does not support. */
 function joined(pieces: readonly Piece[]): Piece[] {
   const all: Piece[] = []
   for (const piece of pieces) {
@@ -123,7 +123,7 @@ function joined(pieces: readonly Piece[]): Piece[] {
 const isSameSet = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean =>
   a.size === b.size && [...a].every((each) => b.has(each))
 
-/** What a piece is in Markdown, apart from its marks. */
+/** Returns a piece's Markdown without its marks. */
 export const plainMarkdown = ({ kind, text }: Piece): string => {
   if (kind === 'code') return codeSpan(text)
   if (kind === 'break') return '\\\n'

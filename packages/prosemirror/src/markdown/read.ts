@@ -1,4 +1,4 @@
-/** Tokens of Markdown as rich text. Attributes that have their usual value are left out, as editors do. */
+/** Converts Markdown tokens to rich text nodes. Attributes with default values are omitted, as editors do. */
 import type { Attributes, RichMark, RichNode } from '@joinery/core'
 import type { Token } from 'markdown-it'
 import { alignmentInStyle } from './grid.ts'
@@ -43,7 +43,7 @@ export function readBlocks(tokens: readonly Token[]): RichNode[] {
   return top.content
 }
 
-/** Cells have their text without a paragraph. */
+/** Appends inline content. Wraps it in a paragraph for table cells, whose tokens have none. */
 function addInline({ type, content }: Open, inline: readonly RichNode[]): void {
   if (!holdsBlocks(type)) content.push(...inline)
   else if (inline.length > 0) content.push({ type: 'paragraph', content: inline })

@@ -1,11 +1,11 @@
-/** Lists of tasks, which editors such as TipTap have: `- [x] done`. */
+/** Task lists (`- [x] done`), as supported by editors such as TipTap. */
 import type { RichNode } from '@joinery/core'
 import type { Token } from 'markdown-it'
 import { addTo, mapTree, node } from './nodes.ts'
 
 const BOX = /^\[([ xX])\](?: |$)/
 
-/** A bullet list that has begun: its own tokens, and the text that each item begins with. */
+/** A list being parsed: its open and close tokens, its items, and the first inline token of each item. */
 interface Open {
   readonly own: Token[]
   readonly items: Token[]
@@ -13,8 +13,8 @@ interface Open {
 }
 
 /**
- * Renames the tokens of bullet lists of which each item begins with a box, and takes the boxes out of the text.
- * @param isMixed converts every item with a box instead, and leaves its list as it is.
+ * Turns bullet lists whose items all start with a checkbox into task lists, and strips the checkbox text.
+ * @param isMixed if true, converts each item with a checkbox individually and leaves its list unchanged.
  */
 export function findTasks(tokens: readonly Token[], isMixed: boolean): void {
   const lists: Open[] = []
@@ -24,7 +24,7 @@ export function findTasks(tokens: readonly Token[], isMixed: boolean): void {
     if (token.type.startsWith('bullet_list_')) list?.own.push(token)
     if (token.type === 'list_item_open') {
       list?.items.push(token)
-      // Behind the beginning of a paragraph.
+      // The inline token follows `paragraph_open`.
       list?.texts.push(tokens[i + 2])
     }
     if (/^(?:bullet|ordered)_list_close$/.test(token.type)) {
@@ -54,7 +54,7 @@ function convertItems({ items, texts }: Open): void {
   }
 }
 
-/** The same for nodes that were read from HTML, which has the boxes as text. */
+/** Like `findTasks`, for nodes parsed from HTML in which the checkboxes are plain text. */
 export function withTasks(nodes: readonly RichNode[]): RichNode[] {
   return nodes.map((each) => {
     if (each.content === undefined) return each
@@ -68,7 +68,7 @@ export function withTasks(nodes: readonly RichNode[]): RichNode[] {
 export const withTaskItems = (nodes: readonly RichNode[]): RichNode[] =>
   mapTree(nodes, (each) => (each.type === 'list_item' ? (taskOf(each)[0] ?? each) : each))
 
-/** TipTap has no numbered or mixed task lists, so their boxes are imported as text. They are exported as boxes again. */
+/** Restores checkboxes for export. They were imported as text, as TipTap has no numbered or mixed task lists. */
 export function withTextBoxesAsTasks(nodes: readonly RichNode[]): RichNode[] {
   return mapTree(nodes, (each) => {
     if (each.type !== 'bulletList' && each.type !== 'orderedList') return each
@@ -99,7 +99,7 @@ function withBoxAsText({ attrs, content: [paragraph, ...blocks] = [] }: RichNode
   return node('list_item', {}, [node('paragraph', {}, line), ...blocks])
 }
 
-/** None for an item that does not begin with a box. */
+/** Converts a list item to a task item. Returns an empty array if it does not start with a checkbox. */
 function taskOf({ content: [paragraph, ...blocks] = [] }: RichNode): RichNode[] {
   const [first, ...rest] = paragraph?.content ?? []
   const box = BOX.exec(first?.text ?? '')

@@ -1,4 +1,4 @@
-/** Blocks as Markdown. What it does not know shows as its content. */
+/** Serializes blocks to Markdown. Unknown node types are replaced by their content. */
 import type { RichNode } from '@joinery/core'
 import { longestRun } from './escape.ts'
 import { type Grid, gridOf } from './grid.ts'
@@ -6,12 +6,12 @@ import { whole } from './nodes.ts'
 import { textOf } from './pieces.ts'
 import { inlineMarkdown } from './write-inline.ts'
 
-/** Without images, which can also be blocks. */
+/** Inline node types. Images are not listed, because they can also be blocks. */
 const INLINE: ReadonlySet<string> = new Set(['text', 'hard_break', 'mention', 'emoji'])
 const LISTS: ReadonlySet<string> = new Set(['bullet_list', 'ordered_list', 'task_list'])
 const LEAVES: ReadonlySet<string> = new Set(['horizontal_rule', 'image'])
 
-/** Lists that follow each other need different markers, or they would be one. */
+/** The preceding list. Adjacent lists need different markers, or they would merge. */
 interface Former {
   readonly type: string
   readonly marker: string
@@ -91,7 +91,7 @@ function list(
   const isBullets = type !== 'ordered_list'
   const kind = isBullets ? 'bullets' : type
   const used = former?.type === kind ? former.marker : undefined
-  // An item that begins with the marker of its list could be read as a line.
+  // An item that starts with its list's marker could be parsed as a horizontal rule.
   const isFree = (marker: string): boolean => marker !== used && !items.some((text) => text.startsWith(marker))
   const marker = isBullets ? (['-', '+', '*'].find(isFree) ?? '-') : used === '.' ? ')' : '.'
   const first = whole(attrs.order, 1, 0, 999_999_999 - items.length)
@@ -103,10 +103,10 @@ function list(
   return { type: kind, marker, text: lines.join(items.some((text) => text.includes('\n\n')) ? '\n\n' : '\n') }
 }
 
-/** The start of any written block but a paragraph, which would have it escaped. */
+/** Matches the start of any serialized block except a paragraph, where these characters would be escaped. */
 const BLOCK_START = /^(?:(?:[-+*>|]|#+|\d{1,9}[.)])(?:[ \n]|$)|\*\*\*(?:\n|$)|`{3,}[^`\n]*\n)/
 
-/** Puts the box of a task before its blocks. Only a paragraph can share a line with it. */
+/** Prepends a task's checkbox to its blocks. Only a paragraph can share a line with the checkbox. */
 function withBox({ type, attrs }: RichNode, blocks: readonly string[]): readonly string[] {
   if (type !== 'task_item') return blocks
   const box = attrs?.checked === true ? '[x]' : '[ ]'
@@ -114,7 +114,7 @@ function withBox({ type, attrs }: RichNode, blocks: readonly string[]): readonly
   return BLOCK_START.test(first) ? [box, ...blocks] : [`${box} ${first}`, ...rest]
 }
 
-/** A list below a paragraph needs no empty line between them, if it begins as one that can interrupt it. */
+/** Joins an item's blocks. Omits the blank line before a nested list that is allowed to interrupt a paragraph. */
 function item(blocks: readonly string[]): string {
   const [first = '', ...rest] = blocks
   return rest.reduce((text, next) => `${text}${/^(?:[-+*]|1[.)]) \S/.test(next) ? '\n' : '\n\n'}${next}`, first)
@@ -122,7 +122,7 @@ function item(blocks: readonly string[]): string {
 
 const DELIMITERS = { none: '---', left: ':---', center: ':---:', right: '---:' }
 
-/** The first row is the head, as Markdown has no table without one. It also aligns the columns. */
+/** Serializes a table. The first row becomes the header, which Markdown requires, and sets the alignment. */
 function table(rows: readonly RichNode[], grids: Grid[]): string {
   const grid = gridOf(rows.map(({ content = [] }) => (isText(content) ? [{ type: 'table_cell', content }] : content)))
   const [head = []] = grid

@@ -1,4 +1,4 @@
-/** Renders the Markdown of blocks as HTML, and restores what Markdown cannot express of their tables. */
+/** Renders blocks to HTML by way of Markdown, then restores table features that Markdown cannot express. */
 import type { RichNode } from '@joinery/core'
 import type { Token } from 'markdown-it'
 import type { Cell, Grid } from './grid.ts'
@@ -11,7 +11,7 @@ export function documentHtml(nodes: readonly RichNode[]): string {
   const dropped = new Set(tablesIn(tokens).flatMap((table, i) => restoreCells(table, grids[i] as Grid)))
   const kept = tokens.filter((token) => !dropped.has(token))
   const html = exportTokenizer.renderer.render(kept, exportTokenizer.options, {})
-  // Editors would read the last line feed of code as an empty line. Browsers need it after a line that is empty.
+  // Drop the final line feed of code, which editors read as an extra line. Browsers need it after a blank line.
   return html.replace(/([^\n])\n(?=<\/code><\/pre>)/g, '$1')
 }
 

@@ -1,6 +1,6 @@
 /**
- * Formatted text as Markdown. Whether `*` or `_` begins and ends a mark depends on the characters on both sides of it. Where they do not allow it, the character
- * outside is written as a number, as in `a**(b)**&#99;`.
+ * Serializes inline content to Markdown. Whether `*` or `_` acts as a delimiter depends on the adjacent characters. If
+ * they prevent it, the outer one is written as a numeric character reference, as in `a**(b)**&#99;`.
  */
 import type { RichNode } from '@joinery/core'
 import { canEscape, escapeCharacter, escapeFirstWord, escapeText } from './escape.ts'
@@ -10,10 +10,10 @@ import { isLinkMark, isSpace, type Piece, piecesOf, plainMarkdown, withoutEmphas
 interface Edge {
   readonly kind: 'open' | 'close'
   readonly mark: string
-  /** The same for both edges. */
+  /** The delimiter, shared by the opening and the closing edge. */
   readonly pair: { text: string }
 }
-/** A piece, and which of its ends are written as numbers. */
+/** A piece, and whether its first and last characters are written as numeric references. */
 interface Part {
   readonly kind: 'piece'
   readonly piece: Piece
@@ -31,7 +31,7 @@ export function inlineMarkdown(content: readonly RichNode[], hasLines: boolean):
   return hasLines && DEFINITION.test(text) ? `[]()${text}` : text
 }
 
-/** A leading link with `]:` in its code reads as a link definition. Code has no escapes, so an empty link goes first. */
+/** Matches a leading link with `]:` in code, which parses as a link definition unless `[]()` precedes it. */
 const DEFINITION = /^\[(?:\\.|[^[\]\\])*\]:/s
 
 function tokensOf(pieces: readonly Piece[]): Token[] {
@@ -48,7 +48,7 @@ function isWritable(token: Token): boolean {
   return (!token.isStartEscaped || canEscapeAt(0)) && (!token.isEndEscaped || canEscapeAt(-1))
 }
 
-/** Marks that overlap become nested ones; the longest is outside. */
+/** Converts overlapping marks to nested ones, with the longest outermost. */
 function nest(pieces: readonly Piece[], open: ReadonlySet<string>, tokens: Token[]): void {
   let at = 0
   while (at < pieces.length) {
@@ -84,7 +84,7 @@ function endOfMark(pieces: readonly Piece[], start: number, mark: string): numbe
 
 const isLink = (edge: Edge): boolean => isLinkMark(edge.mark)
 
-/** `*` beside `**` could be read in several ways: there it is `_`. */
+/** Uses `_` for emphasis next to another delimiter, since `*` next to `**` is ambiguous. */
 function separate(tokens: readonly Token[]): void {
   for (const [i, token] of tokens.entries()) {
     if (token.kind === 'piece' || token.mark !== '*') continue
@@ -93,7 +93,7 @@ function separate(tokens: readonly Token[]): void {
   }
 }
 
-/** Returns whether it has changed something, which may be a neighbour of another mark. */
+/** Escapes characters that would disable a delimiter. Returns true if it did, since that may affect others. */
 function escapeNeighbours(tokens: readonly Token[]): boolean {
   let isChanged = false
   for (const [i, token] of tokens.entries()) {
@@ -111,7 +111,7 @@ function escapeNeighbours(tokens: readonly Token[]): boolean {
   return isChanged
 }
 
-/** The first or last character that a token is written with, or one that counts the same. */
+/** Returns the first or last output character of a token, or a stand-in of the same character class. */
 function characterOf(token: Token | undefined, isLast: boolean): string {
   if (token === undefined) return ' '
   if (token.kind !== 'piece') return '*'
@@ -132,7 +132,7 @@ function write(token: Token, before: Token | undefined, after: Token | undefined
   const isFirst = hasLines && (before === undefined || (before.kind === 'piece' && before.piece.kind === 'break'))
   const escapeWord = isFirst ? escapeFirstWord : escapeText
   const text = hasNumbers ? withNumbers(token, isFirst) : escapeWord(piece.text)
-  // Before a link it would make an image of it.
+  // An unescaped `!` before a link would turn it into an image.
   const isBeforeLink = after?.kind === 'open' && isLink(after)
   return isBeforeLink ? text.replace(/!$/, '\\!') : text
 }

@@ -1,4 +1,4 @@
-/** The history of a text in React: who changed it and when, what it was like before, and how to go back. */
+/** A React component that lists a text's changes, previews earlier versions and restores them. */
 import type { RichText } from '@joinery/core'
 import { textPathOf } from '@joinery/core/internal'
 import type { Schema } from 'prosemirror-model'
@@ -31,14 +31,14 @@ export interface RichTextHistoryProps<R, V extends EarlierVersion> {
   readonly versions?: () => Promise<readonly LastingVersion[]>
   /** Deletes a named version: `(version) => deleteVersion(doc, version)`. */
   readonly onDeleteVersion?: (version: number) => Promise<void>
-  /** The name of whoever made a change. By default the id of a person who signed in, or the name of the device. */
+  /** Returns the display name of a change's author. Defaults to the user id or the device name. */
   readonly nameOf?: (change: PastChange) => string
-  /** What the text can contain; `richTextSchema` by default. Give the same object at each render. */
+  /** The editor schema. Defaults to `richTextSchema`. Must be the same object on every render. */
   readonly schema?: Schema
-  /** They show what the schema alone does not, such as pictures. */
+  /** Plugins for the preview, to render content that the schema alone cannot, such as images. */
   readonly plugins?: readonly Plugin[]
   readonly readOnly?: boolean
-  /** Restores a version in another way than by setting the text. `message` is for the history. */
+  /** Overrides the default restore, which only sets the text. `message` is meant for the history entry. */
   readonly onRestore?: (then: V, message: string) => void
   /** Shown above an earlier text, such as the title that the document had. */
   readonly above?: (then: V) => ReactNode
@@ -47,7 +47,7 @@ export interface RichTextHistoryProps<R, V extends EarlierVersion> {
 }
 
 export function RichTextHistory<R, V extends EarlierVersion>(props: RichTextHistoryProps<R, V>): ReactElement {
-  // With another document the component begins anew, so that it shows nothing of the history before.
+  // Remount when the document changes, so that the previous document's history is never shown.
   return <History key={props.doc.id} {...props} />
 }
 
@@ -59,7 +59,7 @@ function History<R, V extends EarlierVersion>(props: RichTextHistoryProps<R, V>)
   const remove = shown?.kind === 'named' && !readOnly ? onDeleteVersion : undefined
   const [field] = textPathOf(select(doc.root))
   const restore = (then: V, message: string): void => {
-    // Undo then takes back the restoration, and nothing else.
+    // Make the restore a separate undo step.
     doc.undo?.stopGrouping()
     if (props.onRestore) props.onRestore(then, message)
     else doc.change((root) => select(root).set(then.text ?? EMPTY), { message })

@@ -1,13 +1,13 @@
-/** An earlier version of a text, which can be restored. */
+/** A dialog that previews an earlier version of a text and can restore it. */
 import type { RichDocument } from '@joinery/core'
 import type { Schema } from 'prosemirror-model'
 import type { Plugin } from 'prosemirror-state'
 import { type ReactElement, type ReactNode, useEffect, useId, useRef, useState } from 'react'
 import { showPastText } from '../history/past-text.ts'
 
-/** What a document was. Applications add what else they show and restore, such as its title. */
+/** The content of an earlier version. Applications can extend it with other fields, such as a title. */
 export interface EarlierVersion {
-  /** Undefined before there was one. */
+  /** Undefined if the text did not exist in that version. */
   readonly text: RichDocument | undefined
 }
 
@@ -20,7 +20,7 @@ interface PastVersionProps<V extends EarlierVersion> {
   readonly schema: Schema
   readonly plugins: readonly Plugin[]
   readonly above: ((then: V) => ReactNode) | undefined
-  /** Undefined where the text may not be changed. */
+  /** Undefined if the text is read-only. */
   readonly onRestore: ((then: V) => void) | undefined
   /** Undefined unless it is a named version that may be deleted. */
   readonly onDelete: (() => Promise<void>) | undefined

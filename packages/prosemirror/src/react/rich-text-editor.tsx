@@ -9,7 +9,7 @@ export interface RichTextEditorProps<R> extends UseRichTextOptions {
   readonly select: (root: R) => RichText
 }
 
-/** A text that several people write together, with buttons for its formatting. */
+/** A collaborative rich text editor with a formatting toolbar. */
 export function RichTextEditor<R>({ doc, select, ...options }: RichTextEditorProps<R>): ReactElement {
   const editor = useRichText(doc, select, options)
   return (

@@ -1,4 +1,4 @@
-/** Suggestions in React: a button that begins them, and a list to accept and reject them. */
+/** React components for suggestions: a mode toggle, and a list for accepting and rejecting them. */
 
 import type { RichText } from '@joinery/core'
 import { truncate } from '@joinery/core/internal'
@@ -28,7 +28,7 @@ export function SuggestButton({ editor: { view, state } }: { readonly editor: Ri
       aria-pressed={isSuggesting(state)}
       disabled={!view.editable}
       title="Others accept or reject what you change"
-      // The selection stays in the text.
+      // Keep the focus and selection in the editor.
       onMouseDown={(event) => event.preventDefault()}
       onClick={() => {
         toggleSuggesting(view.state, view.dispatch.bind(view))
@@ -46,7 +46,7 @@ export interface SuggestionListProps<R> {
   readonly doc: BoundDocument<R> & { readonly undo?: { stopGrouping?(): void } }
   /** Finds the text in the document. */
   readonly select: (root: R) => RichText
-  /** The name of a person, where `by` of the plugin is an id. */
+  /** Returns a display name, for when the plugin's `by` option is a user id. */
   readonly nameOf?: (by: string) => string
   /** The id of the suggestion that gets `aria-current`. */
   readonly current?: string | undefined
@@ -62,7 +62,7 @@ export function SuggestionList<R>(props: SuggestionListProps<R>): ReactElement |
   const refused = state && refusedSuggestion(state)
   if (all.length === 0 && refused === undefined) return null
   const settle = (does: 'accept' | 'reject', id?: string): void => {
-    // Undo then takes back this one, and nothing else.
+    // Make this decision a separate undo step.
     doc.undo?.stopGrouping?.()
     doc.change((root) => suggestions(select(root))[does](id))
     doc.undo?.stopGrouping?.()

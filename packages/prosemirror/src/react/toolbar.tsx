@@ -1,4 +1,4 @@
-/** Formatting of the selection, as far as the schema of the editor has it. */
+/** A toolbar with the formatting commands that the editor's schema supports. */
 import { lift, setBlockType, toggleMark, wrapIn } from 'prosemirror-commands'
 import type { MarkType, Schema } from 'prosemirror-model'
 import type { Command, EditorState } from 'prosemirror-state'
@@ -11,7 +11,7 @@ interface Tool {
   readonly label: string
   readonly text: string
   readonly command: Command
-  /** What a click does where that is not the command. */
+  /** Runs on click instead of `command`. */
   readonly run?: (view: EditorView) => void
   readonly isOn?: (state: EditorState) => boolean
 }
@@ -33,12 +33,12 @@ const isInQuote = ({ selection: { $from } }: EditorState): boolean => {
   return false
 }
 
-/** An address that a click may open. */
+/** Prefixes `https://` unless the URL starts with a safe scheme, `/` or `#`. */
 const safe = (href: string): string => (/^(https?:|mailto:|\/|#)/i.test(href) ? href : `https://${href}`)
 
 type AskAddress = () => Promise<string | null | undefined>
 
-/** Takes a link away, or asks where it shall lead. */
+/** Returns a tool that removes the selected link, or prompts for a URL and adds one. */
 function linkTool(type: MarkType, askAddress: AskAddress): Tool {
   const isOn = hasMark('link')
   return {
@@ -91,7 +91,7 @@ export interface RichTextToolbarProps {
   readonly editor: RichTextEditing
   /** Asks for the address of a link, by default with `window.prompt`. */
   readonly askAddress?: () => Promise<string | null | undefined>
-  /** Further buttons. */
+  /** Additional buttons. */
   readonly children?: ReactNode
 }
 
@@ -111,7 +111,7 @@ export function RichTextToolbar(props: RichTextToolbarProps): ReactElement | nul
           aria-label={label}
           aria-pressed={isOn?.(state)}
           disabled={!view.editable || !command(state)}
-          // The selection stays in the text.
+          // Keep the focus and selection in the editor.
           onMouseDown={(event) => event.preventDefault()}
           onClick={() => {
             if (run) return run(view)

@@ -3,7 +3,7 @@ import { useCallback, useEffect, useRef, useState, useSyncExternalStore } from '
 import type { LastingVersion, PastChanges, PastDocument } from '../history/past-document.ts'
 
 const NONE: PastChanges = { entries: [], next: undefined }
-/** Typing ends before the list is loaded again. */
+/** Debounce delay for reloading the history while the user types. */
 const PAUSE_MS = 500
 
 interface ShownHistory extends PastChanges {
@@ -26,7 +26,7 @@ export function useHistory(doc: PastDocument, listVersions?: () => Promise<reado
   const load = useCallback(
     async (before?: number) => {
       try {
-        // A server that is too old for kept versions refuses `together`, too.
+        // Send `together` only with `listVersions`: a server too old for one also refuses the other.
         const query = { ...(before !== undefined && { before }), ...(list.current && { together: true }) }
         const [loaded, kept] = await Promise.all([doc.history(query), list.current?.()])
         if (kept !== undefined) setVersions(kept)
@@ -42,7 +42,7 @@ export function useHistory(doc: PastDocument, listVersions?: () => Promise<reado
   useEffect(() => {
     let timer: ReturnType<typeof setTimeout> | undefined
     const loadStored = (): void => {
-      // The server does not know what is still being sent.
+      // Wait for pending edits, or the server's history would not include them.
       const saved = isOffline ? Promise.resolve() : doc.saved()
       const isStored = saved.catch(() => {
         // The history is loaded without refused edits, which `doc.refused` reports.

@@ -1,4 +1,4 @@
-/** An editor in a component, as long as its element is there. */
+/** A hook that creates an editor for the lifetime of a component. */
 import type { RichText } from '@joinery/core'
 import type { CaretPresence, CaretUser } from '@joinery/core/carets'
 import type { Schema } from 'prosemirror-model'
@@ -11,18 +11,18 @@ import { richTextSchema } from '../editing/schema.ts'
 import { type BoundDocument, richTextPlugin } from '../plugin.ts'
 import type { UndoSteps } from '../undo.ts'
 
-/** What the hook needs of an open document. */
+/** The document interface that the hook requires. */
 export interface RichTextDocument<R> extends BoundDocument<R> {
   readonly undo: UndoSteps
   readonly presence: CaretPresence
 }
 
 export interface UseRichTextOptions {
-  /** What the text can contain; `richTextSchema` by default. Give the same object at each render. */
+  /** The editor schema. Defaults to `richTextSchema`. Must be the same object on every render. */
   readonly schema?: Schema
-  /** Under which name others see the caret. Without it they do not. */
+  /** The name and colour of this user's caret. If omitted, carets are not shared. */
   readonly user?: CaretUser | undefined
-  /** Further plugins, which come first. They are read when the editor is made. */
+  /** Additional plugins, which take precedence over the built-in key bindings. Read when the editor is created. */
   readonly plugins?: readonly Plugin[]
   /** The label of the text for screen readers. */
   readonly label?: string
@@ -30,11 +30,11 @@ export interface UseRichTextOptions {
 }
 
 export interface RichTextEditing {
-  /** Of the element that shall hold the editor. */
+  /** Attach this ref to the element that should contain the editor. */
   readonly ref: RefObject<HTMLDivElement | null>
   /** Undefined until the component is mounted. */
   readonly view: EditorView | undefined
-  /** What is shown, for buttons that follow the selection. */
+  /** The current editor state, for UI that depends on the selection. */
   readonly state: EditorState | undefined
 }
 
@@ -75,7 +75,7 @@ export function useRichText<R>(
     }
   }, [doc, schema, name, color])
   useEffect(() => {
-    // The view asks again whether it can be edited.
+    // Make the view re-evaluate `editable`.
     if (shown?.view && shown.view.editable === readOnly) shown.view.updateState(shown.view.state)
   }, [shown, readOnly])
   return { ref, view: shown?.view, state: shown?.state }

@@ -1,4 +1,4 @@
-/** Finds the siblings that have to be projected again after blocks were added, removed or put into other containers. */
+/** Finds the siblings that must be re-rendered after blocks were added, removed or moved between containers. */
 import type { Block, Wrapper } from '@joinery/core'
 import { type BlockView, difference, isSameHead } from '@joinery/core/internal'
 import { type ContentMatch, Fragment } from 'prosemirror-model'
@@ -19,18 +19,18 @@ import { areIndependent, isTable } from './tables.ts'
 
 type Path = readonly Wrapper[]
 
-/** The former blocks that have changed. Neither they nor their replacement are empty. */
+/** The range of old blocks that changed. Neither this range nor its replacement is empty. */
 export interface BlockChange extends Span {
-  /** How many more blocks there are now. */
+  /** The net change in the number of blocks. */
   readonly added: number
-  /** The containers that each of them had. */
+  /** The previous containers of each changed block. */
   readonly paths: readonly Path[]
 }
 
 const commonPath = (a: Path, b: Path): Path =>
   a.slice(0, difference(a, b, (x, y) => x.ref === y.ref && isSameHead(x, y)).start)
 
-/** Tries the innermost container around the change first. Undefined if the whole document has to be projected. */
+/** Returns an update within the innermost possible container, or undefined if everything must be re-rendered. */
 export function updateAround(layout: Layout, text: BlockView, change: BlockChange): Update | undefined {
   const { first, end, added, paths } = change
   const path = [...paths, ...text.slice(first, end + added).map(({ inside }) => inside)].reduce(commonPath)
@@ -41,7 +41,7 @@ export function updateAround(layout: Layout, text: BlockView, change: BlockChang
     parents.push(parent)
   }
   for (const [depth, parent] of [...parents.entries()].reverse()) {
-    // The cells of one row depend on all other rows.
+    // Never re-render just one table row, since its cells depend on all other rows.
     const outer = parents[depth - 1]
     if (outer && isTable(outer.node.type)) continue
     const update = updateChildren(layout, text, change, { ...parent, path: path.slice(0, depth) })
@@ -50,7 +50,7 @@ export function updateAround(layout: Layout, text: BlockView, change: BlockChang
   return undefined
 }
 
-/** Whether the rows that an update leaves out need no padding, and have none. */
+/** Returns whether the table rows outside an update neither have nor need padding cells. */
 function keepsOtherRows(layout: Layout, { node, pos }: Located, { content }: Update): boolean {
   const [first, count] = [leavesUpTo(layout.doc, pos), countLeaves(node)]
   const isStored = layout.blocksBefore(first + count) - layout.blocksBefore(first) === count
@@ -86,7 +86,7 @@ function updateChildren(layout: Layout, text: BlockView, change: BlockChange, pa
   return { from, old, content: next.content, leaves: { first: leafAt(first), end: leafAt(end) }, starts }
 }
 
-/** Whether a block begins a child of its own, whatever precedes it. */
+/** Returns whether a block starts a new child of the parent, regardless of what precedes it. */
 function beginsChild([previous, block]: readonly Block[], { node, path }: Parent, match: ContentMatch): boolean {
   if (block === undefined) return false
   const outer = block.inside[path.length]

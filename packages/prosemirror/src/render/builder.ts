@@ -8,18 +8,18 @@ interface Frame {
   readonly node: Node
   readonly children: Node[]
   match: ContentMatch
-  /** Whether it is there only because the schema requires it. */
+  /** Whether the node exists only because the schema requires it. */
   readonly isImplied: boolean
 }
 
 /**
- * A depth names an open node; the top node has 0. The methods that return a boolean try to make the innermost open node
- * one that takes a type next, and change nothing if they fail.
+ * Open nodes are addressed by depth; the top node has depth 0. The `fit…` methods try to make the innermost open node
+ * accept a given type next. If that is impossible, they return false and change nothing.
  */
 export class Builder {
   readonly #frames: Frame[]
 
-  /** @param match what the top node takes first. */
+  /** @param match the initial content match of the top node. */
   constructor(top: Node, match: ContentMatch) {
     this.#frames = [{ node: top, children: [], match, isImplied: false }]
   }
@@ -32,7 +32,7 @@ export class Builder {
     return this.#frames[depth] as Frame
   }
 
-  /** The types that a node takes next. */
+  /** Returns the types that the open node at `depth` accepts next. */
   nextTypes(depth: number): NodeType[] {
     const { match } = this.#frame(depth)
     return Array.from({ length: match.edgeCount }, (_, edge) => match.edge(edge).type)
@@ -56,7 +56,7 @@ export class Builder {
     return true
   }
 
-  /** Neighbours share an implied container. A node that is full passes the type on to its last child. */
+  /** Fits a type by wrapping it. Siblings share an implied wrapper, and a full node defers to its last child. */
   fitInContainers(type: NodeType, depth: number): boolean {
     const last = this.#frames[depth + 1]
     const depths = last === undefined ? [depth] : last.isImplied ? [depth + 1, depth] : [depth, depth + 1]
@@ -70,7 +70,7 @@ export class Builder {
     return false
   }
 
-  /** Returns the node as it was added. */
+  /** Appends a node and returns it, without any marks that its parent disallows. */
   add(node: Node): Node {
     const added = this.#accept(node)
     this.#frame().children.push(added)

@@ -1,4 +1,4 @@
-/** Single nodes and marks of an editor from stored ones. What the schema lacks is left out or has a placeholder. */
+/** Converts stored nodes and marks to editor ones. Types missing from the schema are dropped or get placeholders. */
 import type { Attributes, NodeHead, RichNode, Run } from '@joinery/core'
 import { inlineNodeOf, nodeOfHead } from '@joinery/core/internal'
 import { Fragment, Mark, type Node, type NodeType, type Schema } from 'prosemirror-model'
@@ -26,10 +26,10 @@ function marksOf(schema: Schema, marks: RichNode['marks']): readonly Mark[] {
   return set
 }
 
-/** Any program may have written the content of an embed, or the marks of a block. */
+/** Sanitizes a stored list. Embed content and block marks are untrusted, since any program can write them. */
 const listOf = <T>(list: readonly T[] | undefined): readonly T[] => (Array.isArray(list) ? list.filter(Boolean) : [])
 
-/** The node of a run. It is a block if the run is an embed that the schema only has as a block. */
+/** Converts a run to a node. The result is a block if the schema defines the run's embed as a block. */
 export const nodeOfRun = (schema: Schema, run: Run): Node => nodeOfJson(schema, inlineNodeOf(run))
 
 function nodeOfJson(schema: Schema, json: RichNode): Node {
@@ -42,7 +42,7 @@ function nodeOfJson(schema: Schema, json: RichNode): Node {
 
 export const withAllowedMarks = (parent: NodeType, node: Node): Node => node.mark(parent.allowedMarks(node.marks))
 
-/** Inline nodes as the content of a type, with placeholders for those that it refuses; undefined if that fails. */
+/** Builds content for `type`, replacing disallowed inline nodes with placeholders. Undefined if still invalid. */
 export function contentFor(type: NodeType, inline: readonly Node[]): Fragment | undefined {
   const nodes = inline.map((node) => withAllowedMarks(type, node))
   const content = Fragment.from(nodes)

@@ -1,4 +1,4 @@
-/** Small steps from the nodes that an editor shows to others, so that selections and decorations keep their places. */
+/** Computes small steps between old and new nodes, so that selections and decorations keep their positions. */
 import { textDifference } from '@joinery/core'
 import { Fragment, Mark, type Node, Slice } from 'prosemirror-model'
 import { ReplaceStep, type Step, Transform } from 'prosemirror-transform'
@@ -14,7 +14,7 @@ export function patch(doc: Node, from: number, old: Fragment, next: Fragment): r
       attempt(tr, from, old, next)
       if (tr.doc.nodeSize - doc.nodeSize === next.size - old.size && hasAt(tr.doc, from, next)) return tr.steps
     } catch {
-      // The schema refuses a document between two steps. Larger steps avoid it.
+      // An intermediate document violated the schema. Retry with larger steps.
     }
   }
   return [replacement(from, from + old.size, next)]
@@ -45,7 +45,7 @@ function patchContent(tr: Transform, at: number, old: Fragment, next: Fragment):
   }
 }
 
-/** Each step copies the siblings, so more nodes than this are replaced in one. */
+/** Above this many nodes, replace them in a single step, because each step copies all siblings. */
 const PAIRS_MAX = 300
 
 function patchNodes(tr: Transform, at: number, old: Fragment, next: Fragment): void {
@@ -69,7 +69,7 @@ function patchNode(tr: Transform, at: number, old: Node, next: Node): void {
   patchContent(tr, at + 1, old.content, next.content)
 }
 
-/** One step from the first difference to the last, so that a split or join is one for the editor, too. */
+/** Replaces from the first difference to the last in one step, so that the editor sees a real split or join. */
 function replaceDifference(tr: Transform, at: number, old: Fragment, next: Fragment): void {
   const [start, ends] = [old.findDiffStart(next), old.findDiffEnd(next)]
   if (start === null || ends === null) return
@@ -78,11 +78,11 @@ function replaceDifference(tr: Transform, at: number, old: Fragment, next: Fragm
   tr.step(new ReplaceStep(at + start, at + ends.a + overlap, slice))
 }
 
-/** Its indices are positions. An inline node is a placeholder, and one padding character for each further position. */
+/** Returns a string whose indices match positions. An inline node becomes a placeholder padded to its size. */
 const textOf = ({ content }: Fragment): string =>
   content.map(({ text, nodeSize }) => text ?? EMBED.padEnd(nodeSize, '\0')).join('')
 
-/** Code points, each with its padding. */
+/** Splits text into code points, keeping each together with its padding. */
 const charactersOf = (text: string): string[] => text.match(/.\0*/gsu) ?? []
 
 function patchText(tr: Transform, at: number, old: Fragment, next: Fragment): void {

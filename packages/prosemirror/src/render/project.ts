@@ -1,6 +1,6 @@
 /**
- * Shows stored blocks in a schema. Concurrent edits and other versions of an application store what the schema does not
- * allow. That is shown as the nearest thing that it allows, with all of its text.
+ * Projects stored blocks into an editor schema. Concurrent edits and other application versions can store structures
+ * that the schema forbids. These are rendered as the closest valid structure, without losing text.
  */
 import type { Block, Wrapper } from '@joinery/core'
 import { difference } from '@joinery/core/internal'
@@ -20,7 +20,7 @@ export interface Projection {
   readonly isComplete: boolean
 }
 
-/** @param match what the top node takes first, if the blocks are not the first ones. */
+/** @param match the content match to start from, if the blocks are not the top node's first children. */
 export function project(top: Node, blocks: readonly Block[], match: ContentMatch = top.type.contentMatch): Projection {
   if (top.inlineContent) return projectLine(top, blocks)
   const projector = new Projector(top, match)
@@ -28,7 +28,7 @@ export function project(top: Node, blocks: readonly Block[], match: ContentMatch
   return { ...projector.finish(), isComplete }
 }
 
-/** `set()` has no schema, so it stores a container with nothing but images as one block with embeds. */
+/** Rebuilds a container of only images, which `set()` stores as one block with embeds because it has no schema. */
 export function outsideOwnContainer(schema: Schema, block: Block): Block {
   const { type, attrs = {}, inside, runs } = block
   const known = schema.nodes[type]
@@ -36,16 +36,16 @@ export function outsideOwnContainer(schema: Schema, block: Block): Block {
   return { type: 'paragraph', inside: [...inside, { type, attrs, ref: runs }], runs }
 }
 
-/** An editor without blocks shows the first one. */
+/** Projects only the first block, for editors whose top node has inline content. */
 function projectLine(top: Node, blocks: readonly Block[]): Projection {
   const inline = blocks[0]?.runs.map((run) => nodeOfRun(top.type.schema, run)) ?? []
   return { doc: top.copy(contentFor(top.type, inline)), starts: [0], isComplete: blocks.length === 1 }
 }
 
-/** What one leaf shows of a block. */
+/** The part of a stored block that one leaf shows. */
 interface Piece {
   readonly start: LeafStart
-  /** The empty leaf, if the schema has it. */
+  /** The leaf node without content, or undefined if the schema does not have its type. */
   readonly head: Node | undefined
   readonly inline: Node[]
 }
@@ -82,7 +82,7 @@ class Projector {
   readonly #schema: Schema
   readonly #builder: Builder
   readonly #starts = new Map<Node, LeafStart>()
-  /** The containers of the last block, and for each the depth of the node that takes its children. */
+  /** The previous block's containers and, for each, the depth of the open node that receives its children. */
   #inside: readonly Wrapper[] = []
   #depths: number[] = []
 
@@ -104,13 +104,13 @@ class Projector {
     return piecesOf(this.#schema, block).every((piece) => this.#addPiece(piece))
   }
 
-  /** Returns the depth that takes the children. That is the parent's if the container cannot be shown. */
+  /** Opens a container and returns the depth for its children: the parent's depth if it cannot be shown. */
   #open(wrapper: Wrapper): number {
     const [builder, depth] = [this.#builder, this.#depth]
     const node = emptyNode(this.#schema, wrapper)
     if (!node?.isBlock || node.isLeaf || node.inlineContent) return depth
     if (!builder.fit(node.type, depth)) {
-      // Two people have each created a container of which there can be only one.
+      // Merge concurrently created containers if the schema allows only one.
       if (builder.typeAt(depth + 1) === node.type) return depth + 1
       if (!this.#makeRoom(node, depth)) return depth
     }
@@ -133,7 +133,7 @@ class Projector {
     return false
   }
 
-  /** Makes room for a piece, and returns its leaf: of its own type if possible, or else of another text block. */
+  /** Finds a valid position for a piece and returns its leaf, falling back to another text block type. */
   #fitLeaf(piece: Piece, depth: number): Node | undefined {
     const builder = this.#builder
     const own = leafFor(piece)

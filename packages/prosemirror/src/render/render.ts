@@ -1,4 +1,4 @@
-/** Updates an editor's document for changed blocks, and projects as few blocks as possible for that. */
+/** Updates an editor document for changed blocks, re-rendering as few blocks as possible. */
 import type { Block } from '@joinery/core'
 import type { BlockView } from '@joinery/core/internal'
 import { type ContentMatch, Fragment, type Node } from 'prosemirror-model'
@@ -8,7 +8,7 @@ import { isLeaf, leafOf, type Span } from '../layout/leaves.ts'
 import { patch } from './patch.ts'
 import { project, singleLeaf } from './project.ts'
 
-/** New siblings for the `old` ones at a position. */
+/** Replaces the sibling nodes `old` at position `from` with `content`. */
 export interface Update {
   readonly from: number
   readonly old: Fragment
@@ -24,7 +24,7 @@ export function applyUpdate(tr: Transform, layout: Layout, update: Update): Layo
   return layout.replace(tr.doc, leaves, starts)
 }
 
-/** Keeps the paragraph that a plugin has put behind a last list or table, because the caret may be in it. */
+/** Keeps a trailing paragraph that a plugin added after a list or table, because the caret may be in it. */
 function withTrailingFiller(layout: Layout, update: Update): Update {
   const { doc, leafCount } = layout
   const { from, old, content, starts } = update
@@ -33,7 +33,7 @@ function withTrailingFiller(layout: Layout, update: Update): Update {
   return { ...update, content: content.addToEnd(filler), starts: [...starts, FILLER] }
 }
 
-/** What a node takes behind its first child, provided that it takes any number of these in any order. */
+/** Returns the content match after a node's first child, if it allows any number of children in any order. */
 export function repeatingMatch(doc: Node): ContentMatch | undefined {
   if (isLeaf(doc)) return undefined
   const match = doc.contentMatchAt(1)

@@ -1,16 +1,16 @@
 /**
- * Tables whose rows have different lengths: a row and a column that two people add at the same time have no cell in common. The editor shows an empty cell
- * there, which is not in the text until somebody writes in it. If each editor added one to the text, there would be two.
+ * Pads ragged tables. A row and a column that are added concurrently have no cell at their intersection. The editor
+ * shows an empty cell there, but stores it only once it is edited; otherwise every editor would add its own.
  */
 import { Fragment, type Node, type NodeType } from 'prosemirror-model'
 
-/** Rows lack a few cells after such edits. If one lacks more, another has a cell that says it is very wide, as some pages do for a whole row. */
+/** Maximum padding per row. A larger gap comes from a huge `colspan`, which some pages use to span a whole row. */
 const MISSING_MAX = 50
 
-/** Whether nodes of a type are tables, for `prosemirror-tables` and TipTap, or by their name. */
+/** Returns whether a type is a table, by its `tableRole` (`prosemirror-tables`, TipTap) or else its name. */
 export const isTable = ({ name, spec }: NodeType): boolean => (spec.tableRole ?? name) === 'table'
 
-/** The rows of a table, those that are too short with empty cells at their end. */
+/** Pads short rows with empty cells at the end. */
 export function evenRows(rows: readonly Node[]): Node[] {
   const widths = widthsOf(rows)
   const width = Math.max(...widths)

@@ -1,6 +1,6 @@
 /**
- * An editor shows both the old and the new words of a suggestion, which make no sense as plain content. So the
- * clipboard gets the text with only one of them, and the editor that copied it pastes it with them.
+ * Copy and paste with suggestions. The editor shows both the old and the new text, which is meaningless elsewhere, so
+ * the clipboard gets only one version. Pasting into the same editor restores the suggestions.
  */
 import type { RichText } from '@joinery/core'
 import { type CopiedPart, copySuggestions, offsetsOf, pasteSuggestions } from '@joinery/core/internal'
@@ -21,7 +21,7 @@ interface Copy {
   readonly parts: readonly CopiedPart[]
 }
 
-/** What each editor has copied last, if that has suggestions. */
+/** Each editor's last copied content, if it contained suggestions. */
 const copies = new WeakMap<EditorView, Copy>()
 
 export function copyWithout(kind: 'insertion' | 'deletion', shown: Slice, view: EditorView): Slice {
@@ -76,7 +76,7 @@ function suggestAgain(copy: Copy, transforms: readonly Transform[], binding: Bin
   pasteSuggestions(text, copy.parts, units)
 }
 
-/** Where each copied unit is in the pasted text, which plugins may have changed; -1 if it is missing. */
+/** Maps each copied character to its offset in the pasted text, which plugins may alter; -1 if it is missing. */
 function offsetsIn(pasted: string, copied: string): number[] {
   const start = pasted.indexOf(copied)
   const offsets: number[] = []
@@ -91,7 +91,7 @@ function offsetsIn(pasted: string, copied: string): number[] {
   return offsets
 }
 
-/** What the first transform has inserted, in the document after the last. */
+/** Returns the ranges inserted by the first transform, mapped to the final document. */
 function pastedRanges(transforms: readonly Transform[]): EditorRange[] {
   let ranges: EditorRange[] = []
   for (const [i, { mapping }] of transforms.entries()) {

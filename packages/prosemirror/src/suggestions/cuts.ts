@@ -1,4 +1,4 @@
-/** Finds the text that an edit has kept between the places that it changes. */
+/** Finds the unchanged text between the ranges that an edit modifies. */
 import type { Block } from '@joinery/core'
 import { type Cut, unitsOf } from '@joinery/core/internal'
 import { Mapping, type StepMap } from 'prosemirror-transform'
@@ -9,7 +9,7 @@ import type { Lineage } from '../write/plan.ts'
 
 type Offsets = readonly [present: number, wanted: number]
 
-/** @param layout and `present`, the replaced blocks, are those before the edit. */
+/** `layout` and `present` (the replaced blocks) describe the document before the edit. */
 export function cutsOf(edit: Edit, layout: Layout, present: readonly Block[], edited: Replacement & Lineage): Cut[] {
   const beside = besideSteps(edit, layout, edited)
   const followed = new Set(beside.map((cut) => cut.present.block))
@@ -25,7 +25,7 @@ export function cutsOf(edit: Edit, layout: Layout, present: readonly Block[], ed
   return [...beside, ...around]
 }
 
-/** The ends of the ranges that the steps replace, where these adjoin text that no step touches. */
+/** Returns the boundaries between ranges that the steps replace and text that no step touches. */
 function besideSteps({ steps }: Edit, layout: Layout, { first, layout: edited }: Replacement): Cut[] {
   const maps = steps.map((step) => step.getMap())
   const [forwards, backwards] = [new Mapping(maps), new Mapping(maps).invert()]
@@ -43,7 +43,7 @@ function besideSteps({ steps }: Edit, layout: Layout, { first, layout: edited }:
   )
 }
 
-/** Each with the side that is outside its range. */
+/** Returns the ends of a map's changed ranges, each with the side that faces away from its range. */
 function endsOf(map: StepMap): (readonly [position: number, side: -1 | 1])[] {
   const ends: (readonly [number, -1 | 1])[] = []
   map.forEach((from, to) => void ends.push([from, -1], [to, 1]))
@@ -53,7 +53,7 @@ function endsOf(map: StepMap): (readonly [position: number, side: -1 | 1])[] {
 const wordsOf = (block: Block): string[] => unitsOf(block).match(/[\p{L}\p{M}\p{N}]+|./gsu) ?? []
 const offsetOf = (words: readonly string[], index: number): number => words.slice(0, index).join('').length
 
-/** For a block that was replaced as a whole, as by `setContent`: the offsets in both at which words begin to differ. */
+/** Returns the offsets at which words start to differ, for a block replaced as a whole, as by `setContent`. */
 function changedWords(present: Block, wanted: Block): Offsets[] {
   const [old, next] = [wordsOf(present), wordsOf(wanted)]
   return diff(old, next).map(({ from, nextFrom }) => [offsetOf(old, from), offsetOf(next, nextFrom)])

@@ -1,4 +1,4 @@
-/** How suggestions look. They are drawn over the text, so any schema works. */
+/** Renders suggestions as decorations, so that they work with any schema. */
 import type { SuggestedPart, Suggestion } from '@joinery/core/suggestions'
 import type { Mark, Node, Schema } from 'prosemirror-model'
 import { Decoration, type DecorationAttrs } from 'prosemirror-view'
@@ -8,16 +8,16 @@ import { describe, formattingName } from './names.ts'
 
 export type SuggestionView = 'marked' | 'accepted' | 'rejected'
 
-/** Answers the position in the editor of a unit of the text. */
+/** Converts a text offset to an editor position. */
 export type PositionOf = (unit: number) => number | undefined
 
-/** What it takes to draw suggestions. */
+/** Display options for suggestions. */
 export interface SuggestionLook {
   readonly show: SuggestionView
   readonly nameOf: (by: string) => string
 }
 
-/** All decorations of a suggestion. Their specs name it. */
+/** Returns all decorations for a suggestion. Each has the suggestion's id in its spec. */
 export function decorationsOf(
   doc: Node,
   { id, by, parts }: Suggestion,
@@ -30,7 +30,7 @@ export function decorationsOf(
   })
 }
 
-/** Hides what would be gone. */
+/** Hides text that accepting or rejecting the suggestion would remove. */
 function hide(id: string, part: SuggestedPart, positionOf: PositionOf, show: SuggestionView): Decoration[] {
   const isGone = part.kind === (show === 'accepted' ? 'deletion' : 'insertion')
   return isGone ? inline(id, part, positionOf, { style: 'display: none' }) : []
@@ -53,7 +53,7 @@ function mark(
   return part.kind === 'formatting' ? text : [...text, ...borders(doc, id, part, positionOf, attributes)]
 }
 
-/** Decorations of the text, which may go over several blocks. */
+/** Returns inline decorations for a part, which may span several blocks. */
 function inline(id: string, part: SuggestedPart, positionOf: PositionOf, attributes: DecorationAttrs): Decoration[] {
   let unit = part.from
   return part.text.split('\n').flatMap((line) => {
@@ -90,7 +90,7 @@ function cellBeginningAt(doc: Node, position = 0): [from: number, to: number] | 
     : undefined
 }
 
-/** The border between two blocks. */
+/** Creates the ¶ marker for a suggested block boundary. */
 function border(attributes: Attributes): HTMLElement {
   const element = document.createElement('span')
   element.className = `${attributes.class} suggested-border`
@@ -99,7 +99,7 @@ function border(attributes: Attributes): HTMLElement {
   return element
 }
 
-/** The blocks of a part, which begins with the border before them. */
+/** Returns node decorations for a part's blocks. Its text may start with the line feed before the first block. */
 function blockDecorations(
   doc: Node,
   id: string,
@@ -121,7 +121,7 @@ function blockDecorations(
     })
 }
 
-/** The element that suggested formatting would have, so that it shows as it would be. */
+/** Returns the HTML element for a suggested part, so that suggested formatting is previewed. */
 function elementFor(schema: Schema, { kind, mark = '', value = null }: SuggestedPart): { readonly nodeName?: string } {
   if (kind === 'insertion') return { nodeName: 'ins' }
   if (kind === 'deletion') return { nodeName: 'del' }
@@ -131,7 +131,7 @@ function elementFor(schema: Schema, { kind, mark = '', value = null }: Suggested
     const made: Mark = type.create(typeof value === 'object' && !Array.isArray(value) ? value : null)
     const shown: unknown = type.spec.toDOM?.(made, true)
     const [name] = Array.isArray(shown) ? (shown as readonly unknown[]) : []
-    // A link would be open to clicks.
+    // Do not preview links, which would be clickable.
     return typeof name === 'string' && name !== 'a' ? { nodeName: name } : {}
   } catch {
     // The schema rejects the suggested attributes: the suggestion is shown without a preview.

@@ -1,18 +1,18 @@
-/** Keeps the decorations of suggestions up to date. Only those that have changed are drawn again: a long text may have many. */
+/** Keeps suggestion decorations up to date. Redraws only changed ones, since a long text may have many. */
 import type { SuggestedPart, Suggestion } from '@joinery/core/suggestions'
 import type { Node } from 'prosemirror-model'
 import { type Decoration, DecorationSet } from 'prosemirror-view'
 import { decorationsOf, type PositionOf, type SuggestionLook } from './decorations.ts'
 
-/** A suggestion as an editor shows it. `suggestions(text).all` also has its place. */
+/** A suggestion without its positions, which are available from `suggestions(text).all`. */
 export interface ShownSuggestion extends Omit<Suggestion, 'parts'> {
   readonly parts: readonly Omit<SuggestedPart, 'from' | 'to'>[]
 }
 
 interface Drawn {
-  /** What was drawn. */
+  /** The drawn parts as JSON, for detecting changes. */
   readonly parts: string
-  /** The sizes of its decorations together: they are less if an edit has deleted some. */
+  /** The total size of the decorations, for detecting that an edit has removed some. */
   readonly size: number
 }
 
@@ -24,7 +24,7 @@ export interface Drawing {
 
 export const NOTHING_DRAWN: Drawing = { all: [], decorations: DecorationSet.empty, drawn: new Map() }
 
-/** Draws what has changed; undefined if nothing has. */
+/** Redraws the changed suggestions. Returns undefined if none has changed. */
 export function redraw(
   doc: Node,
   { all: before, decorations, drawn }: Drawing,

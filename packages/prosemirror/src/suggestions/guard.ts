@@ -1,4 +1,4 @@
-/** Checks the result of a suggestion. That reads the whole text, so it is left out for typing and most splits. */
+/** Validates the result of a suggestion. This reads the whole text, so it is skipped for typing and most splits. */
 import { isSameJson, type JsonValue, type RichText } from '@joinery/core'
 import { type SuggestedPart, suggestions } from '@joinery/core/suggestions'
 import type { Schema } from 'prosemirror-model'
@@ -7,7 +7,7 @@ import type { Binding } from '../binding.ts'
 import { countLeaves } from '../layout/leaves.ts'
 import type { Edit } from '../write/edit.ts'
 
-/** Call it before an edit is suggested, and its result afterwards. That returns the reason to refuse it, if any. */
+/** Call before suggesting an edit. Afterwards, the returned function gives the reason to refuse it, if any. */
 export function guard(text: RichText, { doc, steps }: Edit, { layout }: Binding): () => string | undefined {
   const { schema } = doc.type
   const changesBlockCount = countLeaves(doc) !== layout.leafCount
@@ -25,7 +25,7 @@ export function guard(text: RichText, { doc, steps }: Edit, { layout }: Binding)
 
 const isInline = (step: Step): boolean => step instanceof ReplaceStep && !step.slice.content.firstChild?.isBlock
 
-/** Enter only inserts a marker, which the text leaves out. */
+/** Detects a plain block split (Enter). It only inserts a marker, so the content check is unnecessary. */
 const isSplit = (step: Step): boolean =>
   step instanceof ReplaceStep && step.from === step.to && step.slice.size === 2 * step.slice.openStart
 

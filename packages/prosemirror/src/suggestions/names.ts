@@ -1,15 +1,15 @@
-/** What people read about suggestions. */
+/** User-facing descriptions of suggestions. */
 import type { NodeHead } from '@joinery/core'
 import type { SuggestedPart } from '@joinery/core/suggestions'
 
-/** Such as “heading 2”. */
+/** Returns a block's display name, such as “heading 2”. */
 function blockName({ type, attrs }: NodeHead): string {
   const level = attrs?.level
   const words = type.replaceAll(/_|(?<=[a-z])(?=[A-Z])/g, ' ').toLowerCase()
   return words + (level === undefined ? '' : ` ${level}`)
 }
 
-/** Such as “bullet list in blockquote”. An item is named only if it is checked. */
+/** Describes containers, as in “bullet list in blockquote”. List items are mentioned only if checked. */
 function containerNames(inside: readonly NodeHead[]): string {
   const { checked, rowspan = 1, colspan = 1 } = inside.at(-1)?.attrs ?? {}
   if (checked === true) return 'completed task'
@@ -20,7 +20,7 @@ function containerNames(inside: readonly NodeHead[]): string {
 
 type ShownPart = Omit<SuggestedPart, 'from' | 'to'>
 
-/** What text would be, such as “heading 2”, “bullet list” or “not strong”. */
+/** Describes suggested formatting, such as “heading 2”, “bullet list” or “not strong”. */
 export function formattingName({ block, inside, mark, value }: ShownPart): string {
   if (block !== undefined) return blockName(block)
   if (inside !== undefined) return containerNames(inside)

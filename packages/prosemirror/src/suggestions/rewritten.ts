@@ -1,4 +1,4 @@
-/** Some edits of the structure write text again, such as joining a block that was moved. It keeps its suggestions. */
+/** Preserves suggestions when a structural edit, such as joining a moved block, rewrites their text. */
 import type { RichText } from '@joinery/core'
 import { copySuggestions, pasteSuggestions } from '@joinery/core/internal'
 import { suggestions } from '@joinery/core/suggestions'
@@ -8,7 +8,7 @@ import type { Binding } from '../binding.ts'
 import type { Edit } from '../write/edit.ts'
 import { type EditorRange, excerptOf, storedUnits } from './excerpt.ts'
 
-/** Runs the write of an edit, and returns its result. */
+/** Calls `write`, then reapplies the suggestions on any rewritten text. Returns the result of `write`. */
 export function keepingSuggestions(edit: Edit, before: Binding, text: RichText, write: () => Binding): Binding {
   const lineBreak = convertedBreak(edit, before)
   const range = lineBreak ?? blocksAround(edit, before)

@@ -42,7 +42,7 @@ export function suggestEdit(text: RichText, by: string, edit: Edit, present: Bin
   }
 }
 
-/** The editor's caret does not count what is only suggested for deletion. */
+/** Returns the caret's text offset, allowing for suggested deletions, which the editor has already removed. */
 function caretAfter(replaced: Replaced, text: RichText, { layout }: Binding, position: number): number | undefined {
   const { caret, hidden, hiddenBlocks = [] } = replaced
   if (replaced.isDivided) return caret
@@ -54,7 +54,7 @@ function caretAfter(replaced: Replaced, text: RichText, { layout }: Binding, pos
   return block ? Math.min(block.from + place.offset, block.to) : caret
 }
 
-/** Types that the schema lacks may have anything. */
+/** Adapts a schema to the rules that `replace` needs. Types unknown to the schema are unrestricted. */
 const rulesOf = ({ nodes }: Schema): NonNullable<ReplaceOptions['schema']> => ({
   hasAttribute: (type, name) => !nodes[type] || name in (nodes[type].spec.attrs ?? {}),
   isAtom: (type) => nodes[type]?.isLeaf ?? false,

@@ -1,4 +1,4 @@
-/** The stored containers for edited leaves: those that the editor shows, and between them those that it cannot show. */
+/** Computes the containers to store for edited leaves, including stored ones that the editor cannot show. */
 import type { Block, Wrapper } from '@joinery/core'
 import { difference } from '@joinery/core/internal'
 import type { Leaf, Located } from '../layout/leaves.ts'
@@ -26,11 +26,11 @@ const isHidden = ({ shown }: Link): boolean => shown === undefined
 
 export class Containers {
   readonly #origins: Origins
-  /** What each former node shows. */
+  /** The stored container for each editor node from before the edit. */
   readonly #stored = new Map<Located | undefined, Wrapper>()
-  /** Former nodes around stored blocks. The others have only fillers. */
+  /** Pre-edit nodes that contain stored blocks, rather than only fillers. */
   readonly #used = new Set<Located | undefined>()
-  /** The results by container and parent. */
+  /** The computed containers, keyed by their ref and their parent. */
   readonly #wanted = new Map<unknown, Map<Wrapper | undefined, Wrapper>>()
 
   constructor(origins: Origins, chains: ReadonlyMap<Leaf, readonly Link[]>) {
@@ -41,7 +41,7 @@ export class Containers {
     }
   }
 
-  /** The chain for a leaf that is new between two blocks. It enters a hidden container only if it is clearly inside. */
+  /** Returns the containers for a leaf inserted between two blocks. It joins a hidden one only if clearly inside. */
   chainBetween({ parents }: Leaf, previous: readonly Link[] = [], next: readonly Link[] = []): readonly Link[] {
     const origins = parents.map((parent) => this.#origins.ofContainer(parent))
     const shared = (chain: readonly Link[]): number =>
@@ -52,7 +52,7 @@ export class Containers {
     return isInHidden ? chain : chain.slice(0, shared(chain))
   }
 
-  /** @param chain of the block whose place the leaf has. */
+  /** Returns the containers to store for a leaf. `chain` holds those of the block whose place it takes. */
   around({ parents }: Leaf, chain: readonly Link[]): Wrapper[] {
     const origins = parents.map((parent) => this.#origins.ofContainer(parent))
     const links = chain.filter((link) => isHidden(link) || origins.includes(link.shown))
@@ -68,7 +68,7 @@ export class Containers {
       const origin = origins[depth]
       const at = origin === undefined ? -1 : links.findIndex(({ shown }) => shown === origin)
       const stored = links[at]?.stored ?? this.#stored.get(origin)
-      // A container that only this schema requires has no place among those that it lacks.
+      // Do not store a container that only this schema requires if the block also has hidden containers.
       if (stored === undefined && this.#used.has(origin) && chain.some(isHidden)) continue
       const head = stored && origin ? mergeHead(stored, origin.node, parent.node) : headOf(parent.node)
       this.#add(inside, { ...head, ref: stored?.ref ?? parent })
@@ -77,7 +77,7 @@ export class Containers {
     return inside
   }
 
-  /** A container has one parent, so below a second one it becomes a new container. */
+  /** Appends a container. Since it can have only one parent, it is copied when used under a second one. */
   #add(inside: Wrapper[], wrapper: Wrapper): void {
     const byParent = this.#wanted.get(wrapper.ref) ?? new Map<Wrapper | undefined, Wrapper>()
     const wanted = byParent.get(inside.at(-1)) ?? (byParent.size === 0 ? wrapper : { ...wrapper, ref: {} })

@@ -1,4 +1,4 @@
-/** Steps of an editor, and what they did to the leaves that show stored blocks. */
+/** Groups editor steps into edits, and compares the leaves before and after an edit. */
 import type { Block } from '@joinery/core'
 import type { BlockView } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
@@ -9,12 +9,12 @@ import { outsideOwnContainer } from '../render/project.ts'
 import { leavesIn, Origins, type Window } from './origins.ts'
 import { changedSpan, windowOf } from './window.ts'
 
-/** Steps, and the document that they give. */
+/** A list of steps and the resulting document. */
 export type Edit = { readonly steps: readonly Step[]; readonly doc: Node }
 
 /**
- * Each replacement inside a text block is an edit of its own, so that the text between two of them is not written.
- * Other steps stay together: a deletion and an insertion may be a move.
+ * Splits transforms into edits. Each replacement within a text block is separate, so that the text between two of them
+ * is not rewritten. Other steps stay together, since a deletion plus an insertion may be a move.
  */
 export function editsOf(transforms: readonly Transform[]): Edit[] {
   const edits: { steps: Step[]; doc: Node; isInline: boolean }[] = []
@@ -36,7 +36,7 @@ export const asOneEdit = (transforms: readonly Transform[]): Edit => ({
   doc: (transforms.at(-1) as Transform).doc,
 })
 
-/** Whether an edit deletes the character behind a position. */
+/** Returns whether an edit deletes the character after a position. */
 export function deletes({ steps }: Edit, position: number | undefined): boolean {
   return position !== undefined && new Mapping(steps.map((step) => step.getMap())).mapResult(position).deletedAfter
 }
@@ -47,7 +47,7 @@ function isInlineStep(step: Step, doc: Node): boolean {
   return leaf !== undefined && step.to < leaf.pos + leaf.node.nodeSize
 }
 
-/** What to write for an edit. */
+/** The range of stored blocks that an edit replaces, and their replacements. */
 export interface Replacement extends Span {
   readonly blocks: readonly Block[]
   /** The layout of the edited document once the blocks are written. */

@@ -1,6 +1,6 @@
 /**
- * The first block of a text has no marker, so all who write in an empty text share it: one person's first line joins
- * another's last, and its type reaches over the other's blocks. An editor can hide it and add blocks of its own.
+ * The first block of a text has no marker, so users who write concurrently in an empty text share it: their lines
+ * merge, and its type spreads to the other user's blocks. To avoid that, an editor can hide it and add its own blocks.
  */
 import type { Block, PlacedBlock, RichText } from '@joinery/core'
 import { removalOf, unrecorded } from '@joinery/core/internal'
@@ -8,8 +8,8 @@ import type { Node } from 'prosemirror-model'
 import type { BlockWriter } from '../binding.ts'
 
 /**
- * Writes directly. In an empty text it first replaces the first block, if the editor could show several. Undo keeps
- * the new one, because others may have formatted it.
+ * Returns a writer that first replaces the initial block of an empty text, if the editor allows several blocks. That
+ * replacement is excluded from undo, because other users may format the new block.
  * @param doc the editor's document before the edit.
  */
 export function separatingWriter(text: RichText, doc: Node): BlockWriter {
@@ -30,7 +30,7 @@ export function separatingWriter(text: RichText, doc: Node): BlockWriter {
   }
 }
 
-/** The containers of a block that the empty editor has shown already, as BlockNote does. */
+/** Returns a block's containers if the empty editor already had them, as BlockNote's does. */
 function shownAround(doc: Node, { inside }: Block): Block['inside'] {
   const types: string[] = []
   for (let node = doc.firstChild; node && !node.isTextblock; node = node.firstChild) types.push(node.type.name)
@@ -40,7 +40,7 @@ function shownAround(doc: Node, { inside }: Block): Block['inside'] {
 const isUntouched = ({ type, attrs = {}, inside }: Block): boolean =>
   type === 'paragraph' && inside.length === 0 && Object.keys(attrs).length === 0
 
-/** False for an editor of one line. */
+/** Returns whether the document can hold another block. False for single-line editors. */
 function hasRoom(node: Node | null): boolean {
   if (node === null || node.inlineContent || node.isLeaf) return false
   return node.contentMatchAt(node.childCount).edgeCount > 0 || hasRoom(node.lastChild)

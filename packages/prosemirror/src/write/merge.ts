@@ -35,7 +35,7 @@ const mergeMark: Merge = (stored, before, after) => {
 
 const typeOf = (name: string): string => name.split('/')[0] as string
 
-/** A program may have stored a mark that can overlap under another name than the editor's `type/id`. */
+/** Merges marks. Another program may have stored an overlapping mark under a key other than `type/id`. */
 function mergeMarks(stored: Attributes, before: Attributes, after: Attributes): Attributes {
   const renamed = Object.keys(before).filter((name) => !(name in stored) && !isSame(before[name], after[name]))
   const isReplaced = ([name]: [string, JsonValue]): boolean => renamed.some((each) => typeOf(each) === typeOf(name))
@@ -46,7 +46,7 @@ function mergeMarks(stored: Attributes, before: Attributes, after: Attributes): 
   ])
 }
 
-/** Also stores the attributes that a plugin has given a value where there was none, such as ids. */
+/** Merges a node's type and attributes. Also stores unset attributes that a plugin has filled in, such as ids. */
 export function mergeHead(stored: NodeHead, before: Node, after: Node): NodeHead {
   const [old, next] = [headOf(before), headOf(after)]
   const isKnown = nodeOfHead(stored).type in after.type.schema.nodes
@@ -63,7 +63,7 @@ function mergeEmbed(stored?: NodeHead, before?: NodeHead, after?: NodeHead): Nod
   return { ...after, attrs: mergeMembers(stored?.attrs, before.attrs, after.attrs) }
 }
 
-/** The runs of a leaf before an edit. Both have the same text. */
+/** A leaf's runs before an edit, as stored and as shown. Both lists have the same text. */
 export interface FormerRuns {
   readonly stored: readonly Run[]
   readonly shown: readonly Run[]
@@ -72,8 +72,8 @@ export interface FormerRuns {
 const textOf = (runs: readonly Run[]): string => runs.map(({ text }) => text).join('')
 
 /**
- * @param head the leaf whose beginning this one has. @param tail the one whose end it has.
- * @param changedAt the unit of `head` at which the edit begins, if that is known.
+ * @param head the old leaf that the edited one starts with; `tail` is the one that it ends with.
+ * @param changedAt the offset in `head` at which the edit begins, if known.
  */
 export function mergeRuns(
   schema: Schema,
@@ -97,7 +97,7 @@ export function mergeRuns(
   ]
 }
 
-/** Merges the formatting of text that a leaf had from a unit on. */
+/** Merges the formatting of unchanged text, starting at offset `from` in the old leaf. */
 function mergeKept(after: readonly Run[], former: FormerRuns | undefined, from: number): Run[] {
   const stacks = [sliceRuns(former?.stored ?? [], from), sliceRuns(former?.shown ?? [], from), [...after]]
   for (const stack of stacks) stack.reverse()
@@ -121,14 +121,14 @@ function take(stack: Run[], length: number): Run {
 const marksAt = (former: FormerRuns | undefined, at: number): (Attributes | undefined)[] =>
   [former?.stored, former?.shown].map((runs = []) => sliceRuns(runs, at, at + 1)[0]?.marks)
 
-/** The stored marks of a unit that the schema has but does not allow there, such as a link on code. */
+/** Returns the stored marks at an offset that the schema knows but disallows there, such as a link on code. */
 function excludedMarks(schema: Schema, former: FormerRuns | undefined, at: number): Attributes {
   const [stored = {}, shown = {}] = marksAt(former, at)
   const isExcluded = (type: string): boolean => type in schema.marks && !Object.keys(shown).map(typeOf).includes(type)
   return Object.fromEntries(Object.entries(stored).filter(([name]) => isExcluded(typeOf(name))))
 }
 
-/** New text that continues a mark gets the attributes of it that the editor does not know. */
+/** When new text continues a mark, copies the mark's stored attributes that the editor does not know. */
 function withHiddenAttributes(run: Run, former: FormerRuns | undefined, at: number): Run {
   const [stored, shown] = marksAt(former, at - 1)
   const marks = Object.entries(run.marks).map(([name, value]) => [

@@ -1,4 +1,4 @@
-/** Which node before an edit each node after it is. The steps tell; for nodes that they replace, the content does. */
+/** Matches nodes after an edit to nodes before it: by step mapping, or by content if the steps replaced them. */
 
 import { ascending, pushTo } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
@@ -9,7 +9,7 @@ import { unitsOf } from '../layout/units.ts'
 import { isTable } from '../render/tables.ts'
 import { rearrangedCells } from './rearranged.ts'
 
-/** The former leaves whose beginning and end a leaf has. They differ after a join; after a split, one is missing. */
+/** The old leaves that supply a leaf's start and end. They differ after a join; after a split, one is missing. */
 export interface Origin {
   readonly head?: Leaf | undefined
   readonly tail?: Leaf | undefined
@@ -31,7 +31,7 @@ export class Origins {
   readonly #leaves = new Map<Leaf, Origin>()
   readonly #containers = new Map<Located, Located>()
   readonly #pulled = new Map<Leaf, Leaf>()
-  /** Former nodes that are the origin of something. */
+  /** Old nodes that have already been matched. */
   readonly #taken = new Set<Located | undefined>()
 
   constructor(old: Window, next: Window, maps: readonly StepMap[]) {
@@ -51,7 +51,7 @@ export class Origins {
     return this.#leaves.get(leaf) ?? {}
   }
 
-  /** The former leaf whose last text a leaf ends with, if a step has pulled that text out because the two cannot be joined. */
+  /** Returns the old leaf whose trailing text a step moved into `leaf` because the two could not be joined. */
   pulledInto(leaf: Leaf): Leaf | undefined {
     return this.#pulled.get(leaf)
   }
@@ -106,7 +106,7 @@ export class Origins {
     }
   }
 
-  /** Clearing a cell replaces its content by an empty paragraph, which continues its first text block. */
+  /** Matches the empty paragraph of a cleared table cell to the cell's old first text block. */
   #followCleared(old: readonly Leaf[], next: readonly Leaf[]): void {
     const added = next.filter((leaf) => !this.#leaves.has(leaf))
     if (!added.every(({ node }) => node.isTextblock && isEmpty(node))) return
@@ -136,7 +136,7 @@ export class Origins {
     }
   }
 
-  /** After Enter at the start of an item, the empty one has its opening token, but the one with the text continues it. */
+  /** After Enter at the start of a list item, matches the old item to the one with the text, not the empty one. */
   #followPushedItem(leaf: Leaf, previous: Leaf | undefined): void {
     const { tail } = this.ofLeaf(leaf)
     if (!previous || !isEmpty(previous.node) || isEmpty(leaf.node) || this.ofLeaf(previous).head !== tail) return
@@ -179,11 +179,11 @@ export class Origins {
 
 const isEmpty = (node: Node): boolean => node.childCount === 0
 
-/** Such a leaf never continues the empty paragraph that its table replaces. */
+/** Detects an empty table cell, which must not be matched to an empty paragraph that its table replaced. */
 export const isEmptyCell = ({ node, parents }: Leaf): boolean =>
   node.isTextblock && isEmpty(node) && parents.some((parent) => isTable(parent.node.type))
 
-/** A step that changes the type or attributes of a node replaces its two tokens one for one. It stays the same node. */
+/** Returns false for steps that swap tokens one for one, as a type or attribute change does to the same node. */
 function movesTokens(map: StepMap): boolean {
   let moves = false
   map.forEach((from, to, nextFrom, nextTo) => {
@@ -192,7 +192,7 @@ function movesTokens(map: StepMap): boolean {
   return moves
 }
 
-/** Where the token behind a position was before a step; NaN if the step inserted it. */
+/** Maps a token's position back through a step. Returns NaN if the step inserted the token. */
 function tokenBefore(token: number, map: StepMap): number {
   let former = token
   map.forEach((_from, to, nextFrom, nextTo) => {

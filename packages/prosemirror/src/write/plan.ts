@@ -1,4 +1,4 @@
-/** Which stored blocks to replace. Their texts alone cannot tell which of several equal or empty cells is new. */
+/** Plans which stored blocks to replace. Text alone cannot show which of several equal or empty cells is new. */
 import type { Block } from '@joinery/core'
 import {
   ascending,
@@ -11,7 +11,7 @@ import {
   withMoves,
 } from '@joinery/core/internal'
 
-/** The numbers of one block among the former and the wanted ones. */
+/** A block's index before (`former`) and after (`wanted`) an edit. */
 export interface Kept {
   readonly former: number
   readonly wanted: number
@@ -20,15 +20,15 @@ export interface Kept {
 }
 
 export interface Lineage {
-  /** The blocks whose leaves have stayed whole. */
+  /** The blocks that were neither split nor joined. */
   readonly kept: readonly Kept[]
-  /** The numbers of new blocks, and whether each needs a line of its own, as images and cells do. */
+  /** The indices of new blocks, each with whether it needs its own line, as images and cells do. */
   readonly added: ReadonlyMap<number, boolean>
-  /** By wanted block, the former one whose last text was pulled into it. Empty blocks may have taken its place. */
+  /** Maps a new block to the old one whose trailing text moved into it. Empty blocks may replace the old one. */
   readonly pulled: ReadonlyMap<number, number>
 }
 
-/** Compares texts only between the blocks that are known to be unchanged, or to have stayed in their cells. */
+/** Plans a write, diffing only the ranges between blocks that are unchanged or stayed in their table cells. */
 export function planAround(
   { kept, added, pulled }: Lineage,
   blocks: readonly Block[],
@@ -75,12 +75,12 @@ export function planAround(
   const edits = borders.flatMap(([first, i]) =>
     old[first] === next[i] ? [] : { first, end: first + 1, wanted: next.slice(i, i + 1) },
   )
-  // Edits come last, so that text added to a block goes before the blocks added behind it.
+  // Edits come last, so that text appended to a block precedes the blocks inserted after it.
   const plan = withMoves([...gaps.flatMap((gap) => withHomes(gap, present)), ...edits], old)
   return { ...plan, reorder }
 }
 
-/** BlockNote's container holds one block and its id. Both go to the successor, so concurrent text shows outside. */
+/** Moves a removed block out of a BlockNote container that its successor took, so concurrent text shows outside. */
 function displaced(block: Block, successor: Block): Block {
   const own = block.inside.at(-1)
   const isTaken = own?.type === 'blockContainer' && successor.inside.some(({ ref }) => ref === own.ref)

@@ -1,6 +1,6 @@
 /**
- * What plugins append to a change by others, such as a trailing paragraph or a repaired table. Every editor would write
- * that again, so it is only shown. The exception is a value for an attribute that had none, such as an id.
+ * Handles steps that plugins append to a remote change, such as a trailing paragraph or a table repair. They are shown
+ * but not stored, or every editor would store a duplicate. Only values for unset attributes, such as ids, are stored.
  */
 import type { Block, NodeHead } from '@joinery/core'
 import { type BlockView, isSameHead } from '@joinery/core/internal'
@@ -13,7 +13,7 @@ import { chainOf } from './containers.ts'
 import { asOneEdit, Comparison, type Edit, type Replacement } from './edit.ts'
 import { mergeHead } from './merge.ts'
 
-/** Whether an edit leaves every leaf in its place and with its text. Only such a reaction is let through. */
+/** Returns whether an edit preserves the position and text of every leaf. Plugins may append only such edits. */
 export function keepsText(before: Node, edit: Edit): boolean {
   const { old, next, origins } = new Comparison(new Layout(before), edit)
   const kept = next.changed.filter((leaf) => {
@@ -27,7 +27,7 @@ export function keepsText(before: Node, edit: Edit): boolean {
 export const isFormatting = (before: Node, edit: Edit): boolean =>
   before.nodeSize === edit.doc.nodeSize && before.sameMarkup(edit.doc) && keepsText(before, edit)
 
-/** Omits the empty last block that a plugin has appended to an edit, and the id that it may have got. */
+/** Omits transforms in which a plugin appends an empty trailing block and assigns it an id. */
 export function withoutTrailingNode(transforms: readonly Transform[]): readonly Transform[] {
   const appends = ({ before, doc }: Transform): boolean =>
     doc.nodeSize === before.nodeSize + 2 && before.children.every((child, i) => child === doc.maybeChild(i))
@@ -36,7 +36,7 @@ export function withoutTrailingNode(transforms: readonly Transform[]): readonly 
   return isLast ? transforms.slice(0, at) : transforms
 }
 
-/** Updates the embeds that a leaf shows of a block from a unit on. */
+/** Updates the embeds of a block that `leaf` shows, starting at offset `start`. */
 function withEmbeds(block: Block, start: number, leaf: Node, update: (head: NodeHead, node: Node) => NodeHead): Block {
   const nodes = leaf.isTextblock ? leaf.children.filter(({ isText }) => !isText) : [leaf]
   let end = 0
@@ -51,7 +51,7 @@ function withEmbeds(block: Block, start: number, leaf: Node, update: (head: Node
   return { ...block, runs }
 }
 
-/** New leaves become fillers. `hasValues` is true if the blocks have new attribute values. */
+/** Applies a plugin's edit. New leaves become unstored fillers; `hasValues` is true if attributes were filled in. */
 export function reactionTo(layout: Layout, edit: Edit, text: BlockView): Replacement & { readonly hasValues: boolean } {
   const comparison = new Comparison(layout, edit)
   const { next, origins } = comparison

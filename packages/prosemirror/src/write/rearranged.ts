@@ -1,4 +1,4 @@
-/** Commands that move a row or column replace the whole table, so only the content tells which cell went where. */
+/** Matches table cells by content, because commands that move a row or column replace the whole table. */
 import { pushTo } from '@joinery/core/internal'
 import type { Leaf } from '../layout/leaves.ts'
 import { isTable } from '../render/tables.ts'
@@ -6,7 +6,7 @@ import { isTable } from '../render/tables.ts'
 type Cell = readonly Leaf[]
 type Line = readonly Cell[]
 
-/** Each leaf with its former self, if the rows or the columns of one table have only changed their order. */
+/** Pairs each new leaf with its old one, if the edit only reordered the rows or columns of one table. */
 export function rearrangedCells(old: readonly Leaf[], next: readonly Leaf[]): (readonly [Leaf, Leaf])[] {
   const depth =
     old[0]?.parents.findLastIndex((parent, at) => isTable(parent.node.type) && old.at(-1)?.parents[at] === parent) ?? -1
@@ -27,7 +27,7 @@ function groups(leaves: readonly Leaf[], depth: number): Leaf[][] {
 
 const keyOf = (line: Line): string => JSON.stringify(line.map((cell) => cell.map(({ node }) => node)))
 
-/** The former items in the order of the equal next ones; undefined if one has no equal. */
+/** Reorders `old` to match `next` by key. Returns undefined if an item has no match. */
 function matched<T>(old: readonly T[], next: readonly T[], key: (item: T) => string): T[] | undefined {
   const free = new Map<string, T[]>()
   for (const item of old.toReversed()) pushTo(free, key(item), item)
@@ -37,7 +37,7 @@ function matched<T>(old: readonly T[], next: readonly T[], key: (item: T) => str
 
 const transposed = (lines: readonly Line[]): Line[] => lines[0]?.map((_, i) => lines.map((line) => line[i] ?? [])) ?? []
 
-/** Whole columns tell equal cells apart. With merged cells, each row is matched by itself. */
+/** Matches whole columns, which disambiguates equal cells. With merged cells, matches each row separately. */
 function matchedColumns(old: readonly Line[], next: readonly Line[]): Line[] {
   const isEven = old.every(({ length }) => length === old[0]?.length)
   const columns = isEven && matched(transposed(old), transposed(next), keyOf)

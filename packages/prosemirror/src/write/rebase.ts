@@ -1,16 +1,16 @@
 /**
- * Repeats steps on the present text that were made while the editor was behind it, as during a composition. They never
- * delete what the editor did not show.
+ * Rebases steps that were made while the editor was out of date, as during an IME composition, onto the current text.
+ * They never delete content that the editor had not shown.
  */
 import type { Node } from 'prosemirror-model'
 import { Mapping, ReplaceStep, type Step, StepMap, Transform } from 'prosemirror-transform'
 import { diff } from '../diff.ts'
 import { type Range, refit, targetOf } from './refit.ts'
 
-/** One place in the outdated document and in the present one. */
+/** A pair of corresponding positions in the outdated and the current document. */
 export type Pin = readonly [outdated: number, present: number]
 
-/** One string for each position. */
+/** Flattens a node into one token per position. */
 function tokensOf(node: Node): string[] {
   return node.children.flatMap((child) => {
     if (child.text !== undefined) return child.text.split('')
@@ -37,7 +37,7 @@ export class Rebase {
   readonly tr: Transform
   /** False if a formatting step had to be left out. */
   isComplete = true
-  /** From the document that the next step applies to, to that of `tr`. */
+  /** Maps from the document that the next step was made for to the document of `tr`. */
   #mapping: Mapping
 
   constructor(outdated: Node, present: Node, pin: Pin = [0, 0]) {
@@ -60,7 +60,7 @@ export class Rebase {
     this.#mapping = mapping
   }
 
-  /** Returns whether the step has applied as it is. One whose target was deleted has nothing left to do. */
+  /** Rebases a formatting step, skipping it if its target was deleted. Returns whether plain mapping sufficed. */
   #format(step: Step): boolean {
     if (this.#tryStep(step.map(this.#mapping))) return true
     const target = targetOf(step)
@@ -74,12 +74,12 @@ export class Rebase {
     try {
       return step !== null && this.tr.maybeStep(step).failed === null
     } catch {
-      // Others have changed the structure that the step needs. The caller fits it, or reports it.
+      // A remote change broke the structure that the step needs. The caller adapts the step or reports it.
       return false
     }
   }
 
-  /** Returns whether the last step has inserted the slice as it is. */
+  /** Rebases a replace step. Returns whether its slice was inserted unchanged. */
   #replace({ from, to, slice }: ReplaceStep): boolean {
     const [first = { from: this.map(from), to: this.map(from) }, ...others] = this.#remainsOf(from, to)
     for (const range of others.reverse()) this.tr.delete(range.from, range.to)
@@ -88,7 +88,7 @@ export class Rebase {
     return false
   }
 
-  /** What is left of a range, without what others have inserted into it. */
+  /** Returns the surviving parts of a range, excluding remote insertions. */
   #remainsOf(from: number, to: number): Range[] {
     const ranges: { from: number; to: number }[] = []
     for (let token = from; token < to; token += 1) {

@@ -1,4 +1,4 @@
-/** Repeats what a formatting step meant, after others have changed the structure that it was made for. */
+/** Reapplies the intent of a formatting step after remote changes altered the structure it was made for. */
 import type { Node } from 'prosemirror-model'
 import {
   AddMarkStep,
@@ -16,13 +16,13 @@ export interface Range {
   readonly to: number
 }
 
-/** What a step formats; undefined for an unknown kind of step. */
+/** Returns the range that a step formats, or undefined for an unknown kind of step. */
 export function targetOf(step: Step): Range | undefined {
   if (step instanceof AddMarkStep || step instanceof RemoveMarkStep || step instanceof ReplaceAroundStep) return step
   return step instanceof AttrStep ? { from: step.pos, to: step.pos + 1 } : undefined
 }
 
-/** Returns whether it was possible. @param range where the target of the step is now. */
+/** Reapplies a step to `range`, the current position of its target. Returns whether that succeeded. */
 export function refit(tr: Transform, step: Step, range: Range): boolean {
   if (step instanceof AddMarkStep) tr.addMark(range.from, range.to, step.mark)
   else if (step instanceof RemoveMarkStep) tr.removeMark(range.from, range.to, step.mark)

@@ -1,4 +1,4 @@
-/** Edits of this editor that need a further one if they meet a concurrent edit. */
+/** Tracks local edits that need a follow-up fix if they collide with a concurrent edit. */
 import type { RichText } from '@joinery/core'
 import { Joins, restoreMarker } from '@joinery/core/internal'
 import type { Schema } from 'prosemirror-model'
@@ -10,7 +10,7 @@ export class Repairs {
   readonly words: RetypedWords = new RetypedWords()
   readonly joins: Joins = new Joins()
 
-  /** Each is returned once. */
+  /** Returns the repairs that are now needed. Each is returned only once. */
   takeDue(shown: RichText, { nodes }: Schema): Repair[] {
     const markers = this.joins.takeObstructed(shown, (type) => nodes[type]?.isLeaf ?? false)
     const cursors = this.words.takeCollisions(shown)

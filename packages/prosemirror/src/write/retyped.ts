@@ -1,6 +1,6 @@
 /**
- * Two people who replace the same word both keep their text, which would run together. The editor whose word comes
- * first adds a space when the other arrives. No other editor does, so there is only one.
+ * When two users replace the same word concurrently, both replacements survive and would run together. Only the editor
+ * whose word comes first inserts a space between them, so that it is not duplicated.
  */
 import type { RichText } from '@joinery/core'
 import { concurrentTextBehind } from '@joinery/core/internal'
@@ -21,7 +21,7 @@ export interface WordEdit {
   readonly inserted: string
 }
 
-/** Undefined unless an edit is one step that begins and ends at the borders of words. */
+/** Describes an edit that is a single step starting and ending at word boundaries. Otherwise returns undefined. */
 export function wordEditOf(doc: Node, { steps: [step, another] }: Edit): WordEdit | undefined {
   if (!(step instanceof ReplaceStep) || another) return undefined
   const children = step.slice.content.content
@@ -35,18 +35,18 @@ export function wordEditOf(doc: Node, { steps: [step, another] }: Edit): WordEdi
   return { deleted: between(from, to), inserted: children.map(({ text }) => text).join('') }
 }
 
-/** The length of the one word that an edit replaces. It is written whole, so two replacements share no letters. */
+/** Returns the length of the word that an edit replaces. It is replaced whole, so concurrent edits do not mix. */
 export function replacedLength({ deleted, inserted }: WordEdit): number | undefined {
   return deleted !== '' && deleted !== inserted && [...deleted].every(isLetter) ? deleted.length : undefined
 }
 
 export class RetypedWords {
-  /** The ids of their first letters. */
+  /** The ids of the first letters of recently retyped words. */
   #ids: string[] = []
   /** A cursor where the last edit has deleted a word. */
   #cleared: string | undefined
 
-  /** Call it after each edit is written. @param at its position in the text. */
+  /** Call after each edit is written. `at` is the edit's offset in the text. */
   note(text: RichText, edit: WordEdit | undefined, at: number | undefined): void {
     const cleared = this.#cleared
     this.#cleared = undefined

@@ -5,8 +5,8 @@ import type { Mark, Node } from 'prosemirror-model'
 import { EMBED } from '../layout/units.ts'
 
 /**
- * Parsers of HTML leave `NaN` and `undefined` where an attribute is missing, as in the column widths of a merged cell.
- * These become what they are in JSON. Other values that are not JSON stay, and are refused when they are written.
+ * Converts `NaN` and `undefined` as JSON does. HTML parsers produce them for missing attributes, such as the column
+ * widths of a merged cell. Other non-JSON values are kept, and are rejected when written.
  */
 export function storedValue(value: unknown): JsonValue {
   if (value === undefined || Number.isNaN(value)) return null

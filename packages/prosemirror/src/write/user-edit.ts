@@ -1,4 +1,4 @@
-/** The stored blocks with a user's edit applied to them. */
+/** Computes the stored blocks that result from a user's edit. */
 
 import type { Block, NodeHead, RichText, Run } from '@joinery/core'
 import { firstWhere, isSameHead, sliceRuns } from '@joinery/core/internal'
@@ -17,7 +17,7 @@ import { headOf, runOf } from './stored-form.ts'
 const lengthOf = (runs: readonly Run[]): number => runs.reduce((sum, { text }) => sum + text.length, 0)
 
 export class UserEdit {
-  /** Where the edit begins in the former document, if that is known: of two equal letters, either may be the new one. */
+  /** The edit's start in the old document, if known. It shows which of two equal adjacent letters is new. */
   readonly position: number | undefined
   readonly #text: RichText
   readonly #comparison: Comparison
@@ -43,7 +43,7 @@ export class UserEdit {
     const { old, next, origins } = this.#comparison
     const blocks: Block[] = []
     const starts: LeafStart[] = []
-    /** The number of the last former leaf that is still in its place. */
+    /** The index of the last old leaf seen so far that has not moved. */
     let passed = old.before.at(-1)?.index ?? -1
     for (const [i, leaf] of next.changed.entries()) {
       const { head, tail, isMoved } = origins.ofLeaf(leaf)
@@ -77,7 +77,7 @@ export class UserEdit {
     return { kept, added, pulled }
   }
 
-  /** A predicate that is false for the marks which the editor cannot show. They grow and shrink with the stored text. */
+  /** Returns a predicate that is false for marks the editor cannot show. Their ranges follow the stored text. */
   knownTypes(): (type: string) => boolean {
     const known = this.#comparison.layout.doc.type.schema.marks
     const names = [...this.#stored.values()].flatMap(({ runs }) => runs.flatMap(({ marks }) => Object.keys(marks)))
@@ -112,8 +112,8 @@ export class UserEdit {
     if (this.#isEmbed(leaf, origin)) return { type: stored.type, attrs: stored.attrs ?? {} }
     if (stored.runs.length > 0 || stored.type === origin.node.type.name)
       return mergeHead(stored, origin.node, leaf.node)
-    // An empty substitute. The paragraph of a new document takes the type that the schema requires, and the placeholder
-    // of an unknown image is not doubled by a split.
+    // The leaf was an empty stand-in for another type. Store the editor's type for a new document's paragraph, and
+    // after a split, so that splitting the placeholder of an unknown image does not duplicate the image.
     const isNew = stored.type === 'paragraph' || head === undefined
     return isNew ? headOf(leaf.node) : mergeHead(stored, origin.node, leaf.node)
   }

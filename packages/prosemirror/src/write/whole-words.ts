@@ -1,6 +1,6 @@
 /**
- * Only the difference of a text is written. Within a word that the user has replaced, that would merge the letters of
- * two replacements: 300 and 150 over 100 would give 350. So the difference is widened to whole words.
+ * Widens text diffs to whole words. With minimal diffs, concurrent replacements of one word would mix their letters:
+ * replacing 100 with both 300 and 150 would give 350.
  */
 import { type PlacedBlock, textDifference } from '@joinery/core'
 import { type BlockGap, type PlannedWrite, unitsOf } from '@joinery/core/internal'
@@ -21,11 +21,11 @@ interface WordGap extends BlockGap {
   readonly wordAt?: number | undefined
 }
 
-/** A price, a date or an address is one word. */
+/** Treats punctuation between letters or digits as part of the word, as in prices, dates and addresses. */
 const isInWord = (text: string, at: number): boolean =>
   isLetter(text[at]) || (/[.,:'’/@_-]/.test(text.charAt(at)) && isLetter(text[at - 1]) && isLetter(text[at + 1]))
 
-/** Also returns the positions of the replaced words. */
+/** Widens a plan's replacements to whole words, and adds the positions of the replaced words. */
 export function withWholeWords(
   plan: Plan,
   present: readonly PlacedBlock[],
@@ -41,7 +41,7 @@ function widened(planned: BlockGap, present: readonly PlacedBlock[], { at, word,
   const blocks = present.slice(planned.first, planned.end)
   const [from, to] = [blocks[0]?.from, blocks.at(-1)?.to]
   if (from === undefined || to === undefined) return planned
-  // Commands such as setContent replace whole blocks, whatever differs in them.
+  // Commands such as `setContent` replace whole blocks, however little has changed.
   const gap = { ...planned, isRewritten: (at === undefined || at < from) && isDeleted(from) }
   if (gap.wanted.length !== blocks.length) return gap
   const [old, next] = [blocks.map(unitsOf).join('\n'), gap.wanted.join('\n')]

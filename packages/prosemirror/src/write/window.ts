@@ -7,7 +7,7 @@ import { FILLER, type Layout } from '../layout/layout.ts'
 import { countLeaves, isLeaf, leavesBefore, listLeaves, recount, type Span } from '../layout/leaves.ts'
 import type { Window } from './origins.ts'
 
-/** How many leaves at the start and at the end are the same, in the same containers. */
+/** Counts the leading and trailing leaves that are unchanged and still in the same containers. */
 function sameLeaves(old: Node, next: Node): Difference {
   if (isLeaf(old) || isLeaf(next)) return { start: 0, end: 0 }
   const { start, end } = sameEnds(old.children, next.children)
@@ -25,7 +25,7 @@ export function changedSpan(layout: Layout, next: Node): Span {
   recount(layout.doc, next)
   const same = sameLeaves(layout.doc, next)
   let [first, end] = [same.start, layout.leafCount - same.end]
-  // What is written behind a filler, such as an empty cell, would otherwise take its place.
+  // Include preceding fillers, such as empty cells, or content written after them would take their place.
   if (first === end || layout.startOf(first) === FILLER) while (layout.startOf(first - 1) === FILLER) first -= 1
   while (isInsideBlock(layout, first)) first -= 1
   while (isInsideBlock(layout, end)) end += 1
@@ -38,7 +38,7 @@ function isInsideBlock(layout: Layout, leaf: number): boolean {
   return layout.startOf(next) > 0
 }
 
-/** The leaves of a span in the former document, or what they have become in another, with a stored block on each side. */
+/** Returns the leaves of `doc` that correspond to a span of the old layout, plus one stored block on each side. */
 export function windowOf(layout: Layout, { first, end }: Span, doc: Node): Window {
   const added = countLeaves(doc) - layout.leafCount
   const previous = layout.blocksBefore(first) - 1
