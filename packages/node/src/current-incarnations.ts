@@ -1,6 +1,6 @@
 /**
- * Which incarnation of a document is the current one. Incarnations are numbered from 1, each following the deletion of the one before. Nodes that
- * create a document while they are cut off from each other therefore begin the same incarnation, and their changes are merged.
+ * Tracks the current incarnation of each document. Incarnations are numbered from 1, and each follows the deletion of
+ * the previous one. Partitioned nodes that create the same document thus share an incarnation, and their changes merge.
  */
 import type { IncarnationKey } from '@joinery/sync/replication'
 import { NodeError } from './errors.ts'
@@ -26,14 +26,14 @@ function isWellFormed(text: string): boolean {
 interface Last {
   readonly number: number
   hasEnded: boolean
-  /** Later incarnations and whether they are deleted, until all between are known. A peer must not be able to use up the numbers. */
+  /** Later incarnations and their deleted flag, held until there is no gap, so a peer cannot exhaust the numbers. */
   readonly later: Map<number, boolean>
 }
 
 export class CurrentIncarnations {
   readonly #last = new Map<string, Last>()
 
-  /** Adds an incarnation. Those with other names than numbers are replicated, but never shown. */
+  /** Adds an incarnation. Incarnations with non-numeric names are replicated but never visible. */
   add({ document, incarnation }: IncarnationKey, hasEnded: boolean): void {
     if (!ordinal.test(incarnation)) return
     const number = Number(incarnation)

@@ -1,4 +1,4 @@
-/** The names of the stored states of a node's documents. Not members of the node, whose type programs may have implemented. */
+/** Looks up ids of stored document states. Not part of `JoineryNode`, which applications may have implemented. */
 import type { JoineryNode } from './types.ts'
 
 type StateOf = (document: string) => string | undefined
@@ -10,8 +10,8 @@ export function registerDurableStates(node: JoineryNode, stateOf: StateOf): void
 }
 
 /**
- * The name of what the store has of a document, without loading it: equal states have equal names, also after a restart. Undefined while some
- * of the document is not durable, and if there is none.
+ * Returns an id for the stored state of a document without loading it. Equal states have equal ids, even after a
+ * restart. Returns undefined if the document does not exist or has changes that are not durable yet.
  */
 export function durableStateOf(node: JoineryNode, document: string): string | undefined {
   return states.get(node)?.(document)

@@ -5,9 +5,9 @@ import { type IncarnationStore, isUnreadable } from './incarnation-store.ts'
 import type { NodeActor } from './node-actor.ts'
 import type { NodeObserver } from './observer.ts'
 
-/** A failed read is repeated after this time. */
+/** Delay before a failed read is retried. */
 const LOAD_AGAIN_MS = 500
-/** After so many reads that failed with `STORE_IO` the content counts as lost. */
+/** Number of reads failing with `STORE_IO` after which the content is considered lost. */
 const LOST_READS = 5
 
 export interface EngineLoopOptions {
@@ -19,7 +19,7 @@ export interface EngineLoopOptions {
   readonly send: (to: string, bytes: Uint8Array) => void
   /** Called for each output before it is performed. */
   readonly onOutput: (output: Output) => void
-  /** Called with the reason for a failed write, which is repeated. */
+  /** Called with the error of a failed write. The write is retried. */
   readonly onWriteFailed: (error: unknown) => void
 }
 
@@ -35,7 +35,7 @@ export class EngineLoop {
     this.#options = options
   }
 
-  /** The engine calls code that may call this again. Such inputs are queued. */
+  /** Passes an input to the engine. Inputs from reentrant calls are queued. */
   take(input: Input): void {
     this.#inputs.push(input)
     if (this.#isHandling) return
@@ -95,7 +95,7 @@ export class EngineLoop {
     const { store, actor, observer, scheduler } = this.#options
     const fromMs = scheduler.nowMs()
     try {
-      // Changes must not become durable under an actor that a restart would not know.
+      // Store the actor first, so that a restart never finds changes written under an unknown actor.
       await actor.durable()
       await store.write(write)
     } catch (error) {
@@ -108,14 +108,14 @@ export class EngineLoop {
     this.take({ type: 'stored', write: write.write })
   }
 
-  /** A failure may pass. Content that counts as lost is fetched from peers, and costs the node its actor. */
+  /** Retries a read: the failure may be transient, and giving up means a fetch from peers and a new actor. */
   #loadAgain(incarnation: IncarnationKey, lost: number): void {
     this.#options.scheduler.after(LOAD_AGAIN_MS, () => {
       if (!this.#isStopped) this.#begin(this.#load(incarnation, lost))
     })
   }
 
-  /** @param lost reads that failed with `STORE_IO`. */
+  /** @param lost number of reads that have failed with `STORE_IO` so far. */
   async #load(incarnation: IncarnationKey, lost = 0): Promise<void> {
     const { store, observer } = this.#options
     let parts: Uint8Array[]

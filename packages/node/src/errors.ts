@@ -8,13 +8,13 @@ export type NodeErrorCode =
   | 'NODE_DOCUMENT_MISSING'
   /** The store can have several owners, and a node needs one of its own: use SQLite, LevelDB or memory. */
   | 'NODE_STORE_SHARED'
-  /** The changes in the store are signed and the node does not sign, or the other way round. A cluster cannot change this later. */
+  /** The store has signed changes but the node does not sign, or vice versa. A cluster cannot switch modes. */
   | 'NODE_STORE_SIGNING'
   /** No other node confirmed the change in time. It is stored here, and is sent again until another node has it. */
   | 'NODE_NOT_REPLICATED'
-  /** No other node got all the content of this one in time, so it has not left. Otherwise content could be lost with its disk. */
+  /** No peer received all of this node's data in time. The node stays in the cluster to avoid data loss. */
   | 'NODE_NOT_HANDED_OVER'
-  /** The presence of the node is too large. The previous one stays. */
+  /** The presence state is too large. The previous state remains in effect. */
   | 'NODE_PRESENCE_TOO_LARGE'
   /** No node answers on the control socket. */
   | 'NODE_NOT_RUNNING'
@@ -33,7 +33,7 @@ export class NodeError extends Error {
   }
 }
 
-/** An error of a running node, received over its control socket. The code is one of the node, its engine, its transports or operations. */
+/** An error received from a node's control socket, with a node, engine, transport or operation error code. */
 export class NodeRefusal extends Error {
   override readonly name = 'NodeRefusal'
   readonly code: string

@@ -1,14 +1,14 @@
 /**
- * Before a node leaves for good, another node must have all its content, because its disk may be gone a moment later. So it refuses further
- * local writes, and compares with its peers until one of them confirms a digest that this node has had since then. Nodes that leave together
- * must not rely on each other, so a leaving node confirms nothing itself.
+ * Before a node leaves permanently, another node must have all its data, because its disk may be discarded. The node
+ * refuses further local writes and compares digests with its peers until one confirms a digest sent since then. A
+ * leaving node confirms no digests itself, so that nodes leaving together do not rely on each other.
  */
 import type { Scheduler } from '@joinery/sync'
 import { hashText, type Message, MessageCodec } from '@joinery/sync/replication'
 import { nodeCompression } from '@joinery/transport/deflate'
 import { NodeError } from './errors.ts'
 
-/** What a peer lacked has come to it by then, unless it is much. */
+/** Interval between comparisons. Usually long enough for a peer to receive the changes it was missing. */
 const COMPARE_AGAIN_MS = 1_000
 
 export interface HandOverOptions {
@@ -20,12 +20,12 @@ export interface HandOverOptions {
 export class HandOver {
   readonly #options: HandOverOptions
   readonly #codec = new MessageCodec(nodeCompression)
-  /** The digests that peers were sent. */
+  /** The digests sent to peers. */
   readonly #digests = new Set<string>()
   #cancelNext: () => void = () => {}
   #resolve: () => void = () => {}
   #reject: (error: NodeError) => void = () => {}
-  /** Throws `NODE_NOT_HANDED_OVER`, `NODE_STOPPED`. */
+  /** Resolves when a peer has all data. Rejects with `NODE_NOT_HANDED_OVER` or `NODE_STOPPED`. */
   readonly done: Promise<void>
 
   constructor(options: HandOverOptions) {
@@ -49,13 +49,13 @@ export class HandOver {
     this.#cancelNext = scheduler.after(COMPARE_AGAIN_MS, () => this.#compare())
   }
 
-  /** Looks at a message from a peer. The engine receives it, too. */
+  /** Inspects an incoming message for a digest confirmation. The engine also receives the message. */
   heard(bytes: Uint8Array): void {
     const message = this.#decode(bytes)
     if (message?.kind === 'equal' && this.#digests.has(hashText(message.root))) this.#resolve()
   }
 
-  /** Looks at a message that the engine is about to send. Returns whether it may. */
+  /** Inspects an outgoing message of the engine and returns whether it may be sent. */
   maySend(bytes: Uint8Array): boolean {
     const message = this.#decode(bytes)
     if (message?.kind === 'digest') this.#digests.add(hashText(message.root))

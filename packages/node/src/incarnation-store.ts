@@ -1,7 +1,7 @@
 /**
- * Keeps incarnations in a store. Each is a document of the store, named by document and incarnation, because a deleted incarnation and the next
- * one exist at the same time. Its parts are the snapshot, if there is one, and the log after it. The summary for the next start of the engine
- * stands beside the part that was written last.
+ * Persists incarnations. Each is a separate store document, keyed by document name and incarnation, because a deleted
+ * incarnation coexists with its successor. Its parts are the snapshot, if any, and the log after it. The summary that
+ * the engine needs at startup is stored with the last part written.
  */
 import {
   blocksOf,
@@ -20,7 +20,7 @@ import { NodeError } from './errors.ts'
 import type { NodeLimits } from './limits.ts'
 
 const TENANT = 'node'
-/** Separates the parts of a name. No name of a document contains it. */
+/** Separates document name and incarnation in a store key. Document names cannot contain it. */
 const BETWEEN = '\n'
 
 type StoreLimits = Pick<NodeLimits, 'startReadsMax' | 'startPageLivesMax' | 'readEntriesMax'>
@@ -41,7 +41,7 @@ export class IncarnationStore {
   /** All incarnations in the store, without their content. */
   async incarnations(): Promise<StoredIncarnation[]> {
     const incarnations: StoredIncarnation[] = []
-    // Listed as living: loading one fails, and the engine then fetches it from other nodes.
+    // Damaged records are listed as not deleted. Loading one fails, and the engine then fetches it from peers.
     const damaged = new Set<string>()
     const onDamaged = ({ record }: DamagedRecordError): void => void damaged.add(record.id)
     let cursor: string | undefined
@@ -70,7 +70,7 @@ export class IncarnationStore {
     return last?.attributes
   }
 
-  /** The parts in order; none if the store does not have the incarnation. */
+  /** Returns the snapshot and log entries in order, or an empty array if the incarnation is not stored. */
   async load(incarnation: IncarnationKey): Promise<Uint8Array[]> {
     const key = keyOf(incarnation)
     const head = await this.#store.head(key)
@@ -85,12 +85,12 @@ export class IncarnationStore {
     return blocksOf(content)
   }
 
-  /** Resolves when it is durable. */
+  /** Resolves when the write is durable. */
   async write(write: IncarnationWrite): Promise<void> {
     const key = keyOf(write)
     const head = await this.#store.head(key).catch((error: unknown) => {
       if (write.kind === 'append' || !(error instanceof DamagedRecordError)) throw error
-      // The write has all that the incarnation needs, and replaces it as it would a deleted one.
+      // The write holds the complete incarnation, so treat the damaged record as deleted and replace it.
       return neverHere(key, write.incarnation)
     })
     if (write.kind === 'append') await this.#append(key, head, write)
@@ -135,12 +135,12 @@ function unreadable(error: unknown): undefined {
   if (!isUnreadable(error)) throw error
 }
 
-/** Whether the medium has lost the content. Other failures of a store may pass. */
+/** Returns whether the error indicates data loss. Other store errors may be transient. */
 export function isUnreadable(error: unknown): boolean {
   return error instanceof DamagedRecordError || (error instanceof StoreError && error.code === 'STORE_IO')
 }
 
-/** For an incarnation that is deleted before it was ever here: as if it had been begun and deleted, which takes two versions. */
+/** Returns a head for a deleted incarnation that was never stored here. Creation and deletion make version 2. */
 function neverHere(key: DocumentKey, incarnation: string): DocumentHead {
   return { key, version: 2, incarnation, deleted: true, attributes: '', snapshotVersion: 0, compactedVersion: 2 }
 }

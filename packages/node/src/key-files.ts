@@ -1,4 +1,4 @@
-/** Keys, secrets and lists of keys as files. What is secret is for the eyes of its owner alone, or is not used. */
+/** Reads and writes key, secret and allow-list files. Secrets that other users can access are refused. */
 import { type BigIntStats, readFileSync, statSync, writeFileSync } from 'node:fs'
 import {
   type AllowList,
@@ -12,36 +12,36 @@ import { NodeError } from './errors.ts'
 import { keyFileBytesMax } from './limits.ts'
 import { decodeText, EncodingError, secretText } from './text-file.ts'
 
-/** Group and others, any right. */
+/** Mask of all permission bits for group and others. */
 const OTHERS = 0o077n
 const OWNER_ONLY = 0o600
 const SECRET_BYTES = 32
 
-/** Writes a new key. A file that is there is never written over. Throws `NODE_KEY_FILE`. */
+/** Writes a new key file. Never overwrites an existing file. Throws `NODE_KEY_FILE`. */
 export function writeIdentity(path: string, identity: NodeIdentity): void {
   writeNew(path, identityPem(identity))
 }
 
-/** Writes a new secret. A file that is there is never written over. Throws `NODE_KEY_FILE`. */
+/** Writes a new secret file. Never overwrites an existing file. Throws `NODE_KEY_FILE`. */
 export function writeSecret(path: string, randomBytes: (count: number) => Uint8Array): void {
   writeNew(path, `${Buffer.from(randomBytes(SECRET_BYTES)).toString('base64url')}\n`)
 }
 
-/** Throws `NODE_KEY_FILE`, also where others than the owner may read the file. */
+/** Reads a key file. Throws `NODE_KEY_FILE` if it is unreadable, invalid or accessible to other users. */
 export function readIdentityFile(path: string): NodeIdentity {
   const bytes = readSecretBytes(path)
   return speaking(path, () => readIdentity(decodeText(bytes).replaceAll(/\r\n?/g, '\n')))
 }
 
-/** The bytes of a secret, as they stand in the file without the end of its line. Throws `NODE_KEY_FILE`. */
+/** Reads a secret file and returns its content without surrounding whitespace. Throws `NODE_KEY_FILE`. */
 export function readSecretFile(path: string): Uint8Array {
   const bytes = readSecretBytes(path)
   return Buffer.from(speaking(path, () => secretText(bytes)).trim(), 'utf8')
 }
 
 /**
- * A list of nodes that may change while it is used: it is read again when its file is another one. A list that cannot be read leaves
- * the one before in force, and `onWarning` is told. Throws `NODE_KEY_FILE` where it cannot be read the first time.
+ * Returns a getter for an allow list that is reloaded whenever its file changes. If a reload fails, the previous list
+ * stays in effect and `onWarning` is called. Throws `NODE_KEY_FILE` if the first read fails.
  */
 export function allowListFile(path: string, onWarning: (error: NodeError) => void): () => AllowList {
   let seen = stamp(path)
@@ -60,7 +60,7 @@ export function allowListFile(path: string, onWarning: (error: NodeError) => voi
   }
 }
 
-/** Another one whenever the file is; empty while it cannot be looked at. Why not is told by who reads it then, once. */
+/** Returns a string that changes whenever the file does, or an empty string if `stat` fails. */
 function stamp(path: string): string {
   try {
     const { ino, size, mtimeNs } = stats(path)
@@ -82,12 +82,12 @@ function readSecretBytes(path: string): Buffer {
   return readBytes(path)
 }
 
-/** Comments may be in any encoding: they say nothing. */
+/** Decodes an allow list, tolerating any encoding inside comments. */
 function listText(bytes: Buffer): string {
   try {
     return decodeText(bytes)
   } catch {
-    // Tried again without the comments. If the rest is invalid too, that is thrown.
+    // Retry without the comments. This throws if the rest is also invalid.
     return decodeText(Buffer.from(bytes.toString('latin1').replaceAll(/#.*/g, ''), 'latin1'))
   }
 }
@@ -103,7 +103,7 @@ function writeNew(path: string, text: string): void {
   speaking(path, () => writeFileSync(path, text, { flag: 'wx', mode: OWNER_ONLY, flush: true }))
 }
 
-/** Says which file it is about. */
+/** Calls `run` and rethrows file and parse errors as `NODE_KEY_FILE`, prefixed with the path. */
 function speaking<T>(path: string, run: () => T): T {
   try {
     return run()

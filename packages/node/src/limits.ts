@@ -1,4 +1,4 @@
-/** Limits of a node: name with its unit last, default, reason. Its engine and its transports have limits of their own. */
+/** Default limits of a node. The engine and the transports have their own limits. */
 export const nodeLimits = {
   /** Summaries of documents that are read in parallel when the node starts. */
   startReadsMax: 16,
@@ -6,13 +6,13 @@ export const nodeLimits = {
   startPageLivesMax: 1_000,
   /** Log entries of a document that are read at a time. */
   readEntriesMax: 1_000,
-  /** Callers that wait for the confirmation of a change by another node. Beyond it further ones are refused. */
+  /** Callers that may wait at once for another node to confirm a change. Further callers are rejected. */
   replicationWaitersMax: 10_000,
   /** How long a caller waits for the confirmation of a change by another node. */
   replicationMsMax: 10_000,
   /** Log lines per second about other nodes, so that a node that is refused again and again cannot fill the disk. */
   logLinesPerSecondMax: 10,
-  /** The same in one burst. */
+  /** Log lines about other nodes allowed in one burst. */
   logLinesBurstMax: 100,
   /** How long a stopping node waits for its pending writes. */
   stopMsMax: 10_000,
@@ -22,8 +22,8 @@ export const nodeLimits = {
 
 export type NodeLimits = { readonly [Name in keyof typeof nodeLimits]: number }
 
-/** A key, a secret or a list of keys, as a file. */
+/** Maximum size of a key, secret or allow-list file. */
 export const keyFileBytesMax = 1_048_576
 
-/** The name of a document, in UTF-8. */
+/** Maximum length of a document name in UTF-8 bytes. */
 export const documentNameBytesMax = 256

@@ -1,18 +1,18 @@
 /**
- * The actor of a node. It is stored, and used as long as the store cannot have lost anything. A restored, copied or rolled back store gets a new
- * actor, because merging cannot repair a dot that was used twice. The same happens if the engine learns from peers that changes of this actor are
- * missing here.
+ * The actor of a node. It is persisted and reused as long as the store cannot have lost data. A restored, copied or
+ * rolled back store gets a new actor, because merging cannot repair a dot that was used twice. The same happens if
+ * peers turn out to have changes by this actor that are missing here.
  *
- * If the medium lost a single document, only that document gets a new actor, because credits of bounded counters belong to an actor.
+ * If a single document is lost, only that document gets a new actor, because bounded-counter credits are per actor.
  */
 import { type Actor, type ActorId, actorId, type HybridClock, parseActorId, replicaId, replicaOf } from '@joinery/core'
 import { boundValue, ownValuePrefix, requireFinished, type Store, setBoundValue } from '@joinery/sync'
 import type { ActorChoice } from '@joinery/sync/replication'
 
 const VALUE = `${ownValuePrefix}node/actor`
-/** The actors of repaired documents, with the actor of all others at that time. */
+/** Store key for the actors of repaired documents, saved together with the node's main actor. */
 const REPAIRED = `${ownValuePrefix}node/repaired`
-/** Documents with an actor of their own. A node that loses more gets a new actor for all documents. */
+/** Maximum number of documents with their own actor. Beyond it, the node gets a new actor for all documents. */
 const REPAIRED_MAX = 100
 const EPOCH_BYTES = 12
 
@@ -33,11 +33,11 @@ export class NodeActor {
   #id: ActorId
   #durable: Promise<void> = Promise.resolve()
   #isDurable = true
-  /** Counts the changes to store. */
+  /** Incremented whenever the actors change and need to be stored. */
   #revision = 0
-  /** It was created since the start, so no peer can know more of its changes than this node. */
+  /** Whether the actor was created since startup, so no peer can have more of its changes than this node. */
   #isFresh = false
-  /** Incarnations that were opened with it. */
+  /** Incarnations that were opened with the current actor. */
   readonly #used = new Set<string>()
   readonly #repaired = new Map<string, ActorId>()
 
@@ -61,7 +61,7 @@ export class NodeActor {
     return actor
   }
 
-  /** Ignores what was stored beside another actor: it belongs to an earlier copy of the store. */
+  /** Loads the actors of repaired documents, unless they were saved with another main actor (an older store copy). */
   async #recall(): Promise<void> {
     const kept = await this.#options.store.value(REPAIRED)
     if (kept === undefined) return
@@ -70,7 +70,7 @@ export class NodeActor {
     for (const [incarnation, id] of Object.entries(incarnations)) this.#repaired.set(incarnation, parseActorId(id))
   }
 
-  /** The actor that was created last. It changes when the node has lost something. */
+  /** The most recently created actor. Changes whenever the node has lost data. */
   get latest(): ActorId {
     return [...this.#repaired.values()].at(-1) ?? this.#id
   }
@@ -80,8 +80,8 @@ export class NodeActor {
   }
 
   /**
-   * The actor to open an incarnation with; `new` if changes of the present one were lost. After a restored disk one new actor is enough for all
-   * documents.
+   * Returns the actor to open an incarnation with. `choice` is `new` if changes by the current actor were lost. After a
+   * disk restore, one new actor is enough for all documents.
    */
   forIncarnation(incarnation: string, choice: ActorChoice): Actor {
     const isUsed = !this.#isFresh || this.#used.has(incarnation) || this.#repaired.has(incarnation)
@@ -90,10 +90,10 @@ export class NodeActor {
     return this.ofIncarnation(incarnation)
   }
 
-  /** The actor for a document that the medium lost, perhaps as the only one. */
+  /** Returns a new actor for a single document whose stored content was lost. */
   forRepair(incarnation: string): Actor {
     if (this.#repaired.size >= REPAIRED_MAX) return this.forIncarnation(incarnation, 'new')
-    // The latest one stands last.
+    // Delete first so that the newest entry is last in the map.
     this.#repaired.delete(incarnation)
     this.#repaired.set(incarnation, newId(this.#options))
     this.#keepSoon()

@@ -32,7 +32,7 @@ export class NodeDocuments {
     return incarnation
   }
 
-  /** A peer may have deleted the incarnation found first, while its tombstone is not stored yet. */
+  /** Calls `find`, skipping incarnations that a peer has deleted but whose tombstone is not stored yet. */
   #undeleted<K extends IncarnationKey | undefined>(document: string, find: () => K): K {
     const incarnation = find()
     if (incarnation === undefined || this.#engine()?.stateOf(incarnation) !== 'ended') return incarnation
@@ -54,12 +54,12 @@ export class NodeDocuments {
     return doc
   }
 
-  /** The engine has the content or the deletion of a document stored. */
+  /** Called when the engine issues a write of a document's content or tombstone. */
   written(write: IncarnationWrite): void {
     const { document, kind } = write
     this.incarnations.add(write, kind === 'end')
     if (kind !== 'end') return
-    // The next incarnation may be here already, begun by a peer.
+    // A peer may already have created the next incarnation.
     const incarnation = this.incarnations.current(document)
     const next = incarnation && this.#engine()?.document(incarnation)
     if (next === undefined) this.#watched.reset(document)

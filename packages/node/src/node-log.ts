@@ -1,4 +1,4 @@
-/** What a node does, as lines of a log. Others decide how often something is to be told, so such lines have a bound. */
+/** Logs node activity. Logging is rate-limited because peers control how often these events occur. */
 import { type Scheduler, StoreError, TokenBucket } from '@joinery/sync'
 import type { Output } from '@joinery/sync/replication'
 import type { Logger } from 'pino'
@@ -13,7 +13,7 @@ export interface NodeLogOptions {
 
 type Level = 'info' | 'warn' | 'error'
 
-/** An observer that writes to a log. Names of nodes and documents, codes and counts; nothing of what users wrote. */
+/** Creates an observer that logs node names, document names, codes and counts, but never user content. */
 export function nodeLog({ logger, scheduler, limits }: NodeLogOptions): NodeObserver {
   const { logLinesPerSecondMax, logLinesBurstMax } = { ...nodeLimits, ...limits }
   const bucket = new TokenBucket(logLinesPerSecondMax, logLinesBurstMax, scheduler.nowMs())
@@ -35,7 +35,7 @@ export function nodeLog({ logger, scheduler, limits }: NodeLogOptions): NodeObse
   }
 }
 
-/** Only the messages of `StoreError` are known not to quote what users wrote. */
+/** Returns log fields for an error. Only `StoreError` messages are known to be free of user content. */
 function described(error: unknown): object {
   const { code, name } = Object(error) as { readonly code?: unknown; readonly name?: unknown }
   return error instanceof StoreError ? { code, detail: error.message } : { code, type: name }
@@ -85,7 +85,7 @@ function sayOutput(output: Output, say: (level: Level, members: object, message:
   }
 }
 
-/** Several observers as one. */
+/** Combines several observers into one. */
 export function observers(all: readonly NodeObserver[]): NodeObserver {
   return {
     connected: (peer) => each((one) => one.connected?.(peer)),

@@ -41,7 +41,7 @@ import type {
 } from './types.ts'
 import type { DocumentListener } from './watched-documents.ts'
 
-/** Opens the transports and begins. Throws `TransportError`, `StoreError`, `NODE_STORE_SHARED`, `NODE_STORE_SIGNING`. */
+/** Starts a node. Throws `TransportError`, `StoreError`, `NODE_STORE_SHARED` or `NODE_STORE_SIGNING`. */
 export async function startNode(options: NodeOptions): Promise<JoineryNode> {
   const node = new RunningNode(options)
   await node.start()
@@ -67,7 +67,7 @@ class RunningNode implements JoineryNode {
   isIsolated = false
   storeLost: StoreError | undefined
   #handOver: HandOver | undefined
-  /** It is leaving for good. New local changes might be lost with its disk. */
+  /** Whether the node is leaving permanently. Local writes are refused because they could be lost with its disk. */
   #isLeaving = false
   /** Peer addresses may have changed since the transports were last updated. */
   #hasNewAddresses = false
@@ -91,7 +91,7 @@ class RunningNode implements JoineryNode {
     const incarnations = await this.#store.incarnations()
     requireSigning(incarnations, signing !== undefined)
     for (const incarnation of incarnations) this.#documents.incarnations.add(incarnation, incarnation.ended)
-    // Peers may connect before the engine exists, and are passed to it later. Messages that arrive so early are lost, as any message may be.
+    // Queue peers that connect before the engine exists. Their early messages are dropped; the protocol allows that.
     const early: TransportPeer[] = []
     this.#address = await this.#transports.open({
       message: (from, bytes) => {
@@ -127,7 +127,7 @@ class RunningNode implements JoineryNode {
       store: this.#store,
       send: (to, bytes) => this.#send(engine, to, bytes),
       onOutput: (output) => this.#onOutput(output),
-      // The engine repeats the write until there is room. Callers do not have to wait so long.
+      // The engine retries the write until there is disk space, so reject callers instead of keeping them waiting.
       onWriteFailed: (error) => {
         if (error instanceof StoreError && error.code === 'STORE_FULL') this.#outcomes.refuseWrites(refusalOf(error))
       },
@@ -300,7 +300,7 @@ class RunningNode implements JoineryNode {
     this.#presenceListeners.clear()
   }
 
-  /** A store that hangs must not keep the process running for ever. */
+  /** Waits for `work` for at most `stopMsMax`, so that a hung store cannot keep the process alive. */
   #inTime(work: Promise<void>): Promise<void> {
     const { scheduler } = this.#options
     return new Promise((resolve, reject) => {
@@ -318,7 +318,7 @@ class RunningNode implements JoineryNode {
     return await outcome
   }
 
-  /** The store is lost. For the other nodes this looks like a crash. */
+  /** Stops the engine after the store was lost. To other nodes this looks like a crash. */
   #lose(reason: StoreError): void {
     this.storeLost = reason
     void this.#running?.loop.stop()
@@ -374,7 +374,7 @@ function refusalOf(cause: StoreError): ReplicationError {
   return new ReplicationError('REPLICATION_STORE', why, { cause })
 }
 
-/** As even as a remainder of 48 random bits is. */
+/** Returns a random integer below `bound`: 48 random bits modulo `bound`, so slightly biased. */
 function randomBelow(bound: number, randomBytes: (count: number) => Uint8Array): number {
   return Buffer.from(randomBytes(6)).readUIntBE(0, 6) % bound
 }

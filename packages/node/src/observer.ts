@@ -3,15 +3,15 @@ import type { Output } from '@joinery/sync/replication'
 import type { RefusedEnd, TransportPeer, TransportRefusal } from '@joinery/transport/nodes'
 
 export interface NodeObserver {
-  /** A connection to a peer stands. */
+  /** A connection to a peer was established. */
   connected?(peer: TransportPeer): void
   disconnected?(node: string): void
   /** A transport refused a connection, or could not make one. */
   refused?(code: TransportRefusal, who: RefusedEnd): void
   /** An output of the engine, before it is performed. */
   output?(output: Output): void
-  /** A write became durable after so many seconds. */
+  /** A write became durable. `seconds` is its duration. */
   stored?(seconds: number): void
-  /** A read or write of the store failed. It is repeated. */
+  /** A store read or write failed and will be retried. */
   storeFailed?(error: unknown, document?: string): void
 }

@@ -89,7 +89,7 @@ export class Outcomes {
     }
   }
 
-  /** The store accepts no writes for now. Reads go on. */
+  /** Rejects pending writes. Pending reads are not affected. */
   refuseWrites(error: Error): void {
     for (const [ticket, { reject, isWrite }] of this.#byTicket) {
       if (!isWrite) continue
@@ -98,13 +98,13 @@ export class Outcomes {
     }
   }
 
-  /** The store accepts nothing any more. */
+  /** Rejects all pending reads and writes. */
   refuseAll(error: Error): void {
     for (const { reject } of this.#byTicket.values()) reject(error)
     this.#byTicket.clear()
   }
 
-  /** The engine has stopped. */
+  /** Rejects all waiting callers after the engine has stopped. */
   stop(): void {
     const error = new NodeError('NODE_STOPPED', 'the node is stopping')
     this.refuseAll(error)

@@ -7,8 +7,8 @@ import { NodeError } from './errors.ts'
 export interface NodeSigning {
   readonly identity: NodeIdentity
   /**
-   * The keys whose signatures are valid, read for every signature. Keep the keys of nodes that may not connect any more: new nodes have to accept
-   * their old changes.
+   * Returns the keys whose signatures are valid; called for every signature. Keep the keys of removed nodes in the
+   * list, because new nodes must still accept their old changes.
    */
   readonly signers: () => AllowList
 }
@@ -55,7 +55,7 @@ function keyObject(key: NodePublicKey): KeyObject {
   return createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x }, format: 'jwk' })
 }
 
-/** Other nodes would refuse unsigned content, so a store with another kind of content than the cluster's is refused. */
+/** Throws `NODE_STORE_SIGNING` if the store does not match the signing mode, as peers would refuse its content. */
 export function requireSigning(incarnations: readonly StoredIncarnation[], isSigning: boolean): void {
   const isOther = ({ ended, summary }: StoredIncarnation): boolean =>
     !ended && summary !== undefined && summary !== '' && isSignedSummary(summary) !== isSigning

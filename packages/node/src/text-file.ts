@@ -1,14 +1,14 @@
-/** Text as editors, shells and spreadsheets save it: UTF-8 or UTF-16, with a byte order mark or without one. */
+/** Decodes text files in UTF-8 or UTF-16, with or without a byte order mark. */
 import { isUtf8 } from 'node:buffer'
 
 const LINE_FEED = 0x0a
 
-/** The bytes are no text in an encoding that can be told apart from others. */
+/** The bytes are not valid UTF-8 or UTF-16. */
 export class EncodingError extends Error {
   override readonly name = 'EncodingError'
 }
 
-/** Throws `EncodingError`, which names the place. */
+/** Decodes UTF-8 or UTF-16. Throws `EncodingError`, with the line and column for invalid UTF-8. */
 export function decodeText(bytes: Uint8Array): string {
   const encoding = utf16Of(bytes)
   if (encoding !== undefined) return decodeUtf16(bytes, encoding)
@@ -17,8 +17,8 @@ export function decodeText(bytes: Uint8Array): string {
 }
 
 /**
- * The text of a secret or a certificate. Who made a secret of random bytes has always had them read as UTF-8, and others must go on to
- * agree: only what says itself that it is UTF-16 is read so. Throws `EncodingError` where that is not so.
+ * Decodes a secret or certificate. Secrets of random bytes must keep decoding as UTF-8 for compatibility, so UTF-16 is
+ * only recognized by its byte order mark. Throws `EncodingError` for invalid UTF-16.
  */
 export function secretText(bytes: Buffer): string {
   const [first, second] = bytes
@@ -26,7 +26,7 @@ export function secretText(bytes: Buffer): string {
   return isUtf16 ? decodeText(bytes) : bytes.toString('utf8').replace(/^\ufeff/, '')
 }
 
-/** PowerShell writes UTF-16 with a mark. Without one it shows by its zeros: in other text there are none. */
+/** Detects UTF-16 by its byte order mark (as PowerShell writes it) or by a zero byte in the first character. */
 function utf16Of([first, second]: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le'
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== undefined && second !== 0)) return 'utf-16be'
@@ -41,7 +41,7 @@ function decodeUtf16(bytes: Uint8Array, encoding: string): string {
   }
 }
 
-/** Where a text stops being UTF-8. Other encodings cannot be told from each other, so none is guessed. */
+/** Describes the position of the first invalid UTF-8 byte. Other encodings cannot be detected reliably. */
 function misfit(bytes: Uint8Array): string {
   let from = 0
   for (let line = 1; ; line += 1) {

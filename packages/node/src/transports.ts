@@ -18,7 +18,7 @@ export class Transports {
     this.#transports = transports
   }
 
-  /** Resolves to the addresses of this node, for other nodes. If one transport fails to open, all are closed. */
+  /** Opens all transports and returns the addresses to advertise. If one fails to open, all are closed. */
   async open(events: NodeTransportEvents): Promise<string> {
     try {
       const addresses = await Promise.all(this.#transports.map((transport) => transport.open(events)))
@@ -76,7 +76,7 @@ export class Transports {
   }
 }
 
-/** Leaves out addresses that do not fit, because peers would refuse all news of this node. */
+/** Appends an address unless the list would get too long, which would make peers refuse this node's updates. */
 function withAddress(addresses: string, address: string): string {
   const all = addresses === '' ? address : `${addresses}${BETWEEN}${address}`
   return Buffer.byteLength(all) <= memberAddressBytesMax ? all : addresses

@@ -11,20 +11,20 @@ import type { DocumentListener } from './watched-documents.ts'
 export interface NodeOptions {
   /** Name of the node, unique in its cluster: 1 to 128 bytes. */
   readonly node: string
-  /** Nodes of one region prefer each other. */
+  /** Region name. Nodes prefer peers in their own region. */
   readonly region: string
   /** Used by this node alone. It stays open when the node stops. */
   readonly store: Store
-  /** Not yet open. At least one, or the node is alone. */
+  /** Unopened transports. Without any, the node runs standalone. */
   readonly transports: readonly NodeTransport[]
-  /** 16 secret bytes that all nodes of the cluster share: `clusterKeys` makes them. */
+  /** A 16-byte secret shared by all nodes of the cluster. Derive it with `clusterKeys`. */
   readonly digestKey: Uint8Array
   /** Milliseconds since 1970. */
   readonly wallMs: () => number
-  /** With a clock that is never set back. */
+  /** Must use a monotonic clock. */
   readonly scheduler: Scheduler
   readonly randomBytes: (count: number) => Uint8Array
-  /** Changes are signed, on all nodes of the cluster: see docs/guides/nodes.md. */
+  /** Enables signed changes. All nodes of the cluster must then sign: see docs/guides/nodes.md. */
   readonly signing?: NodeSigning
   readonly observer?: NodeObserver
   readonly limits?: Partial<NodeLimits>
@@ -33,9 +33,9 @@ export interface NodeOptions {
 
 export interface EditOptions {
   /**
-   * - `stored` (default): resolves when the change is durable here.
-   * - `replicated`: resolves when it is durable on another node, too. Throws `NODE_NOT_REPLICATED` if that takes too long. The change
-   *   stays all the same.
+   * - `stored` (default): resolves when the change is durable on this node.
+   * - `replicated`: resolves when it is also durable on another node. Rejects with `NODE_NOT_REPLICATED` on timeout;
+   *   the change is not rolled back.
    */
   readonly acknowledge?: 'stored' | 'replicated'
 }
@@ -51,9 +51,9 @@ export interface DocumentNews {
 export interface NodeStatus {
   readonly node: string
   readonly region: string
-  /** The addresses for other nodes, separated by spaces. */
+  /** The addresses advertised to other nodes, separated by spaces. */
   readonly address: string
-  /** Changes when the node has lost content. */
+  /** The node's latest actor id. Changes whenever the node has lost data. */
   readonly actor: string
   readonly storeId: string
   readonly peers: readonly TransportPeer[]
@@ -61,83 +61,86 @@ export interface NodeStatus {
   readonly members: readonly MemberNews[]
   readonly replication: EngineStatus
   readonly isSigned: boolean
-  /** Actors that wrote two histories, the last ones found. */
+  /** The most recently detected forks: actors that wrote two different histories. */
   readonly forks: readonly Fork[]
   readonly transport: NodeTransportFigures
 }
 
 export interface JoineryNode {
   /**
-   * Keeps a connection to the node at this address, and finds the others through it. Returns a function that ends this; an open connection
-   * then stays as long as it is used. Throws `TRANSPORT_ADDRESS`.
+   * Stays connected to the node at this address and discovers other nodes through it. Returns a function that stops
+   * reconnecting; an open connection remains while it is in use. Throws `TRANSPORT_ADDRESS`.
    */
   join(address: string): () => void
-  /** A change notification from another gossip: a node has something new, so the two compare soon. Unknown nodes are ignored. */
+  /** Schedules a comparison with a node that external gossip says has new data. Unknown nodes are ignored. */
   doorbell(node: string): void
-  /** For drills: the node neither sends nor receives messages, as if it were cut off. Local reads and writes go on. */
+  /** Simulates a network partition: no messages are sent or received. Local reads and writes still work. */
   isIsolated: boolean
   /**
-   * Set when the store accepts nothing more until it is opened again. From then on the node neither sends nor receives messages, and refuses all
-   * calls with `REPLICATION_STORE`. Start it again.
+   * Set when the store is unusable until reopened. The node then neither sends nor receives messages, and rejects all
+   * calls with `REPLICATION_STORE`. Restart the node to recover.
    */
   readonly storeLost: StoreError | undefined
-  /** Set while the disk is full. Edits are refused with `REPLICATION_STORE`, and reads go on. */
+  /** Set while the disk is full. Edits are rejected with `REPLICATION_STORE`; reads still work. */
   readonly storeFull?: StoreError | undefined
   /**
-   * Changes a document, or begins it. `write` is called once, with the current document. If it throws, nothing is changed, and the error is
-   * passed on. Resolves to the headers of the changes, none if `write` changed nothing.
+   * Changes a document, creating it if necessary. `write` is called once with the current document; if it throws,
+   * nothing changes and the promise rejects. Resolves to the change headers (empty if `write` changed nothing).
    */
   edit(document: string, write: (doc: Doc) => void, options?: EditOptions): Promise<readonly ChangeHeader[]>
   /**
-   * Admits changes or snapshots that others made. The caller checks limits and permissions. Resolves when their content is durable, even if all of
-   * it was known. Changes whose dependencies are missing wait in memory. Throws `REPLICATION_MALFORMED`.
+   * Applies changes or snapshots made elsewhere; the caller must check limits and permissions. Resolves when they are
+   * durable, even if already known. Changes with missing dependencies wait in memory. Throws `REPLICATION_MALFORMED`.
    */
   submit(document: string, parts: readonly Uint8Array[]): Promise<void>
   /** Reads a document. Throws `NODE_DOCUMENT_MISSING`. */
   read<T>(document: string, look: (doc: Doc) => T): Promise<T>
   /**
-   * Deletes a document on all nodes. If another node has changed it before it hears of the deletion, the whole document comes back, unless changes
-   * are signed. Throws `NODE_DOCUMENT_MISSING`.
+   * Deletes a document on all nodes. A concurrent edit on another node restores the whole document, unless changes are
+   * signed. Throws `NODE_DOCUMENT_MISSING`.
    */
   delete(document: string): Promise<void>
   /** Names of all documents, ascending. */
   documents(): string[]
-  /** The actor as which this node writes to a document. Repaired documents have one of their own. */
+  /** Returns the actor that this node uses to write to a document. Repaired documents have their own. */
   actorOf(document: string): ActorId
   /**
-   * The changes of a document beyond a version, in causal order; undefined if there is no such document, or they were folded into a snapshot, which
-   * never happens to signed changes.
+   * Returns the changes of a document after a version, in causal order. Returns undefined if the document does not
+   * exist or the changes were compacted into a snapshot. Signed changes are never compacted.
    */
   changesSince(document: string, version: VersionVector): readonly Uint8Array[] | undefined
   /**
-   * Calls a listener for each change of a document as it is applied, before it is durable, and when the document has to be read again. Returns a
-   * function that ends this. The document need not exist yet.
+   * Calls a listener for each change of a document as it is applied (before it is durable), and when the document must
+   * be read again. The document need not exist yet. Returns an unsubscribe function.
    */
   watch(document: string, listener: DocumentListener): () => void
   /**
-   * Sets the presence of this node, which all others see. It is never stored, and forgotten if it is not renewed for `presenceMsMax`. Throws
-   * `NODE_PRESENCE_TOO_LARGE`.
+   * Publishes this node's presence to all other nodes. Presence is never stored, and expires unless renewed within
+   * `presenceMsMax`. Throws `NODE_PRESENCE_TOO_LARGE`.
    */
   setPresence(state: Uint8Array): void
   /** The presence of all nodes, this one included. */
   presence(): ReadonlyMap<string, Uint8Array>
-  /** Calls a listener when the presence of a node changes; with undefined if it was not renewed. Returns a function that ends this. */
+  /** Calls a listener when a node's presence changes (undefined on expiry). Returns an unsubscribe function. */
   watchPresence(listener: PresenceListener): () => void
-  /** Calls a listener, which must not throw, for every change of any document. Returns a function that ends this. */
+  /** Calls a listener, which must not throw, for every change of any document. Returns an unsubscribe function. */
   subscribe(listener: (news: DocumentNews) => void): () => void
   status(): NodeStatus
   /**
-   * Resolves when another node has all the content of this one. The node refuses writes from now on, so that `stop` can follow. Throws
-   * `NODE_NOT_HANDED_OVER` if that takes too long or is aborted, and accepts writes again.
+   * Stops accepting writes in preparation for `stop`, and resolves when another node has all of this node's data. On
+   * timeout or abort, rejects with `NODE_NOT_HANDED_OVER` and accepts writes again.
    */
   handOver(signal?: AbortSignal): Promise<void>
-  /** Finishes pending writes and closes the transports. Idempotent. With `leave` it may throw like `handOver`; the node then goes on running. */
+  /**
+   * Finishes pending writes and closes the transports. Idempotent. With `leave`, may reject like `handOver`, in which
+   * case the node keeps running.
+   */
   stop(options?: StopOptions): Promise<void>
 }
 
 export interface StopOptions {
-  /** The node leaves for good: it hands over its content first, and the others need not look for it. */
+  /** Leave the cluster permanently: hand over all data first, and notify the other nodes. */
   readonly leave?: boolean
-  /** Leave even if no other node has all its content. */
+  /** Leave even if no other node has all of this node's data. */
   readonly force?: boolean
 }

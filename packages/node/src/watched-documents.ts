@@ -1,4 +1,4 @@
-/** Listeners of documents. They get each change as it is applied, or are told to read everything again after a document was loaded, begun or deleted. */
+/** Notifies listeners of each applied change, and sends `reset` when a document is loaded, recreated or deleted. */
 import type { Patch, SchemaDoc } from '@joinery/core'
 
 export type DocumentEvent =
@@ -8,7 +8,7 @@ export type DocumentEvent =
       readonly type: 'change'
       readonly origin: 'local' | 'remote'
       readonly patches: readonly Patch[]
-      /** To read. */
+      /** The changed document. Must not be modified. */
       readonly doc: SchemaDoc
     }
 
@@ -17,7 +17,7 @@ export type DocumentListener = (event: DocumentEvent) => void
 
 export class WatchedDocuments {
   readonly #listeners = new Map<string, Set<DocumentListener>>()
-  /** Documents whose changes are observed already. */
+  /** Documents that are already subscribed to. */
   readonly #heard = new WeakSet<SchemaDoc>()
 
   /** @param open the document, if it is in memory. */
@@ -32,11 +32,11 @@ export class WatchedDocuments {
     }
   }
 
-  /** @param isBegun the document is new, so its changes are all there is. */
+  /** @param isBegun whether the document is new, so that change events cover all of its content. */
   opened(document: string, doc: SchemaDoc, isBegun: boolean): void {
     if (!this.#listeners.has(document)) return
     this.#hear(document, doc)
-    // A listener that reads now would still see the old content.
+    // Deferred, because a listener that read the document now would still see the old content.
     if (!isBegun) queueMicrotask(() => this.reset(document))
   }
 

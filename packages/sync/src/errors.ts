@@ -1,32 +1,29 @@
-/** Stable codes of what a store refuses; adapters throw nothing else. */
+/** Stable error codes of stores. Storage adapters throw no other errors. */
 export type StoreErrorCode =
-  /** The commit was made on a version that is no longer the last, or on another incarnation. Read again, then retry. */
+  /** The commit was based on an outdated version or another incarnation. Read again, then retry. */
   | 'STORE_CONFLICT'
-  /** An argument breaks the contract: no entries, a limit below 1, a cursor that is none. Nothing was changed. */
+  /** An argument is invalid: no entries, a limit below 1 or a malformed cursor. Nothing was changed. */
   | 'STORE_ARGUMENT'
-  /** More writes wait than the store takes. Nothing of the commit was stored; try again later. */
+  /** Too many writes are pending. The commit was not stored; try again later. */
   | 'STORE_BUSY'
   /** The store was closed. */
   | 'STORE_CLOSED'
-  /** Another process holds the store, or has taken this one's owner slot. Nothing of the commit was stored. */
+  /** Another process holds the store or has taken over this process's owner slot. The commit was not stored. */
   | 'STORE_LOCKED'
-  /** The medium failed; nothing of the commit may be assumed stored. `cause` has the driver's error. */
+  /** An I/O error. Do not assume that the commit was stored. `cause` holds the driver's error. */
   | 'STORE_IO'
-  /** No space is left: the disk, or the quota of the browser, is full. Nothing of the commit was stored. */
+  /** The disk or the browser's storage quota is full. The commit was not stored. */
   | 'STORE_FULL'
   /**
-   * The data was deleted, moved or replaced while the store was open: by the user, the browser or another program. Nothing of
-   * the commit may be assumed stored. Open the store again; it may be a new one, with another store id.
+   * The user, the browser or another program deleted, moved or replaced the data while the store was open. Do not
+   * assume that the commit was stored. Reopen the store; it may be a new one with a different store id.
    */
   | 'STORE_GONE'
-  /** The connection was lost during the commit, or the browser did not answer, and whether it was stored could not be found out. Read before trying again. */
+  /** The commit's outcome is unknown: the connection was lost or the browser timed out. Read before retrying. */
   | 'STORE_UNKNOWN'
-  /** What is on the medium is not a store, is damaged, or is of a newer format. Nothing was changed. */
+  /** The data is not a Joinery store, is damaged, or has a newer format. Nothing was changed. */
   | 'STORE_FORMAT'
-  /**
-   * The store was being filled from another one, or from a file, and that was interrupted. Run the same command again, or remove the
-   * store.
-   */
+  /** An import from another store or a file was interrupted. Run the same command again, or remove the store. */
   | 'STORE_UNFINISHED'
 
 /** A refusal or failure of a storage adapter. */
@@ -41,14 +38,14 @@ export class StoreError extends Error {
 }
 
 /**
- * The data was a store and cannot be read as it was written, or a part of it is missing. No new store is made in its place: restore a
- * backup, or let a node fetch everything from the others.
+ * An existing store is corrupt or incomplete. It is not replaced with a new one automatically: restore a backup, or let
+ * a node fetch all data from its peers.
  */
 export class DamagedStoreError extends StoreError {
   readonly isDamaged = true
 }
 
-/** The package that a kind of store needs is not installed. The message names it and says how to install it. */
+/** The driver package for this store is not installed. The message names it and says how to install it. */
 export class MissingDriverError extends StoreError {
   readonly isDriverMissing = true
 }

@@ -1,23 +1,23 @@
 /**
- * JSON without silent rounding. JavaScript keeps numbers as doubles, so a 64-bit id such as 11436577327154390729 would become another
- * one. An integer is taken only if it would be written with the same digits again. Decimals are rounded as everywhere.
+ * Parses JSON without silent rounding. As a double, a 64-bit id such as 11436577327154390729 would change. An integer
+ * is accepted only if it round-trips to the same digits. Decimals are rounded as usual.
  */
 import type { JsonValue } from '@joinery/core'
 import { isExactNumber } from '@joinery/core/exact-number'
 import { parse } from 'lossless-json'
 
-/** Names of members and places in arrays, from the outside in. */
+/** Property names and array indices, starting at the root. */
 export type JsonPath = readonly PropertyKey[]
 
-/** What may be beyond 2^53. Digits of a string follow its quote, so long ids sent as text cost nothing. */
+/** Matches numbers that may exceed 2^53. Digits after a quote do not match, so string ids stay on the fast path. */
 const longNumbers = /(?<=^|[[\s,:])-?(?:9\d{15}|\d{17,})(?:\.\d+)?/g
 
-/** An integer that a double cannot keep, and where it is. */
+/** An integer that a double cannot represent exactly, with its path. */
 export class InexactNumberError extends Error {
   override readonly name = 'InexactNumberError'
   readonly path: JsonPath
   readonly digits: string
-  /** The message without the place. */
+  /** The message without the path. */
   readonly reason: string
 
   constructor(path: JsonPath, digits: string) {
@@ -29,25 +29,25 @@ export class InexactNumberError extends Error {
   }
 }
 
-/** `ops[3].elem`. */
+/** Formats a path, for example as `ops[3].elem`. */
 export function placeName(path: JsonPath): string {
   return path.map((step, i) => (typeof step === 'number' ? `[${step}]` : `${i > 0 ? '.' : ''}${String(step)}`)).join('')
 }
 
 export { isExactNumber }
 
-/** The message for such a number, with its remedy. */
+/** Returns the error message for an integer that a double cannot represent. */
 export function inexactNumber(digits: string): string {
   return `${digits.slice(0, 100)} is too large for an exact number (it would become ${Number(digits)}): send it as a string`
 }
 
-/** Whether a number at this place may be rounded, such as a time in a finer unit than is stored. */
+/** Whether the number at this path may be rounded, such as a timestamp with more precision than is stored. */
 export type MayBeRounded = (path: JsonPath) => boolean
 
-/** Throws a `SyntaxError` for what is not JSON, and `InexactNumberError`. */
+/** Parses JSON. Throws `SyntaxError` for invalid JSON, or `InexactNumberError` if an integer would be rounded. */
 export function parseExactJson(text: string, mayBeRounded: MayBeRounded = () => false): JsonValue {
   const value = JSON.parse(text) as JsonValue
-  // The parser that hands out digits is many times slower, so it reads only what may need it.
+  // The lossless parser is many times slower, so use it only if the text may contain an inexact integer.
   if (seemsInexact(text)) checkNumbers(withDigits(text), [], mayBeRounded)
   return value
 }
@@ -59,11 +59,11 @@ function seemsInexact(text: string): boolean {
 
 export interface JsonFault {
   readonly what: string
-  /** Where in the text. */
+  /** Offset in the text. */
   readonly at: number
 }
 
-/** Where a text stops being JSON, and why: the messages of the engine's own parser often have no place. */
+/** Returns the position and reason of a JSON syntax error. `JSON.parse` often reports no position. */
 export function jsonFault(text: string): JsonFault {
   try {
     withDigits(text)
@@ -75,7 +75,7 @@ export function jsonFault(text: string): JsonFault {
   }
 }
 
-/** An integer that a double would change, as its digits. */
+/** The digits of an integer that a double would round. */
 class Inexact {
   readonly digits: string
 

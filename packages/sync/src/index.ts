@@ -1,7 +1,7 @@
-// First, so that bundles have the modules of core in the order of its index, which compresses better.
+// Exported first so that bundlers emit core's modules in the order of its index, which compresses better.
 export { applyOperation, type OperationContext } from './ops/apply-operation.ts'
 
-// The others in alphabetical order.
+// The remaining exports are in alphabetical order.
 
 export { DamagedStoreError, MissingDriverError, StoreError, type StoreErrorCode } from './errors.ts'
 export { type ListQuery, type ListValues, type PlainValue, readListQuery } from './lists/list-query.ts'

@@ -1,4 +1,4 @@
-/** What the other packages need of this one beyond its public API. It is not published. */
+/** Internal exports for the other Joinery packages. Not part of the public API. */
 export { mapErrors } from './ops/apply-operation.ts'
 export { openPath, type PathTypes, putFields, resetField } from './ops/document-operations.ts'
 export { array, count, kindOf, member, onlyMembers, operation, stampOf, text } from './ops/operation.ts'

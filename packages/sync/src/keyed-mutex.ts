@@ -1,15 +1,15 @@
-/** Runs tasks that share a key one after the other, in the order in which they came, and all others side by side. */
+/** Runs tasks with the same key sequentially in FIFO order, and tasks with different keys concurrently. */
 export class KeyedMutex {
-  /** Held keys with their waiting tasks. Few keys have any, so the list is made for the first one. */
+  /** Locked keys and their queued tasks. Contention is rare, so the queue is allocated lazily. */
   readonly #held = new Map<string, (() => void)[] | undefined>()
   #tasks = 0
 
-  /** Tasks that wait or run. */
+  /** Number of queued and running tasks. */
   get tasks(): number {
     return this.#tasks
   }
 
-  /** Runs a task when all earlier ones of this key have ended, whether or not they failed: at once where there are none. */
+  /** Runs a task once all earlier tasks with this key have settled, or immediately if there are none. */
   async run<Result>(key: string, task: () => Promise<Result>): Promise<Result> {
     this.#tasks += 1
     if (this.#held.has(key)) await new Promise<void>((resolve) => this.#wait(key, resolve))
@@ -24,12 +24,12 @@ export class KeyedMutex {
     }
   }
 
-  /** Resolves when no task waits or runs. */
+  /** Resolves when no task is queued or running. */
   async idle(): Promise<void> {
     while (this.#held.size > 0) await this.settled(() => true)
   }
 
-  /** Resolves when the tasks have ended that wait or run now, of all keys that are chosen. */
+  /** Resolves when all currently queued and running tasks have settled for the keys that match `isChosen`. */
   async settled(isChosen: (key: string) => boolean): Promise<void> {
     await Promise.all([...this.#held.keys()].filter(isChosen).map((key) => this.run(key, async () => {})))
   }

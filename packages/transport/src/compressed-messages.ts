@@ -7,12 +7,12 @@ import { constants, deflateRawSync } from 'node:zlib'
 import { compressedMessageBytesMin, compressedMessagesKeptMax } from './limits.ts'
 import { messageOf } from './whole-message.ts'
 
-/** What browsers offer. Other parameters could restrict the window, which shared messages cannot respect. */
+/** The extension offer that browsers send. Other parameters could limit the window, breaking shared messages. */
 const PLAIN_OFFER = /^permessage-deflate(; *client_max_window_bits)?$/
 /** Excludes Safari and browsers on iOS: some of their versions offer the extension and then drop the connection. */
 const RELIABLE_BROWSER = /(Chrome|Firefox)\//
 
-/** Whether to accept the extension for a connection. */
+/** Returns whether to accept permessage-deflate for a connection. */
 export function mayCompress({ headers }: IncomingMessage): boolean {
   const { 'sec-websocket-extensions': offer = '', 'user-agent': agent = '' } = headers
   return PLAIN_OFFER.test(offer) && RELIABLE_BROWSER.test(agent)
@@ -22,10 +22,10 @@ export function mayCompress({ headers }: IncomingMessage): boolean {
 const TRAILER_BYTES = 4
 
 export class CompressedMessages {
-  /** Compared by content, because clients that load one document each get their own copy of its frames. */
+  /** Recently compressed frames. Compared by content, since each client loading a document gets its own copies. */
   readonly #recent: { readonly frame: Uint8Array; readonly message: Uint8Array | undefined }[] = []
 
-  /** Returns undefined if compression does not pay. The frame must not change afterwards. */
+  /** Returns the compressed message, or undefined if not worthwhile. The frame must not be modified afterwards. */
   of(frame: Uint8Array): Uint8Array | undefined {
     if (frame.length < compressedMessageBytesMin) return undefined
     const known = this.#recent.findLast((each) => isEqual(each.frame, frame))

@@ -1,8 +1,8 @@
-/** Deflate from Node's zlib, for sessions. */
+/** Session compression using Node's zlib. */
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import type { Compression } from '@joinery/sync'
 
-/** The fastest level. Documents are columns of numbers already: higher levels save another sixth and take three times as long. */
+/** The fastest level. Documents are already columnar: higher levels save another sixth at three times the cost. */
 const LEVEL = 1
 
 export const nodeCompression: Compression = {
@@ -10,7 +10,7 @@ export const nodeCompression: Compression = {
   inflate: (bytes, length) => plain(inflateRawSync(bytes, { maxOutputLength: Math.max(1, length) })),
 }
 
-/** One kind of bytes everywhere: a `Buffer` copies nothing when it is sliced. */
+/** Returns a plain `Uint8Array` view, because `slice` on a `Buffer` does not copy. */
 function plain(buffer: Buffer): Uint8Array {
   return new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.length)
 }

@@ -1,6 +1,6 @@
 /**
- * Frames of a session as the body of an HTTP message: each behind its length in four bytes, big-endian. A length of zero says that
- * the connection has ended; nothing follows it.
+ * Encodes session frames as an HTTP body, each prefixed with its length as four big-endian bytes. A length of zero
+ * marks the end of the connection and must come last.
  */
 const LENGTH_BYTES = 4
 
@@ -9,10 +9,10 @@ export interface Framed {
   readonly ended: boolean
 }
 
-/** Bytes that a frame takes in a body. */
+/** Returns the size of a frame in a body, including its length prefix. */
 export const framedBytes = (frame: Uint8Array): number => LENGTH_BYTES + frame.length
 
-/** The body that carries these frames. */
+/** Encodes frames as one body. */
 export function joinFrames(frames: readonly Uint8Array[], ended = false): Uint8Array<ArrayBuffer> {
   const size = frames.reduce((sum, frame) => sum + framedBytes(frame), ended ? LENGTH_BYTES : 0)
   const body = new Uint8Array(size)

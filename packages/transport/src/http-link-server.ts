@@ -1,6 +1,6 @@
 /**
- * The server's end of connections over plain HTTP requests; see `http-link.ts`. Frames wait here until the
- * client requests them, and count as waiting until then. So a client that sends no request is treated like one that does not read.
+ * The server side of HTTP long-polling connections; see `http-link.ts`. Frames are queued, and count towards
+ * `waitingBytes`, until the client polls. A client that stops polling is thus treated like one that stops reading.
  */
 import type { Link, LinkClose, Scheduler } from '@joinery/sync'
 import { framedBytes, joinFrames, splitFrames } from './framing.ts'
@@ -9,16 +9,16 @@ import type { LinkEvents } from './websocket-server.ts'
 
 /** @typeParam E the event handlers of a connection, with any further state of the host. */
 export interface HttpLinksOptions<E extends LinkEvents = LinkEvents> {
-  /** Makes a name that cannot be guessed. */
+  /** Generates an unguessable connection name. */
   readonly newName: () => string
   readonly scheduler: Scheduler
   readonly frameBytesMax: number
-  /** Connections at a time: no socket of their own bounds them. */
+  /** Maximum number of connections. They hold no socket, so socket limits do not bound them. */
   readonly linksMax: number
   readonly onConnection: (link: Link) => E
 }
 
-/** All connections of this kind. */
+/** The registry of open HTTP long-polling connections. */
 export class HttpLinks<E extends LinkEvents = LinkEvents> {
   readonly #options: HttpLinksOptions<E>
   readonly #links = new Map<string, HttpLinkEnd<E>>()
@@ -35,7 +35,7 @@ export class HttpLinks<E extends LinkEvents = LinkEvents> {
     return this.#links.values()
   }
 
-  /** Opens a connection; undefined while there are `linksMax`. */
+  /** Opens a connection, or returns undefined if `linksMax` is reached. */
   open(): HttpLinkEnd<E> | undefined {
     if (this.#links.size >= this.#options.linksMax) return undefined
     const name = this.#options.newName()
@@ -44,12 +44,12 @@ export class HttpLinks<E extends LinkEvents = LinkEvents> {
     return link
   }
 
-  /** Undefined for an unknown or ended connection. */
+  /** Returns the connection with this name, or undefined if it is unknown or closed. */
   find(name: string): HttpLinkEnd<E> | undefined {
     return this.#links.get(name)
   }
 
-  /** Ends all at once. */
+  /** Drops all connections immediately. */
   terminate(): void {
     for (const link of [...this.#links.values()]) link.drop()
   }
@@ -63,11 +63,11 @@ export class HttpLinkEnd<E extends LinkEvents = LinkEvents> implements Link {
   readonly #forget: () => void
   #queue: Uint8Array[] = []
   #cancelIdle: () => void = () => {}
-  /** Answers the request that waits. */
+  /** Completes the pending long-poll request, if there is one. */
   #wake: (() => void) | undefined
   #closing = false
   #gone = false
-  /** The numbers of the last GET and the last POST. */
+  /** Sequence numbers of the last GET (`asked`) and the last POST (`brought`). */
   readonly #turns = { asked: 0, brought: 0 }
 
   constructor(name: string, options: HttpLinksOptions<E>, forget: () => void) {
@@ -101,13 +101,13 @@ export class HttpLinkEnd<E extends LinkEvents = LinkEvents> implements Link {
     this.#queue = []
     this.waitingBytes = 0
     this.#wake?.()
-    // Reported later, not in the middle of the caller.
+    // Deferred, so that `closed` does not re-enter the caller.
     this.#options.scheduler.soon(() => this.events.closed())
   }
 
   /**
-   * Whether a request is the next one of its kind. A repeated one means that its answer was lost, perhaps with frames in it, so the
-   * connection is ended.
+   * Returns whether a request has the expected sequence number, and drops the connection if not. A repeated request
+   * means that its response was lost, possibly with frames in it.
    */
   isNext(kind: 'asked' | 'brought', turn: number): boolean {
     if (turn !== this.#turns[kind] + 1) {
@@ -118,7 +118,7 @@ export class HttpLinkEnd<E extends LinkEvents = LinkEvents> implements Link {
     return true
   }
 
-  /** Takes the body of a request. False when it is malformed: the connection has ended then. */
+  /** Processes a POST body. If it is malformed, drops the connection and returns false. */
   receive(body: Uint8Array): boolean {
     const framed = splitFrames(body, this.#options.frameBytesMax)
     if (framed === undefined) {
@@ -134,8 +134,8 @@ export class HttpLinkEnd<E extends LinkEvents = LinkEvents> implements Link {
   }
 
   /**
-   * The next frames, as a body: as soon as there are any, or empty after `waitMs`, or once the caller has gone. When a second request
-   * arrives, the first one is answered with an empty body: its client has given it up.
+   * Resolves to a body with the next frames as soon as there are any, or to an empty body after `waitMs` or on abort. A
+   * second request completes the first with an empty body, since the client has abandoned that one.
    */
   async take(waitMs: number, gone: AbortSignal): Promise<Uint8Array<ArrayBuffer>> {
     this.#wake?.()

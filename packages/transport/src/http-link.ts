@@ -1,7 +1,7 @@
 /**
- * A connection over plain HTTP requests, for networks that block WebSockets. Frames are sent in the bodies of successive POST requests and
- * received by successive GET requests. Its interface is that of a WebSocket. It adds the latency of a request. A lost request ends the
- * connection, and the session resumes on the next one.
+ * A WebSocket-like connection over HTTP long polling, for networks that block WebSockets. Frames are sent with POST
+ * requests and received with GET requests, which adds a request's latency. A lost request closes the connection, and
+ * the session resumes on the next one.
  */
 import { encodeFrame, type Scheduler } from '@joinery/sync'
 import { parseRetryAfter } from '@joinery/sync/internal'
@@ -19,7 +19,7 @@ export type FetchFrames = (
     readonly body?: Uint8Array<ArrayBuffer>
     readonly signal?: AbortSignal
     readonly keepalive?: boolean
-    /** Of POST and DELETE: `fetch` would follow some redirects with a GET, and what was sent would be lost. */
+    /** Set for POST and DELETE, because `fetch` follows some redirects with a GET and would lose the body. */
     readonly redirect?: 'manual'
   },
 ) => Promise<{
@@ -31,12 +31,12 @@ export type FetchFrames = (
 }>
 
 /**
- * The header that counts the requests of a connection that ask for frames, and those that bring some, from 1 on. Platforms and proxies repeat
- * a request whose answer was lost, and the frames of that are gone: such a connection ends.
+ * The header with a request's sequence number, counted from 1 separately for GET and POST. Browsers and proxies repeat
+ * a request whose response was lost. The frames in that response are gone, so a repeat closes the connection.
  */
 export const TURN_HEADER = 'X-Sync-Turn'
 
-/** The header that names a connection. The name is a secret that authenticates its owner, so it is never part of a URL. */
+/** The header that identifies a connection. Its value is a secret, so it never appears in a URL. */
 export const LINK_HEADER = 'X-Sync-Link'
 
 /** A mistaken `Retry-After` must not keep a client offline for long. */
@@ -48,7 +48,7 @@ const CLOSED = 3
 
 type Listener = (event: { readonly data: unknown; readonly error?: unknown }) => void
 
-/** Opens connections over HTTP. `url` of a connection is that of the WebSocket, with `ws:` or `wss:`. */
+/** Returns a function that opens HTTP connections. It takes the WebSocket URL, with `ws:` or `wss:`. */
 export function httpLinks(fetchFrames: FetchFrames = platformFetch): OpenWebSocket {
   return (url) => new HttpLink(`${url.replace(/^ws/, 'http')}/frames`, fetchFrames)
 }
@@ -65,7 +65,7 @@ class HttpLink implements WebSocketLike {
   readonly #listeners: Record<string, Listener[]> = { open: [], close: [], error: [], message: [] }
   #queue: Uint8Array[] = []
   #sending = false
-  /** Named by the answer to the first request. */
+  /** The connection name, returned by the server in response to the first request. */
   #name: string | undefined
   #asked = 0
   #brought = 0
@@ -73,7 +73,7 @@ class HttpLink implements WebSocketLike {
   constructor(url: string, fetchFrames: FetchFrames) {
     this.#url = url
     this.#fetch = fetchFrames
-    // The first frame, which the client sends, shows whether there is a server.
+    // Report `open` without a request: sending the first frame shows whether the server is reachable.
     queueMicrotask(() => {
       if (this.readyState !== CONNECTING) return
       this.readyState = OPEN
@@ -87,7 +87,7 @@ class HttpLink implements WebSocketLike {
 
   send(frame: Uint8Array): void {
     if (this.readyState !== OPEN) return
-    // The caller may use its bytes again.
+    // Copy the frame, because the caller may reuse its buffer.
     this.#queue.push(frame.slice())
     this.bufferedAmount += frame.length
     if (!this.#sending) void this.#sendAll()
@@ -101,15 +101,15 @@ class HttpLink implements WebSocketLike {
     if (this.#name !== undefined) {
       const headers = { [LINK_HEADER]: this.#name }
       this.#fetch(this.#url, { method: 'DELETE', headers, keepalive: true, redirect: 'manual' }).catch(() => {
-        // The server ends a silent connection by itself.
+        // Best effort: the server also closes idle connections.
       })
     }
     queueMicrotask(() => this.#tell('close'))
   }
 
-  /** Reports why the connection ends, as a WebSocket of Node does. */
+  /** Emits `error` and closes the connection, like a WebSocket in Node.js. */
   #fail(error: unknown): void {
-    // Closing aborts the requests.
+    // Ignore errors from requests that `close` aborted.
     if (this.readyState === CLOSED) return
     this.#tell('error', undefined, error)
     this.close()
@@ -144,7 +144,7 @@ class HttpLink implements WebSocketLike {
     void this.#receiveAll()
   }
 
-  /** Passes the refusal on as the frame that a server sends over a WebSocket. Throws if it comes from a proxy. */
+  /** Converts an error response to a `goodbye` frame, as on a WebSocket. Throws if it came from a proxy. */
   #refused(body: string, { status, headers }: Awaited<ReturnType<FetchFrames>>): void {
     const { code, detail } = problemIn(body) ?? {}
     if (typeof code !== 'string' || typeof detail !== 'string') throw unexpected(status)
@@ -167,7 +167,7 @@ class HttpLink implements WebSocketLike {
     this.#asked += 1
     const headers = this.#named(this.#asked)
     const answer = await this.#fetch(this.#url, { method: 'GET', headers, signal: this.#leave.signal })
-    // An empty answer of a gateway would be followed by the next request at once.
+    // Check the content type: accepting a gateway's empty responses would cause a tight polling loop.
     const isOurs = answer.headers?.get('Content-Type')?.startsWith('application/octet-stream') ?? !answer.headers
     if (!answer.ok || !isOurs) throw unexpected(answer.status)
     const framed = splitFrames(new Uint8Array(await answer.arrayBuffer()), receivedFrameBytesMax)
@@ -188,7 +188,7 @@ function problemIn(body: string): { readonly code?: unknown; readonly detail?: u
   try {
     return JSON.parse(body)
   } catch {
-    // The page of a proxy. The caller reports its status.
+    // Not JSON, so probably a proxy's error page. The caller reports the HTTP status.
     return undefined
   }
 }
@@ -207,7 +207,7 @@ function takeSome(queue: Uint8Array[]): Uint8Array[] {
   return queue.splice(0, end < 0 ? queue.length : Math.max(1, end))
 }
 
-/** So many WebSockets in a row deliver nothing before a connection over HTTP is tried. */
+/** Number of consecutive WebSockets that must deliver nothing before HTTP is tried. */
 const FAILURES = 2
 
 export interface FallbackOptions {
@@ -218,8 +218,8 @@ export interface FallbackOptions {
 }
 
 /**
- * Opens WebSockets, and connections over HTTP where WebSockets are blocked: when two in a row delivered nothing within ten seconds each. An
- * open WebSocket proves little, since some proxies let only the handshake through. After a connection over HTTP ends, a WebSocket is tried
+ * Opens WebSockets, falling back to HTTP after two in a row have delivered nothing within ten seconds each. The `open`
+ * event is not enough, since some proxies pass only the handshake. After an HTTP connection ends, a WebSocket is tried
  * again, because the network may have changed.
  */
 export function webSocketOrHttp(options: FallbackOptions): OpenWebSocket {
@@ -239,7 +239,7 @@ export function webSocketOrHttp(options: FallbackOptions): OpenWebSocket {
       isWaiting = false
     }
     const cancel = scheduler.after(connectMsMax, () => {
-      // An open one reports much later that it has closed.
+      // Count the failure now: an open socket may take much longer to emit `close`.
       failed()
       socket.close()
     })

@@ -22,7 +22,7 @@ export function inflateSmallMessages(webSocket: WebSocket): void {
   extension.decompress = (data, isLast, done) => {
     const isSmall = isFirst && isLast && data.length <= SMALL_BYTES
     isFirst = isLast
-    // Rate limits no longer apply to a connection that is closing.
+    // Leave closing connections to the thread pool, because rate limits no longer apply to them.
     const message = isSmall && webSocket.readyState === webSocket.OPEN ? inflate(data) : undefined
     if (message === undefined) inPool(data, isLast, done)
     else process.nextTick(done, null, message)

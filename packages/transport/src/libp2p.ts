@@ -1,4 +1,4 @@
-/** Finds nodes and sends change notifications by libp2p. Its packages are loaded only by `startLibp2pPeer`. */
+/** Node discovery and change notifications over libp2p. Only `startLibp2pPeer` loads the libp2p packages. */
 export type { GossipBridge, GossipBridgeOptions, GossipedNode } from './gossip/port.ts'
 export { type GossipsubBridgeOptions, gossipsubBridge, type Pubsub, type PubsubMessage } from './libp2p/bridge.ts'
 export { type Libp2pLimits, libp2pLimits } from './libp2p/limits.ts'

@@ -17,7 +17,7 @@ export interface MemoryNetwork {
 
 const SCHEME = 'memory:'
 
-/** Nodes of one network reach each other, by the names they have in it. */
+/** Creates an in-process network whose nodes reach each other by name. */
 export function memoryNetwork({ scheduler, limits }: MemoryNetworkOptions): MemoryNetwork {
   const open = new Map<string, MemoryTransport>()
   const context: Context = { soon: scheduler.soon, limits: { ...nodeTransportLimits, ...limits }, open }
@@ -35,7 +35,7 @@ class MemoryTransport implements NodeTransport {
   readonly #context: Context
   readonly #self: TransportPeer
   readonly #linked = new Map<NodeId, MemoryTransport>()
-  /** One for each `join` that was not ended. */
+  /** One entry per active `join` call. */
   readonly #joined = new Set<{ readonly address: string }>()
   readonly #located = new Map<NodeId, string>()
   readonly #waiting = new Map<NodeId, number>()

@@ -1,4 +1,4 @@
-/** Transport between nodes over WebSocket, with TLS 1.3 of the nodes inside, so that it passes through proxies. */
+/** Transport between nodes that tunnels their TLS 1.3 connection through a WebSocket, to pass through proxies. */
 import type { NodeTransport } from './nodes/port.ts'
 import { type SecureTransportOptions, secureTransport } from './nodes/secure-transport.ts'
 import { websocketWire } from './nodes/websocket-wire.ts'

@@ -1,15 +1,15 @@
-/** Listens on a socket in the file system that only the user of this process may read or write. */
+/** Listens on a Unix socket that only the user of this process can read or write. */
 import { once } from 'node:events'
 import { lstat, rm } from 'node:fs/promises'
 import type { Server } from 'node:net'
 
 const OWNER_ONLY = 0o177
 
-/** Resolves when the server listens. The caller holds the lock of the directory, so an existing socket is a leftover. */
+/** Resolves once the server is listening. The caller holds the directory lock, so an existing socket is stale. */
 export async function listenForOwner(server: Server, path: string): Promise<void> {
   await removeLeftover(path)
   const listening = once(server, 'listening')
-  // The file must never be there with wider rights, not even for a moment.
+  // Use the umask so that the socket never exists with wider permissions, even briefly.
   const umask = process.umask(OWNER_ONLY)
   try {
     server.listen(path)
@@ -19,7 +19,7 @@ export async function listenForOwner(server: Server, path: string): Promise<void
   await listening
 }
 
-/** Removes a socket, or the empty file that some tools make of one when they copy a directory. */
+/** Removes a stale socket, or the empty file that some tools create in its place when copying a directory. */
 async function removeLeftover(path: string): Promise<void> {
   const found = await lstat(path).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT') throw error

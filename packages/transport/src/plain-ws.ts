@@ -1,6 +1,6 @@
 /**
- * Keeps `ws` from loading its optional native modules. Bundlers for servers, such as that of Next.js, replace these by empty modules, with
- * which it fails to send anything longer than a few bytes.
+ * Prevents `ws` from loading its optional native modules. Server bundlers, such as Next.js's, replace them with empty
+ * modules, which makes `ws` fail to send anything longer than a few bytes.
  */
 const before = process.env.WS_NO_BUFFER_UTIL
 process.env.WS_NO_BUFFER_UTIL = '1'

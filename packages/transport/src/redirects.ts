@@ -1,6 +1,6 @@
-/** Redirects of HTTP requests that write. */
+/** Redirect handling for HTTP write requests. */
 
-/** More than that is a loop. */
+/** Maximum number of redirects. More are treated as a loop. */
 const HOPS_MAX = 5
 
 interface Answer {
@@ -9,8 +9,9 @@ interface Answer {
 }
 
 /**
- * Sends a write, whose `redirect` is `manual`, and follows redirects that keep method and body: 307 and 308. All others come back as they are, since
- * `fetch` would follow them with a GET, whose answer says nothing about the write. Browsers do not tell which one it was: there none is followed.
+ * Sends a write request, which must have `redirect: 'manual'`, and follows only 307 and 308, which preserve the method
+ * and body. Other redirects are returned, since `fetch` would follow them with a GET whose response says nothing about
+ * the write. Browsers hide the redirect status, so no redirects are followed there.
  */
 export async function fetchWrite<I, A extends Answer>(
   fetch: (url: string, init: I) => Promise<A>,

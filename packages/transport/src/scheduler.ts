@@ -1,4 +1,4 @@
-/** Timers of Node. They do not keep the process alive. */
+/** Creates a scheduler backed by Node.js timers. Its timeouts do not keep the process alive. */
 import type { Scheduler } from '@joinery/sync'
 
 export function nodeScheduler(nowMs: () => number): Scheduler {
@@ -13,9 +13,8 @@ export function nodeScheduler(nowMs: () => number): Scheduler {
 }
 
 /**
- * Runs tasks after the events of a turn, so that their results are handled together. Tasks that such a task schedules, as an update schedules
- * the sessions that send it, still run in the same turn. Tasks that those schedule run in the next one, because other events must come in
- * between.
+ * Runs tasks after the I/O events of an event loop turn, so that their results are batched. Tasks scheduled by those
+ * tasks, such as sending an update, still run in the same turn. Any further ones wait, so that I/O is not starved.
  */
 function endOfTurn(): (task: () => void) => void {
   let tasks: (() => void)[] = []
@@ -26,7 +25,7 @@ function endOfTurn(): (task: () => void) => void {
       runDue()
       runDue()
     } finally {
-      // Also after a task has thrown.
+      // Schedule the remaining tasks even if one has thrown.
       scheduled = tasks.length > 0
       if (scheduled) setImmediate(run)
     }

@@ -1,4 +1,4 @@
-/** Serf beside nodes: who is there, and a word when something is new. */
+/** Node discovery and change notifications through Serf. */
 export type { GossipBridge, GossipBridgeOptions, GossipedNode } from './gossip/port.ts'
 export { type SerfBridgeOptions, serfBridge } from './serf/bridge.ts'
 export {

@@ -15,8 +15,8 @@ export function tcpTransport({ listen, ...options }: TcpTransportOptions): NodeT
 }
 
 /**
- * Listens for a moment at `tcp://HOST:PORT` or `ws://HOST:PORT/PATH`, so that a node learns that the port is taken before it makes a store.
- * Throws `TRANSPORT_UNAVAILABLE`.
+ * Briefly listens on `tcp://HOST:PORT` or `ws://HOST:PORT/PATH`, so that a node detects a port conflict before it
+ * creates a store. Throws `TRANSPORT_UNAVAILABLE`.
  */
 export async function tryListening(address: string): Promise<void> {
   const { hostname, port } = new URL(address)

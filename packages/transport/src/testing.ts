@@ -1,5 +1,5 @@
 /**
- * The contract of transports between nodes as a test suite that every one of them runs.
+ * The conformance test suite for transports between nodes.
  *
  * ```ts
  * import { describe, test } from 'vitest'
@@ -7,7 +7,7 @@
  * testNodeTransport({ name: 'tcp', runner: { describe, test }, network: () => tcpNetwork() })
  * ```
  *
- * It needs no test framework of its own: `describe` and `test` of vitest, of `node:test` and of mocha fit.
+ * It works with `describe` and `test` from vitest, `node:test` or mocha.
  */
 import { connectionCases } from './testing/connection-cases.ts'
 import { messageCases } from './testing/message-cases.ts'
@@ -32,7 +32,7 @@ export interface TransportTestRunner {
 export interface TransportSuiteOptions {
   readonly name: string
   readonly runner: TransportTestRunner
-  /** Makes a network without any other nodes. */
+  /** Creates an empty network for one test case. */
   readonly network: () => SuiteNetwork
 }
 

@@ -1,6 +1,6 @@
 /**
- * The server's end of WebSocket connections (RFC 6455), on an existing HTTP server. Messages are binary, whole and
- * bounded before they are allocated. Large messages to browsers are compressed.
+ * The server side of WebSocket connections (RFC 6455), on an existing HTTP server. Messages are binary, and their size
+ * is checked before allocation. Large messages to browsers are compressed.
  */
 import { type IncomingMessage, type Server, STATUS_CODES } from 'node:http'
 import type { Duplex } from 'node:stream'
@@ -14,9 +14,9 @@ import { type ServerOptions, type WebSocket, WebSocketServer } from './ws.ts'
 /** Events of a connection. */
 export interface LinkEvents {
   receive(frame: Uint8Array): void
-  /** A ping or pong of WebSocket itself, below the session. */
+  /** Called for a WebSocket-level ping or pong, as opposed to a session frame. */
   pinged(): void
-  /** The frames that were sent have left, or most of them. */
+  /** Called when the send buffer is empty or nearly empty. */
   drained(): void
   closed(): void
 }
@@ -26,36 +26,36 @@ export interface UpgradeRefusal {
   readonly status: number
   /** Written as the body, `application/problem+json`. */
   readonly problem: object
-  /** Sent instead, over a connection that is closed at once: pages cannot read the body of a refused upgrade. */
+  /** If set, the upgrade completes only to send this frame, since pages cannot read a refused upgrade's body. */
   readonly farewell?: Uint8Array
 }
 
 export interface WebSocketAcceptorOptions {
   readonly path: string
   readonly messageBytesMax: number
-  /** Makes an id for each request to upgrade and the connection it becomes. The answer carries it as `X-Request-ID`. */
+  /** Creates an id for each upgrade request and its connection. The response carries it as `X-Request-ID`. */
   readonly newId: () => string
-  /** Looks at a request before it is upgraded. */
+  /** Checks a request before the upgrade. Returns a refusal, or undefined to accept it. */
   readonly check: (request: IncomingMessage, id: string) => UpgradeRefusal | undefined
   readonly onConnection: (link: Link, id: string, request: IncomingMessage) => LinkEvents
 }
 
 export interface WebSocketAcceptor {
-  /** Connections that are open. */
+  /** Number of open connections. */
   readonly size: number
-  /** Ends all connections at once. */
+  /** Terminates all connections immediately. */
   terminate(): void
 }
 
-/** The same for a server that passes requests to upgrade on by itself. */
+/** A `WebSocketAcceptor` for servers that dispatch upgrade requests themselves. */
 export interface WebSocketUpgrades extends WebSocketAcceptor {
-  /** Upgrades a request, or refuses it: with 404 at any other path. */
+  /** Upgrades or refuses a request. Requests for other paths get 404. */
   readonly upgrade: (request: IncomingMessage, socket: Duplex, head: Buffer) => void
   /** Resolves once no connection is open. */
   closed(): Promise<void>
 }
 
-/** Begins to accept connections at a path. Requests to upgrade at any other are refused with 404. */
+/** Starts accepting WebSocket connections at `options.path`. Upgrade requests for other paths get 404. */
 export function acceptWebSockets(server: Server, options: WebSocketAcceptorOptions): WebSocketAcceptor {
   const upgrades = webSocketUpgrades(options)
   server.on('upgrade', upgrades.upgrade)
@@ -100,12 +100,12 @@ export function webSocketUpgrades(options: WebSocketAcceptorOptions): WebSocketU
   }
 }
 
-/** No message refers to an earlier one, so its size reveals nothing about a credential or another document. */
+/** Compress each message independently, so its size reveals nothing about a credential or another document. */
 const SEPARATE_MESSAGES = { serverNoContextTakeover: true, clientNoContextTakeover: true }
 
 function upgrader(options: ServerOptions, ids: WeakMap<IncomingMessage, string>): WebSocketServer {
   const upgrades = new WebSocketServer(options)
-  // A malformed request to upgrade.
+  // Respond to a malformed upgrade request with 400.
   upgrades.on('wsClientError', (error, socket, request) => {
     refuse(socket, { status: 400, problem: { title: error.message, status: 400 } }, ids.get(request) ?? '')
   })
@@ -122,7 +122,7 @@ function settings(messageBytesMax: number): ServerOptions & { readonly closeTime
     maxFragments: messageFragmentsMax,
     maxBufferedChunks: frameChunksMax,
     closeTimeout: closeMsMax,
-    // Pings are answered below: for a client that does not read, the answers would only pile up.
+    // `connect` answers pings itself, so that pongs do not pile up for a client that is not reading.
     autoPong: false,
   }
 }
@@ -147,7 +147,7 @@ function refuse(socket: Duplex, { status, problem }: UpgradeRefusal, id: string)
     // The client left before it read the refusal.
     return socket.destroy()
   })
-  // Not left half-open: a client that keeps its end open would hold the socket for ever.
+  // Destroy the socket, or a client that keeps its end open could hold it forever.
   socket.once('finish', () => socket.destroy())
   socket.end(`${head.join('\r\n')}\r\n\r\n${body}`)
 }
@@ -155,16 +155,16 @@ function refuse(socket: Duplex, { status, problem }: UpgradeRefusal, id: string)
 /** Sends a last frame and closes. Incoming frames are ignored. */
 function part(webSocket: WebSocket, farewell: Uint8Array): void {
   webSocket.on('error', () => {
-    // The connection is ending anyway, and the farewell says why.
+    // Ignore errors: the connection is closing anyway, and the farewell frame gives the reason.
   })
   webSocket.send(farewell)
   webSocket.close(1008)
 }
 
-/** So little may wait at any time: no sender waits for it to leave. */
+/** Low-water mark: a socket with no more than this buffered counts as drained. */
 const LITTLE_BYTES = 4_096
 
-/** Sockets that keep what is written to them until the end of the turn, so that frames of many documents leave with one system call. */
+/** Sockets corked until the next tick, so that frames of many documents are sent with one system call. */
 const corked = new Set<Duplex>()
 
 function gather(socket: Duplex): void {
@@ -181,7 +181,7 @@ function release(): void {
 
 interface Connection {
   readonly webSocket: WebSocket
-  /** What the WebSocket writes to. */
+  /** The socket underneath the WebSocket. */
   readonly socket: Duplex
   readonly whole: WholeMessages
   /** Present if the connection has negotiated compression. */
@@ -196,10 +196,10 @@ function connect({ webSocket, socket, whole, compressed }: Connection, open: (li
     send(frame) {
       if (webSocket.readyState !== webSocket.OPEN) return
       gather(socket)
-      // Most frames leave with the turn, and a callback for each costs a tenth of sending it.
+      // Skip the callback for small writes: they usually flush this tick, and it would add about 10% to their cost.
       const onSent = frame.length + socket.writableLength > LITTLE_BYTES ? sent : undefined
       const message = compressed?.of(frame)
-      // The library writes at once unless it compresses, so all three ways keep the order.
+      // `ws` writes synchronously unless it compresses, so all three paths preserve the order.
       if (message !== undefined) socket.write(message, onSent)
       else if (frame.length <= wholeMessageBytesMax) socket.write(whole.of(frame), onSent)
       else webSocket.send(frame, { compress: false }, sent)
@@ -209,13 +209,13 @@ function connect({ webSocket, socket, whole, compressed }: Connection, open: (li
   }
   const events = open(link)
   function sent(): void {
-    // The frames behind this one may have no callback.
+    // Do not wait for an empty buffer, because later frames may have no callback.
     if (socket.writableLength <= LITTLE_BYTES) events.drained()
   }
   inflateSmallMessages(webSocket)
   webSocket.binaryType = 'nodebuffer'
   webSocket.on('message', (data: Buffer, isBinary: boolean) => {
-    // One kind of bytes everywhere: a `Buffer` copies nothing when it is sliced, and makes code for both kinds slower.
+    // Use a plain `Uint8Array`: `slice` on a `Buffer` does not copy, and mixing both types slows down the code.
     if (isBinary) events.receive(new Uint8Array(data.buffer, data.byteOffset, data.length))
     else webSocket.close(1003)
   })

@@ -1,10 +1,7 @@
-/**
- * The client's end of a WebSocket connection, in browsers and Node. It keeps a session connected and reconnects after the delay that the
- * session chooses.
- */
+/** The client side of a WebSocket connection, for browsers and Node.js. Reconnects after the session's delay. */
 import type { ClientSession, Link, LinkClose, Scheduler } from '@joinery/sync'
 
-/** The part of the platform's `WebSocket` that is used; the one of the package `ws` fits, too. */
+/** The subset of the `WebSocket` API that is used. The `ws` package also satisfies it. */
 export interface WebSocketLike {
   binaryType: string
   readonly readyState: number
@@ -35,27 +32,27 @@ export interface WebSocketConnectionOptions {
 
 export interface WebSocketConnection {
   /**
-   * Reconnects at once instead of waiting. A connection that is open, or being opened, is replaced within seconds if it is dead. Call it
-   * when the network may have changed.
+   * Reconnects immediately instead of waiting. If an open or opening connection is dead, it is replaced within seconds.
+   * Call this when the network may have changed.
    */
   retryNow(): void
-  /** Ends the connection for good. The session can be given to another one at once. */
+  /** Closes the connection permanently. The session can be attached to another connection immediately. */
   close(): void
 }
 
 const OPEN = 1
-/** Time for an attempt. One that began without a network would retry its packets for minutes, at growing intervals. */
+/** Connect timeout. Without it, an attempt started while offline would keep retransmitting for minutes. */
 const OPEN_MS_MAX = 30_000
-/** Time that is left for an attempt after `retryNow`: a new one may do better. */
+/** Time left for a pending attempt after `retryNow`, before a new attempt replaces it. */
 const OVERDUE_MS = 3_000
 
-/** How often a client that waits looks whether edits wait, too. Since each waits for another time, those that have some do not all connect at once. */
+/** Checks for pending edits per reconnect delay. Delays are random, so early reconnects are spread out, too. */
 const LOOKS = 10
 
 /** Connects a session, and keeps it connected until `close`. */
 export function connectWebSocket(options: WebSocketConnectionOptions): WebSocketConnection {
   const { url, session, scheduler, open = openPlatformSocket, onError = () => {} } = options
-  /** Only its events reach the session. A socket that was given up may report its end much later. */
+  /** The current socket. Events from others are ignored, since an abandoned socket may close much later. */
   let socket: WebSocketLike | undefined
   /** The socket that the session was last connected to. */
   let opened: WebSocketLike | undefined
@@ -69,7 +66,7 @@ export function connectWebSocket(options: WebSocketConnectionOptions): WebSocket
     try {
       listen(open(url))
     } catch (error) {
-      // Such as for an address that a page may not connect to. Reported later, not in the middle of the caller.
+      // For example, the page may not connect to this URL. Deferred, to avoid re-entering the caller.
       scheduler.soon(() => {
         onError(error)
         lost()
@@ -105,17 +102,17 @@ export function connectWebSocket(options: WebSocketConnectionOptions): WebSocket
     })
     current.addEventListener('message', ({ data }) => {
       if (socket !== current || opened !== current) return
-      // Not `instanceof ArrayBuffer`: a socket of another realm has its own.
+      // Avoid `instanceof ArrayBuffer`, which fails for a socket from another realm.
       session.receive(typeof data === 'object' ? new Uint8Array(data as ArrayBuffer) : new Uint8Array(0))
     })
-    // A close follows. Browsers do not say why.
+    // A `close` event follows. Browsers provide no error details.
     current.addEventListener('error', (event?: { readonly error?: unknown }) => {
       if (event?.error !== undefined && socket === current) onError(event.error)
     })
     current.addEventListener('close', ended)
   }
 
-  /** Begins another attempt unless the present one has connected by then. */
+  /** Starts a new attempt unless the current one has connected within `ms`. */
   function replaceAfter(ms: number): void {
     cancelOverdue?.()
     cancelOverdue = scheduler.after(ms, () => {
@@ -136,7 +133,7 @@ export function connectWebSocket(options: WebSocketConnectionOptions): WebSocket
         cancelRetry()
         attempt()
       } else if (!isHurried) {
-        // Further calls do not postpone it.
+        // Further calls must not postpone the replacement.
         isHurried = true
         replaceAfter(OVERDUE_MS)
       }
@@ -149,15 +146,15 @@ export function connectWebSocket(options: WebSocketConnectionOptions): WebSocket
       const before = socket
       socket = undefined
       before?.close(1000)
-      // Not in the middle of the caller, which may be the session.
+      // Deferred, because the caller may be the session itself.
       if (before !== undefined && before === opened) scheduler.soon(lost)
     },
   }
 }
 
-/** Calls `attempt` after the wait, or earlier if edits wait, too. Returns a function that cancels it. */
+/** Calls `attempt` after `waitMs`, or earlier if `session.isAwaited`. Returns a function that cancels it. */
 function retryLater({ session, scheduler }: WebSocketConnectionOptions, waitMs: number, attempt: () => void) {
-  // Timers of hidden pages may be a minute late, each. Then the time ends the wait, and not the number of parts.
+  // Also check the deadline, because each timer in a hidden page may fire up to a minute late.
   const untilMs = scheduler.nowMs() + waitMs
   const wait = (parts: number): (() => void) =>
     scheduler.after(waitMs / LOOKS, () => {
@@ -187,17 +184,17 @@ function linkOver(socket: WebSocketLike, { ended, failed }: LinkEnds): Link {
         failed(error)
       }
     },
-    // A page may only close with the code for a normal end.
+    // Browsers do not allow the other protocol close codes, so always use 1000 (normal closure).
     close: (_code: LinkClose) => socket.close(1000),
     drop() {
       socket.close(1000)
-      // The platform would wait for an answer first, for half a minute.
+      // Report the end now: the platform would wait about 30 seconds for the close handshake.
       ended()
     },
   }
 }
 
-/** The platform's own. Throws where there is none. */
+/** Opens a socket with the global `WebSocket`. Throws if the platform has none. */
 export function openPlatformSocket(url: string): WebSocketLike {
   const { WebSocket } = globalThis as { WebSocket?: new (url: string) => WebSocketLike }
   if (WebSocket === undefined) throw new TypeError('this platform has no WebSocket: pass `open`')

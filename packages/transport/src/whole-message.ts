@@ -1,25 +1,25 @@
 /**
- * Small WebSocket messages as one buffer with header and payload. The library sends the two apart, which costs a good part of sending a
- * small message. A message to many clients is built once.
+ * Builds small WebSocket messages as one buffer. `ws` writes header and payload separately, which is a significant cost
+ * for small messages. A message sent to many clients is built only once.
  */
 
-/** Up to here copying is cheaper than a second buffer. */
+/** Up to this size, copying the payload is cheaper than writing a second buffer. */
 export const wholeMessageBytesMax = 16_384
 
 /** Final frame of a binary message, RFC 6455 section 5.2 and RFC 7692 section 6. */
 const FIRST_BYTE = { plain: 0x82, compressed: 0xc2 } as const
-/** Lengths from here on take two bytes of their own. */
+/** Payload lengths from this value on use a 16-bit extended length field. */
 const SHORT = 126
-/** Lengths from here on take eight. */
+/** Payload lengths from this value on use a 64-bit extended length field. */
 const LONG = 65_536
 
 export class WholeMessages {
   #payload: Uint8Array | undefined
   #message: Uint8Array = new Uint8Array(0)
 
-  /** The message of a payload, unmasked as servers send it. Payloads are not written to once they were handed in here. */
+  /** Returns a payload as an unmasked server message. The payload must not be modified afterwards. */
   of(payload: Uint8Array): Uint8Array {
-    // An update of a document is sent to all its followers, one after the other.
+    // Caching one message is enough, because an update is sent to all its followers in a row.
     if (payload !== this.#payload) {
       this.#message = messageOf(payload, 'plain')
       this.#payload = payload

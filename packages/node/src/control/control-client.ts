@@ -1,4 +1,4 @@
-/** The other end of the control socket: what a command asks of a running node. */
+/** Client of the control socket, used by commands to query and control a running node. */
 import { askControl, type ControlCall, readText } from '@joinery/control'
 import type { JsonValue } from '@joinery/core'
 import type { Operation } from '@joinery/sync'
@@ -6,14 +6,14 @@ import { NodeError, NodeRefusal } from '../errors.ts'
 import type { NodeStatus } from '../types.ts'
 import { controlLimits } from './limits.ts'
 
-/** What a running node refuses is thrown as `NodeRefusal`; one that does not answer as `NODE_NOT_RUNNING`. */
+/** Methods reject with `NodeRefusal` if the node refuses, or `NODE_NOT_RUNNING` if it does not respond. */
 export interface NodeControlClient {
   status(): Promise<NodeStatus>
-  /** In the text format of Prometheus. */
+  /** Returns the metrics in the Prometheus text format. */
   metrics(): Promise<string>
   documents(): Promise<readonly string[]>
   get(document: string): Promise<JsonValue>
-  /** Answers how many changes that made: one, or none where the operations changed nothing. */
+  /** Applies operations and returns the number of changes: 1, or 0 if they had no effect. */
   set(
     document: string,
     operations: readonly Operation[],
@@ -21,13 +21,13 @@ export interface NodeControlClient {
   ): Promise<{ readonly changes: number }>
   delete(document: string): Promise<void>
   join(address: string): Promise<void>
-  /** The node hands over what it has, unless forced, tells the others that it goes for good, and stops. */
+  /** Makes the node hand over its data (unless forced), announce that it leaves permanently, and stop. */
   leave(options?: { readonly force?: boolean }): Promise<void>
 }
 
 type Method = NonNullable<ControlCall['method']>
 
-/** @param path of the socket. Nothing is asked yet. */
+/** Creates a client for the socket at `path`. Does not connect until a method is called. */
 export function nodeControlClient(path: string): NodeControlClient {
   const at = (document: string): string => `/docs/${encodeURIComponent(document)}`
   const ask = async (method: Method, place: string, body?: unknown): Promise<unknown> =>

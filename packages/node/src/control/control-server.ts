@@ -1,5 +1,5 @@
 /**
- * What an operator may ask of a running node over its control socket.
+ * The operator API that a running node serves on its control socket.
  *
  *     GET /status · GET /metrics · GET /docs · GET, POST, DELETE /docs/NAME · POST /join · POST /leave
  */
@@ -18,15 +18,15 @@ export interface NodeControlOptions {
   readonly node: JoineryNode
   readonly metrics: Pick<NodeMetrics, 'text'>
   readonly logger: Logger
-  /** Milliseconds since 1970: by it operations that bring a time of their own are judged. */
+  /** Returns Unix time in milliseconds. Used to validate operations that carry their own timestamp. */
   readonly wallMs: () => number
-  /** Somebody asked that the node goes for good. It has handed over what it has, or need not. */
+  /** Called on a request to leave the cluster, after the handover has finished or was skipped with `force`. */
   readonly onLeave: () => void
 }
 
 export type NodeControl = ControlSocket
 
-/** Answers on the socket. The caller owns the store, so a socket that exists already was left behind by a crash. */
+/** Listens on the socket. The caller owns the store, so an existing socket file was left behind by a crash. */
 export function serveNodeControl(path: string, options: NodeControlOptions): Promise<NodeControl> {
   return listenForControl(path, {
     ...controlLimits,
@@ -51,7 +51,7 @@ function json(value: unknown, status = 200): Answer {
 
 async function answer(request: IncomingMessage, options: NodeControlOptions): Promise<Answer> {
   const { method = 'GET', url = '/' } = request
-  // Not as a URL: there a document called `..` would mean another place.
+  // Not parsed with `URL`, which would treat a document named `..` as the parent path.
   const [pathname = '', query] = url.split('?', 2)
   const searchParams = new URLSearchParams(query)
   const { node, metrics, onLeave } = options
@@ -82,14 +82,14 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
   }
 }
 
-/** Aborted when whoever asked has gone: what they gave up must not happen later. */
+/** Returns a signal that aborts when the client disconnects, so an abandoned request has no later effect. */
 function gone({ socket }: IncomingMessage): AbortSignal {
   const controller = new AbortController()
   socket.once('close', () => controller.abort())
   return controller.signal
 }
 
-/** All operations as one change, or none of them. */
+/** Applies the operations atomically, as one change. */
 async function write(
   document: string,
   operations: unknown,
@@ -129,12 +129,12 @@ async function bodyOf(request: IncomingMessage): Promise<unknown> {
   }
 }
 
-/** Nanoseconds are beyond what a double keeps, and microseconds are all that is kept of them. */
+/** Nanosecond timestamps exceed double precision. Rounding is allowed because only microseconds are kept. */
 function isTimeOfWrite(path: JsonPath): boolean {
   return path.length === 2 && path[1] === 'ts_unix_ns'
 }
 
-/** Refusals have codes; what has none is a mistake of ours, and stays in the log. */
+/** Sends an error response. An error without a Joinery code is internal: it is logged and its message hidden. */
 function fail(request: IncomingMessage, response: ServerResponse, error: unknown, logger: Logger): void {
   const { code, message } = error as { readonly code?: unknown; readonly message?: string }
   const isRefusal = typeof code === 'string' && /^(?!ERR_)[A-Z]+(_[A-Z]+)+$/.test(code)

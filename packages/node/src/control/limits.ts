@@ -1,13 +1,13 @@
-/** Bounds of the control socket. Whoever may write to it owns the node; they keep a mistake from costing it. */
+/** Limits of the control socket. Its clients are fully trusted, so these only guard against mistakes. */
 export const controlLimits = {
-  /** Operations of one change. */
+  /** Size of a request body, which holds the operations of one change. */
   bodyBytesMax: 16_777_216,
-  /** A value of a document, a list of documents or a status. */
+  /** Size of a response: a document value, a document list or a status. */
   answerBytesMax: 268_435_456,
-  /** A connection on which nothing is asked. */
+  /** How long a connection may stay open without sending a request. */
   requestMsMax: 5_000,
-  /** Until an answer, which for a confirmed change is the time that others take. */
+  /** Response timeout. For a replicated write, this includes waiting for other nodes. */
   answerMsMax: 60_000,
-  /** Commands at a time. */
+  /** Concurrent connections, one per command. */
   connectionsMax: 64,
 } as const

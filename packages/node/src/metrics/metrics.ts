@@ -1,16 +1,16 @@
-/** What a node tells of itself, in the text format of Prometheus. The table in `docs/reference/metrics.md` is made from it. */
+/** Node metrics in the Prometheus text format. The table in `docs/reference/metrics.md` is generated from them. */
 import type { Output } from '@joinery/sync/replication'
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client'
 import type { NodeObserver } from '../observer.ts'
 import type { NodeStatus } from '../types.ts'
 
 export interface NodeMetrics extends NodeObserver {
-  /** Begins to tell of what is there now. */
+  /** Registers the gauges, which call `status` on every scrape. */
   watch(status: () => NodeStatus): void
   text(): Promise<string>
 }
 
-/** From a commit in memory to a disk that hardly answers. */
+/** Histogram buckets, ranging from an in-memory commit to a stalled disk. */
 const SECONDS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10]
 
 export function nodeMetrics(): NodeMetrics {
@@ -39,7 +39,7 @@ export function nodeMetrics(): NodeMetrics {
   }
 }
 
-/** Counts and measures what happens. */
+/** Creates the counters and histograms. */
 function measuredIn(registry: Registry) {
   const registers = [registry]
   const counter = (name: string, help: string, ...labelNames: string[]) =>
@@ -102,7 +102,7 @@ function count(measured: ReturnType<typeof measuredIn>, output: Output): void {
   }
 }
 
-/** What there is now. */
+/** Name and help text of each gauge. */
 const gauges = {
   peers: ['joinery_node_peers', 'Nodes that are connected.'],
   members: ['joinery_node_members', 'Nodes that are known and not gone, this one included.'],

@@ -1,6 +1,6 @@
 /**
- * What a page needs to show a stored document. It may load the session later, so it must not import the whole index
- * (see "Code that loads on demand" in docs/architecture.md). It is not published.
+ * Internal exports needed to display a stored document. A page may load the session code later, so it must not import
+ * the whole index (see "Code that loads on demand" in docs/architecture.md).
  */
 export { StoreError } from '../errors.ts'
 export { boundValue } from '../ports/own-values.ts'

@@ -1,9 +1,9 @@
-/** Limits of lists of documents with fields, for servers and clients alike: name with its unit last, default, reason. */
+/** Limits of document lists, shared by servers and clients. */
 export const listLimits = {
-  /** Fields of one list. Each is stored once more beside the documents. */
+  /** Fields per list. Each field's value is stored a second time, next to its document. */
   listFieldsMax: 32,
   /** The length of a field's name. */
   fieldUnitsMax: 128,
-  /** Of longer text, lists have the beginning: it is stored beside the document, and sent to everybody who has it in a list. */
+  /** Text in lists is truncated to this length, as it is stored twice and sent to every subscriber of the list. */
   shownUnitsMax: 1_024,
 } as const

@@ -1,6 +1,6 @@
 /**
- * What a client asks for of the documents whose ids begin with a prefix: some of their fields, and which documents. It travels as JSON, in frames and in
- * addresses.
+ * A list query filters the documents with a given id prefix and selects some of their fields. It is sent as JSON, in
+ * frames and URLs.
  */
 
 import type { JsonValue } from '@joinery/core'
@@ -8,22 +8,22 @@ import { truncate } from '@joinery/core/internal'
 import { SessionRefusal } from '../session/refusal.ts'
 import { listLimits } from './limits.ts'
 
-/** Far more than a language tag with all options of a collation takes. */
+/** Well above the length of a language tag with all collation options. */
 const LOCALE_UNITS_MAX = 128
 
-/** What the fields of a list contain. */
+/** The value of a field in a document list. */
 export type PlainValue = string | number | boolean | null
 
 export interface ListQuery {
-  /** Root fields of the documents, with the value that stands for a field that holds nothing yet, such as 0 for a counter. */
+  /** Root fields to select, each with the default value for an unset field, such as 0 for a counter. */
   readonly fields: Readonly<Record<string, PlainValue>>
-  /** Which documents, in the form that `@joinery/query` describes. Default: all. */
+  /** A filter in the syntax of `@joinery/query`. Default: all documents. */
   readonly where?: JsonValue
-  /** A field, or `id`; with a minus in descending order. Default: `id`. */
+  /** The field to sort by, or `id`. Prefix it with `-` for descending order. Default: `id`. */
   readonly sort?: string
-  /** The language whose order texts are sorted in. Default: by code units, ignoring case. */
+  /** The locale for sorting text. Default: by code units, ignoring case. */
   readonly locale?: string
-  /** Default: all that match. */
+  /** Maximum number of documents. Default: no limit. */
   readonly limit?: number
 }
 
@@ -31,8 +31,8 @@ export interface ListQuery {
 export type ListValues = readonly PlainValue[]
 
 /**
- * Servers ignore members that they do not know. So a locale travels inside `sort`, where a server that cannot sort by
- * it refuses the query instead of answering in another order.
+ * Serializes a query. Servers ignore unknown properties, so the locale is nested in `sort`: a server without locale
+ * support then refuses the query instead of returning a different order.
  */
 export function writeListQuery({ locale, ...query }: ListQuery): string {
   return JSON.stringify(locale === undefined ? query : { ...query, sort: { by: query.sort ?? 'id', locale } })

@@ -1,12 +1,12 @@
-/** What a client is sent of a list, as JSON: all of it first, then what has changed. */
+/** List updates sent to a client as JSON: first the whole list, then only changes. */
 import { decodeUtf8, encodeUtf8 } from '@joinery/core'
 import { SessionRefusal } from '../session/refusal.ts'
 import type { ListValues } from './list-query.ts'
 
 export interface ListUpdate {
-  /** Forget what came before. */
+  /** Whether this update replaces the whole list. */
   readonly isWhole: boolean
-  /** Documents that are new in the list, or have other values. */
+  /** Documents that were added to the list or whose values changed. */
   readonly rows: readonly (readonly [id: string, values: ListValues])[]
   /** Ids of documents that are not in the list any more. */
   readonly gone: readonly string[]

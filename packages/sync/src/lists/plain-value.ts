@@ -1,10 +1,10 @@
-/** What lists show of a field. Servers and clients have to agree on it. */
+/** Converts a field to the value shown in document lists. Servers and clients must agree on the result. */
 import type { Container } from '@joinery/core'
 import { isUnwritten, truncate } from '@joinery/core/internal'
 import { listLimits } from './limits.ts'
 import type { PlainValue } from './list-query.ts'
 
-/** `null` for a field that holds nothing yet, and for values that are no text, number or boolean. Long text is cut. */
+/** Returns `null` for an unset field or a value that is not a string, number or boolean. Truncates long text. */
 export function plainValueOf(field: Container | undefined): PlainValue {
   if (field === undefined || isUnwritten(field)) return null
   const { shownUnitsMax } = listLimits

@@ -1,4 +1,4 @@
-/** A list of documents as the server has it. It arrives whole over each connection, and then in differences. */
+/** A client's subscription to a document list. Each connection delivers the whole list, then only changes. */
 import type { Chunk, Subscribe, Subscribed, Update } from '../session/frames.ts'
 import { Receiver, TRANSFER_BYTES_MAX } from '../session/receiver.ts'
 import { type RefusalCode, SessionRefusal } from '../session/refusal.ts'
@@ -7,10 +7,10 @@ import { type ListQuery, writeListQuery } from './list-query.ts'
 import { decodeListUpdate, type ListUpdate } from './list-update.ts'
 
 export interface RemoteListOptions {
-  /** What the ids of the documents begin with. */
+  /** The id prefix of the listed documents. */
   readonly prefix: string
   readonly query: ListQuery
-  /** Whether the server knows of lists. Others refuse the frame without its query, and would end the connection for the query. */
+  /** Whether the server supports lists. If not, the query is omitted: an older server would disconnect on it. */
   readonly isServed: () => boolean
 }
 
@@ -20,11 +20,11 @@ export interface RemoteListEvents {
   readonly onStatus: () => void
 }
 
-/** A list of thousands of documents arrives without a pause for credit. */
+/** Flow-control window, large enough for thousands of documents without waiting for credit. */
 const WINDOW_BYTES = 2_097_152
 
 export class RemoteList implements Followed {
-  /** Several lists of one prefix can be asked for at the same time. */
+  /** Identified by instance, so that several lists with the same prefix can be subscribed to at once. */
   readonly options: Followed['options'] = { id: this }
   readonly #asked: RemoteListOptions
   readonly #events: RemoteListEvents
@@ -39,7 +39,7 @@ export class RemoteList implements Followed {
     this.#events = events
   }
 
-  /** `live` once all of the list is here. */
+  /** `live` once the whole list has been received. */
   get state(): FollowState {
     return this.#state
   }
@@ -73,7 +73,7 @@ export class RemoteList implements Followed {
   suspend(): void {
     this.#session = undefined
     this.#handle = 0
-    // What was refused may be possible over the next connection, for instance after an upgrade of the server.
+    // A refused list may be accepted on the next connection, for example after a server upgrade.
     this.#refusal = undefined
     if (this.#state !== 'connecting') this.#become('connecting')
   }
@@ -101,7 +101,7 @@ export class RemoteList implements Followed {
     this.#become('refused')
   }
 
-  /** Forgets that the list was refused. Answers false: it has to be subscribed to again. */
+  /** Clears the refusal. Returns false, meaning that the list must be subscribed to again. */
   retry(): boolean {
     this.#refusal = undefined
     this.#become('connecting')
@@ -113,7 +113,7 @@ export class RemoteList implements Followed {
     this.#events.onStatus()
   }
 
-  // Nothing is sent to a list, and it has no presence, authors or roles of its own.
+  // Lists are read-only and have no presence, authors or roles.
   acknowledged(): void {}
   refused(): void {}
   peers(): void {}

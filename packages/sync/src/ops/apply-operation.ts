@@ -1,6 +1,6 @@
 /**
- * Applies an operation of the JSON language to a container, inside a change. The language is what the HTTP API speaks; it adds
- * no merge rule of its own, every operation is one call of the type's mutator.
+ * Applies a JSON operation, as used by the HTTP API, to a container inside a change. Operations add no merge rules:
+ * each is one call to a mutator of the container.
  */
 import {
   BoundedCounter,
@@ -42,15 +42,13 @@ import { applySequenceOperation, type SeenIds } from './sequence-operations.ts'
 import { applyTreeOperation } from './tree-operations.ts'
 
 export interface OperationContext extends StampContext {
-  /**
-   * Ids of a sequence as its author saw it, if it has changed since. The same object for the same sequence throughout a request.
-   */
+  /** Returns the ids that the author saw in a since-changed sequence; the same object throughout a request. */
   readonly seenIds?: (sequence: Rga | Text) => SeenIds
   /** Called before the author gains or uses rights in a bounded counter. */
   readonly onRights?: () => void
 }
 
-/** Error codes of core, as codes of the API. */
+/** Maps core error codes to API error codes. */
 const coreCodes: Partial<Record<string, OperationErrorCode>> = {
   CORE_VALUE_INVALID: 'VALUE_INVALID',
   CORE_LIMIT_EXCEEDED: 'LIMIT_EXCEEDED',
@@ -72,8 +70,8 @@ export function mapErrors<R>(run: () => R): R {
 }
 
 /**
- * Throws `OperationError`; the caller's change is rolled back then.
- * @returns the operation as it took effect: where indices were translated, in terms of ids.
+ * Applies an operation. Throws `OperationError`, which rolls back the caller's change.
+ * @returns the effective operation, with translated indices replaced by element ids.
  */
 export function applyOperation(target: Container, op: Operation, context: OperationContext): Operation {
   return mapErrors(() => dispatch(target, op, context))

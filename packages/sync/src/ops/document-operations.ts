@@ -1,6 +1,6 @@
 /**
- * Operations on a document. A document of a container type has one root field, `value`. A document of type `doc` has any fields, and its
- * operations name their target: `path` lists field, keys and elements on the way, `of` the types.
+ * Operations on a document. A single-container document has one root field, `value`. A `doc` has arbitrary fields, so
+ * operations name their target: `path` lists the field, keys and elements leading to it, and `of` their types.
  */
 import {
   BoundedCounter,
@@ -25,12 +25,12 @@ import { applyOperation, mapErrors, type OperationContext } from './apply-operat
 import { type DocumentType, invalid, type Operation, type OperationType, operationType } from './operation.ts'
 import { writeValue } from './write-value.ts'
 
-/** The name of the root field of a document of one type. */
+/** The name of the root field of a single-container document. */
 export const ROOT_FIELD = 'value'
 
 /**
- * Applies one operation to a document of a type, inside `doc.change`. Throws `OperationError`.
- * @returns the operation as it took effect: where indices were translated, in terms of ids.
+ * Applies one operation to a document. Must be called inside `doc.change`. Throws `OperationError`.
+ * @returns the effective operation, with translated indices replaced by element ids.
  */
 export function applyToDocument(doc: Doc, type: DocumentType, op: Operation, context: OperationContext): Operation {
   if (type !== 'doc') {
@@ -41,17 +41,17 @@ export function applyToDocument(doc: Doc, type: DocumentType, op: Operation, con
   return applyOperation(target, op, context)
 }
 
-/** The container of a document of one type. */
+/** Returns the root container of a single-container document. */
 export function rootOf(doc: Doc, type: OperationType): Container {
   return doc.field(ROOT_FIELD, specOf(type))
 }
 
-/** The value of a document. */
+/** Returns the JSON value of a document. */
 export function documentValue(doc: Doc, type: DocumentType): JsonValue {
   return type === 'doc' ? doc.toJSON() : rootOf(doc, type).toJSON()
 }
 
-/** Writes a whole value: an observed reset plus a write. Throws `VALUE_UNREACHABLE` where no operations of the type lead to it. */
+/** Replaces the whole value (observed reset, then write). Throws `VALUE_UNREACHABLE` if the type cannot reach it. */
 export function putDocument(doc: Doc, type: DocumentType, value: JsonValue, context: OperationContext): void {
   if (type !== 'doc') {
     writeValue(rootOf(doc, type), value, context)
@@ -67,7 +67,7 @@ export function putDocument(doc: Doc, type: DocumentType, value: JsonValue, cont
   }
 }
 
-/** Resets the fields that the value of a `doc` leaves out, and returns the others, each as `{ type, value }`. */
+/** Resets the fields that `value` omits, and returns the fields it contains, each as `{ type, value }`. */
 export function putFields(doc: Doc, value: JsonValue, reset: (field: Container) => void): [string, Operation][] {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     invalid('the value of a "doc" is an object of { "type", "value" } by field')
@@ -81,8 +81,8 @@ export function putFields(doc: Doc, value: JsonValue, reset: (field: Container) 
 }
 
 /**
- * A register at the root cannot become unwritten again; null reads the same. Counters and sets that only grow cannot be reset, either, and
- * return to their initial value if operations lead there. Throws `VALUE_UNREACHABLE`.
+ * Resets a root field. A register cannot be unset, so it is set to null. Counters and grow-only sets have no reset, so
+ * their initial value is written. Throws `VALUE_UNREACHABLE` if that is impossible.
  */
 export function resetField(field: Container, context: OperationContext): void {
   if (field instanceof LwwRegister) writeValue(field, null, context)
@@ -110,7 +110,7 @@ const PLAIN_TYPES: PathTypes = { named: operationType, absent: () => 'ormap' }
 
 const names = new Map<number, TypeName>(Object.entries(tags).map(([name, tag]) => [tag, name as TypeName]))
 
-/** The container that an operation of a `doc` names. */
+/** Returns the container at an operation's `path`, creating missing containers on the way. */
 export function openPath(doc: Doc, op: Operation, context: OperationContext, types: PathTypes): Container {
   const { path, of } = op
   if (!Array.isArray(path) || typeof path[0] !== 'string') {
@@ -139,7 +139,7 @@ function openStep(at: Container, step: JsonValue, named: TypeName | undefined, t
 
 function openElement(at: Rga, step: JsonValue, context: OperationContext): Container {
   const id = typeof step === 'number' ? (context.seenIds?.(at).ids?.at(step) ?? step) : step
-  // Refuses an id that was never here, which may be worth another attempt later.
+  // Throws for an unknown id, as opposed to a deleted one: a later retry may succeed.
   if (typeof id === 'string') at.resolveCursor(`<${id}`)
   const index = typeof id === 'number' ? id : typeof id === 'string' ? at.indexOf(id) : undefined
   const element = index === undefined ? undefined : childOf(at, index)

@@ -4,7 +4,7 @@ import type { JsonValue } from '@joinery/core'
 export type OperationErrorCode =
   /** No such type. */
   | 'TYPE_UNKNOWN'
-  /** Not an operation of this type, or a member of the wrong kind. */
+  /** The type does not support the operation, or a property has the wrong type. */
   | 'OP_INVALID'
   /** A position or element id outside of the sequence. */
   | 'POSITION_INVALID'
@@ -12,19 +12,19 @@ export type OperationErrorCode =
   | 'VALUE_INVALID'
   /** The type has no operations that lead to this value. */
   | 'VALUE_UNREACHABLE'
-  /** Not possible in this state, such as taking more than the rights held. */
+  /** Not possible in the current state, such as decrementing a bounded counter beyond the rights held. */
   | 'PRECONDITION_FAILED'
-  /** A timestamp too far ahead of the admitting side's clock. */
+  /** A timestamp is too far ahead of the receiver's clock. */
   | 'CLOCK_SKEW'
   /** The history that an index refers to is no longer kept. */
   | 'SINCE_COMPACTED'
-  /** A limit of core. */
+  /** A limit of `@joinery/core` was exceeded. */
   | 'LIMIT_EXCEEDED'
 
 export class OperationError extends Error {
   override readonly name = 'OperationError'
   readonly code: OperationErrorCode
-  /** Further members of the refusal, such as the admitting side's time. */
+  /** Additional error details, such as the server time. */
   readonly extra: Readonly<Record<string, JsonValue>>
 
   constructor(

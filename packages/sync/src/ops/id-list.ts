@@ -1,6 +1,6 @@
 /**
- * Ids of elements in order, as an author saw them. They are found by index and by id, in texts of hundreds of thousands of characters and
- * for many operations of one request. Ids are read only when they are needed: nearly all requests are about a few elements.
+ * The ordered element ids that an author saw. Supports many lookups per request, by index or id, in texts of hundreds
+ * of thousands of characters. Ids are read lazily, because most requests touch only a few elements.
  */
 import { CoreError } from '@joinery/core'
 
@@ -27,7 +27,7 @@ const isRead = (part: Part | undefined): part is string[] => Array.isArray(part)
 export class IdList {
   readonly #source: IdSource | undefined
   #parts: Part[] = []
-  /** The part of each id that was read. Made when it is first needed. */
+  /** Maps each id that was read to its part. Built lazily. */
   #partOf: Map<string, string[]> | undefined
   #length = 0
 
@@ -66,7 +66,7 @@ export class IdList {
     return undefined
   }
 
-  /** Where the source has an id; undefined where it has none, or has deleted it. */
+  /** Returns the index of an id in the source, or undefined if it is unknown or deleted. */
   #placeInSource(id: string): number | undefined {
     const source = this.#source
     if (source === undefined) return undefined
@@ -91,7 +91,7 @@ export class IdList {
     if (this.#partOf !== undefined) for (const each of made) for (const id of each) this.#partOf.set(id, each)
   }
 
-  /** Removes `count` ids from an index on, and answers with them. */
+  /** Removes `count` ids starting at `index` and returns them. */
   remove(index: number, count: number): string[] {
     const removed: string[] = []
     const most = Math.min(count, this.#length - index)
@@ -125,7 +125,7 @@ export class IdList {
     )
   }
 
-  /** The part that holds an index, and where it begins; the last one for the end. */
+  /** Returns the part containing `index` and its start offset. The end of the list maps to the last part. */
   #find(index: number): { readonly part: number; readonly from: number } {
     let from = 0
     for (const [i, { length }] of this.#parts.entries()) {
@@ -135,7 +135,7 @@ export class IdList {
     return { part: 0, from: 0 }
   }
 
-  /** The previous part, if that was read and the one that begins here was not: typed text goes on there. */
+  /** If this part is unread and the previous one is read, returns the previous one, so that typing extends it. */
   #behindRead({ part, from }: { readonly part: number; readonly from: number }): { part: number; from: number } {
     const before = this.#parts[part - 1]
     return isRead(this.#parts[part]) || !isRead(before)
@@ -143,7 +143,7 @@ export class IdList {
       : { part: part - 1, from: from - before.length }
   }
 
-  /** The part that begins at an index, or holds it and was read. An unread part is divided there. */
+  /** Returns the part at `index`. An unread part is split first, so that the result starts at `index`. */
   #split(index: number): { readonly part: number; readonly from: number } {
     const { part, from } = this.#find(index)
     const found = this.#parts[part]
@@ -171,7 +171,7 @@ function stretch(from: number, length: number): Stretch[] {
   return length === 0 ? [] : [{ from, length }]
 }
 
-/** Parts with room to grow by as much again before searching them takes long. */
+/** Splits ids into parts that can double in size before they are split again, to keep searches short. */
 function portions(ids: string[]): string[][] {
   if (ids.length <= 2 * PART) return [ids]
   return Array.from({ length: Math.ceil(ids.length / PART) }, (_, i) => ids.slice(i * PART, (i + 1) * PART))

@@ -1,6 +1,6 @@
 /**
- * JSON Merge Patch (RFC 7396) and JSON Patch (RFC 6902), applied to a map. What they leave alone merges with the edits
- * of others. A step costs what it reads and writes, not the size of the document.
+ * Applies JSON Merge Patch (RFC 7396) and JSON Patch (RFC 6902) to a map. Untouched values merge with concurrent edits.
+ * The cost of a step depends on the data it touches, not on the size of the document.
  */
 import { isSameJson, Json, type JsonValue, type OrMap, type Path, type Rga, Struct } from '@joinery/core'
 import { isArray, isList, isMap, isObject, type JsonObject, jsonOf } from '@joinery/core/internal'
@@ -14,8 +14,8 @@ export function applyMergePatch(map: OrMap, patch: JsonValue, seenLists: SeenLis
 }
 
 /**
- * Throws `PRECONDITION_FAILED` where a `test` does not hold, or others have removed what a step refers to.
- * @param isStrict whether a missing parent is an error, as in the RFC. Released programs rely on its being created.
+ * Throws `PRECONDITION_FAILED` if a `test` fails or the target of a step was removed concurrently.
+ * @param isStrict whether a missing parent is an error, as in the RFC. Existing clients rely on it being created.
  */
 export function applyJsonPatch(map: OrMap, patch: readonly JsonValue[], seenLists: SeenLists, isStrict: boolean): void {
   const patcher = new Patcher(map, seenLists, isStrict)
@@ -92,7 +92,7 @@ class Patcher {
     this.#pointers.written(plain ?? path)
   }
 
-  /** An element that others have deleted is gone already, and a value that they have assigned stays. */
+  /** Removes a value, unless it is an element that was concurrently deleted or replaced. */
   #removeSeen(pointer: string): void {
     const target = this.#pointers.resolve(pointer)
     if (target.since !== undefined) target.seen?.ids.remove(target.seen.index, 1)
@@ -120,10 +120,10 @@ class Patcher {
     }
   }
 
-  /** The element keeps its identity, and with it what others edit in it. */
+  /** Moves an element while preserving its identity, so that concurrent edits inside it are kept. */
   #moveInArray({ path, seen, plain }: Target, pointer: string): void {
     const from = path.at(-1) as number
-    // The index of the destination counts without the element itself.
+    // The destination index refers to the array without the moved element.
     const id = seen?.ids.remove(seen.index, 1)
     const target = this.#pointers.resolve(pointer, true)
     const index = target.path.at(-1) as number

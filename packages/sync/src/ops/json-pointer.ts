@@ -1,6 +1,6 @@
 /**
- * Resolves JSON Pointers (RFC 6901) in a map, reading only what is on their way. The indices of an author who had seen
- * an earlier version are translated by the ids of the elements that they saw.
+ * Resolves JSON Pointers (RFC 6901) in a map, reading only the values along the path. If the author saw an earlier
+ * version, indices are translated through the element ids of that version.
  */
 import type { OrMap, Path, Rga } from '@joinery/core'
 import {
@@ -22,14 +22,14 @@ import { idsOf, type SeenIds } from './sequence-operations.ts'
 /** Returns the ids that the author saw in a list; absent if they saw the present state. */
 export type SeenLists = ((list: Rga) => SeenIds) | undefined
 
-/** Where a pointer leads. */
+/** The result of resolving a pointer. */
 export interface Target {
-  /** With present indices. For an insertion or a deleted element, the last is the place where it would be. */
+  /** The path with current indices. For an insertion or a deleted element, the last is where it would be. */
   readonly path: Path
-  /** What holds the value; undefined for the root, and if it is still to be created. */
+  /** The value's parent; undefined for the root, or if the parent has yet to be created. */
   readonly parent: Found
   readonly found: Found
-  /** Of an element of a list that may have changed: the author's ids, and the author's index in them. */
+  /** For an element of a list that may have changed: the ids that the author saw, and the element's index there. */
   readonly seen?: { readonly ids: IdList; readonly index: number }
   /** Whether others have since deleted the element, or assigned another value to it. */
   readonly since?: 'deleted' | 'replaced'
@@ -37,7 +37,7 @@ export interface Target {
   readonly plain?: Path
 }
 
-/** Whether a list that did not exist in the author's version is one that their request has made. */
+/** For lists that did not exist in the author's version: whether the author's own request created them. */
 const isOwn = new WeakMap<SeenIds, boolean>()
 
 export class Pointers {
@@ -51,7 +51,7 @@ export class Pointers {
     this.#seenLists = seenLists
   }
 
-  /** Where a pointer leads. @param inserts whether the last index is a place to insert at. */
+  /** @param inserts whether the last index of the pointer is an insertion position. */
   resolve(pointer: string, inserts = false): Target {
     if (pointer !== '' && !pointer.startsWith('/'))
       invalid(`expected a JSON pointer, which begins with "/", got "${pointer}"`)
@@ -71,7 +71,7 @@ export class Pointers {
     return at
   }
 
-  /** Refuses a pointer that leads to nothing. */
+  /** Throws the error for a pointer whose target does not exist. */
   missing(pointer: string): never {
     const message = `nothing is at "${pointer}"`
     if (this.#seenLists === undefined) invalid(message)
@@ -118,7 +118,7 @@ export class Pointers {
     return sawValue(this.find(path.slice(0, -1)) as OrMap | Rga, path.at(-1) as string | number)
   }
 
-  /** What is at a path with present indices. */
+  /** Returns the value at a path whose indices refer to the current version. */
   find(path: Path): Found {
     return path.reduce<Found>((at, step) => below(at, step), this.#root)
   }
@@ -154,7 +154,7 @@ function elementIn(list: Rga, path: Path, seen: Seen): Target {
   return { ...at, found: below(list, index), ...(!sawValue(list, index) && { since: 'replaced' }) }
 }
 
-/** Behind the element that the author saw before the index. */
+/** Returns the insertion position directly after the element that preceded the index in the author's version. */
 function placeIn(list: Rga, path: Path, seen: Seen): Target {
   const before = seen.index === 0 ? undefined : elementIn(list, [], { ids: seen.ids, index: seen.index - 1 })
   const index = before === undefined ? 0 : (before.path[0] as number) + (before.since === 'deleted' ? 0 : 1)

@@ -1,14 +1,14 @@
-/** Operations as JSON: the members they may have, checked and read one by one. */
+/** Types of JSON operations, and helpers that read and validate their properties. */
 import type { JsonValue, Stamp, TypeName } from '@joinery/core'
 import { OperationError } from './errors.ts'
 
 /**
- * Types that came after the first release. Requests take them, and answers contain them, although the types of answers do not name them: released
- * programs may list every name.
+ * Types added after the first release. They can occur in requests and responses, but are left out of the response types
+ * because existing code may switch over those exhaustively.
  */
 export type LaterType = 'tree'
 
-/** Types that operations name: every type of the library but the struct, and `doc` for a whole document. */
+/** Container types that an operation can name. Excludes structs; `DocumentType` adds `doc`. */
 export type OperationType = Exclude<TypeName, 'struct' | LaterType>
 
 export type DocumentType = OperationType | 'doc'
@@ -33,7 +33,7 @@ const OPERATION_TYPES: Readonly<Record<OperationType | LaterType, true>> = {
   tree: true,
 }
 
-/** Every name a document's type can have. */
+/** The names of all document types. */
 export const documentTypes: readonly DocumentType[] = [...(Object.keys(OPERATION_TYPES) as OperationType[]), 'doc']
 
 /** Reads the name of a type. Throws `TYPE_UNKNOWN`. */
@@ -55,7 +55,7 @@ export function kindOf(op: Operation): string {
   return typeof op.type === 'string' ? op.type : invalid('an operation names its "type"')
 }
 
-/** Refuses members that the operation does not have: a misspelt one must not be ignored. */
+/** Throws on unknown properties, so that a misspelt one is not silently ignored. */
 export function onlyMembers(op: Operation, ...members: readonly string[]): void {
   for (const member of Object.keys(op)) {
     if (member !== 'type' && member !== 'path' && member !== 'of' && !members.includes(member)) {
@@ -74,7 +74,7 @@ export function text(op: Operation, name: string): string {
   return typeof value === 'string' ? value : invalid(`"${name}" is text`)
 }
 
-/** An operation within an operation. */
+/** Reads a property that must be a nested operation. */
 export function operation(op: Operation, name: string): Operation {
   const value = member(op, name)
   return typeof value === 'object' && value !== null && !Array.isArray(value)
@@ -82,7 +82,7 @@ export function operation(op: Operation, name: string): Operation {
     : invalid(`"${name}" is an operation`)
 }
 
-/** A non-negative safe integer. */
+/** Reads a property that must be a non-negative safe integer. `absent` is the default. */
 export function count(op: Operation, name: string, absent?: number): number {
   const value = op[name] ?? absent
   if (typeof value !== 'number' || !Number.isSafeInteger(value) || value < 0) {
@@ -104,8 +104,8 @@ export interface StampContext {
 }
 
 /**
- * The stamp of a write: the node's, at the time the operation names in `ts_unix_ns` (a number, or its digits as text so that
- * none is lost; 0 or absent means now). Throws `CLOCK_SKEW` beyond the drift bound.
+ * Returns the stamp for a write, using the time in `ts_unix_ns`: a number, or a string of digits for full precision. 0
+ * or absent means now. Throws `CLOCK_SKEW` if the time is more than `driftMsMax` ahead.
  */
 export function stampOf(op: Operation, { node, nowMicros, driftMsMax }: StampContext): Stamp {
   const micros = unixMicros(op.ts_unix_ns)

@@ -1,6 +1,6 @@
 /**
- * Insertions and deletions in lists and texts. They name elements by id, or by index in the document as its author saw it.
- * Then the ids of that state translate the index, and are updated with each operation of the author.
+ * Insertions and deletions in lists and texts. Elements are addressed by id, or by index in the version that the author
+ * saw. Indices are translated through that version's ids, which are updated after each operation.
  */
 import { type JsonValue, Rga, type Text } from '@joinery/core'
 import { OperationError } from './errors.ts'
@@ -9,7 +9,7 @@ import { array, count, invalid, kindOf, member, type Operation, onlyMembers, tex
 
 /** The ids that an author saw in a sequence that has changed since. */
 export interface SeenIds {
-  /** Updated with the author's operations; undefined when that history was compacted, so that only operations by id are possible. */
+  /** Updated by the author's operations. Undefined if that version was compacted; only ids can be used then. */
   readonly ids: IdList | undefined
   /** True if the sequence did not exist in the author's version. */
   readonly isNew?: boolean
@@ -18,8 +18,8 @@ export interface SeenIds {
 type Sequence = Rga | Text
 
 /**
- * @param seen absent when the author saw the present state.
- * @returns the operation as it took effect: where indices were translated, in terms of ids.
+ * @param seen absent if the author saw the current state.
+ * @returns the effective operation, with translated indices replaced by element ids.
  */
 export function applySequenceOperation(target: Sequence, op: Operation, seen: SeenIds | undefined): Operation {
   const kind = kindOf(op)

@@ -1,4 +1,4 @@
-/** Operations of trees, and whole trees as JSON: nodes `{ id, children }` with their fields beside these. */
+/** Tree operations, and whole trees as JSON, where each node is `{ id, children, ...fields }`. */
 import {
   type Container,
   type JsonValue,
@@ -26,7 +26,7 @@ type Fields = { readonly [name: string]: JsonValue }
 /** Applies an operation to a container of any type. */
 type Apply = (target: Container, op: Operation) => Operation
 
-/** @returns the operation as it took effect: with the id of a new node. */
+/** Applies a tree operation and returns it, including the id of a newly created node. */
 export function applyTreeOperation(tree: Tree, op: Operation, stamp: StampContext, apply: Apply): Operation {
   const kind = kindOf(op)
   if (kind === 'create') {
@@ -61,12 +61,12 @@ function placeIn(op: Operation): NodePlace {
   return { ...(parent !== undefined && { parent }), ...(before !== undefined && { before }) }
 }
 
-/** Text that may be absent or null. */
+/** Reads a string property that may be absent or null. */
 function optional(op: Operation, name: string): string | undefined {
   return op[name] === undefined || op[name] === null ? undefined : text(op, name)
 }
 
-/** Writes plain values; the last write of each wins. */
+/** Writes each field as a last-writer-wins register. */
 function setFields(node: Struct, fields: Fields, { node: replica }: StampContext): void {
   for (const [name, value] of Object.entries(fields)) {
     if (name === 'id' || name === 'children') invalid(`"${name}" is a name that every node has`)
@@ -88,8 +88,8 @@ function wantedNode(value: JsonValue): WantedNode {
 }
 
 /**
- * Makes a tree what a value says. Nodes that both have stay, and are moved and written only where they differ.
- * @param write writes a value over a field.
+ * Updates a tree to match a JSON value. Existing nodes are kept, and moved or written only where they differ.
+ * @param write overwrites a field with a value.
  */
 export function writeTree(
   tree: Tree,
@@ -100,12 +100,12 @@ export function writeTree(
   arrangeTree(tree, value, (node, fields) => writeFields(node, fields, stamp, write))
 }
 
-/** The same for the places of the nodes alone. Their fields are passed to `writeNode`. */
+/** Creates, moves and deletes nodes to match a JSON value. Each node's fields are passed to `writeNode`. */
 export function arrangeTree(tree: Tree, value: JsonValue, writeNode: (node: Struct, fields: Fields) => void): void {
   const wanted = new Set<string>()
   const writeBelow = (parent: string | undefined, list: JsonValue): void => {
     if (!Array.isArray(list)) invalid('the nodes of a tree are an array')
-    // From the last to the first, so that each is put before one that stands where it shall.
+    // Iterate backwards, so that each node is placed before a sibling that is already in its final position.
     let before: string | undefined
     const placed: [string, WantedNode][] = []
     const nodes = list.map(wantedNode)
@@ -130,7 +130,7 @@ export function arrangeTree(tree: Tree, value: JsonValue, writeNode: (node: Stru
   }
 }
 
-/** The ids of as many children as possible that are in the wanted order. Moving them would undo the moves of others. */
+/** Returns the largest set of children already in the wanted order. Moving them would undo concurrent moves. */
 function stayingBelow(tree: Tree, parent: string | undefined, nodes: readonly WantedNode[]): Set<string | undefined> {
   const origins = new Map(tree.children(parent).map(({ id }, from) => [id as string | undefined, { from }]))
   return new Set(unmoved(nodes.map(({ id }) => origins.get(id))).map((index) => nodes[index]?.id))

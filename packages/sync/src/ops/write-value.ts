@@ -1,6 +1,6 @@
 /**
- * Writes a whole value over what a container holds: for types that can be reset an observed reset plus a write, for the others
- * the operations that lead from here to there, if there are any.
+ * Overwrites a container with a value. Resettable types get an observed reset and a write. Other types get the
+ * operations that produce the value, if there are any.
  */
 import {
   BoundedCounter,
@@ -27,7 +27,7 @@ import { mapErrors, type OperationContext } from './apply-operation.ts'
 import { OperationError } from './errors.ts'
 import { writeTree } from './tree-operations.ts'
 
-/** Throws `VALUE_INVALID` for a value of the wrong kind, `VALUE_UNREACHABLE` where no operations lead to it. */
+/** Throws `VALUE_INVALID` for a value of the wrong type, or `VALUE_UNREACHABLE` if no operations produce it. */
 export function writeValue(target: Container, value: JsonValue, context: OperationContext): void {
   mapErrors(() => write(target, value, context))
 }
@@ -54,8 +54,8 @@ function write(target: Container, value: JsonValue, context: OperationContext): 
 }
 
 /**
- * Members become plain values, which programs read with `getLww`. A map, list or text that is there takes the
- * difference instead, so that it goes on merging with the edits of others.
+ * Writes properties as plain values, which are read with `getLww`. An existing map, list or text is updated with a diff
+ * instead, so that it keeps merging with concurrent edits.
  */
 function writeMap(map: OrMap, members: { readonly [key: string]: JsonValue }, node: string): void {
   const kept = new Set(
@@ -83,11 +83,11 @@ function writeSequence(target: Container, value: JsonValue): void {
 
 function growTo(set: GSet, elems: readonly JsonValue[]): void {
   for (const elem of elems) set.add(elem)
-  // Every element of the value is in the set by now, so it is the value exactly when there are no others.
+  // The set now contains every wanted element, so it equals the value unless it has extra elements.
   if (set.size !== distinct(elems).size) unreachable('a G-Set never loses an element')
 }
 
-/** Canonical texts of elements: equal elements have equal texts. */
+/** Returns the distinct elements as canonical JSON strings. */
 function distinct(elems: readonly JsonValue[]): Set<string> {
   return new Set(elems.map(canonical))
 }

@@ -13,7 +13,7 @@ export const companionTenant = (tenant: string): string => MARK + tenant
 
 export const isCompanionTenant = (tenant: string): boolean => tenant.startsWith(MARK)
 
-/** What the ids of a document's companions begin with, and no others. A number follows. */
+/** Returns the id prefix unique to a document's companions. A companion's id is this prefix plus a number. */
 export const companionPrefix = (id: string): string => `${JSON.stringify(id)}/`
 
 /** The document that a companion belongs to. Any other key is returned as it is. */

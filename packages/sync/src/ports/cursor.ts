@@ -1,10 +1,10 @@
-/** Cursors of listings. All adapters take the same ones, so a host may begin after any name. */
+/** Pagination cursors. All adapters use the same format, so a host can start a listing after any name. */
 import { StoreError } from '../errors.ts'
 
-/** A cursor is readable on purpose: it survives a restart and needs no memory here. */
+/** A cursor is this prefix plus the last id, so it is stateless and survives a restart. */
 const mark = 'after:'
 
-/** The cursor of a page that ends with this id, or name of a tenant. It need not be there. */
+/** Returns a cursor that continues after this document id or tenant name, which need not exist. */
 export function cursorAfter(id: string): string {
   return mark + id
 }

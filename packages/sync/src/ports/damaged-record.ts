@@ -7,8 +7,8 @@ export type DamagedRecord =
   | { readonly type: 'value'; readonly tenant?: undefined; readonly id: string }
 
 /**
- * One record is not what was written, or is missing; others can still be read. Its code is `STORE_DAMAGED`, which is not
- * part of `StoreErrorCode`, so that programs that list all codes go on compiling.
+ * One record is corrupt or missing; others can still be read. The code, `STORE_DAMAGED`, is not part of
+ * `StoreErrorCode`, so that existing exhaustive switches still compile.
  */
 export class DamagedRecordError extends DamagedStoreError {
   readonly record: DamagedRecord

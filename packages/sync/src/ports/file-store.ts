@@ -1,34 +1,34 @@
 /**
- * The port for the content of files: named pieces of bytes, each small enough to be in memory. What the pieces mean is decided above it, so an adapter
- * consists of a few small methods.
+ * The storage interface for file content: named blobs ("pieces"), each small enough to fit in memory. Adapters do not
+ * interpret pieces, so they need only a few small methods.
  *
  * Every adapter is tested against this contract (`@joinery/storage/testing-files`):
  *
- * - **Atomic.** A piece is there whole or not at all, also when the process is killed half-way.
- * - **Durable.** `write` resolves only when the piece survives that.
- * - **Shared.** Several servers may use the same pieces at a time.
+ * - **Atomic.** A piece is stored completely or not at all, even if the process is killed.
+ * - **Durable.** `write` resolves only when the piece would survive the process being killed.
+ * - **Shared.** Several servers may use the same pieces concurrently.
  */
 
 export interface StoredPiece {
   /** Lower-case letters, digits, `.` and `-` in segments between slashes; at most 200 characters. */
   readonly name: string
   readonly bytes: number
-  /** When it was written, milliseconds since 1970, by the clock of the medium. */
+  /** Time of writing in Unix milliseconds, according to the storage backend's clock. */
   readonly writtenMs: number
 }
 
 export interface FileStore {
-  /** Called by those who are about to add files, before they read: creates a missing place if a write would. */
+  /** Creates the storage location if it is missing and a write would create it. Writers call this before reading. */
   prepare?(): Promise<void>
-  /** Whether the place is a link to another one, which copies of its store would share. */
+  /** Returns whether the storage location is a link, whose target would be shared by copies of the store. */
   isLink?(): Promise<boolean>
   /** Replaces a piece of the same name. */
   write(name: string, bytes: Uint8Array): Promise<void>
   read(name: string): Promise<Uint8Array | undefined>
-  /** Pieces that do not exist are passed over. */
+  /** Removes pieces. Names that do not exist are ignored. */
   remove(names: readonly string[]): Promise<void>
   /**
-   * Pieces below a folder, at any depth. Those of one folder follow each other, and ascend by the bytes of their names.
+   * Lists the pieces under a folder recursively. Pieces of one folder are consecutive, in byte order of their names.
    * @param folder whole segments, ending with a slash; empty for all pieces.
    */
   list(folder: string): AsyncIterable<StoredPiece>

@@ -1,7 +1,6 @@
 /**
- * Values that belong to one store alone. A copy of a store is another store: it gets its own id, and hosts use their own actors there,
- * because a dot that two stores stamp is the one mistake that a join cannot repair. So a host keeps its identity under this prefix, and
- * copies of a store leave these values out.
+ * Values that are never copied to another store. A copy gets its own store id and its own actors, because merging
+ * cannot repair a dot used by two stores. A host therefore keeps its identity under this prefix.
  */
 import { StoreError } from '../errors.ts'
 import type { Store } from './store.ts'
@@ -15,7 +14,7 @@ export const unfinishedValue: string = 'own/unfinished'
 /** Holds `identity.missingSteps` from one opening of a store to the next. Removing it accepts the loss. */
 export const missingStepsValue = 'own/missing-steps'
 
-/** Throws `STORE_UNFINISHED` for a store that was not filled to the end: half of the data must not be taken for all of it. */
+/** Throws `STORE_UNFINISHED` after an interrupted import, so that partial data is not treated as complete. */
 export async function requireFinished(store: Pick<Store, 'value'>): Promise<void> {
   if ((await store.value(unfinishedValue)) === undefined) return
   throw new StoreError('STORE_UNFINISHED', 'a migration or restore into this store was interrupted')
@@ -24,8 +23,9 @@ export async function requireFinished(store: Pick<Store, 'value'>): Promise<void
 type Values = Pick<Store, 'identity' | 'value' | 'setValue'>
 
 /**
- * A value that is valid only in the store that it was written to, such as the actor of a host: undefined in one that was restored or copied
- * since. The value holds the store id, because only the first opener after a copy sees `continuous` as false, and that may be a tool.
+ * Reads a value that is valid only in the store it was written to, such as a host's actor. Returns undefined after a
+ * restore or copy. The value includes the store id, because only the first process to open a copy sees `continuous` as
+ * false, and that may be a command-line tool.
  */
 export async function boundValue(store: Omit<Values, 'setValue'>, name: string): Promise<string | undefined> {
   const { continuous, storeId } = store.identity

@@ -1,6 +1,6 @@
 /**
- * Reads a document from a store, also while others write to it. Its parts are read one after the other. They do not fit each other when the
- * history was compacted, or the document deleted, in between. Such a read answers undefined, and `readConsistently` repeats it.
+ * Reads a document while others may be writing to it. The parts are read separately, so a concurrent compaction or
+ * deletion can make them inconsistent. Such a read returns undefined, and `readConsistently` retries it.
  */
 import { StoreError } from '../errors.ts'
 import type { DocumentHead, DocumentKey, LogEntry, Store, StoredSnapshot } from './store.ts'
@@ -12,22 +12,22 @@ export interface StoredContent {
 }
 
 export interface ReadLogOptions {
-  /** Entries after this version, */
+  /** Read the entries after this version. */
   readonly after: number
-  /** and up to this one; by default all that the head counts. */
+  /** The last version to read. Default: the head's version. */
   readonly upTo?: number
   /** Entries read at a time. */
   readonly pageEntriesMax?: number
 }
 
 export interface ReadContentOptions extends Pick<ReadLogOptions, 'pageEntriesMax'> {
-  /** Called before the log is read, with its length and that of the snapshot. If it answers false, the read stops and answers undefined. */
+  /** Called before the log is read. If it returns false, the read stops and returns undefined. */
   readonly isWanted?: (entries: number, snapshotBytes: number) => boolean
 }
 
 const PAGE_ENTRIES_MAX = 1_000
 
-/** Entries of a document's log; undefined unless every version is there, and of the incarnation that the head names. */
+/** Reads a document's log. Returns undefined if a version is missing or belongs to another incarnation. */
 export async function readLog(
   store: Pick<Store, 'log'>,
   { key, incarnation, version }: DocumentHead,
@@ -46,7 +46,7 @@ export async function readLog(
   return log
 }
 
-/** A living document at the version of its head. A newer snapshot is used, too, unless it covers more than the head. */
+/** Reads a non-deleted document at `head.version`. A newer snapshot is used unless it is beyond that version. */
 export async function readContent(
   store: Pick<Store, 'log' | 'snapshot'>,
   head: DocumentHead,
@@ -61,14 +61,14 @@ export async function readContent(
   return log && { snapshot, log }
 }
 
-/** Snapshot and changes as `Doc.load` takes them. */
+/** Returns the snapshot and changes in the form that `Doc.load` accepts. */
 export function blocksOf({ snapshot, log }: StoredContent): Uint8Array[] {
   return [...(snapshot === undefined ? [] : [snapshot.bytes]), ...log.map(({ change }) => change)]
 }
 
 /**
- * Reads the head of a document, then its content by `read`, and repeats both while `read` answers undefined. Answers undefined when there is
- * no document, and throws `STORE_CONFLICT` after `attemptsMax` attempts.
+ * Reads a document's head and passes it to `read`, retrying while `read` returns undefined. Returns undefined if the
+ * document does not exist. Throws `STORE_CONFLICT` after `attemptsMax` attempts.
  */
 export async function readConsistently<Read>(
   store: Pick<Store, 'head'>,

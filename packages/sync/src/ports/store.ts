@@ -1,45 +1,45 @@
 /**
- * The storage port: what a host needs from durable storage, and nothing about how it is done.
+ * The interface between a host and durable storage.
  *
- * A store keeps, per document, an append-only log of changes, at most one snapshot and the last tombstone; per tenant, the
- * order in which changes arrived; per caller, receipts of answered requests; and small named values of the host.
+ * A store keeps, per document, an append-only log of changes, at most one snapshot and the last tombstone; per tenant,
+ * the arrival order of changes; per caller, receipts of completed requests; and small named values of the host.
  *
- * The contract every adapter is tested against (`@joinery/storage/testing`):
+ * Every adapter is tested against this contract (`@joinery/storage/testing`):
  *
- * - **Atomic.** A commit happens whole or not at all, also when the process is killed half-way.
- * - **Durable.** A commit resolves only when it survives SIGKILL of the process and, where the device honours a flush, loss
- *   of power. Commits that arrive while one is being flushed share the next flush (group commit).
- * - **Serialisable per document.** A commit names the version it was made on; one that lost a race is refused with
+ * - **Atomic.** A commit is stored completely or not at all, even if the process is killed.
+ * - **Durable.** A commit resolves only when it would survive SIGKILL and, if the device honours a flush, power loss.
+ *   Commits that arrive during a flush share the next one (group commit).
+ * - **Serialisable per document.** A commit names the version it is based on. If it lost a race, it is rejected with
  *   `STORE_CONFLICT` and changes nothing.
  * - **Gap-free.** Versions of a document are 1, 2, 3, …, across incarnations, never reused.
- * - **Immutable.** Bytes handed in may be kept by the store; bytes handed out may be kept by the caller.
+ * - **Immutable.** The store may retain bytes passed to it, and the caller may retain bytes returned to it.
  *
- * A store that keeps checksums refuses a call that meets a damaged or missing record with `DamagedRecordError`.
+ * A store with checksums rejects with `DamagedRecordError` when a call encounters a damaged or missing record.
  */
 import type { StoreError } from '../errors.ts'
 import type { DamagedRecordError } from './damaged-record.ts'
 
-/** Where a document lives. Both parts are well-formed strings; the host has checked their length. */
+/** Identifies a document. Both parts are well-formed strings whose length the host has checked. */
 export interface DocumentKey {
   readonly tenant: string
   readonly id: string
 }
 
-/** What the store knows about a document without reading its content. */
+/** Metadata of a document, available without reading its content. */
 export interface DocumentHead {
   readonly key: DocumentKey
-  /** Version of the last stored change; 0 never occurs, a document begins with a commit. */
+  /** Version of the last stored change. Never 0, because a document is created by a commit. */
   readonly version: number
   /** The current incarnation, or the last one when `deleted`. */
   readonly incarnation: string
   readonly deleted: boolean
-  /** Host data of the current incarnation (its type, for one), as the last commit that named any gave it. */
+  /** Host metadata of the current incarnation, such as its type, from the last commit that set it. */
   readonly attributes: string
   /** The snapshot covers all changes up to and including this version; 0 when there is none. */
   readonly snapshotVersion: number
   /**
-   * Changes after this version are in the log; older ones were compacted away. For an incarnation of which nothing was compacted this is the
-   * version before its first change, for a deleted document its last version.
+   * The log holds the changes after this version; older ones were compacted. If nothing was compacted, this is the
+   * version before the incarnation's first change. For a deleted document, it is the last version.
    */
   readonly compactedVersion: number
 }
@@ -59,9 +59,9 @@ export interface LogEntry extends NewEntry {
   readonly incarnation: string
 }
 
-/** The remembered answer to a request, so that a retry gets it again. */
+/** The stored response to a request, returned again if the request is retried. */
 export interface Receipt {
-  /** Who asked: receipts are looked up by (tenant, scope, key). */
+  /** Receipts are looked up by (tenant, scope, key), where tenant and scope identify the caller. */
   readonly tenant: string
   readonly scope: string
   readonly key: string
@@ -71,29 +71,31 @@ export interface Receipt {
   readonly expiresAtMs?: number
 }
 
-/** One atomic step of one document. */
+/** An atomic write to one document. */
 export interface Commit {
   readonly key: DocumentKey
-  /** The version this commit was made on: 0 for a document never seen. */
+  /** The version this commit is based on, or 0 for a document that has never existed. */
   readonly expectedVersion: number
   /**
-   * - `append`: add changes to the current incarnation.
-   * - `begin`: a new incarnation starts with these changes; the document was absent or deleted. The incarnation that ended
-   *   last cannot begin again.
-   * - `end`: the incarnation is deleted. Takes one version (its entry carries the tombstone), drops log and snapshot of the
-   *   incarnation, keeps the tombstone until the next one replaces it.
+   * - `append`: adds changes to the current incarnation.
+   * - `begin`: starts a new incarnation of an absent or deleted document. The last deleted one cannot start again.
+   * - `end`: deletes the incarnation, dropping its log and snapshot. Uses one version, whose entry is the tombstone.
+   *   The tombstone is kept until the next one replaces it.
    */
   readonly kind: 'append' | 'begin' | 'end'
   readonly incarnation: string
-  /** Host data of the document: of the incarnation that begins, or what replaces it from this commit on. An `append` without it keeps what is there; `end` does not read it. */
+  /** New host metadata for the document. If absent, `append` keeps the existing value. Ignored by `end`. */
   readonly attributes?: string
-  /** At least one; exactly one for `end`. None for an `append` that only replaces attributes: the version stays, and other owners are not notified. */
+  /**
+   * At least one entry; exactly one for `end`. May be empty for an `append` that only replaces attributes, which keeps
+   * the version and does not notify other owners.
+   */
   readonly entries: readonly NewEntry[]
-  /** Stored in the same step. An existing receipt under the same (tenant, scope, key) is replaced. */
+  /** Stored atomically with the commit. Replaces a receipt with the same (tenant, scope, key). */
   readonly receipt?: Receipt
 }
 
-/** State of a document up to a version, and what goes with it. */
+/** The state of a document at a version, with its metadata. */
 export interface StoredSnapshot {
   readonly version: number
   readonly incarnation: string
@@ -102,26 +104,26 @@ export interface StoredSnapshot {
   readonly attributes: string
 }
 
-/** A document as a store keeps it: all that it takes to write it into another store. */
+/** A complete stored document, with everything needed to import it into another store. */
 export interface StoredDocument {
   readonly head: DocumentHead
-  /** The entry that ended the previous incarnation; of a deleted document, the one that ended its last. */
+  /** The entry that deleted the most recently ended incarnation. */
   readonly tombstone?: LogEntry
   readonly snapshot?: StoredSnapshot
-  /** Changes after the head's `compactedVersion`, ascending and without gaps; none of a deleted document. */
+  /** Changes after the head's `compactedVersion`, ascending and without gaps. Empty for a deleted document. */
   readonly log: readonly LogEntry[]
 }
 
 export interface ImportOptions {
   /**
-   * - `kept`: entries keep their positions in their tenant's order of arrival. Only for a store that is being filled: a reader that pages
-   *   through the order of arrival would miss them.
-   * - `now`: they arrive after everything that is there, at positions that the store chooses.
+   * - `kept`: entries keep their positions in the tenant log. Use only while filling a new store, because a reader
+   *   paging through the tenant log would miss them.
+   * - `now`: entries are appended to the tenant log, at positions that the store chooses.
    */
   readonly arrival: 'kept' | 'now'
   /**
-   * Replaces what the store has of the document. Only for a store that is being filled and was never served from: versions that a client
-   * has seen would come again with another meaning. Without it a document that exists, or existed, is refused with `STORE_CONFLICT`.
+   * Overwrites the stored document. Use only while filling a store that has never served clients, as version numbers
+   * are reused. Without it, an existing or deleted document is rejected with `STORE_CONFLICT`.
    */
   readonly replaces?: boolean
 }
@@ -140,7 +142,7 @@ export type OnDamaged = (error: DamagedRecordError) => void
 
 export interface PageOptions {
   readonly onDamaged?: OnDamaged | undefined
-  /** The cursor of the page before. For documents and tenants `cursorAfter` makes others. */
+  /** The previous page's cursor. For documents and tenants, `cursorAfter` creates a cursor for any name. */
   readonly cursor?: string
   /** At least 1. */
   readonly limit: number
@@ -158,53 +160,52 @@ export interface LogOptions {
   readonly after: number
   /** At least 1. */
   readonly limit: number
-  /** With it, the log of a document may have gaps, and entries that are missing are not reported. */
+  /** If set, a document's log may have gaps. Entries that are missing entirely are not reported. */
   readonly onDamaged?: OnDamaged | undefined
 }
 
-/** Which data this is, and whether it can have lost or forked anything since it was last open. */
+/** Identifies a store's data, and says whether it may have been rolled back or copied since it was last open. */
 export interface StoreIdentity {
   /**
-   * The store epoch, which is the scope of every version number. New when the store is new, and when it was found to be restored from a
-   * backup, copied or rolled back: earlier version numbers are void then.
+   * The store epoch, within which version numbers are valid. It changes when the store is created, or found to have
+   * been restored, copied or rolled back. Earlier version numbers are then invalid.
    */
   readonly storeId: string
-  /** True when the data is known to be exactly what this store last acknowledged, so that the host may keep its actor. */
+  /** True if the data is known to match what the store last acknowledged, so the host may keep its actor. */
   readonly continuous: boolean
   /**
-   * The owner slot, where a store may have several owners at a time. Two present owners never share a slot, and the slot of an owner that has
-   * gone is given to the next. So a host keeps what belongs to it alone, its actor, per slot, and `continuous` is about this slot. Absent
-   * where a store has one owner at a time.
+   * This process's owner slot in a shared store; absent for single-owner stores. Concurrent owners never share a slot,
+   * and a freed slot is reused. A host therefore stores its actor per slot, and `continuous` refers to this slot.
    */
   readonly seat?: string
   /**
-   * So many acknowledged transactions are not in the data: an older state was restored, or the medium has lost them. Absent where none is
-   * known to be missing. SQLite and LevelDB report it at every opening, until `joinery verify --repair` accepts the loss.
+   * Number of acknowledged transactions missing after a restore or disk failure; absent if none are known. SQLite and
+   * LevelDB report it on every open until `joinery verify --repair` accepts the loss.
    */
   readonly missingSteps?: number
 }
 
-/** What the living documents of a tenant take. */
+/** Storage used by a tenant's non-deleted documents. */
 export interface StoredUse {
   readonly documents: number
-  /** Of their snapshots and logs, without attributes. */
+  /** Total size of snapshots and logs, excluding attributes. */
   readonly bytes: number
 }
 
-/** A change notification about other owners of the same data. */
+/** A notification of writes by other owners of a shared store. */
 export type StoreEvent =
-  /** A document has this version now. */
+  /** Another owner committed this version of a document. */
   | { readonly type: 'commit'; readonly key: DocumentKey; readonly version: number }
-  /** Notifications may have been lost, about any document: read again what you hold in memory. */
+  /** Notifications for any document may have been lost. Reload all cached documents. */
   | { readonly type: 'gap' }
 
 export interface Store {
   readonly identity: StoreIdentity
 
   /**
-   * Commits one step and answers with what was stored. Refused: every code but `STORE_FORMAT` and `STORE_UNFINISHED`. After `STORE_UNKNOWN` the
-   * commit may be stored or not; after every other refusal it is not, except that `STORE_IO` of an embedded store's failing
-   * medium leaves that to be seen when it is opened again.
+   * Commits atomically and returns the stored entries. May reject with any code except `STORE_FORMAT` and
+   * `STORE_UNFINISHED`. A rejected commit is not stored, with two exceptions: after `STORE_UNKNOWN` the outcome is
+   * unknown, and after `STORE_IO` from an embedded store it is unknown until the store is reopened.
    */
   commit(commit: Commit): Promise<readonly LogEntry[]>
 
@@ -213,18 +214,18 @@ export interface Store {
   /** Changes of the current incarnation after a version, ascending. An `end` entry is not part of any log. */
   log(key: DocumentKey, options: LogOptions): Promise<readonly LogEntry[]>
 
-  /** Changes of all documents of a tenant, ascending by position, `end` entries included. Compacted ones are missing. */
+  /** Returns a tenant's changes by ascending position, including `end` entries but not compacted changes. */
   tenantLog(tenant: string, options: LogOptions): Promise<readonly LogEntry[]>
 
   snapshot(key: DocumentKey): Promise<StoredSnapshot | undefined>
 
-  /** The entry that ended the last finished incarnation of the document. It stays beside the next incarnation. */
+  /** Returns the entry that last deleted the document. It is kept even after the document is recreated. */
   tombstone(key: DocumentKey): Promise<LogEntry | undefined>
 
   /**
-   * Replaces the snapshot and cuts the log up to and including `keepAfter` (at most the snapshot's version), in one step.
-   * Refused with `STORE_CONFLICT` when the incarnation is not the current one, a newer snapshot is there, or the snapshot
-   * claims a version that the document has not reached or that lies before its log.
+   * Atomically replaces the snapshot and drops the log up to and including `keepAfter` (at most the snapshot's
+   * version). Rejects with `STORE_CONFLICT` if the incarnation is not current, a newer snapshot exists, or the
+   * snapshot's version is ahead of the document or before the start of its log.
    */
   compact(key: DocumentKey, snapshot: StoredSnapshot, keepAfter: number): Promise<void>
 
@@ -232,8 +233,8 @@ export interface Store {
   documents(tenant: string, options: ListOptions): Promise<Page<DocumentHead>>
 
   /**
-   * Every tenant that has documents, living or deleted, or receipts, ascending by the bytes of its name. Tenants that had some earlier
-   * may be included.
+   * Lists tenants that have documents (including deleted ones) or receipts, in byte order of their names. May include
+   * tenants that no longer have any.
    */
   tenants(options: PageOptions): Promise<Page<string>>
 
@@ -243,42 +244,41 @@ export interface Store {
   receipts(tenant: string, options: PageOptions): Promise<Page<Receipt>>
 
   /**
-   * Writes a document as another store has it, whole and in one step, with its versions. Refused with `STORE_ARGUMENT` when no store can
-   * have such a document, with `STORE_CONFLICT` when it exists already or an entry of another document has one of its positions.
+   * Atomically imports a document from another store, keeping its versions. Rejects with `STORE_ARGUMENT` if it is
+   * inconsistent, or `STORE_CONFLICT` if it already exists or another document uses one of its positions.
    */
   importDocument(document: StoredDocument, options: ImportOptions): Promise<void>
 
-  /** Writes receipts as another store has them, in one step. One under the same (tenant, scope, key) is replaced. */
+  /** Atomically imports receipts from another store, replacing any with the same (tenant, scope, key). */
   importReceipts(receipts: readonly Receipt[]): Promise<void>
 
-  /** Forgets receipts whose `expiresAtMs` is not after this moment; answers how many. */
+  /** Deletes receipts whose `expiresAtMs` is at or before `nowMs`, and returns their number. */
   purgeReceipts(nowMs: number): Promise<number>
 
-  /** Small named values of the host (API keys, its actor), one namespace for the whole store. `own-values.ts` has the reserved names. */
+  /** Reads a small store-wide value, such as an API key or the host's actor. Reserved names: `own-values.ts`. */
   value(name: string): Promise<string | undefined>
-  /** Ascending by the bytes of the name. */
+  /** Lists the values whose names start with `prefix`, in byte order of their names. */
   values(prefix: string, onDamaged?: OnDamaged): Promise<readonly { readonly name: string; readonly value: string }[]>
-  /** Durable when it resolves. `undefined` removes. */
+  /** Sets a value and resolves when it is durable. `undefined` removes the value. */
   setValue(name: string, value: string | undefined): Promise<void>
 
   /**
-   * Notifies of commits by other owners of the same data, until the returned function is called or the store is closed. The commit can be
-   * read by then. Own commits are left out, the order among documents is not kept, and a version may come late or twice. The listener must
-   * not throw, and may be told the `seat` of the owner who did it. Only where a store may have several owners.
+   * Reports commits by other owners, once they are readable, until the returned function is called or the store is
+   * closed. Events are unordered across documents and may be late or duplicated. The listener must not throw, and may
+   * be passed the `seat` of the committing owner. Only shared stores implement this.
    */
   watch?(listener: (event: StoreEvent, seat?: string) => void): () => void
 
   /**
-   * Waits for the advisory lock of a document, which makes writing fair where several owners do so at the same time; resolves with what
-   * releases it. Its holder should read the document first and commit soon. It protects no data: an owner without the lock can commit as
-   * well. `isUnheard` is for an owner that was overtaken again and again: the others are notified of a commit that is about to come, at
-   * version 0. Only where a store may have several owners.
+   * Acquires a document's advisory lock and resolves to a release function. The holder should read the document and
+   * commit promptly. The lock only provides fairness: owners without it can still commit. An owner that keeps losing
+   * races passes `isUnheard` to announce its commit to the others, as version 0. Only shared stores implement this.
    */
   turn?(key: DocumentKey, isUnheard?: boolean): Promise<() => void>
 
   /**
-   * Measures what a tenant has stored, without reading the content. What is written meanwhile may count or not. Only where that costs less than
-   * reading everything.
+   * Measures a tenant's storage use without reading content. Concurrent writes may or may not be counted. Implemented
+   * only if it is cheaper than reading everything.
    */
   usage?(tenant: string): Promise<StoredUse>
 
@@ -289,23 +289,23 @@ export interface Store {
   scrub?(): Promise<string | undefined>
 
   /**
-   * Resolves when the store refuses all further writes until it is opened again, because its medium failed or another owner took its place.
-   * The value is the error of those refusals. Pending as long as the store works. Only where that can happen.
+   * Resolves with the error once the store rejects all writes until reopened, because its storage failed or another
+   * owner took over. Stays pending while the store works. Absent if the store cannot fail this way.
    */
   readonly lost?: Promise<StoreError>
 
   /**
-   * After `STORE_GONE`, a store in memory for a client, which cannot open this one again and still has to send its edits.
-   * Closing it closes this one. Undefined until then.
+   * After `STORE_GONE`, returns an in-memory replacement for a client that cannot reopen the store but still has edits
+   * to send. Closing the replacement closes this store. Returns undefined before `STORE_GONE`.
    */
   standIn?(): Store | undefined
 
   /**
-   * The error with which writes are refused while the disk is full; reading goes on. Undefined while there is room. Only where that is
-   * known before something is written.
+   * Returns the error that writes are rejected with while the disk is full, or undefined if there is space. Reads still
+   * work. Implemented only by stores that can detect this before writing.
    */
   full?(): StoreError | undefined
 
-  /** Waits for calls under way, then releases the files. Later calls are refused with `STORE_CLOSED`. Idempotent. */
+  /** Waits for pending calls, then releases the files. Later calls reject with `STORE_CLOSED`. Idempotent. */
   close(): Promise<void>
 }

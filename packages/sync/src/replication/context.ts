@@ -12,7 +12,7 @@ export class Context {
   readonly codec: MessageCodec
   readonly hashKey: HashKey
   readonly shortChanges: ShortChanges
-  /** Milliseconds of a clock that is never set back. The host passes them with each input. */
+  /** Monotonic time in milliseconds, passed by the host with each input. */
   nowMs = 0
   #outputs: Output[] = []
 
@@ -38,7 +38,7 @@ export class Context {
     return outputs
   }
 
-  /** Spreads a time by up to a fifth either way, so that nodes that started together do not act together. */
+  /** Randomizes a duration by up to ±20%, so that nodes started together do not act in lockstep. */
   jitter(ms: number): number {
     return Math.round(ms * (0.8 + this.options.random(401) / 1000))
   }

@@ -1,20 +1,20 @@
 /**
- * The name of what a store has of a document, which is known without loading it. Hosts keep it beside what they derive from a document, to
- * notice after a start whether that is still true.
+ * An id for a document's stored state, available without loading the document. Hosts save it with data derived from the
+ * document, to check after a restart whether that data is still current.
  */
 import type { Documents } from './documents/documents.ts'
 import { hashText } from './hash64.ts'
 import type { IncarnationKey } from './messages/messages.ts'
 import type { NodeEngine } from './node-engine.ts'
 
-/** Not a member of the engine, whose type programs may have implemented. */
+/** Kept outside `NodeEngine` because applications may have implemented that type. */
 const documentsOf = new WeakMap<NodeEngine, Documents>()
 
 export function registerDocuments(engine: NodeEngine, documents: Documents): void {
   documentsOf.set(engine, documents)
 }
 
-/** Equal states have equal names. Undefined while something is not durable, and for what the store does not name. */
+/** Returns an id that is equal for equal states. Undefined if writes are pending or the stored state is unknown. */
 export function durableState(engine: NodeEngine, key: IncarnationKey): string | undefined {
   const replica = documentsOf.get(engine)?.index.peek(key)
   if (replica?.digestItem === undefined || replica.tombstone !== undefined || replica.wasEvicted) return undefined

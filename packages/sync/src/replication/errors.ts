@@ -1,22 +1,25 @@
-/** Stable codes for what the engine refuses, from peers and from its host. */
+/** Stable error codes for input that the engine refuses, from peers or from its host. */
 export type ReplicationErrorCode =
   /** A message cannot be read, and changed nothing. The peer that sent it is broken or malicious. */
   | 'REPLICATION_MALFORMED'
   /** The version of the protocol is not supported. */
   | 'REPLICATION_VERSION'
-  /** A message or payload is too large, and will be so when it is sent again. */
+  /** A message or payload is too large. Retrying will not help. */
   | 'REPLICATION_TOO_LARGE'
-  /** Too much waits to be stored. Try again later. */
+  /** Too much data is waiting to be stored. Try again later. */
   | 'REPLICATION_BUSY'
   /** The document was deleted, so the change cannot be applied. */
   | 'REPLICATION_ENDED'
-  /** The node has as many documents as it may have. */
+  /** The node has reached its maximum number of documents. */
   | 'REPLICATION_FULL'
-  /** The store accepts no writes until its disk has room, or the node is started again. Read the document then to find out whether the change was stored. It was not sent to any peer. */
+  /**
+   * The store accepts no writes until disk space is freed or the node is restarted. After that, read the document to
+   * check whether the change was stored. It was not sent to any peer.
+   */
   | 'REPLICATION_STORE'
   /** The stored document cannot be read. It is being fetched from peers, and cannot be changed until it is complete. */
   | 'REPLICATION_DAMAGED'
-  /** The cluster signs its changes, and this one is not signed: its node does not sign, or it was made before the cluster did. */
+  /** The cluster requires signatures, but the change comes from a non-signing node or predates signing. */
   | 'REPLICATION_UNSIGNED'
   /** A signature does not match: the change was altered, or made for another document or another incarnation of it. */
   | 'REPLICATION_SIGNATURE'

@@ -1,6 +1,6 @@
 /**
- * SipHash-2-4 (Aumasson and Bernstein, 2012): 64 bits under a secret key of 16 bytes. Without the key nobody can construct collisions, and so
- * hide differences from a digest. 64-bit integers are slow in JavaScript, so each lane is two halves.
+ * SipHash-2-4 (Aumasson and Bernstein, 2012): a 64-bit hash with a 16-byte secret key, so that nobody without the key
+ * can craft collisions that hide differences in a digest. `BigInt` is slow, so each lane is two 32-bit halves.
  */
 
 /** 64 bits, as two unsigned halves. */
@@ -15,7 +15,7 @@ export interface HashKey {
   readonly words: readonly [number, number, number, number]
 }
 
-/** A key from its 16 bytes; shorter keys are filled up with zeros. */
+/** Creates a key from 16 bytes. Shorter input is padded with zeros. */
 export function hashKey(bytes: Uint8Array): HashKey {
   const word = (at: number): number => {
     let value = 0
@@ -108,12 +108,12 @@ export function subtractHash(a: Hash64, b: Hash64): Hash64 {
   return { high: (a.high - b.high - (a.low < b.low ? 1 : 0)) >>> 0, low: (a.low - b.low) >>> 0 }
 }
 
-/** A key for maps: all 64 bits as text. */
+/** Formats a hash as 16 hex digits, for use as a map key. */
 export function hashText({ high, low }: Hash64): string {
   return high.toString(16).padStart(8, '0') + low.toString(16).padStart(8, '0')
 }
 
-/** What `hashText` wrote. */
+/** Parses the output of `hashText`. */
 export function readHash(text: string): Hash64 {
   return { high: Number.parseInt(text.slice(0, 8), 16), low: Number.parseInt(text.slice(8), 16) }
 }

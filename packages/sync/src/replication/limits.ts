@@ -1,91 +1,94 @@
-/** Limits of replication among nodes: name with its unit last, default, reason. */
+/** Limits and timings of replication between nodes. `replicationLimits` holds the defaults. */
 export interface ReplicationLimits {
-  /** One message. Larger payloads travel in pieces, so that none blocks its connection for long. */
+  /** Maximum message size. Larger payloads are sent in pieces, so that none blocks its connection for long. */
   readonly messageBytesMax: number
-  /** One message after inflating. */
+  /** Maximum size of a message after decompression. */
   readonly inflatedBytesMax: number
-  /** Documents in one message. More travel in the next one. */
+  /** Maximum documents per message. The rest go into the next message. */
   readonly messageLivesMax: number
-  /** Changes of one document in one message. */
+  /** Maximum changes per document in one message. */
   readonly messageChangesMax: number
-  /** Changes gathered before they are pushed. */
+  /** Number of batched changes that triggers an immediate push. */
   readonly batchChangesMax: number
   /** How long the first change of a batch waits for others if another batch was just sent. */
   readonly batchMs: number
-  /** Peers that a node pushes a new change to. */
+  /** Number of peers that a new change is pushed to. */
   readonly fanout: number
   /**
-   * How often a change is pushed on, beyond twice the logarithm of the number of members. Only a fuse: normally a change stops spreading
-   * because every node has it.
+   * Maximum number of times a change is forwarded, in addition to 2 × log2(members). Only a safeguard: normally a
+   * change stops spreading because every node has it.
    */
   readonly hopsMax: number
-  /** An unconfirmed push is repeated after this time. From the seventh time on the interval doubles. */
+  /** Delay before an unacknowledged push is retried. Doubles from the seventh retry on. */
   readonly pushRetryMs: number
   /** How often one push is sent to a peer before it is left to anti-entropy. */
   readonly pushTriesMax: number
-  /** Unconfirmed pushes, over all peers. Beyond it the oldest is left to anti-entropy. */
+  /** Maximum unacknowledged pushes across all peers. Above this, the oldest is left to anti-entropy. */
   readonly pushesMax: number
-  /** The same in bytes. */
+  /** Maximum total size of unacknowledged pushes. */
   readonly pushesBytesMax: number
   /** The shortest interval between comparisons with peers, used after any difference and after a local write. */
   readonly antiEntropyMinMs: number
-  /** The longest interval. Each comparison without a difference doubles the interval up to here. */
+  /** The longest interval between comparisons. The interval doubles up to this while nothing differs. */
   readonly antiEntropyMaxMs: number
   /** A request for missing changes is repeated after this time. */
   readonly askAgainMs: number
-  /** Cells of a digest in one message. */
+  /** Maximum sketch cells per digest message. */
   readonly digestCellsMax: number
-  /** Cells after which a digest is replaced by ranges: the nodes differ in most documents, or a peer is malicious. */
+  /** Sketch size at which a comparison falls back to ranges, as most documents differ or the peer is malicious. */
   readonly digestCellsTotalMax: number
-  /** Peers whose partly decoded digests are kept. Beyond it the oldest is forgotten, and begins again. */
+  /** Maximum partly decoded digests, one per peer. Above this, the oldest is dropped and must restart. */
   readonly digestsMax: number
-  /** If both nodes have no more documents than this, a difference is answered with the frontiers of all, which saves a round trip. */
+  /** If both nodes have at most this many documents, they exchange all frontiers directly, saving a round trip. */
   readonly shortListMax: number
-  /** Ranges or entries of ranges in one message. */
+  /** Maximum ranges or range entries per message. */
   readonly rangesMax: number
-  /** Entries of version vectors in one message. Longer ones travel in pages. */
+  /** Maximum version vector entries per message. Longer vectors are paginated. */
   readonly vectorEntriesMax: number
-  /** Documents in memory. Others are loaded when they are needed. */
+  /** Maximum documents in memory. Others are loaded on demand. */
   readonly documentsLoadedMax: number
-  /** Documents of a node; four deleted ones count as one. Beyond it local callers cannot begin new ones, and those of peers are ignored. */
+  /** Maximum documents per node (four deleted count as one). More are refused locally and ignored from peers. */
   readonly livesMax: number
-  /** Bytes that wait to be stored. Beyond it local writes are refused, and changes from peers are ignored until they are sent again. */
+  /** Maximum bytes waiting to be stored. Above this, local writes are refused and peers must resend changes. */
   readonly unstoredBytesMax: number
   /** A failed write is repeated after this time. */
   readonly writeAgainMs: number
-  /** A document that takes this much in the store, and four times its last snapshot, is folded into a snapshot. */
+  /** A document is compacted when its stored size reaches both this value and four times its last snapshot. */
   readonly foldBytesMin: number
-  /** Large payloads that are kept while peers fetch them in pieces. Beyond it no other is begun until there is room. */
+  /** Total size of large payloads held for peers to fetch in pieces. Above this, no new transfer starts. */
   readonly transfersBytesMax: number
-  /** The snapshot of one document. A larger document only travels change by change: a node that joins later does not get it, and the log says so. */
+  /**
+   * Maximum snapshot size. A larger document replicates only change by change, so nodes that join later do not receive
+   * it. This is logged as an error.
+   */
   readonly lifeBytesMax: number
   /** How long a change waits for its dependencies before they are requested, since most are on their way. */
   readonly askAfterMs: number
-  /** Bytes of changes that wait for their dependencies, over all documents. Beyond it further ones are dropped, and sent again by peers. */
+  /** Maximum total size of changes waiting for dependencies. Further ones are dropped, and peers resend them. */
   readonly earlyBytesMax: number
-  /** How often missing dependencies are requested, at growing intervals. Then the changes that wait for them are dropped. */
+  /** Number of requests for missing dependencies, with backoff, before the dependent changes are dropped. */
   readonly askTriesMax: number
-  /** The shortest interval between removals of forks from one document: each costs the whole document, and a member may sign any number of forks. */
+  /** Minimum interval between fork removals per document. Each is a full rebuild, and members can fork at will. */
   readonly cutAgainMs: number
   /** How often the state of one document is compared with a peer's, to find silent corruption. */
   readonly scrubMs: number
-  /** Bytes of repair per peer in the long run. What is beyond it is dropped, and requested again. */
+  /** Sustained rate of repair traffic per peer. Excess messages are dropped and requested again. */
   readonly repairBytesPerSecondMax: number
-  /** The same in one burst, after a pause. */
+  /** Burst size of repair traffic per peer. */
   readonly repairBurstBytesMax: number
   /** How often a node pings another member. */
   readonly probeMs: number
-  /** About how often a dead member is pinged, and a page of all members is sent. */
+  /** Approximate interval for pinging a dead member and sending a page of the member list. */
   readonly gossipIntervalMs: number
   /** A dead member is forgotten after this time. It becomes a member again when it sends a message. */
   readonly deadMemberMsMax: number
-  /** Younger changes are not sent as repair, because they are still being pushed. */
+  /** Changes newer than this are not sent as repairs, because they are still being pushed. */
   readonly repairAgeMs: number
-  /** How often presence is passed on. States that arrive meanwhile share a message. */
+  /** Interval at which presence is forwarded. Updates that arrive in between are batched. */
   readonly presenceMs: number
-  /** Presence that is not renewed is forgotten after this time, which is several times the interval of heartbeats. */
+  /** Presence expires if it is not renewed within this time. Several times the heartbeat interval. */
   readonly presenceMsMax: number
-  /** Known members. */
+  /** Maximum number of known members. */
   readonly membersMax: number
 }
 
@@ -134,33 +137,33 @@ export const replicationLimits: ReplicationLimits = {
   membersMax: 16_384,
 }
 
-/** Name of a node, and of a document, in bytes. */
+/** Maximum length of a node or region name. */
 export const nodeIdBytesMax = 128
-/** The addresses of a member, in bytes: two of 128 with a space between them. */
+/** Maximum length of a member's address list: two 128-byte addresses separated by a space. */
 export const memberAddressBytesMax = 257
-/** Id of a document in messages between nodes. */
+/** Maximum length of a document id in messages between nodes. */
 export const documentIdBytesMax = 512
-/** The presence of one node, in bytes. All nodes keep it in memory. */
+/** Maximum size of one node's presence state, which every node keeps in memory. */
 export const presenceBytesMax = 1_024
-/** Proofs of forks in one message. More of them travel in the next one. */
+/** Maximum fork proofs per message. The rest go into the next message. */
 export const forksPerMessageMax = 64
-/** Forks in the status of a node, the last ones found. Each document keeps all of its own. */
+/** Number of recent forks listed in the node status. Documents keep all of their forks regardless. */
 export const forksListedMax = 1_000
 /**
- * The last changes of one actor in one document whose checks are remembered where changes are not signed. Each takes five bytes in every snapshot.
- * A fork further back is not resolved.
+ * Number of recent chain checks kept per actor and unsigned document. Each adds five bytes to every snapshot. Older
+ * forks cannot be resolved.
  */
 export const chainChangesMax = 1_024
 /**
- * Renamed actors in one document, and in one message about them. Beyond it a fork is not resolved. Honest nodes never need so many, and each one
- * that a malicious member makes up costs every node a rewrite of the document.
+ * Maximum renamed actors per document and per message. Further forks are not resolved. Honest nodes stay far below
+ * this, and each one forged by a malicious member forces every node to rewrite the document.
  */
 export const renamedActorsMax = 256
-/** Actors in a tombstone. If more have written to a document, its deletion also covers changes that the deleting node had not seen. */
+/** Maximum actors in a tombstone. With more, a deletion also covers changes that the deleting node had not seen. */
 export const seenActorsMax = 1_024
-/** Members in one message. */
+/** Maximum member entries per message. */
 export const membersPerMessageMax = 256
-/** Marks in one push, of nodes that were sent it already. */
+/** Maximum length of a push's list of nodes that were already sent it. */
 export const toldMax = 64
 /** Shorter messages are not deflated, since they would hardly become smaller. */
 export const deflateMessageBytesMin = 256

@@ -1,4 +1,4 @@
-/** The engine of a node that replicates documents with others. Inputs and outputs are those of `ports.ts`; DESIGN.md follows an edit through it. */
+/** A node's replication engine. `ports.ts` defines its inputs and outputs; DESIGN.md traces an edit through it. */
 import type { SchemaDoc, VersionVector } from '@joinery/core'
 import { RepairBudget } from './anti-entropy/budget.ts'
 import { Repair } from './anti-entropy/repair.ts'
@@ -29,7 +29,7 @@ import type { NodeStatus } from './node-status.ts'
 import type { Input, NodeOptions, Output, StoredIncarnation } from './ports.ts'
 import { Presence } from './presence/presence.ts'
 
-/** A part of the engine that does something by itself after a time. */
+/** An engine component with timers. */
 interface Timed {
   readonly dueMs: number
   wake(): void
@@ -55,7 +55,7 @@ export class NodeEngine {
   readonly #inputs: { readonly [T in Input['type']]: (input: Extract<Input, { type: T }>) => void } = {
     start: ({ lives }) => this.#start(lives),
     message: ({ from, bytes }) => this.#message(from, bytes),
-    // The timer of the host is used up.
+    // The host's timer has fired, so a new one must be requested.
     wake: () => {
       this.#wakeMs = Number.NaN
     },
@@ -158,8 +158,8 @@ export class NodeEngine {
   }
 
   /**
-   * @param nowMs milliseconds of a clock that is never set back; the same for all inputs of a node.
-   * @returns what the host has to do, in this order.
+   * @param nowMs monotonic time in milliseconds, from the same clock for all inputs of a node.
+   * @returns the actions that the host must perform, in order.
    */
   handle(input: Input, nowMs: number): readonly Output[] {
     const context = this.#context
@@ -170,18 +170,18 @@ export class NodeEngine {
     return context.take()
   }
 
-  /** A document, to read; undefined if it is deleted or not in memory. Only `edit` changes it. */
+  /** Returns a document for reading, or undefined if it is deleted or not loaded. Change it only with `edit`. */
   document(key: IncarnationKey): SchemaDoc | undefined {
     return this.#documents.index.peek(key)?.document
   }
 
-  /** The changes beyond a version, in causal order; undefined if they were folded into a snapshot, or the document is not in memory. */
+  /** Returns the changes after a version in causal order, or undefined if they are compacted or not loaded. */
   changesSince(key: IncarnationKey, version: VersionVector): readonly Uint8Array[] | undefined {
     const found = this.#documents.index.peek(key)
     return found?.histories?.changesBeyond(new Map(version.entries()))
   }
 
-  /** `ended`: deleted for ever. */
+  /** Returns the state of an incarnation. `ended` means permanently deleted. */
   stateOf(key: IncarnationKey): 'absent' | 'alive' | 'ended' {
     const { index } = this.#documents
     const found = index.peek(key)
@@ -204,7 +204,7 @@ export class NodeEngine {
     return this.#membership.members
   }
 
-  /** Actors that wrote two histories of one document: the last ones found, `forksListedMax` at most. */
+  /** Returns the most recently detected forks, at most `forksListedMax`. */
   forks(): readonly Fork[] {
     return this.#documents.policy.listed
   }
@@ -262,26 +262,26 @@ export class NodeEngine {
     receive(from, message)
   }
 
-  /** A large payload is received like any other change once all its pieces are here. */
+  /** Collects a piece of a large payload. The complete payload is handled like any other repair. */
   #part(from: NodeId, message: PartMessage): void {
     const payload = this.#transfers.take(from, message)
     if (payload === undefined) return
     const incarnation = { ...message.life, ended: message.ended, parts: [payload] }
-    // A peer that had to send this much may have more.
+    // Set `more`, because the peer may have further changes after this payload.
     this.#receiver.receive(from, repairMessage([incarnation], true))
   }
 
-  /** Changes made here leave the node as soon as they are durable. */
+  /** Pushes local changes to peers once they are durable. */
   #pushOwn(replica: DocumentReplica, parts: readonly StagedPart[]): void {
     const own = parts.filter(({ via }) => via === undefined)
     for (const part of own) this.#pusher.add({ replica, part })
     if (own.length > 0) this.#rounds.news()
   }
 
-  /** Does what is due, and asks the host to wake the engine for the next thing. */
+  /** Runs the timers that are due, and asks the host to wake the engine for the next one. */
   #wake(): void {
     for (const part of this.#timed) part.wake()
-    // Whole milliseconds: a timer that fires a fraction too early would be requested again at once.
+    // Round up: a timer that fired a fraction of a millisecond early would have to be requested again.
     const atMs = Math.ceil(this.#timed.reduce((least, { dueMs }) => Math.min(least, dueMs), Number.POSITIVE_INFINITY))
     if (atMs === this.#wakeMs || atMs === Number.POSITIVE_INFINITY) return
     this.#wakeMs = atMs

@@ -1,22 +1,22 @@
 import type { AntiEntropyFigures } from './anti-entropy/figures.ts'
 
-/** What a node has and what it has done, for status pages and tests. */
+/** Replication state and counters of a node, for status pages and tests. */
 export interface NodeStatus {
   /** Incarnations of documents with durable content, deleted ones included. */
   readonly lives: number
   /** 16 hex digits, equal on two nodes with the same content. */
   readonly digest: string
-  /** Bytes that wait to be stored. */
+  /** Bytes waiting to be stored. */
   readonly unstoredBytes: number
-  /** Pushes that wait for a confirmation. */
+  /** Number of unacknowledged pushes. */
   readonly pushes: number
-  /** Changes that wait for their dependencies. */
+  /** Number of changes waiting for their dependencies. */
   readonly early: number
   readonly applied: number
   readonly duplicates: number
   /** Changes that came by anti-entropy, after gossip had missed this node. */
   readonly repaired: number
-  /** The longest way of a pushed change, in nodes. */
+  /** The highest hop count of any pushed change received. */
   readonly hopsMax: number
   /** Pushes sent, and those repeated because they were not confirmed in time. */
   readonly pushed: number

@@ -1,14 +1,14 @@
 /**
- * Inputs and outputs of a node's engine. The engine does no I/O: its host sends messages, writes to the store and sets timers as the outputs say,
- * and reports results, messages and the passing of time as inputs.
+ * Inputs and outputs of a node's engine. The engine does no I/O: its host sends messages, writes to the store and sets
+ * timers as the outputs request, and passes results, messages and timer events back as inputs.
  *
- * The transport must name the peer truthfully, deliver messages whole, up to `messageBytesMax` long, and drop what it cannot send instead of
- * queueing without bound. It may lose, repeat and reorder messages.
+ * The transport must authenticate peers, deliver complete messages of up to `messageBytesMax`, and drop messages rather
+ * than queue them without bound. It may lose, duplicate and reorder messages.
  *
- * The store must write all of a step or nothing of it, and the host reports `stored` when the step would survive a loss of power. Each
- * document has at most one pending write, so a store may write many documents at once.
+ * The store must apply each write atomically, and the host reports `stored` once the write would survive power loss.
+ * Each document has at most one pending write, and different documents may be written concurrently.
  *
- * Fields named `life` and `lives` hold incarnations of documents. These names were released, so they stay.
+ * Fields named `life` and `lives` hold incarnations of documents. The names are kept for compatibility.
  */
 import type { ActorId, ChangeHeader, SchemaDoc } from '@joinery/core'
 import type { Compression } from '../session/compression.ts'
@@ -17,14 +17,14 @@ import type { Cause, IncarnationKey, MemberState, NodeId } from './messages/mess
 import type { Roster } from './roster.ts'
 import type { Signing } from './signing.ts'
 
-/** What the store knows of an incarnation when the node starts. */
+/** Stored metadata of an incarnation, read when the node starts. */
 export interface StoredIncarnation extends IncarnationKey {
   readonly ended: boolean
-  /** From the last write. If it is absent, the document is loaded to compute it. */
+  /** The summary from the last write. If absent, the document is loaded to compute it. */
   readonly summary?: string
 }
 
-/** One atomic step for one incarnation. */
+/** An atomic write to one incarnation. */
 export interface IncarnationWrite extends IncarnationKey {
   /** Identifies the write in `stored`. Ascending. */
   readonly write: number
@@ -36,7 +36,7 @@ export interface IncarnationWrite extends IncarnationKey {
   readonly kind: 'append' | 'replace' | 'end'
   /** Changes and snapshots, to load in this order. */
   readonly parts: readonly Uint8Array[]
-  /** To be kept with the life and handed back in `StoredIncarnation`, so that a start need not load everything. */
+  /** Store this and pass it back in `StoredIncarnation`, so that startup need not load every document. */
   readonly summary: string
 }
 
@@ -48,11 +48,11 @@ export type Input =
   | { readonly type: 'start'; readonly lives: readonly StoredIncarnation[] }
   /** A message arrived. */
   | { readonly type: 'message'; readonly from: NodeId; readonly bytes: Uint8Array }
-  /** A change notification: another gossip says that a node has something new. The two compare after a moment. */
+  /** External gossip reports that a node has new data. The engine compares with it after a short delay. */
   | { readonly type: 'doorbell'; readonly node: NodeId }
-  /** The time requested by `wake` has come. Too early or too often does no harm. */
+  /** The timer requested by a `wake` output has fired. Early or repeated wakes are harmless. */
   | { readonly type: 'wake' }
-  /** Change a document, or begin one. `write` is called once, perhaps later, and not at all if the edit is refused. */
+  /** Change or create a document. `write` is called once, possibly later, and not at all if the edit is refused. */
   | { readonly type: 'edit'; readonly life: IncarnationKey; readonly ticket: number; readonly write: WriteChange }
   /** Admit changes that others made, such as clients of this node. The host has checked limits and permissions. */
   | {
@@ -65,9 +65,9 @@ export type Input =
   | { readonly type: 'end'; readonly life: IncarnationKey; readonly ticket: number }
   /** A write is durable. */
   | { readonly type: 'stored'; readonly write: number }
-  /** A write failed, and nothing of it is stored. The engine repeats it after a while. */
+  /** A write failed and stored nothing. The engine retries it after a delay. */
   | { readonly type: 'store-failed'; readonly write: number }
-  /** The stored parts in order, none if the store has none. With a summary that does not match they count as damaged. */
+  /** The stored parts in order; empty if there are none. They are treated as damaged if `summary` does not match. */
   | {
       readonly type: 'loaded'
       readonly life: IncarnationKey
@@ -80,7 +80,7 @@ export type Input =
   | { readonly type: 'peer'; readonly node: NodeId; readonly region: string; readonly address: string }
   /** Set the presence of this node: at most `presenceBytesMax`, never stored, and forgotten unless it is renewed. */
   | { readonly type: 'presence'; readonly state: Uint8Array }
-  /** This node leaves for good, and the others need not look for it. */
+  /** Announce that this node is leaving permanently, so that other nodes stop probing it. */
   | { readonly type: 'leave' }
 
 export type Output =
@@ -92,11 +92,11 @@ export type Output =
   | { readonly type: 'wake'; readonly atMs: number }
   /** An edit, submission or deletion is durable here. */
   | { readonly type: 'admitted'; readonly ticket: number; readonly headers: readonly ChangeHeader[] }
-  /** Nothing of it was done. The error is a `ReplicationError`, or what `write` threw. */
+  /** An edit, submission or deletion was refused. `error` is a `ReplicationError` or whatever `write` threw. */
   | { readonly type: 'refused'; readonly ticket: number; readonly error: Error }
   /**
-   * A peer has stored the changes of this node up to this one. Emitted once for each peer that confirms a push; for a change too large to be
-   * pushed, until one peer has it.
+   * A peer has stored this node's changes up to `counter`. Emitted once per peer that acknowledges a push. For a change
+   * too large to push, emitted only until one peer has it.
    */
   | {
       readonly type: 'replicated'
@@ -107,21 +107,21 @@ export type Output =
     }
   /** A document was changed or deleted by a peer. */
   | { readonly type: 'changed'; readonly life: IncarnationKey; readonly headers: readonly ChangeHeader[] }
-  /** Peers know changes of this node's own actor that it does not have: an older copy of its store was restored. The document has a new actor now. */
+  /** The document has a new actor: peers had changes by the old one that this node lost in a store restore. */
   | { readonly type: 'renewed'; readonly life: IncarnationKey }
   /**
-   * An actor wrote two histories. With a proof, all that it wrote from the fork on is removed from the document. Emitted again if an earlier
-   * fork is found.
+   * An actor wrote two histories. If there is a proof, its changes from the fork onwards are removed from the document.
+   * Emitted again if an earlier fork is found.
    */
   | {
       readonly type: 'forked'
       readonly life: IncarnationKey
       readonly actor: ActorId
       readonly from: NodeId
-      /** As described in docs/protocol/replication.md. Absent where changes are not signed. */
+      /** The fork proof, encoded as in docs/protocol/replication.md. Absent if changes are not signed. */
       readonly proof?: Uint8Array
     }
-  /** A peer has another state of a document at the same version, and no majority tells which one is right. */
+  /** A peer has different content for the same document version, and there is no majority for either. */
   | { readonly type: 'diverged'; readonly life: IncarnationKey }
   /** A document has grown beyond `lifeBytesMax`, so a peer that does not have it cannot get it. */
   | { readonly type: 'too-large'; readonly life: IncarnationKey; readonly bytes: number }
@@ -135,34 +135,32 @@ export type Output =
   | { readonly type: 'member'; readonly node: NodeId; readonly state: MemberState; readonly address: string }
 
 /**
- * The actor as which this node writes to a document.
+ * Selects the actor that this node uses to write to a document.
  *
- * - `own`: its present actor.
- * - `new`: an actor that no node has ever used, because changes of the present one were lost, or its store was restored or copied. From now on
- *   it is the node's own actor, at least for this document.
+ * - `own`: the node's current actor.
+ * - `new`: an actor that was never used, because changes by the current one were lost or the store was restored or
+ *   copied. It becomes the node's actor, at least for this document.
  */
 export type ActorChoice = 'own' | 'new'
 
 export interface NodeOptions {
   readonly node: NodeId
   readonly region: string
-  /** The address of this node's transport, for the other nodes. */
+  /** The transport address advertised to other nodes. */
   readonly address?: string
-  /** Opens a document from its stored parts, or a new one from none. */
+  /** Opens a document from its stored parts, or creates one if `parts` is empty. */
   readonly open: (key: IncarnationKey, parts: readonly Uint8Array[], actor: ActorChoice) => SchemaDoc
   /**
-   * The next incarnation of a document, the same on all nodes. A document that others changed before they heard of its deletion continues
-   * there. Without a successor their changes are deleted, too.
+   * Returns a document's next incarnation, which must be the same on all nodes. A document that was edited concurrently
+   * with its deletion continues there. Without a successor, the concurrent edits are deleted too.
    */
   readonly successor?: (key: IncarnationKey) => IncarnationKey | undefined
-  /** An integer from 0 to `bound` - 1. */
+  /** Returns a random integer from 0 to `bound` - 1. */
   readonly random: (bound: number) => number
   /** The key of digests: 16 secret bytes that all nodes of the cluster share. */
   readonly digestKey: Uint8Array
   readonly compression?: Compression
-  /**
-   * Every change is signed by the node that made it, and unsigned changes are refused. All nodes of a cluster have to sign, or none.
-   */
+  /** Signs this node's changes and refuses unsigned ones. Either all nodes of a cluster sign, or none. */
   readonly signing?: Signing
   /** A fixed set of members, for simulations of many nodes. */
   readonly roster?: Roster

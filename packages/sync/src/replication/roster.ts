@@ -1,6 +1,6 @@
 /**
- * The members that are up, by region. Each region is a ring in the order of the hashed names. Immutable: each change of membership makes a new
- * roster, and simulated nodes with the same members may share one.
+ * The live members by region. Each region is a ring ordered by hashed node name. Immutable: every membership change
+ * creates a new roster, so simulated nodes with the same members can share one.
  */
 
 import { Writer } from '@joinery/core'
@@ -56,14 +56,14 @@ export class Roster {
   }
 
   /**
-   * Two bytes that stand for a node in messages. In a large cluster some nodes share a mark. They are not the first bytes of its place, which its
-   * neighbours in the ring often share.
+   * Returns the two-byte id of a node in messages, which may collide in large clusters. Uses the last bytes of the
+   * node's hash, because ring neighbours often share the first ones.
    */
   mark(node: NodeId): number {
     return markOf(this.#peers.get(node)?.place ?? this.#place(node))
   }
 
-  /** Whether a mark stands for a single member. */
+  /** Returns whether a mark is unambiguous, meaning that no two members share it. */
   isSure(mark: number): boolean {
     return !this.#sharedMarks.has(mark)
   }
@@ -72,7 +72,7 @@ export class Roster {
     return this.#peers.get(node)?.region
   }
 
-  /** The next node in the ring of a region. These links together reach every node. */
+  /** Returns the next node in a region's ring. Following successors reaches every node of the region. */
   successor(node: NodeId, region: string): NodeId | undefined {
     const ring = this.#rings.get(region) ?? []
     const place = this.#peers.get(node)?.place ?? this.#place(node)
@@ -86,7 +86,7 @@ export class Roster {
     return next === undefined || next.node === node ? undefined : next.node
   }
 
-  /** A random member, of one region or of all, that is not among these; undefined if a few tries find none. */
+  /** Returns a random member not in `except`, optionally from one region, or undefined after `TRIES` attempts. */
   somebody(random: (bound: number) => number, except: ReadonlySet<NodeId>, region?: string): NodeId | undefined {
     const ring = region === undefined ? this.#members : (this.#rings.get(region) ?? [])
     if (ring.length === 0) return undefined
@@ -98,7 +98,7 @@ export class Roster {
     return undefined
   }
 
-  /** The nodes of a region that keep links to another one. They are chosen by hash, so all nodes agree without communicating. */
+  /** Returns the nodes of `region` that link to region `towards`. Chosen by hash, so all nodes agree. */
   gateways(region: string, towards: string): readonly NodeId[] {
     const key = `${region.length}:${region}${towards}`
     const known = this.#gateways.get(key)
@@ -122,7 +122,7 @@ export class Roster {
   }
 }
 
-/** Enough to skip excluded nodes, since a push never has more targets. */
+/** Candidates that `somebody` examines. Enough to skip the excluded nodes, as a push never has more targets. */
 const TRIES = 16
 
 function markOf(place: string): number {

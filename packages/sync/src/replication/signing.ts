@@ -1,18 +1,18 @@
-/** What an engine needs to make and check signatures. Synchronous and stateless; in Node it is SHA-256 and Ed25519 from `node:crypto`. */
+/** Synchronous, stateless signing primitives for the engine. On Node.js: SHA-256 and Ed25519 from `node:crypto`. */
 export interface Signing {
   /** A collision-resistant hash of `hashBytes` bytes over the concatenated parts. */
   readonly hash: (...parts: readonly Uint8Array[]) => Uint8Array
-  /** The signature of this node, of `signatureBytes` bytes. */
+  /** Signs a digest with this node's key. Returns `signatureBytes` bytes. */
   readonly sign: (digest: Uint8Array) => Uint8Array
   /** Whether a node signed a digest; undefined if the key of that node is not known. */
   readonly verify: (node: string, digest: Uint8Array, signature: Uint8Array) => boolean | undefined
 }
 
-/** SHA-256. */
+/** Size of a SHA-256 hash. */
 export const hashBytes = 32
-/** Ed25519. */
+/** Size of an Ed25519 signature. */
 export const signatureBytes = 64
-/** The signature block of a signed change: digest of its author's previous change, and signature. */
+/** Size of a signed change's signature block: the previous change's digest plus the signature. */
 export const claimBytes: number = hashBytes + signatureBytes
 
 /** Not in constant time: nothing that is compared here is secret. */

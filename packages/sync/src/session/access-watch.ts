@@ -1,4 +1,4 @@
-/** Keeps one subscriber informed of what it may do in a document, and ends the subscription when that is nothing. */
+/** Notifies a subscriber when its access to a document changes, and ends the subscription if access is revoked. */
 import type { AccessState } from './frames.ts'
 import type { HostedAccess, Opened, Principal } from './ports.ts'
 import type { RefusalCode } from './refusal.ts'
@@ -6,14 +6,14 @@ import { everythingAllowed, includesRole } from './roles.ts'
 
 export interface AccessWatchOptions {
   readonly access: HostedAccess
-  /** The subscriber as it is at the moment: a renewed token may name other groups. */
+  /** Returns the subscriber's current identity. A renewed token may have different groups. */
   readonly principal: () => Principal | undefined
-  /** Sends the state; undefined for clients that do not know the frame. */
+  /** Sends the access state to the client. Undefined for clients that do not support this frame. */
   readonly tell: ((state: AccessState) => void) | undefined
-  /** The subscriber may no longer show itself to others. */
+  /** Called when the subscriber is no longer allowed to publish presence. */
   readonly hide: () => void
   readonly end: (code: RefusalCode, message: string) => void
-  /** Present if the subscriber has changes that the server has lost, and can be told so. */
+  /** Present if the subscriber has changes that the server has lost, and supports being notified of that. */
   readonly whenBack?: Opened['whenBack']
 }
 
@@ -23,7 +23,7 @@ export class AccessWatch {
   readonly #options: AccessWatchOptions
   readonly #unwatch: () => void
   #state: AccessState = everythingAllowed
-  /** Present while the server lacks changes of the subscriber. */
+  /** Cancels the wait for lost changes. Set while the server is missing changes that the subscriber has. */
   #endWait: (() => void) | undefined
 
   constructor(options: AccessWatchOptions) {
@@ -35,16 +35,16 @@ export class AccessWatch {
     })
   }
 
-  /** Whether others may see the subscriber. */
+  /** Whether the subscriber's presence may be shown to others. */
   get isVisible(): boolean {
     return includesRole(this.#state.role, 'commenter')
   }
 
-  /** Says what the subscriber may do at first, which may have changed since the document was opened. */
+  /** Sends the initial access state, which may have changed since the document was opened. */
   begin(): void {
     this.#state = this.#read()
     if (this.#state.role === 'none') this.#apply()
-    // Clients that are not told find out when an edit is refused.
+    // Clients without support for this frame find out when an edit is refused.
     else this.#tell()
   }
 
@@ -58,7 +58,7 @@ export class AccessWatch {
     return (who && access.of(who)) ?? everythingAllowed
   }
 
-  /** Something may have changed. */
+  /** Re-reads the access state and applies any change. */
   review(): void {
     const state = this.#read()
     if (isSame(state, this.#state)) return

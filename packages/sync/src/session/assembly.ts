@@ -1,4 +1,4 @@
-/** A payload that arrives in parts, in order, and becomes whole. Nothing is allocated beyond what the limit allows. */
+/** Reassembles a payload from parts that arrive in order. Never allocates more than the size limit. */
 import { SessionRefusal } from './refusal.ts'
 
 interface Part {
@@ -12,7 +12,7 @@ export class Assembly {
   readonly bytes: Uint8Array
   offset = 0
 
-  /** @param name tells parts of this payload from those of others. */
+  /** @param name identifies the payload that a part belongs to. */
   constructor(name: string, total: number, bytesMax: number) {
     if (total > bytesMax) throw new SessionRefusal('payload_too_large', `at most ${bytesMax} bytes, not ${total}`)
     this.name = name

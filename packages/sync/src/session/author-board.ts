@@ -1,26 +1,26 @@
 /**
- * To whom the changes of a document belong, as the host verified it. Changes have only the name of their actor, so subscribers are told once
- * whose it is, before they get a change of it.
+ * Maps a document's actors to the authors that the host has verified. Changes carry only an actor id, so subscribers
+ * are sent each actor's author once, before the first change by that actor.
  */
 import type { AuthorName } from './frames.ts'
 
-/** Names that are kept. An author whose name was dropped is named again with their next change. */
+/** Maximum number of names kept. A dropped author is announced again with their next change. */
 const NAMES_MAX = 1_000
-/** Names in one frame. */
+/** Maximum names per frame. */
 const FRAME_NAMES_MAX = 100
 
 export class AuthorBoard {
   #names: AuthorName[] = []
   #dropped = 0
-  /** What was told of each actor last. */
+  /** The most recently announced author of each actor. */
   readonly #last = new Map<string, AuthorName>()
 
-  /** How many names there were so far. */
+  /** Total number of names added, including dropped ones. */
   get count(): number {
     return this.#dropped + this.#names.length
   }
 
-  /** Takes note of whose a change is. It is told only where that is news. */
+  /** Records the author of a change, unless it is already known. */
   add(name: AuthorName): void {
     const last = this.#last.get(name.actor)
     if (last === undefined ? name.who === '' : last.who === name.who && last.first <= name.first) return
@@ -32,12 +32,12 @@ export class AuthorBoard {
     if (this.#last.get(oldest.actor) === oldest) this.#last.delete(oldest.actor)
   }
 
-  /** Tells nobody any longer that this was somebody. */
+  /** Anonymizes an author in the names sent from now on. */
   forget(who: string): void {
     this.#names = this.#names.map((name) => (name.who === who ? { ...name, who: '' } : name))
   }
 
-  /** The next names for a subscriber who was told so many, and how many that makes. */
+  /** Returns the next names for a subscriber that has received `count` of them, and its new count. */
   after(count: number): { readonly names: readonly AuthorName[]; readonly count: number } {
     const from = Math.max(0, count - this.#dropped)
     const names = this.#names.slice(from, from + FRAME_NAMES_MAX)

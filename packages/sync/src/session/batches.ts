@@ -1,7 +1,6 @@
 /**
- * The batches of changes that come in on one connection: put together, handed to their documents, and acknowledged. What was
- * stored in one turn is acknowledged by one frame per document. What has arrived and is not stored counts against a budget that
- * all connections share.
+ * Reassembles the change batches of one connection, submits them to their documents and acknowledges them. Batches
+ * stored in the same turn share one ack frame per document. Unstored bytes count against a server-wide budget.
  */
 import { CoreError, isSnapshot, ShortBundleReader } from '@joinery/core'
 import type { Budget } from './budget.ts'
@@ -15,29 +14,29 @@ import type { Scheduler } from './link.ts'
 import type { Principal, Verdict } from './ports.ts'
 import { SessionRefusal } from './refusal.ts'
 
-/** What batches ask of their session. */
+/** The session interface that `Batches` depends on. */
 export interface BatchOwner {
   readonly limits: SessionLimits
   readonly scheduler: Scheduler
-  /** Bytes that all connections may have brought and not seen stored. */
+  /** Budget for bytes received but not yet stored, shared by all connections. */
   readonly pending: Budget
-  /** Present where the client may send deflated payloads. */
+  /** Present if the client may send deflated payloads. */
   readonly packer: Packer | undefined
-  /** So many bytes were inflated for the client. */
+  /** Reports the number of bytes inflated for this client. */
   inflated(bytes: number): void
   send(frame: Frame): void
   refuse(refused: RefusedBatch, error: unknown): void
-  /** Something waits for `flush`. */
+  /** Schedules a call to `flush`. */
   wake(): void
-  /** The connection cannot go on. */
+  /** Closes the connection because of a fatal error. */
   fail(error: unknown): void
 }
 
 export interface RefusedBatch {
-  /** The document; for batch 0 the number of the request to subscribe. */
+  /** The document handle or, if `batch` is 0, the number of the subscribe request. */
   readonly handle: number
   readonly batch: number
-  /** Changes of the batch, from its start, that are stored. */
+  /** Number of leading changes in the batch that were stored. */
   readonly accepted: number
 }
 
@@ -45,31 +44,31 @@ export interface RefusedBatch {
 interface Series {
   readonly channel: Channel
   readonly type: string
-  /** The last batch that came in. */
+  /** Number of the last batch received. */
   batch: number
-  /** Parts of the last batch are passed over: it was refused before it was whole. */
+  /** Whether the remaining parts of the last batch are ignored, because it was refused before it was complete. */
   isPassedOver: boolean
-  /** Batches that the client has no answer to, in their order. */
+  /** Batches not yet acknowledged or refused, in order. */
   readonly open: SentBatch[]
-  /** When the last refusal was told: how often the client had begun again. */
+  /** The value of `channel.restarts` when the last refusal was sent. */
   refusedAt: number
   /** The last batch that was stored. */
   stored: number
-  /** What the client has sent since it began, or began again, as far as short bundles refer to it. */
+  /** Expands short bundles, using the changes that the client has sent since its last start or restart. */
   restorer: ShortBundleReader
 }
 
-/** A batch that the client has no answer to. */
+/** A batch that has not been acknowledged or refused yet. */
 interface SentBatch {
   readonly series: Series
   readonly batch: number
-  /** How often the client had begun again when it came. */
+  /** The value of `channel.restarts` when the batch arrived. */
   readonly restarts: number
   readonly tellReceived: boolean
   readonly principal: Principal
-  /** Gives back what it takes of the budget. */
+  /** Releases the batch's share of the budget. */
   readonly release: () => void
-  /** What became of it, while batches before it are undecided. */
+  /** The batch's outcome, held back until all earlier batches are decided. */
   verdict: Verdict | undefined
 }
 
@@ -92,7 +91,7 @@ export class Batches {
     this.#owner = owner
   }
 
-  /** Takes batches of a document from now on. */
+  /** Starts accepting batches for a document. */
   begin(channel: Channel, type: string): void {
     const restorer = new ShortBundleReader()
     const series = { channel, type, batch: 0, isPassedOver: false, open: [], refusedAt: -1, stored: 0, restorer }
@@ -107,7 +106,7 @@ export class Batches {
     this.#dropIncoming(series)
   }
 
-  /** Takes a batch whose bytes belong to the transport. Throws `SessionRefusal`. */
+  /** Receives a batch, copying its bytes out of the transport's buffer. Throws `SessionRefusal`. */
   changes(frame: Changes, principal: Principal): void {
     const sent = this.#accept(frame, this.#lengthOf(frame.payload), principal)
     if (sent === undefined) return
@@ -121,14 +120,14 @@ export class Batches {
       this.#submit(sent, payload)
       return
     }
-    // It became more than was announced.
+    // The expanded bundle is larger than the reserved size, so reserve again.
     sent.release()
     const release = this.#owner.pending.take(sent.principal.tenant, bundle.length)
     if (release === undefined) this.#refuse(sent)
     else this.#submit({ ...sent, release }, bundle)
   }
 
-  /** How long a payload is, or will be. Throws `SessionRefusal`. */
+  /** Returns the size of a payload after inflating. Throws `SessionRefusal`. */
   #lengthOf(payload: Uint8Array): number {
     if (this.#owner.packer === undefined) return payload.length
     const length = unpackedLength(payload)
@@ -137,7 +136,7 @@ export class Batches {
     throw new SessionRefusal('payload_too_large', `at most ${batchBytesMax} bytes, not ${length}`)
   }
 
-  /** The payload as it was; where it cannot be read nothing is held for it any more. Throws `SessionRefusal`. */
+  /** Inflates a payload. If it is invalid, releases its budget and throws `SessionRefusal`. */
   #unpacked({ release }: SentBatch, payload: Uint8Array): Uint8Array {
     const { packer, limits } = this.#owner
     try {
@@ -150,7 +149,7 @@ export class Batches {
     }
   }
 
-  /** Takes a part of a batch. Throws `SessionRefusal`. */
+  /** Receives one part of a batch. Throws `SessionRefusal`. */
   uploadPart(frame: Upload, principal: Principal): void {
     const series = this.#series.get(frame.handle)
     if (series === undefined || (series.isPassedOver && series.batch === frame.batch)) return
@@ -167,7 +166,7 @@ export class Batches {
     this.#submitWhole(incoming)
   }
 
-  /** What came in parts may become more than was announced. */
+  /** Submits a reassembled batch. Reserves budget again, because it may inflate beyond its announced size. */
   #submitWhole(sent: BatchInParts): void {
     const { bytes } = sent.parts
     sent.release()
@@ -200,7 +199,7 @@ export class Batches {
     series.isPassedOver = true
   }
 
-  /** Begins a batch; undefined for one that is passed over, or refused because too much is under way. */
+  /** Registers a new batch. Returns undefined if it is ignored, or refused because the budget is exhausted. */
   #accept(head: BatchHead, bytes: number, principal: Principal): SentBatch | undefined {
     const series = this.#series.get(head.handle)
     if (series === undefined) return undefined
@@ -214,7 +213,7 @@ export class Batches {
     if (head.restart) {
       channel.broken = false
       channel.restarts += 1
-      // The client has voided these batches: they neither delay later ones nor take memory.
+      // The client has abandoned the open batches. Drop them so that they do not delay later ones or use memory.
       series.open.length = 0
       series.restorer = new ShortBundleReader()
     }
@@ -240,7 +239,7 @@ export class Batches {
     return new SessionRefusal('payload_too_large', `at most ${this.#owner.limits.batchBytesMax} bytes, not ${bytes}`)
   }
 
-  /** Refuses what would be too large when it is inflated. Throws `SessionRefusal` where it cannot be read. */
+  /** Refuses a batch and returns true if its inflated size is too large. Throws `SessionRefusal` if malformed. */
   #isTooLarge(sent: SentBatch, bytes: Uint8Array): boolean {
     const length = this.#owner.packer === undefined ? bytes.length : unpackedLength(bytes)
     if (length <= this.#owner.limits.batchBytesMax) return false
@@ -248,7 +247,7 @@ export class Batches {
     return true
   }
 
-  /** Refuses a batch, by default because there is no room for it now. */
+  /** Refuses a batch. The default reason is an exhausted budget. */
   #refuse(sent: SentBatch, because?: SessionRefusal): void {
     const { retryAfterMs } = this.#owner.limits
     const refusal = because ?? new SessionRefusal('rate_limited', 'too many bytes wait to be stored', { retryAfterMs })
@@ -262,7 +261,7 @@ export class Batches {
     const { handle } = channel
     const payload = channel.mayRecover && isHistory(received) ? snapshotOfHistory(received) : received
     if (payload instanceof SessionRefusal) {
-      // Replaying is expensive, so there is one attempt.
+      // Replaying a history is expensive, so the client gets only one attempt.
       channel.mayRecover = false
       release()
       this.#refuse(sent, payload)
@@ -284,14 +283,14 @@ export class Batches {
   }
 
   /**
-   * Notes the verdict on a batch. The client gets verdicts in the order of its batches: for it a refusal means that all batches before are
-   * stored.
+   * Records the verdict on a batch. Verdicts are sent in batch order, because the client takes a refusal to mean that
+   * all earlier batches are stored.
    */
   #decide(sent: SentBatch, verdict: Verdict): void {
     const { series, restarts } = sent
     sent.verdict = verdict
     if (verdict.refusal !== undefined && series.channel.restarts === restarts) {
-      // What comes behind it is void.
+      // Ignore all later batches until the client restarts.
       series.channel.broken = true
       this.#dropIncoming(series)
     }
@@ -301,7 +300,7 @@ export class Batches {
   #settle({ series, batch, restarts }: SentBatch, { accepted, refusal }: Verdict): void {
     const { handle } = series.channel
     if (this.#series.get(handle) !== series) return
-    // The client has voided what was under way behind a refusal, and may have begun again since.
+    // The client abandons the batches in flight after a refusal, and may have restarted since.
     if (series.refusedAt === restarts || series.channel.restarts !== restarts) return
     if (refusal === undefined) {
       series.stored = batch
@@ -314,10 +313,10 @@ export class Batches {
     this.#owner.refuse({ handle, batch, accepted }, refusal)
   }
 
-  /** Tells the client what is stored. */
+  /** Sends the pending acknowledgements. */
   flush(): void {
     for (const { channel, stored } of this.#unacked) {
-      // Not the batch's own place in the log: going on from there, the client would miss what others stored before it.
+      // Not the batch's own log version: resuming from there could skip earlier changes by other clients.
       this.#owner.send({
         kind: 'ack',
         handle: channel.handle,
@@ -330,7 +329,7 @@ export class Batches {
   }
 }
 
-/** The payload without references to earlier ones; where it cannot be read nothing is held for it any more. Throws `SessionRefusal`. */
+/** Expands a short bundle into a full one. If it is invalid, releases its budget and throws `SessionRefusal`. */
 function restored({ series, release }: SentBatch, payload: Uint8Array): Uint8Array {
   try {
     const bundle = series.restorer.read(payload)

@@ -1,36 +1,33 @@
-/**
- * An amount that all connections share, such as memory: a total, and a share that one tenant may have at most, so that no tenant
- * takes everything.
- */
+/** A resource shared by all connections, such as memory, with a total limit and a limit per tenant. */
 export class Budget {
   readonly #max: number
   readonly #tenantMax: number
-  /** Tenants that hold something. */
+  /** Current usage by tenant. Tenants with no usage are removed. */
   readonly #tenants = new Map<string, number>()
   #used = 0
 
-  /** @param tenantMax the share of one tenant. */
+  /** @param tenantMax the most that one tenant may hold. */
   constructor(max: number, tenantMax: number) {
     this.#max = max
     this.#tenantMax = tenantMax
   }
 
-  /** What is held now. */
+  /** Total amount currently reserved. */
   get used(): number {
     return this.#used
   }
 
-  /** What a tenant holds now. */
+  /** Returns the amount currently reserved by a tenant. */
   heldBy(tenant: string): number {
     return this.#tenants.get(tenant) ?? 0
   }
 
-  /** Whether not even a tenant that holds nothing could take so much. */
+  /** Returns whether reserving `amount` would exceed the total limit. */
   isFull(amount: number): boolean {
     return this.#used + amount > this.#max
   }
 
-  /** Takes an amount and answers a function that gives it back; undefined where there is not enough left. */
+  /** Reserves an amount and returns a function that releases it, or undefined if a limit would be exceeded. */
   take(tenant: string, amount: number): (() => void) | undefined {
     const held = this.heldBy(tenant)
     if (this.isFull(amount) || held + amount > this.#tenantMax) return undefined

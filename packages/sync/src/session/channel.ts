@@ -1,6 +1,6 @@
 /**
- * One document on one connection, seen from the server: what was sent, what the client may still be sent, and what comes next.
- * It holds a version and at most one payload that is under way, so a client that does not read costs nothing that grows.
+ * Server-side state of one document on one connection: the version sent, the flow-control window and the next frame. It
+ * holds at most one payload, so memory stays bounded even if the client stops reading.
  */
 import { encodeBundle } from '@joinery/core'
 import type { Packer } from './compression.ts'
@@ -12,17 +12,17 @@ import type { CatchUp, HostedDocument } from './ports.ts'
 import type { RefusalCode } from './refusal.ts'
 import { type ShortUpdates, shortUpdatesOf } from './short-updates.ts'
 
-/** What a channel asks of its session. */
+/** The session interface that a channel depends on. */
 export interface ChannelOwner {
   readonly storeId: string
   readonly limits: SessionLimits
-  /** Present where the client takes deflated payloads. */
+  /** Present if the client accepts deflated payloads. */
   readonly packer: Packer | undefined
-  /** Whether the client sends a version vector with its position, which reveals a store that was set back. */
+  /** Whether the client sends a version vector with its position, which detects a rolled-back store. */
   readonly comparesPositions?: boolean
-  /** The channel has something to send. */
+  /** Called when the channel has a frame to send. */
   ready(channel: Channel): void
-  /** So many bytes were put together for a subscriber. */
+  /** Reports the size of a catch-up payload that was built for the subscriber. */
   prepared(bytes: number): void
   failed(channel: Channel, error: unknown): void
   ended(channel: Channel, code: RefusalCode, message: string): void
@@ -37,29 +37,29 @@ export class Channel implements Follower {
   readonly request: Subscribe
   readonly #owner: ChannelOwner
   readonly #unfollow: () => void
-  /** What the client has been sent. */
+  /** The log version up to which the client has been sent changes. */
   #version = -1
   /** Bytes of the client's own updates that were skipped since it was last sent a position. */
   #skippedBytes = 0
   readonly #shorts: ShortUpdates
-  /** From this version on the client has had every update as a short bundle, but its own. */
+  /** The version since which all updates, except the client's own, were sent as short bundles. */
   #shortSince = 0
   #transfer: Transfer | undefined
   #catchingUp = false
-  /** What was there when the client came. */
+  /** The document version at subscription time. Reaching it sends `synced`. */
   #wanted = 0
   #synced = false
-  /** How many names of authors the client was told. */
+  /** Number of author names already sent to the client. */
   #named = 0
-  /** Bytes that may be under way. */
+  /** Flow-control window: the maximum number of bytes in flight. */
   readonly window: number
   #sentBytes = 0
   #takenBytes = 0
-  /** A batch was refused: those behind it are passed over until the client begins again. */
+  /** Set after a batch is refused. Later batches are ignored until the client restarts. */
   broken = false
-  /** The client was told that something is lacking here, and has not brought it back yet. */
+  /** Whether the client was notified that the server has lost changes, and has not uploaded them yet. */
   mayRecover = false
-  /** How often the client began again. It no longer waits for batches from before that. */
+  /** Number of times the client has restarted sending. Each restart abandons all earlier batches. */
   restarts = 0
 
   constructor(document: HostedDocument, request: Subscribe, owner: ChannelOwner) {
@@ -103,7 +103,7 @@ export class Channel implements Follower {
     this.#owner.ended(this, code, message)
   }
 
-  /** The position that the client is at with what it was sent and what it made: nothing before it is lacking there. */
+  /** The log version up to which the client has every change, including its own. */
   get reached(): number {
     if (this.#transfer === undefined && !this.#catchingUp) {
       for (let own = this.#ownUpdate(); own !== undefined; own = this.#ownUpdate()) this.#skip(own)
@@ -116,13 +116,13 @@ export class Channel implements Follower {
     this.#skippedBytes += own.payload.length
   }
 
-  /** What comes next, where all of it is the client's. */
+  /** Returns the next update if it consists only of this client's changes. */
   #ownUpdate(): FeedUpdate | undefined {
     const update = this.document.feed.after(this.#version)
     return update !== undefined && this.isSource(update.source) ? update : undefined
   }
 
-  /** The client took so many bytes in all. */
+  /** Handles a credit frame. `bytes` is the total that the client has consumed so far. */
   credit(bytes: number): void {
     if (bytes <= this.#takenBytes || bytes > this.#sentBytes) return
     this.#takenBytes = bytes
@@ -137,7 +137,7 @@ export class Channel implements Follower {
         this.#catchingUp = false
         this.#owner.prepared(plain.payload.length)
         const catchUp = this.#packed(plain)
-        // Only the name tells whether they are the same bytes.
+        // Resume only if the transfer name matches, which guarantees identical bytes.
         const isSame = catchUp.transfer !== '' && resume === catchUp.transfer
         const offset = isSame ? (this.request.resume?.offset ?? 0) : 0
         if (offset < catchUp.payload.length) this.#transfer = { offset, ...catchUp }
@@ -148,7 +148,7 @@ export class Channel implements Follower {
     )
   }
 
-  /** As it travels. What is deflated is named as such: it is other bytes. */
+  /** Deflates a payload if possible. A deflated transfer gets a different name, because its bytes differ. */
   #packed<T extends { readonly payload: Uint8Array; readonly transfer: string }>(plain: T): T {
     const packer = this.request.deflates === false ? undefined : this.#owner.packer
     const payload = packer?.pack(plain.payload) ?? plain.payload
@@ -169,10 +169,10 @@ export class Channel implements Follower {
     return this.#nextUpdate()
   }
 
-  /** Before the changes, so that each can be shown with its author. */
+  /** Returns a frame of unsent author names. These precede the changes, so each can be shown with its author. */
   #nextNames(): Uint8Array | undefined {
     const { authors } = this.document
-    // Clients of earlier versions do not say whether they take short bundles.
+    // Older clients, recognized by the absence of `shortens`, are not sent author names.
     if (authors === undefined || authors.count === this.#named || this.request.shortens === undefined) return undefined
     const { names, count } = authors.after(this.#named)
     this.#named = count
@@ -214,7 +214,7 @@ export class Channel implements Follower {
     return this.#counted(encodeFrame({ kind: 'update', handle, version: this.#version, payload: encodeBundle([]) }))
   }
 
-  /** Undefined where the client takes no short bundles, or it does not fit into a frame. */
+  /** Returns an update as a short bundle, or undefined if the client lacks support or it exceeds one frame. */
   #shortOf(update: FeedUpdate): Uint8Array | undefined {
     const { shortens, actor } = this.request
     if (!shortens) return undefined
@@ -256,14 +256,14 @@ export class Channel implements Follower {
   }
 }
 
-/** Behind the name of a transfer that was deflated. */
+/** Suffix appended to the name of a deflated transfer. */
 const PACKED = '~deflated'
 
 function plainName(transfer: string | undefined): string | undefined {
   return transfer?.endsWith(PACKED) ? transfer.slice(0, -PACKED.length) : transfer
 }
 
-/** Frames of updates, by payload: all followers of a document get the same bytes. */
+/** Caches encoded update frames by payload, since all subscribers of a document get the same bytes. */
 const frames = new WeakMap<Uint8Array, Uint8Array>()
 
 function frameOf(update: FeedUpdate, payload: Uint8Array, handle: number): Uint8Array {

@@ -1,11 +1,11 @@
-/** A session for programs that store nothing on their side: documents in memory send what is changed in them by themselves. */
+/** A session for clients without local storage. Its in-memory documents send their changes automatically. */
 import type { FieldSpecs } from '@joinery/core'
 import { FollowedDocument, type FollowedOptions } from './followed-document.ts'
 import type { FollowedEvents } from './remote-types.ts'
 import { SyncSession } from './sync-session.ts'
 
 export class ClientSession extends SyncSession {
-  /** Follows a document from now on, over this connection and those to come. */
+  /** Subscribes to a document on the current connection and all future ones. */
   follow<S extends FieldSpecs>(options: FollowedOptions<S>, events?: FollowedEvents): FollowedDocument<S> {
     const document = new FollowedDocument<S>(options, events)
     this.add(document)

@@ -1,6 +1,6 @@
 /**
- * Payloads that travel smaller than they are: deflated, behind a byte that no change, bundle or snapshot begins with, and their length.
- * Many clients get the same payload, so each is deflated once.
+ * Compressed payloads: a marker byte that no change, bundle or snapshot starts with, the original length, and the
+ * deflated data. Results are cached because many clients receive the same payload.
  */
 import { CoreError, Reader, Writer } from '@joinery/core'
 import { deflateBytesMax, deflateBytesMin } from './limits.ts'
@@ -9,15 +9,15 @@ import { SessionRefusal } from './refusal.ts'
 /** Deflate (RFC 1951, no header), from the platform or a library. */
 export interface Compression {
   deflate(bytes: Uint8Array): Uint8Array
-  /** Throws where the bytes are not deflated, or would become more than `length` bytes. Must not allocate more than that. */
+  /** Throws if the input is invalid or inflates to more than `length` bytes. Must not allocate more than that. */
   inflate(bytes: Uint8Array, length: number): Uint8Array
 }
 
 /** The first byte of a payload that was deflated. */
 export const DEFLATED = 0x1d
-/** Deflated it has to be this much smaller to be worth the other side's time. */
+/** A payload is sent deflated only if it shrinks to at most this fraction of its size. */
 const GAIN_MIN = 0.9
-/** The byte, and the length. */
+/** Space reserved for the marker byte and the length. */
 const HEAD_BYTES = 10
 
 export class Packer {
@@ -28,7 +28,7 @@ export class Packer {
     this.#compression = compression
   }
 
-  /** The payload as it travels: deflated where that pays, as it is where it does not. It must not change any more. */
+  /** Deflates a payload if that is worthwhile. The result is cached, so the payload must not be modified later. */
   pack(payload: Uint8Array): Uint8Array {
     if (payload.length < deflateBytesMin || payload.length > deflateBytesMax) return payload
     const known = this.#packed.get(payload)
@@ -48,7 +48,7 @@ export class Packer {
     return writer.finish()
   }
 
-  /** The payload as it was. Throws `SessionRefusal`. */
+  /** Inflates a payload if it is deflated. Throws `SessionRefusal`. */
   unpack(payload: Uint8Array, bytesMax: number): Uint8Array {
     if (payload[0] !== DEFLATED) return payload
     const { length, at } = headOf(payload)
@@ -67,7 +67,7 @@ export class Packer {
   }
 }
 
-/** How long a payload will be, read without unpacking it. Throws `SessionRefusal` (`malformed`). */
+/** Returns a payload's inflated length without inflating it. Throws `SessionRefusal` (`malformed`). */
 export function unpackedLength(payload: Uint8Array): number {
   return payload[0] === DEFLATED ? headOf(payload).length : payload.length
 }

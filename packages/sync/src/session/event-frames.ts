@@ -1,6 +1,6 @@
 /** The frames of one-off events, such as reactions, which are passed on and never stored. Since version 7. */
 
-/** An event for the others in a document. The server responds with `event` or `dropped`. */
+/** Sends an event to the other clients in a document. The server responds with `event` or `dropped`. */
 export interface Broadcast {
   readonly kind: 'broadcast'
   readonly handle: number
@@ -9,11 +9,11 @@ export interface Broadcast {
   readonly payload: Uint8Array
 }
 
-/** An event with its sender, as the server has verified it. */
+/** An event with its server-verified sender. */
 export interface SentEvent {
   readonly session: string
   readonly node: string
-  /** `user:ID` or `node:NAME`; empty if the credential names nobody. */
+  /** `user:ID` or `node:NAME`; empty if the credential has no subject. */
   readonly who: string
   readonly payload: Uint8Array
 }
@@ -25,7 +25,7 @@ export interface Delivered extends SentEvent {
   readonly id: string
 }
 
-/** A `broadcast` was refused, and nobody gets it. */
+/** Reports that a `broadcast` was refused and not delivered to anyone. */
 export interface Dropped {
   readonly kind: 'dropped'
   readonly handle: number
@@ -35,5 +35,5 @@ export interface Dropped {
   readonly retryAfterMs: number
 }
 
-/** What a server sends about events. */
+/** The event frames that a server sends. */
 export type EventFrame = Delivered | Dropped

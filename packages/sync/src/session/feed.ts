@@ -1,18 +1,18 @@
 /**
- * The recent updates of one document, encoded once for all who follow it. What is stored in one turn becomes one update. A
- * follower holds only its version; one that falls further behind than the feed reaches catches up from the log.
+ * The recent updates of one document, encoded once for all followers. Changes stored in the same turn form one update.
+ * Followers track only a version; one that falls behind the oldest cached update catches up from the log.
  */
 import { encodeBundle, isSnapshot } from '@joinery/core'
 import type { SessionLimits } from './limits.ts'
 import type { RefusalCode } from './refusal.ts'
 
-/** Everything between two versions of the log. */
+/** All changes between two log versions. */
 export interface FeedUpdate {
   readonly from: number
   readonly to: number
-  /** A bundle of changes, or a snapshot that was brought back. */
+  /** A bundle of changes, or a recovery snapshot uploaded by a client. */
   readonly payload: Uint8Array
-  /** The follower that sent all of them; undefined when several did, or none. */
+  /** The follower that sent all of these changes; undefined if there is no single one. */
   readonly source: object | undefined
 }
 
@@ -22,18 +22,18 @@ export interface FeedEntry {
 }
 
 export interface Follower {
-  /** There is news. */
+  /** Called when the feed has new updates. */
   wake(): void
-  /** The document ended, or this incarnation of it. */
+  /** Called when the document, or this incarnation of it, is no longer available. */
   ended(code: RefusalCode, message: string): void
 }
 
-/** What the feeds of all documents keep. */
+/** Total memory used by the feeds of all documents. */
 export interface FeedsKept {
   bytes: number
 }
 
-/** What an update takes beside its payload: objects, and the frame that was made of it. A small one takes little else. */
+/** Estimated overhead per update, for its objects and encoded frame. Dominates the cost of small updates. */
 const UPDATE_BYTES = 800
 
 const costOf = ({ payload }: FeedUpdate): number => UPDATE_BYTES + payload.length
@@ -42,7 +42,7 @@ export class Feed {
   readonly #limits: SessionLimits
   readonly #soon: (task: () => void) => void
   readonly #followers = new Set<Follower>()
-  /** By the version that each begins at, the oldest first. */
+  /** Cached updates by starting version, oldest first. */
   readonly #updates = new Map<number, FeedUpdate>()
   readonly #kept: FeedsKept
   #bytes = 0
@@ -63,12 +63,12 @@ export class Feed {
     this.#kept = kept
   }
 
-  /** The version that the last update leads to. */
+  /** The log version at the end of the last update. */
   get version(): number {
     return this.#version
   }
 
-  /** The same, with what waits to be merged. */
+  /** Like `version`, but including entries not yet merged into an update. */
   get head(): number {
     return this.#version + this.#pending.length
   }
@@ -77,7 +77,7 @@ export class Feed {
     return this.#followers.size
   }
 
-  /** Bytes kept. */
+  /** Memory used by cached updates and pending entries. */
   get byteLength(): number {
     return this.#bytes + this.#pendingBytes
   }
@@ -87,11 +87,11 @@ export class Feed {
     return () => this.#followers.delete(follower)
   }
 
-  /** Takes entries that were stored behind the last one. */
+  /** Appends newly stored log entries. */
   add(entries: readonly FeedEntry[]): void {
     const { updateChangesMax, frameBytesMax } = this.#limits
     for (const entry of entries) {
-      // A snapshot goes by itself.
+      // A snapshot always forms its own update.
       const isAlone = isSnapshot(entry.change)
       if (isAlone) this.#merge()
       this.#pending.push(entry)
@@ -106,7 +106,7 @@ export class Feed {
     })
   }
 
-  /** Merges what waits into an update, and wakes the followers. */
+  /** Merges the pending entries into an update, and wakes the followers. */
   flush(): void {
     this.#merge()
     for (const follower of this.#followers) follower.wake()
@@ -131,7 +131,7 @@ export class Feed {
     this.#updates.set(from, update)
     this.#account(costOf(update))
     for (const [oldest, kept] of this.#updates) {
-      // A snapshot that was brought back is available from the log.
+      // Always keep the newest update, unless it is a recovery snapshot, which can be read from the log.
       if (!this.#isFull || (oldest === from && !isSnapshot(payload))) break
       this.#updates.delete(oldest)
       this.#account(-costOf(kept))
@@ -158,12 +158,12 @@ export class Feed {
     this.#forget()
   }
 
-  /** The update that begins at a version; undefined when there is none any more, or yet. */
+  /** Returns the update that starts at `version`, or undefined if it was evicted or does not exist yet. */
   after(version: number): FeedUpdate | undefined {
     return this.#updates.get(version)
   }
 
-  /** The document skipped to a version that no update leads to: followers catch up from elsewhere. */
+  /** Skips to a version and drops all updates, so followers must catch up from the store. */
   jump(version: number): void {
     this.#pending = []
     this.#pendingBytes = 0

@@ -1,4 +1,4 @@
-/** A document that lives in memory and sends what is changed in it by itself: for programs that store nothing on their side. */
+/** An in-memory document that sends its local changes automatically, for clients without local storage. */
 import {
   type Actor,
   type FieldSpecs,
@@ -26,17 +26,17 @@ export interface FollowedOptions<S extends FieldSpecs>
   extends Pick<RemoteOptions, 'id' | 'type' | 'position' | 'stored' | 'windowBytes'> {
   readonly actor: Actor
   readonly schema?: Schema<S>
-  /** Makes types that arrive and the schema does not name; by default such a document is refused. */
+  /** Creates received container types that are not in the schema. Without it, such documents are refused. */
   readonly types?: TypeTable
-  /** What is here already. */
+  /** An existing local copy of the document. */
   readonly doc?: SchemaDoc<S, JsonValue>
-  /** Names the incarnation of the document if it begins here. */
+  /** Returns the incarnation name to use if this client creates the document. */
   readonly newIncarnation?: () => string
-  /** Makes the document from all that the server has, in its order; from nothing where the server has none. By default it is made here. */
+  /** Overrides how the document is built from the server's ordered parts, which are empty for a new document. */
   readonly make?: (parts: readonly Uint8Array[]) => SchemaDoc<S, JsonValue>
-  /** Changes are sent only when they are handed to `offer`: for callers that store them first. */
+  /** If true, changes are sent only when passed to `offer`. For callers that store them first. */
   readonly offered?: boolean
-  /** The last own dot of `doc` that may be sent; all by default. */
+  /** The last local counter in `doc` that may be sent without `offer`. Default: all changes. */
   readonly through?: number
 }
 
@@ -97,7 +97,7 @@ export class FollowedDocument<S extends FieldSpecs = FieldSpecs> extends RemoteD
     return super.doc as SchemaDoc<S> | undefined
   }
 
-  /** Sends a change, in the order of the calls. */
+  /** Queues a change for sending. Changes are sent in call order. */
   offer({ bytes, actor, last }: Outgoing): void {
     const isKnown = (change: PendingChange): boolean => change.actor === actor && change.last === last
     const known = this.#isOffered ? this.#pending.find(isKnown) : undefined
@@ -106,23 +106,23 @@ export class FollowedDocument<S extends FieldSpecs = FieldSpecs> extends RemoteD
     this.send()
   }
 
-  /** Changes made here that the server has not stored. */
+  /** Number of local changes that the server has not stored yet. */
   get pending(): number {
     return this.#pending.length + this.lostCount
   }
 
-  /** The last dot of the own actor that the server has stored, as far as it said. */
+  /** The local actor's last counter that the server has acknowledged as stored. */
   get stored(): number {
     return this.#stored
   }
 
-  /** Resolves with the document once it is known. Rejects with a `SessionRefusal`. */
+  /** Resolves with the document once it is loaded. Rejects with a `SessionRefusal`. */
   async opened(): Promise<SchemaDoc<S>> {
     await this.#until(() => this.doc !== undefined)
     return this.doc as SchemaDoc<S>
   }
 
-  /** Resolves when all that was changed here until now is stored. Rejects with a `SessionRefusal`. */
+  /** Resolves when the server has stored all local changes made so far. Rejects with a `SessionRefusal`. */
   saved(): Promise<void> {
     const last = this.doc?.known(this.options.actor.id) ?? 0
     if (this.refusal !== undefined) return Promise.reject(this.refusal)
@@ -148,7 +148,7 @@ export class FollowedDocument<S extends FieldSpecs = FieldSpecs> extends RemoteD
     return isBegun
   }
 
-  /** The server has stored the own changes up to a dot, and these of others. */
+  /** Drops acknowledged changes from `#pending`: the local actor's up to `stored`, and others listed in `changes`. */
   #drop(stored: number, changes: readonly Outgoing[] = []): void {
     this.#stored = stored
     const own = this.options.actor.id
@@ -183,7 +183,7 @@ function makeDoc<S extends FieldSpecs>(
   return new SchemaDoc<S>({ ...options, incarnation: newIncarnation?.() ?? '' })
 }
 
-/** What is in the document and may not be sent before it is offered. */
+/** Returns the local changes after `through`, which must not be sent until they are offered. */
 function changesBehind<S extends FieldSpecs>(
   doc: SchemaDoc<S, JsonValue>,
   { id }: Actor,

@@ -1,9 +1,9 @@
 /**
- * Writes and reads frames, by one layout of each: its members in the order in which they travel. Reading trusts nothing: every length is checked
- * before anything is allocated.
+ * Encodes and decodes frames from one layout per kind, which lists its fields in wire order. Input is untrusted: every
+ * length is checked before allocating.
  */
 import { CoreError, Reader, Writer } from '@joinery/core'
-// Not `limits` of the index: bundlers would keep that whole object.
+// Do not import `limits` from the index: bundlers would keep that whole object.
 import { dotCounterMax } from '@joinery/core/internal'
 import type { Broadcast, EventFrame } from './event-frames.ts'
 import {
@@ -23,7 +23,7 @@ import { SessionRefusal } from './refusal.ts'
 import { type Role, roles } from './roles.ts'
 
 interface Field<T> {
-  /** @param frame what was read of the frame before. */
+  /** @param frame the fields of the frame that have been read so far. */
   read(reader: Reader, frame: Partial<Changes>): T
   write(writer: Writer, value: T, frame: Partial<Changes>): void
 }
@@ -48,7 +48,7 @@ const flag: Field<boolean> = {
   write: (writer, value) => writer.byte(value ? 1 : 0),
 }
 
-/** At the end of a frame, and only there from some version on. */
+/** An optional trailing field that was added in a later protocol version. */
 function later<T>(field: Field<T>): Field<T | undefined> {
   return {
     read: (reader, frame) => (reader.remaining > 0 ? field.read(reader, frame) : undefined),
@@ -88,7 +88,7 @@ function record<T extends object>(layout: Layout<T>): Field<T> {
   }
 }
 
-/** @param bytesEach that an item takes at least. */
+/** @param bytesEach minimum encoded size of an item. */
 function list<T>(item: Field<T>, bytesEach: number, countMax = Number.POSITIVE_INFINITY): Field<readonly T[]> {
   return {
     read(reader) {
@@ -103,7 +103,7 @@ function list<T>(item: Field<T>, bytesEach: number, countMax = Number.POSITIVE_I
   }
 }
 
-/** Four bytes that no other protocol begins with. */
+/** The magic bytes `JNRY`, which identify this protocol. */
 const magic: readonly number[] = [0x4a, 0x4e, 0x52, 0x59]
 
 const versions: Field<readonly [number, number]> = {
@@ -163,7 +163,7 @@ const resume: Layouts['subscribe']['resume'] = {
   },
 }
 
-/** One of these values, as a byte with its index. */
+/** An enum field, encoded as one byte holding the value's index. */
 function oneOf<T>(values: readonly (T | undefined)[], name: string): Field<T> {
   return {
     read: (reader) => values[reader.byte()] ?? reader.invalid(`no such ${name}`),
@@ -174,7 +174,7 @@ function oneOf<T>(values: readonly (T | undefined)[], name: string): Field<T> {
 const level = oneOf<AckLevel>([undefined, 'received', 'stored'], 'level')
 const role = oneOf<Role>(roles, 'role')
 
-/** Both flags of a batch are one number. */
+/** The header fields of a batch. `tellReceived` and `restart` share one varint. */
 const batch = {
   handle: number,
   batch: number,
@@ -272,7 +272,7 @@ const codecs = Object.fromEntries(
 ) as Readonly<Record<Frame['kind'], Field<object>>>
 const kindNames = new Map(Object.entries(kinds).map(([name, kind]) => [kind as number, name as Frame['kind']]))
 
-/** The frame as bytes of their own. */
+/** Encodes a frame into a new buffer. */
 export function encodeFrame(frame: Frame): Uint8Array {
   const payload = 'payload' in frame ? frame.payload.length : 'state' in frame ? frame.state.length : 0
   const writer = new Writer(payload + 64)
@@ -286,17 +286,17 @@ export function readClientFrame(bytes: Uint8Array): ClientFrame | Broadcast {
   return decode(bytes, (kind) => kind < kinds.welcome) as ClientFrame | Broadcast
 }
 
-/** The same as it was released, without the frames that came later. */
+/** Like `readClientFrame`, but refuses frames added in version 4 or later. Kept for compatibility. */
 export function decodeClientFrame(bytes: Uint8Array): Exclude<ClientFrame, Auth | List> {
   return decode(bytes, (kind) => kind < kinds.auth) as Exclude<ClientFrame, Auth | List>
 }
 
-/** Reads a frame that a server sent to a client of version 1 to 3. Throws `SessionRefusal` (`malformed`). Payloads are views of `bytes`. */
+/** Reads a server frame, typed for versions 1 to 3. Payloads are views. Throws `SessionRefusal` (`malformed`). */
 export function decodeServerFrame(bytes: Uint8Array): ServerFrame {
   return decodeAnyServerFrame(bytes) as ServerFrame
 }
 
-/** The same of every version. */
+/** Like `decodeServerFrame`, but typed for the frames of all protocol versions. */
 export function decodeAnyServerFrame(bytes: Uint8Array): ServerFrame | LaterServerFrame | EventFrame {
   return decode(bytes, (kind) => kind >= kinds.welcome || kind === kinds.ping || kind === kinds.pong) as ServerFrame
 }

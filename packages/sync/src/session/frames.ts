@@ -1,20 +1,21 @@
 /**
- * The frames of live sync; `docs/protocol/sync.md` describes them byte by byte. A frame is one message of the transport: a kind, then
- * its members in order. What a document is made of (changes, bundles, snapshots) travels as it is, see `docs/protocol/format.md`.
+ * The frames of the sync protocol, specified in `docs/protocol/sync.md`. A frame is one transport message: a kind, then
+ * its fields in order. Changes, bundles and snapshots use the encoding in `docs/protocol/format.md`.
  */
 
 import type { Broadcast, EventFrame } from './event-frames.ts'
 import type { Role } from './roles.ts'
 
 /**
- * Versions of the protocol, the oldest that is still spoken and what each brought:
- * 1: the first.
- * 2: payloads of `update`, `chunk`, `changes` and `upload` may be deflated.
- * 3: `subscribed` says where the server has lost something, and the client brings it back; `subscribe` says whether payloads may be deflated.
- * 4: payloads of `update` and `changes` may be short bundles; `subscribe` says whether the client takes them. `auth` carries long credentials, and renews them. `access` says what the client may do, `list` asks which documents it may open, and `authors` says who made changes. `subscribe` may ask for a list of documents with some of their fields.
- * 5: the credential in `auth` may have 16 KiB instead of 8. A client may bring back what was lost as a history instead of a snapshot.
- *    A position in `subscribe` may come with a version vector, and `access` says whether the client has changes that the server lacks.
- * 7: one-off events: `broadcast`, `event` and `dropped`.
+ * The oldest supported protocol version, and the version that introduced each feature:
+ * - 2: payloads of `update`, `chunk`, `changes` and `upload` may be deflated.
+ * - 3: `subscribed` reports lost changes, which the client uploads again. `subscribe` says whether to deflate.
+ * - 4: short bundles in `update` and `changes`, if `subscribe` opts in. `auth` for long and renewed credentials. The
+ *   `access`, `list` and `authors` frames. List queries in `subscribe`.
+ * - 5: the credential in `auth` may have 16 KiB instead of 8.
+ * - 6: lost changes may be uploaded as a history instead of a snapshot. A position in `subscribe` may include a version
+ *   vector. `access` says whether the client has changes that the server is missing.
+ * - 7: one-off events: `broadcast`, `event` and `dropped`.
  */
 export const protocolVersions = {
   oldest: 1,
@@ -29,7 +30,7 @@ export const protocolVersions = {
   owning: 7,
 } as const
 
-/** Required features: a bit that one side sets and the other does not know ends the connection. */
+/** Bit flags of required features. A side that receives an unknown bit closes the connection. */
 export const features = {
   none: 0,
   /** In `hello`: the credential follows in `auth`. Since version 4. */
@@ -66,7 +67,7 @@ export const kinds = {
   dropped: 0x4f,
 } as const
 
-/** Names the client. The first frame of a connection, due within `helloMsMax`. */
+/** Identifies the client. Must be the first frame of a connection, and arrive within `helloMsMax`. */
 export interface Hello {
   readonly kind: 'hello'
   /** Versions of the protocol that the client speaks. */
@@ -81,7 +82,7 @@ export interface Hello {
   readonly agent: string
 }
 
-/** A credential that is too long for `hello`, right after it; later another one of the same person, before the last one ends. */
+/** Carries a credential too long for `hello`, or renews the same subject's credential before it expires. */
 export interface Auth {
   readonly kind: 'auth'
   readonly credential: string
@@ -91,40 +92,40 @@ export interface Welcome {
   readonly kind: 'welcome'
   readonly version: number
   readonly features: number
-  /** Scope of every log position. */
+  /** Identifies the server's store. Log positions are valid only within it. */
   readonly storeId: string
-  /** Names this connection in logs and in presence. */
+  /** Identifies this connection in logs and in presence. */
   readonly session: string
   /** The server's clock, microseconds since 1970. */
   readonly serverMicros: number
   readonly frameBytesMax: number
-  /** The client sends something at least this often. */
+  /** The client must send a frame at least this often. */
   readonly heartbeatMs: number
-  /** Who the client is, by its credential; empty where that says nothing. Absent before version 4. */
+  /** The subject of the client's credential; empty if it has none. Absent before version 4. */
   readonly subject?: string
 }
 
-/** What a client has of a document already. */
+/** Describes how much of a document the client already has. */
 export type From =
   | { readonly by: 'nothing' }
-  /** Everything up to a position of the log. */
+  /** The client has all changes up to a log position. */
   | {
       readonly by: 'position'
       readonly storeId: string
       readonly incarnation: string
       readonly version: number
-      /** The version vector, which shows whether the log is still the one that the client has read. Since version 6. */
+      /** The client's version vector, used to check that the log is still the one it read. Since version 6. */
       readonly entries?: readonly (readonly [string, number])[]
     }
   | {
       readonly by: 'vector'
       readonly incarnation: string
       readonly entries: readonly (readonly [string, number])[]
-      /** Whether the last role that the client was told is `owner`. Since version 7. */
+      /** Whether the client's last known role is `owner`. Since version 7. */
       readonly owns?: boolean | undefined
     }
 
-/** Part of a transfer that arrived before the connection was lost. */
+/** Where to resume a transfer that was interrupted by a lost connection. */
 export interface Resume {
   readonly transfer: string
   readonly offset: number
@@ -135,65 +136,65 @@ export interface Subscribe {
   /** Number of the request, chosen by the client. */
   readonly request: number
   readonly id: string
-  /** Type of the document, which is created as such by the first change if there is none. */
+  /** The document type. If the document does not exist, the first change creates it with this type. */
   readonly type: string
-  /** The actor that writes here; its changes are not sent back. Empty for a reader. */
+  /** The client's actor, whose changes are not echoed back. Empty for a read-only client. */
   readonly actor: string
-  /** Bytes the server may send ahead of `credit`. */
+  /** Bytes that the server may send before it must wait for `credit`. */
   readonly window: number
   readonly from: From
   readonly resume: Resume | undefined
-  /** Whether the server may deflate payloads. Absent before version 3, where the version says so. */
+  /** Whether the server may deflate payloads. Absent before version 3, where the version implies it. */
   readonly deflates?: boolean
-  /** Whether the client takes short bundles. Absent before version 4. */
+  /** Whether the client accepts short bundles. Absent before version 4. */
   readonly shortens?: boolean
-  /** Present for a list of documents: `id` is what their ids begin with, and this says which of them and what of each. See `../lists/list-query.ts`. */
+  /** Subscribes to a document list with this query (`../lists/list-query.ts`). `id` is then an id prefix. */
   readonly query?: string
 }
 
-/** What a server has stored of the subscriber's actor. */
+/** The last change by the subscriber's actor that the server has stored. */
 export interface Known {
-  /** The last dot: later changes are to be sent. */
+  /** The last stored counter. The client must send all later changes. */
   readonly known: number
-  /** The check over the change that ends with it, 0 without one: a copy of the subscriber may have made another. */
+  /** The chain check of that last change, or 0 if there is none. Detects a copied client that wrote another. */
   readonly knownCheck: number
 }
 
 export interface Subscribed extends Known {
   readonly kind: 'subscribed'
   readonly request: number
-  /** Names the document on this connection from now on. */
+  /** Identifies the document in later frames on this connection. */
   readonly handle: number
   /** Empty while the document does not exist. */
   readonly incarnation: string
   readonly version: number
-  /** Bytes that the server sends ahead of `credit`: at most what was asked for, unless that is less than a frame. */
+  /** The granted flow-control window: no more than requested, but at least one frame. */
   readonly window: number
-  /** Whether the server lacks changes that it had sent to this client. It then accepts a snapshot with them. Absent before version 3. */
+  /** Whether the server lost changes it had sent this client, and accepts a snapshot of them. Since version 3. */
   readonly isLacking?: boolean
 }
 
 export interface Changes {
   readonly kind: 'changes'
   readonly handle: number
-  /** Grows by one per batch of a connection and document. */
+  /** Sequence number of the batch, counted per connection and document. */
   readonly batch: number
-  /** Tell also that the batch was received, before it is stored. */
+  /** Requests an additional acknowledgement on receipt, before the batch is stored. */
   readonly tellReceived: boolean
-  /** Begins again after a refusal: batches between the refused one and this one are passed over. */
+  /** Restarts sending after a refusal. Batches between the refused one and this one are ignored. */
   readonly restart: boolean
-  /** A bundle of changes; or, where the server has lost some, the snapshot that brings them back. */
+  /** A bundle of changes, or a snapshot that restores changes the server has lost. */
   readonly payload: Uint8Array
 }
 
-/** Part of a batch that is too large for a frame. Parts come in order, and one batch of a connection at a time. */
+/** Part of a batch that is too large for a frame. Parts are sent in order, one batch at a time per connection. */
 export interface Upload extends Omit<Changes, 'kind'> {
   readonly kind: 'upload'
   readonly total: number
   readonly offset: number
 }
 
-/** Presence of the sender, which is not stored: cursor, name, colour. Empty: gone. */
+/** The sender's presence, such as cursor, name and colour. Never stored. An empty state removes it. */
 export interface Presence {
   readonly kind: 'presence'
   readonly handle: number
@@ -205,7 +206,7 @@ export interface Unsubscribe {
   readonly handle: number
 }
 
-/** The client took so many bytes of a document since it subscribed. */
+/** Flow control: the total bytes of a document that the client has consumed since it subscribed. */
 export interface Credit {
   readonly kind: 'credit'
   readonly handle: number
@@ -217,7 +218,7 @@ export interface Ping {
   readonly nonce: number
 }
 
-/** Everything between the version before and this one, as a bundle or snapshot. */
+/** All changes between the previous update and `version`, as a bundle or snapshot. */
 export interface Update {
   readonly kind: 'update'
   readonly handle: number
@@ -237,7 +238,7 @@ export interface Chunk {
   readonly payload: Uint8Array
 }
 
-/** The client has everything that was there when it subscribed. */
+/** Signals that the client has been sent all changes that existed when it subscribed. */
 export interface Synced {
   readonly kind: 'synced'
   readonly handle: number
@@ -246,23 +247,23 @@ export interface Synced {
 
 export type AckLevel = 'received' | 'stored'
 
-/** All batches up to this one have reached the level, but those refused. */
+/** Cumulative acknowledgement: all batches up to `batch`, except refused ones, have reached `level`. */
 export interface Ack {
   readonly kind: 'ack'
   readonly handle: number
   readonly batch: number
   readonly level: AckLevel
-  /** The client has everything up to this position, with what it was sent before and its own changes. 0 where it was only received. */
+  /** The log version up to which the client has every change, including its own. 0 for level `received`. */
   readonly version: number
 }
 
-/** A batch was not taken, or only its first changes were; or, with batch 0, a subscription was not. */
+/** Reports that a batch was refused in whole or in part or, if `batch` is 0, that a subscription was refused. */
 export interface Refused {
   readonly kind: 'refused'
-  /** Handle of the document; number of the request for a subscription. */
+  /** The document handle or, for a refused subscription, the request number. */
   readonly handle: number
   readonly batch: number
-  /** So many changes of the batch were stored. */
+  /** Number of leading changes in the batch that were stored. */
   readonly accepted: number
   readonly code: string
   readonly message: string
@@ -270,7 +271,7 @@ export interface Refused {
   readonly serverMicros: number
 }
 
-/** Presence of others that is new; an empty state: gone. */
+/** Presence updates from other clients. An empty state means that the client has left. */
 export interface Peers {
   readonly kind: 'peers'
   readonly handle: number
@@ -285,53 +286,53 @@ export interface Closed {
   readonly message: string
 }
 
-/** Whether a root field may be changed, where that differs from what the role allows. */
+/** Overrides the role's write permission for one root field. */
 export interface FieldAccess {
   readonly name: string
   readonly mayWrite: boolean
 }
 
-/** What somebody may do in a document. */
+/** A client's permissions in a document. */
 export interface AccessState {
   readonly role: Role
   readonly fields: readonly FieldAccess[]
-  /** Where the role comes from, for people. */
+  /** A human-readable explanation of where the role comes from. */
   readonly reason: string
-  /** Present while the client has stored changes that the server has lost. Says so, for people. Since version 6. */
+  /** A human-readable notice, present while the client has changes that the server has lost. Since version 6. */
   readonly lacking?: string | undefined
 }
 
-/** What the client may do in the document from now on: sent after `subscribed`, and at each change. */
+/** The client's current permissions in a document. Sent after `subscribed` and whenever they change. */
 export interface Access extends AccessState {
   readonly kind: 'access'
   readonly handle: number
 }
 
-/** Asks which documents the client may open, and for news of that until the connection ends. Asked again, the list comes whole again. */
+/** Subscribes the connection to the list of documents that it may open. Repeating it resends the whole list. */
 export interface List {
   readonly kind: 'list'
 }
 
-/** A document that the client may open. The role is `none` once it may not any more, or the document was deleted. */
+/** A document that the client may open. The role is `none` if access was revoked or the document was deleted. */
 export interface ListedDocument {
   readonly id: string
   readonly type: string
   readonly role: Role
 }
 
-/** The list, or what changed in it, in one frame or several. */
+/** The document list or an update to it. May span several frames. */
 export interface Listed {
   readonly kind: 'listed'
-  /** Forget what came before. */
+  /** Whether this frame starts a complete list, which replaces the previous one. */
   readonly isFirst: boolean
-  /** Nothing that belongs to this follows. */
+  /** Whether this is the last frame of the list or update. */
   readonly isLast: boolean
   readonly documents: readonly ListedDocument[]
-  /** Why there is no list; else empty. */
+  /** The reason why the list was refused; empty otherwise. */
   readonly refusal: string
 }
 
-/** The connection ends. Connect again after `retryAfterMs`, spread at random over `windowMs`. */
+/** Announces a disconnect. The client should reconnect after `retryAfterMs` plus a random part of `windowMs`. */
 export interface Goodbye {
   readonly kind: 'goodbye'
   readonly code: string
@@ -353,21 +354,21 @@ export type ServerFrame =
   | Closed
   | Goodbye
   | Ping
-/** The changes of an actor from a dot on belong to somebody. */
+/** Attributes an actor's changes, starting at counter `first`, to an author. */
 export interface AuthorName {
   readonly actor: string
   readonly first: number
-  /** `user:ID`, or `node:NAME`; empty for nobody that the server could name. */
+  /** `user:ID` or `node:NAME`; empty if the server does not know the author. */
   readonly who: string
 }
 
-/** Who the authors of changes are, before the client gets these. */
+/** Announces the authors of changes. Sent before the changes themselves. */
 export interface Authors {
   readonly kind: 'authors'
   readonly handle: number
   readonly authors: readonly AuthorName[]
 }
 
-/** What clients are sent that speak a later version than 3. Apart from the others, for programs that know only those. */
+/** Server frames added after version 3. Kept out of `ServerFrame` so that existing code still compiles. */
 export type LaterServerFrame = Access | Listed | Authors
 export type Frame = ClientFrame | ServerFrame | LaterServerFrame | Broadcast | EventFrame

@@ -1,4 +1,4 @@
-/** Begins a connection: the first frame names the client, and frames that come before the answer wait. */
+/** The server side of the handshake. The first frame identifies the client; others are queued until `welcome`. */
 import { features, type Hello, protocolVersions } from './frames.ts'
 import type { SessionLimits } from './limits.ts'
 import type { Principal } from './ports.ts'
@@ -6,7 +6,7 @@ import { SessionRefusal } from './refusal.ts'
 
 export class Greeting {
   readonly #limits: SessionLimits
-  /** The newest version of the protocol that is spoken here. */
+  /** The newest protocol version that this server supports. */
   readonly #newest: number
   #version: number = protocolVersions.oldest
   #hello: Hello | undefined
@@ -20,7 +20,7 @@ export class Greeting {
     this.#newest = newest
   }
 
-  /** The version that both sides speak. */
+  /** The negotiated protocol version. */
   get version(): number {
     return this.#version
   }
@@ -30,13 +30,13 @@ export class Greeting {
     return this.#principal
   }
 
-  /** The frame that has to come next; undefined once the client has named itself. */
+  /** The handshake frame expected next; undefined once the credential has been received. */
   get awaited(): 'hello' | 'auth' | undefined {
     if (this.#hello === undefined) return 'hello'
     return this.#credential === undefined ? 'auth' : undefined
   }
 
-  /** Whether the client has named itself, and the host has not answered yet. */
+  /** Whether the credential has been received but the host has not admitted the client yet. */
   get isPending(): boolean {
     return this.awaited === undefined && this.#principal === undefined
   }
@@ -56,13 +56,13 @@ export class Greeting {
     if ((hello.features & features.auth) === 0) this.#credential = hello.credential
   }
 
-  /** The greeting with the credential that came after it, at first or to replace another one. */
+  /** Sets the initial or renewed credential, and returns the `hello` frame with that credential. */
   authenticated(credential: string): Hello {
     this.#credential = credential
     return { ...(this.#hello as Hello), credential }
   }
 
-  /** A client need not wait to be welcomed; until it is, what it sends waits. Throws `SessionRefusal`. */
+  /** Queues a frame that arrived before `welcome` was sent. Throws `SessionRefusal` if too much is queued. */
   keep(bytes: Uint8Array): void {
     this.#earlyBytes += bytes.length
     if (this.#earlyBytes > this.#limits.frameBytesMax) {
@@ -75,7 +75,7 @@ export class Greeting {
     this.#principal = principal
   }
 
-  /** What waited, in order. */
+  /** Removes and returns the queued frames, in order. */
   takeEarly(): readonly Uint8Array[] {
     return this.#early.splice(0)
   }

@@ -1,6 +1,6 @@
 /**
- * A lost document from a client that cannot make a snapshot, because it does not know all types in it. The client sends
- * the snapshots and changes that it has, and the server makes the snapshot:
+ * The recovery payload of a client that cannot create a snapshot because the document has types unknown to it. The
+ * client sends its stored snapshots and changes, and the server builds the snapshot:
  *
  *     kind (0x1b)  count  per part: length  bytes
  */
@@ -9,12 +9,12 @@ import { recoveryBytesMax } from './limits.ts'
 import { SessionRefusal } from './refusal.ts'
 
 const KIND_HISTORY = 0x1b
-/** No change or snapshot is shorter, with its length. */
+/** Minimum encoded size of a change or snapshot, including its length prefix. */
 const PART_BYTES_MIN = 16
 const READER = 'history~----------------' as ActorId
 
 export function encodeHistory(parts: readonly Uint8Array[] | undefined): Uint8Array | undefined {
-  // Behind the first byte, the layout is that of a bundle.
+  // Apart from the first byte, the layout is the same as a bundle's.
   return parts && encodeBundle(parts).fill(KIND_HISTORY, 0, 1)
 }
 
@@ -22,7 +22,7 @@ export function isHistory(payload: Uint8Array): boolean {
   return payload[0] === KIND_HISTORY
 }
 
-/** Returns the snapshot that a history leads to, or the reason why there is none. The caller checks it like any snapshot. */
+/** Replays a history into a snapshot, or returns a refusal. The caller must validate it like any snapshot. */
 export function snapshotOfHistory(payload: Uint8Array): Uint8Array | SessionRefusal {
   try {
     const doc = Doc.load(partsOf(payload), { actor: { id: READER, clock: new HybridClock(() => 0) } })

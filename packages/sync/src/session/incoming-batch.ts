@@ -1,4 +1,4 @@
-/** A batch that comes in parts, at a least rate: it takes room from other clients until it is whole. */
+/** A batch that arrives in parts. It must keep up a minimum rate, as it holds shared budget until complete. */
 import { Assembly } from './assembly.ts'
 import type { Upload } from './frames.ts'
 import type { SessionLimits } from './limits.ts'
@@ -8,7 +8,7 @@ import { SessionRefusal } from './refusal.ts'
 export interface IncomingBatchOptions {
   readonly limits: SessionLimits
   readonly scheduler: Scheduler
-  /** It comes too slowly. */
+  /** Called when the batch arrives too slowly. */
   readonly onLate: (error: SessionRefusal) => void
 }
 
@@ -38,12 +38,12 @@ export class IncomingBatch {
     this.#assembly.add(part)
   }
 
-  /** It is whole, or was given up. */
+  /** Cancels the timeout once the batch is complete or abandoned. */
   stop(): void {
     this.#cancel()
   }
 
-  /** The more has come, the later the rest is due. */
+  /** Enforces the deadline, which is extended in proportion to the bytes received. */
   #watch(): void {
     const { limits, scheduler, onLate } = this.#options
     const { uploadStartMsMax, uploadBytesPerSecondMin } = limits

@@ -1,25 +1,22 @@
 // These constants come first: esbuild does not inline those that follow another statement.
 
-/** A connection that has opened and brings no `welcome` by then is given up by the client: some proxies accept a connection and carry nothing over it. */
+/** How long a client waits for `welcome`. Some proxies accept a connection but never forward any data. */
 export const welcomeMsMax = 10_000
-/** Ids, codes and messages inside frames. */
+/** Maximum size of ids, codes and messages in frames. */
 export const textBytesMax = 512
-/** API keys and tokens in `auth` of protocol version 4, and queries of lists in `subscribe`. */
+/** Maximum size of an API key or token in `auth` in protocol version 4, and of a list query. */
 export const credentialBytesMax = 8_192
-/** API keys and tokens in `auth` from version 5 on: as much as the headers of a request, and room for 200 groups. */
+/** Maximum size of an API key or token since version 5. Matches the HTTP header limit, and fits 200 groups. */
 export const longCredentialBytesMax = 16_384
-/** Lists of documents that one connection may follow beside its documents: a client with many documents open has room for them. */
+/** Maximum document lists per connection. Counted separately, so that open documents cannot use up the limit. */
 export const listChannelsMax = 100
-/** Frames that a new credential counts as, in the rate of the connection: checking a signature takes a millisecond. */
+/** Rate-limit cost of a credential renewal, in frames. Verifying a signature takes about a millisecond. */
 export const renewalFrames = 1_000
-/** Frames that asking for the list of documents counts as, in the rate of the connection: the server looks through all documents of the tenant. */
+/** Rate-limit cost of a `list` request, in frames. The server scans all of the tenant's documents. */
 export const listFrames = 1_000
-/** One-off events that one connection may send at once. Each has at most `presenceBytesMax` bytes. */
+/** One-off events that one connection may send in a burst. Each has at most `presenceBytesMax` bytes. */
 export const eventsBurstMax = 200
-/**
- * The same in the long run: more than people click, and room for a pointer. Beyond it an event is refused with
- * `rate_limited`.
- */
+/** Sustained events per connection, enough for pointer movement. Excess events are refused with `rate_limited`. */
 export const eventsPerSecondMax = 100
 /**
  * Bytes of a client's own saved edits after which the server advances its position. A reconnect downloads at most this
@@ -27,92 +24,92 @@ export const eventsPerSecondMax = 100
  * write to its storage.
  */
 export const ownEditsBytesMax = 2_048
-/** Payloads shorter than this travel as they are: deflating them costs both sides more than it saves. */
+/** Smaller payloads are sent uncompressed, because deflating them costs more than it saves. */
 export const deflateBytesMin = 1_024
-/** Payloads longer than this travel as they are: deflating blocks all other work for its duration. */
+/** Larger payloads are sent uncompressed, because deflating blocks the event loop. */
 export const deflateBytesMax = 4_194_304
-/** Inflated bytes of a batch that count as one frame of the connection's rate. */
+/** Number of inflated bytes that count as one frame towards a connection's rate limit. */
 export const inflatedFrameBytes = 16_384
-/** What a client brings back of a document that a server has lost, in bytes: it travels as one batch. */
+/** Maximum size of a snapshot that a client uploads to restore a lost document. It must fit in one batch. */
 export const recoveryBytesMax = 16_777_216
-/** Entries of a version vector in a frame; a client with more starts from a position of the log, or from nothing. */
+/** Maximum version vector entries in a frame. A client with more resumes from a log position, or from scratch. */
 export const vectorEntriesMax = 8_192
-/** Bytes of a frame beside its payload, at most. */
+/** Maximum size of a frame, excluding its payload. */
 export const frameOverheadBytes = 1_024
-/** What a peer takes in a frame beside its state, at most. */
+/** Maximum size of a peer entry in a frame, excluding its state. */
 export const peerBytes = 256
 
-/** Limits of live sync: name with its unit last, default, reason. */
+/** Limits of the sync protocol. `sessionLimits` holds the defaults. */
 export interface SessionLimits {
-  /** One frame. Larger payloads travel in chunks, so that no document keeps the others of its socket waiting. */
+  /** Maximum frame size. Larger payloads are sent in chunks, so that one document cannot block the socket. */
   readonly frameBytesMax: number
-  /** The first frame is due within this time: until then the client is unknown. */
+  /** Timeout for the first frame, before which the client is unauthenticated. */
   readonly helloMsMax: number
-  /** A connection on which nothing arrives for this long is closed. Clients ping three times as often. */
+  /** A connection is closed after this long without a frame. Clients ping at least three times per period. */
   readonly idleMsMax: number
-  /** A batch of changes, whole. It holds at least one change, which core limits to the same size. */
+  /** Maximum size of a batch. Large enough for the largest single change that core allows. */
   readonly batchBytesMax: number
   /**
-   * Bytes of batches that have begun to arrive and are not stored yet, over all connections. A batch in parts counts whole from its
-   * first part. Beyond it a batch is refused with `rate_limited`.
+   * Maximum bytes received but not yet stored, across all connections. A multi-part batch counts in full from its first
+   * part. Further batches are refused with `rate_limited`.
    */
   readonly pendingBytesMax: number
-  /** The same for one tenant: the others are left the rest. */
+  /** The share of `pendingBytesMax` that one tenant may use. */
   readonly pendingTenantBytesMax: number
-  /** A batch in parts has this time for a start, and then has to come at the rate below: it holds its place in `pendingBytesMax`. */
+  /** Grace period before `uploadBytesPerSecondMin` applies to a multi-part batch, which holds shared budget. */
   readonly uploadStartMsMax: number
-  /** The slowest that a batch in parts may arrive: a modem of 64 kbit/s. Slower ones end their connection with `timeout`. */
+  /** Minimum rate of a multi-part batch (default: 64 kbit/s). Slower connections are closed with `timeout`. */
   readonly uploadBytesPerSecondMin: number
-  /** Frames one connection may send at once. A client that comes back sends some for each of its documents. */
+  /** Frames that one connection may send in a burst. A reconnecting client sends several per document. */
   readonly framesBurstMax: number
-  /** Frames one connection may send in the long run. Beyond it the connection ends with `rate_limited`. */
+  /** Sustained frame rate per connection. Above it, the connection is closed with `rate_limited`. */
   readonly framesPerSecondMax: number
-  /** Documents one connection may ask for at once: all it may follow, when it comes back. */
+  /** Subscribe requests that one connection may send in a burst. Enough to resubscribe after a reconnect. */
   readonly subscribesBurstMax: number
-  /** The same in the long run: each may load a document. Beyond it a request is refused with `rate_limited`. */
+  /** Sustained subscribe rate per connection (each may load a document). Excess requests get `rate_limited`. */
   readonly subscribesPerSecondMax: number
-  /** What one request to subscribe may cost: a larger document counts as several requests, since the server has to put it together. */
+  /** Catch-up bytes that count as one subscribe request, so larger documents use more of the rate limit. */
   readonly subscribeBytesMax: number
   /** Documents one connection may follow at once. */
   readonly channelsMax: number
-  /** Documents followed over all connections, counted per connection. Beyond it a request is refused with `rate_limited`. */
+  /** Maximum subscriptions across all connections. Further requests are refused with `rate_limited`. */
   readonly subscriptionsMax: number
-  /** The same for one tenant. */
+  /** Maximum subscriptions per tenant. */
   readonly subscriptionsTenantMax: number
-  /** Bytes of one document that may be under way to a client which has not said that it took them. */
+  /** Maximum flow-control window: bytes of one document sent to a client but not yet credited by it. */
   readonly windowBytesMax: number
-  /** Bytes that wait in one socket before the rest waits outside, where it costs nothing. */
+  /** Maximum bytes buffered in one socket. Above this, sending pauses instead of buffering more. */
   readonly socketBytesMax: number
-  /** Recent updates of one document that are kept encoded. Clients that are further behind are brought up to date from the log or by a snapshot. */
+  /** Size of each document's cache of recent updates. Clients further behind catch up from the log or a snapshot. */
   readonly feedBytesMax: number
-  /** The same over all documents. Beyond it a document that gets another update drops its own oldest. */
+  /** Total size of all update caches. Above this, a document that gets an update drops its own oldest ones. */
   readonly feedTotalBytesMax: number
-  /** Changes merged into one update. */
+  /** Maximum changes merged into one update. */
   readonly updateChangesMax: number
-  /** Changes of one document that wait to be stored. What is beyond it of a batch is refused with `rate_limited`. */
+  /** Maximum changes per document waiting to be stored. The excess of a batch is refused with `rate_limited`. */
   readonly inboxChangesMax: number
-  /** The same in bytes, for a batch that is not alone. */
+  /** Maximum bytes per document waiting to be stored. Does not apply if there is only one batch. */
   readonly inboxBytesMax: number
-  /** Changes stored in one step. */
+  /** Maximum changes per commit. */
   readonly commitChangesMax: number
   /** How long a refused client has to wait. */
   readonly retryAfterMs: number
-  /** One presence state, encoded by the application. It is sent to everybody in the document. */
+  /** Maximum size of one encoded presence state. Each state is sent to every client in the document. */
   readonly presenceBytesMax: number
   /** Presence that is not renewed is forgotten after this time. */
   readonly presenceMsMax: number
   /**
-   * What presence of one document may send to all its followers together. Beyond it updates are merged for longer.
-   * One-off events may send as much again, and are refused beyond it.
+   * Total presence bandwidth from one document to all its followers. Above it, updates are batched for longer. One-off
+   * events have a separate budget of the same size, above which they are refused.
    */
   readonly presenceBytesPerSecondMax: number
-  /** States of presence that are kept, over all documents. Beyond it a new one is ignored. */
+  /** Maximum total size of presence states across all documents. Further states are ignored. */
   readonly presenceTotalBytesMax: number
-  /** The same for one tenant. */
+  /** The share of `presenceTotalBytesMax` that one tenant may use. */
   readonly presenceTenantBytesMax: number
-  /** Large transfers that can be resumed after a lost connection, in bytes over all documents. */
+  /** Total size of large transfers cached for resuming after a lost connection, across all documents. */
   readonly transferBytesMax: number
-  /** What was not asked for in this time leaves memory. A client whose connection was lost is back within the first tries. */
+  /** A cached transfer is evicted after this long without a request. Covers a client's first reconnect attempts. */
   readonly transferIdleMsMax: number
 }
 

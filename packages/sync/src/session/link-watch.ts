@@ -1,15 +1,12 @@
-/**
- * Finds out whether a connection still carries anything. One that has died says nothing, and the platform takes a quarter of an hour to
- * notice. So the client asks, and waits for the answer.
- */
+/** Detects dead connections with pings, because the operating system can take 15 minutes to notice one. */
 import type { Link, Scheduler } from './link.ts'
 
-/** A server that is asked for a sign of life this often has time for the answer, and silence is noticed within 40 s. */
+/** Ping interval and reply timeout. Together they detect a silent connection within 40 s. */
 const BEAT_MS = 20_000
 const ANSWER_MS = 20_000
-/** The shorter time where there is a reason to ask, such as a network that came back. */
+/** Ping timeout for an explicit probe, for example after a network change. */
 const PROBE_MS = 3_000
-/** On the slowest line, 8 bytes a millisecond, the question stands behind what was sent before it, but not for ever. */
+/** A ping queues behind earlier data, so its timeout is extended assuming this rate, by at most `BEHIND_MS_MAX`. */
 const SLOWEST_BYTES_PER_MS = 8
 const BEHIND_MS_MAX = 40_000
 
@@ -23,18 +20,18 @@ export class LinkWatch {
   readonly #options: LinkWatchOptions
   #everyMs = BEAT_MS
   #cancel: () => void
-  /** Bytes that were sent since something was heard. */
+  /** Bytes sent since the last frame was received. */
   #sentBytes = 0
-  /** What the watch waits for: nothing, a regular answer, or one that was asked for with a reason. */
+  /** The kind of the outstanding ping, if any: a regular heartbeat or an explicit probe. */
   #asked: 'beat' | 'probe' | undefined
 
-  /** @param welcomeMs the connection is dropped when the server has not greeted by then. */
+  /** @param welcomeMs the connection is dropped if `welcome` does not arrive within this time. */
   constructor(options: LinkWatchOptions, welcomeMs: number) {
     this.#options = options
     this.#cancel = options.scheduler.after(welcomeMs, () => options.link.drop())
   }
 
-  /** The server has greeted, and wants to hear something this often. */
+  /** Starts the heartbeat after `welcome`, at no more than the interval that the server requested. */
   begin(heartbeatMs: number): void {
     this.#everyMs = Math.min(BEAT_MS, heartbeatMs)
     this.#beat()
@@ -49,9 +46,9 @@ export class LinkWatch {
     if (this.#asked !== undefined) this.#beat()
   }
 
-  /** Asks now, and drops the connection when no answer comes soon. */
+  /** Pings immediately, and drops the connection if there is no prompt reply. */
   probe(): void {
-    // Asking again does not extend the time.
+    // A repeated probe must not extend the timeout.
     if (this.#asked !== 'probe') this.#ask('probe', PROBE_MS)
   }
 
@@ -77,7 +74,7 @@ export class LinkWatch {
     const { link } = this.#options
     const { waitingBytes } = link
     this.#next(waitMs, () => {
-      // Bytes that leave show that the other end takes them.
+      // A shrinking send buffer shows that the other end is still reading, so keep waiting.
       if (link.waitingBytes < waitingBytes) this.#look(waitMs)
       else link.drop()
     })

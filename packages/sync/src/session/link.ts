@@ -1,13 +1,13 @@
-/** What a session needs of its surroundings: a connection, and time. */
+/** The connection and timer interfaces that a session depends on. */
 
-/** One connection, whatever carries it. Frames arrive whole and in order, or the connection ends. */
+/** A connection over any transport. Frames arrive complete and in order, or the connection closes. */
 export interface Link {
   send(frame: Uint8Array): void
-  /** Bytes that were handed to `send` and have not left yet. */
+  /** Bytes passed to `send` that are still buffered. */
   readonly waitingBytes: number
-  /** Ends the connection when what was sent has left. */
+  /** Closes the connection after flushing buffered data. */
   close(code: LinkClose): void
-  /** Ends the connection at once: the other end does not take what it is sent. */
+  /** Closes the connection immediately, without flushing. Used when the other end is unresponsive. */
   drop(): void
 }
 
@@ -17,8 +17,8 @@ export type LinkClose = 1000 | 1001 | 1002 | 1008 | 1009 | 1011 | 1013
 export interface Scheduler {
   /** Milliseconds since 1970. */
   nowMs(): number
-  /** Runs a task once, later; answers what takes it back. */
+  /** Runs a task once after `ms`. Returns a function that cancels it. */
   after(ms: number, task: () => void): () => void
-  /** Runs a task at the end of the turn, after what has arrived by then. */
+  /** Runs a task at the end of the event loop turn, after input that has already arrived. */
   soon(task: () => void): void
 }

@@ -1,10 +1,10 @@
-/** The list of documents that a client may open, in as many frames as it takes. */
+/** Splits the list of documents that a client may open into frames. */
 import type { Listed } from './frames.ts'
 import { frameOverheadBytes } from './limits.ts'
 
-/** UTF-8 takes at most this much for each unit of a string. */
+/** Maximum UTF-8 bytes per UTF-16 code unit. */
 const BYTES_PER_UNIT = 3
-/** Lengths and role. */
+/** Overhead per entry, for the length prefixes and the role. */
 const BESIDE_BYTES = 8
 
 export function* listedFrames(

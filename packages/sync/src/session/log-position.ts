@@ -1,17 +1,17 @@
 /**
- * How far in the server's log a document is here. A position holds for one store until that is restored from a
- * backup, so it is kept apart from the version of the document.
+ * Tracks how far the client has read a document's log on the server. A position is valid for one store, and only until
+ * that store is restored from a backup, so it is kept separately from the document's version.
  */
 import type { Position } from './remote-types.ts'
 
-/** No store has this name. */
+/** A placeholder id that matches no store. */
 const NO_STORE = ''
 
 export class LogPosition {
   #position: Position | undefined
-  /** The position that was handed over last, to be stored with the document. */
+  /** The position last returned by `tell`, which is stored with the document. */
   #told: Position | undefined
-  /** The server has less than it had, and the client has not brought back all of it yet. Until then it is asked over each connection what it has. */
+  /** Whether the server lost changes that are not fully restored yet. While set, no connection resumes by position. */
   isLacking = false
 
   constructor(position: Position | undefined) {
@@ -23,7 +23,7 @@ export class LogPosition {
     return this.#position
   }
 
-  /** Where to go on at a store. Forgets a position that says nothing of this store's log, and answers undefined then. */
+  /** Returns the position to resume from. If it is not valid for this store, discards it and returns undefined. */
   at(storeId: string): Position | undefined {
     if (this.#position?.storeId !== storeId || this.isLacking) this.#position = undefined
     return this.#position
@@ -33,7 +33,7 @@ export class LogPosition {
     this.#position = undefined
   }
 
-  /** Takes note of how long a store's log is. Answers whether it is shorter than it was: the store was restored from a backup. */
+  /** Returns true and sets `isLacking` if the store's log has become shorter, as after a restore from backup. */
   wentBack(storeId: string, version: number): boolean {
     if (this.isLacking || this.#position?.storeId !== storeId || version >= this.#position.version) return false
     this.isLacking = true
@@ -44,19 +44,19 @@ export class LogPosition {
     this.#position = { by: 'position', storeId: this.isLacking ? NO_STORE : storeId, incarnation, version }
   }
 
-  /** The server has again what it had, or refuses it: from here on its positions can be trusted. */
+  /** Trusts the server's positions again, after it has stored or refused the lost changes. */
   recovered(storeId: string): void {
     this.isLacking = false
     if (this.#position !== undefined) this.#position = { ...this.#position, storeId }
   }
 
-  /** The position, to be handed over. */
+  /** Returns the position for the caller to store, and remembers that it was reported. */
   tell(): Position | undefined {
     this.#told = this.#position
     return this.#position
   }
 
-  /** Whether the position that was handed over last is no longer valid, and there is another one. */
+  /** Whether the last reported position has become invalid and a new one is available. */
   get isUntold(): boolean {
     const [told, now] = [this.#told, this.#position]
     if (now === undefined || now.storeId === NO_STORE) return false

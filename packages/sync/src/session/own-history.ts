@@ -1,12 +1,12 @@
-/** Compares what the server has of this device's actor with what is here, over each new connection. */
+/** Compares the server's history of this device's actor with the local one, on every new connection. */
 import { type ActorId, openChange, readBundle, VersionVector } from '@joinery/core'
 import type { Known } from './frames.ts'
 import type { LocalDocument } from './remote-types.ts'
 import type { PendingChange } from './send-window.ts'
 
 /**
- * Answers the changes that the server had stored and has lost, as after it was restored from a backup: they are sent again. Answers
- * `copied` where the server has other changes under the same dots, which a copy of this device's storage made.
+ * Returns the changes to resend because the server has lost them, for example in a restore from backup. Returns
+ * `copied` if the server has different changes under the same dots, written by a copy of this device's storage.
  */
 export function compareHistory(
   doc: LocalDocument,
@@ -20,14 +20,14 @@ export function compareHistory(
   const next = unsent && openChange(unsent.bytes).header
   const missing = next !== undefined && next.first <= known + 1 ? [] : changesAfter(doc, actor, known)
   const behind = missing[0] === undefined ? next : openChange(missing[0].bytes).header
-  // Where the first of them is further on, what lies between can not be compared.
+  // If there is a gap before the first available change, the histories cannot be compared, so assume that they match.
   const follows =
     behind === undefined || behind.first > known + 1 || (behind.first === known + 1 && behind.previous === knownCheck)
   if (!follows) return 'copied'
   return missing.filter(({ last }) => next === undefined || last < next.first)
 }
 
-/** Changes of an actor after this dot; none where the document's history no longer reaches back so far. */
+/** Returns an actor's changes after counter `known`, or an empty array if they were compacted. */
 function changesAfter(doc: LocalDocument, actor: ActorId, known: number): readonly PendingChange[] {
   const version = [...doc.version().entries()].map(([each, counter]): [ActorId, number] => [
     each,

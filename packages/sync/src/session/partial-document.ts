@@ -1,11 +1,11 @@
-/** What has arrived of a document that is not whole yet. Nobody sees it, so that nobody writes to an old state of it. */
+/** Buffers a document during its initial download. It stays hidden so that nobody edits an outdated state. */
 import { TRANSFER_BYTES_MAX } from './receiver.ts'
 import { SessionRefusal } from './refusal.ts'
 import type { Position } from './remote-types.ts'
 
 interface Part {
   readonly payload: Uint8Array
-  /** Where the server's log is with it. */
+  /** The server's log position after this part. */
   readonly position: Position
 }
 
@@ -26,7 +26,7 @@ export class PartialDocument {
     this.#parts.push({ payload: payload.slice(), position })
   }
 
-  /** Answers all parts, and forgets them. */
+  /** Removes and returns all parts. */
   take(): readonly Part[] {
     this.#bytes = 0
     return this.#parts.splice(0)

@@ -1,8 +1,8 @@
-/** Presence of a document, in as many frames as it takes. */
+/** Splits a document's presence states into frames. */
 import type { Peers } from './frames.ts'
 import { frameOverheadBytes, peerBytes } from './limits.ts'
 
-/** @param frameBytesMax bytes of one frame. What is beside the states takes less than the overhead of a frame. */
+/** @param frameBytesMax maximum frame size, of which `frameOverheadBytes` is reserved for the header. */
 export function* peersFrames({ handle, peers }: Omit<Peers, 'kind'>, frameBytesMax: number): Generator<Peers> {
   const bytesMax = frameBytesMax - frameOverheadBytes
   let [from, bytes] = [0, 0]

@@ -1,4 +1,4 @@
-/** What a server session needs from its host: documents. */
+/** The interfaces through which a server session accesses its host's documents. */
 
 import type { AuthorBoard } from './author-board.ts'
 import type { Feed } from './feed.ts'
@@ -7,112 +7,112 @@ import type { PresenceBoard } from './presence-board.ts'
 import type { SessionRefusal } from './refusal.ts'
 import type { Role } from './roles.ts'
 
-/** The client at the other end, as the host knows it. */
+/** The identity of a client, as established by the host. */
 export interface Principal {
   readonly tenant: string
   readonly node: string
-  /** Id of the key that vouches for them, where the host has keys. */
+  /** Id of the key that authenticated the client, if the host uses keys. */
   readonly key?: string
-  /** Who it is, on all of their devices: `user:ID` for people, `node:NAME` for a device with a key of its own. Absent where nobody vouches for more than the tenant. */
+  /** `user:ID` for a person on any device, or `node:NAME` for a device key. Absent if only the tenant is verified. */
   readonly subject?: string
-  /** Groups that the person belongs to, as their token names them. */
+  /** The groups listed in the user's token. */
   readonly groups?: readonly string[]
-  /** What the key or token allows at most, or in documents that grant nothing. */
+  /** The role in the key or token: an upper bound, or the default for documents without grants. */
   readonly role?: Role
-  /** Patterns of the documents that the key reaches; absent for all. */
+  /** Patterns of the document ids that the key may access; absent for all documents. */
   readonly documents?: readonly string[]
-  /** When the token ends, in milliseconds since 1970. */
+  /** When the token expires, in milliseconds since 1970. */
   readonly expiresAtMs?: number
-  /** When it was issued, if it says so. */
+  /** When the token was issued, if known. */
   readonly issuedAtMs?: number
-  /** Its id, if it has one. */
+  /** The token's id, if it has one. */
   readonly token?: string
 }
 
-/** What a replica lacks. */
+/** The changes that a replica is missing. */
 export interface CatchUp {
-  /** A bundle or a snapshot; empty when nothing is lacking. */
+  /** A bundle or a snapshot; empty if nothing is missing. */
   readonly payload: Uint8Array
-  /** Version of the log that it leads to. */
+  /** The log version reached after applying the payload. */
   readonly version: number
-  /** Names exactly these bytes, so that a lost connection need not fetch them again from the start. */
+  /** Identifies these exact bytes, so that the transfer can resume after a lost connection. */
   readonly transfer: string
-  /** It says nothing of what was stored up to this version. Absent where it is the whole. */
+  /** The payload covers only changes after this version. Absent if it holds the whole document. */
   readonly after?: number
 }
 
 export interface Submission {
   readonly principal: Principal
-  /** Whether the session was told that the host lacks something, and may bring it back. */
+  /** Whether the client was notified that the host has lost changes, and may therefore restore them. */
   readonly mayRecover: boolean
-  /** Tells whose changes they are, so that they are not sent back. */
+  /** Identifies the sender, so that its changes are not echoed back. */
   readonly source: object
   readonly type: string
-  /** A bundle of changes, or a snapshot that brings back what the host has lost. */
+  /** A bundle of changes, or a snapshot that restores changes the host has lost. */
   readonly payload: Uint8Array
 }
 
-/** What became of a submission: all of it is stored when there is no refusal. */
+/** The outcome of a submission. Without a refusal, all of its changes are stored. */
 export interface Verdict {
-  /** Changes stored, or known before. */
+  /** Number of changes that were stored or already known. */
   readonly accepted: number
-  /** Version of the log with them. */
+  /** The log version after the accepted changes. */
   readonly version: number
-  /** A `SessionRefusal` for what comes after the accepted ones. */
+  /** A `SessionRefusal` for the changes after the accepted ones. */
   readonly refusal?: unknown
 }
 
-/** What principals may do in a document, as it is at the moment. */
+/** The current permissions of principals in a document. */
 export interface HostedAccess {
-  /** Undefined where nothing is forbidden. */
+  /** Returns a principal's permissions, or undefined if access is unrestricted. */
   of(principal: Principal): AccessState | undefined
-  /** Calls back when an answer may be another one, until the returned function is called. */
+  /** Calls `onChange` whenever permissions may have changed. Returns an unsubscribe function. */
   watch(onChange: () => void): () => void
 }
 
 /** A document that a host serves to many sessions. */
 export interface HostedDocument {
-  /** Names the document in frames, on every connection of this host alike, so that one frame serves all. */
+  /** Identifies the document in frames. Equal on all connections, so that encoded frames can be shared. */
   readonly handle: number
   readonly feed: Feed
   readonly presence: PresenceBoard
-  /** Absent where a host does not know whose changes are. */
+  /** Absent if the host does not track the authors of changes. */
   readonly authors?: AuthorBoard
-  /** Absent where a host forbids nothing. */
+  /** Absent if the host has no access control. */
   readonly access?: HostedAccess
   /** Empty while the document does not exist. */
   readonly incarnation: string
   /**
-   * What a replica lacks, or the first part of it: asked again with the version that it leads to, it answers what follows. Each
-   * answer leads further. Throws `SessionRefusal`.
+   * Returns the changes that a replica is missing, or the first page of them. Call it again with the returned version
+   * for the next page; every call makes progress. Throws `SessionRefusal`.
    */
   catchUp(from: From, resume: string | undefined): Promise<CatchUp>
-  /** Resolves when what it accepts is durable. Never rejects but by a fault of the host. */
+  /** Resolves when the accepted changes are durable. Rejects only on an internal error of the host. */
   submit(submission: Submission): Promise<Verdict>
-  /** The client has another credential. Only where what it is sent depends on that, as in a list of documents. */
+  /** Called after a credential renewal. Needed only if the content depends on the client, as in a document list. */
   review?(principal: Principal): void
-  /** The session has gone. */
+  /** Called when the session no longer uses the document. */
   release(): void
 }
 
-/** A document as one session found it. */
+/** The result of opening a document for one session. */
 export interface Opened extends Known {
   readonly document: HostedDocument
   /** Whether the server lacks changes that it had sent to this client, because it was restored from a backup. */
   readonly isLacking: boolean
-  /** The log position that the client gave is from before a repair or a restore. It is told version 0, so it gives its version vector. */
+  /** Whether the client's position predates a repair or restore. It is sent version 0 and retries with its vector. */
   readonly isPositionVoid?: boolean
   /**
-   * Set if the client's copy cannot be merged with a document that it cannot follow either: one that is deleted, has
-   * another type or was migrated again. The client is told of the incarnation `as`, so that it sets its copy aside.
-   * One that would drop the copy instead gets the refusal.
+   * Set if the client can neither merge its copy nor follow the document, because the document was deleted, has another
+   * type or was migrated again. The client is sent the incarnation `as`, which makes it set its copy aside. A client
+   * that would discard its copy instead is sent `refusal`.
    */
   readonly unmergeable?: { readonly as: string; readonly refusal: SessionRefusal }
-  /** The client has another incarnation, which was never deleted here. It is told so, but cannot bring it back. */
+  /** The client has a different incarnation that was never deleted here. It is notified but cannot restore it. */
   readonly isLost?: boolean
   /**
-   * Present if the client has changes that the server has lost, whether or not it may bring them back. Calls back when
-   * all of them are stored, unless the returned function was called before.
+   * Present if the client has changes that the server has lost, whether or not it may restore them. Calls `onBack` once
+   * all of them are stored. Returns a function that cancels the callback.
    */
   readonly whenBack?: ((onBack: () => void) => () => void) | undefined
 }
@@ -120,24 +120,24 @@ export interface Opened extends Known {
 /** Sends a client its list of documents, or what changed in it. */
 export type TellDocuments = (listed: Omit<Listed, 'kind' | 'isLast'>) => void
 
-/** The list of documents that one client may open, which it is told of until that is stopped. */
+/** A client's subscription to the list of documents that it may open. */
 export interface HostedList {
-  /** The client has another credential, which may name other groups. */
+  /** Called after a credential renewal, which may have changed the client's groups. */
   review(): void
   stop(): void
 }
 
 export interface SessionHost {
   readonly storeId: string
-  /** Checks the credential and answers the client. Throws `SessionRefusal`. */
+  /** Checks the credential and returns the client's identity. Throws `SessionRefusal`. */
   admit(hello: Hello): Promise<Principal>
   /**
-   * Checks another credential of a client that was admitted. Throws `SessionRefusal`; `unavailable` leaves the client what it had. Without this, clients
-   * cannot renew their credential.
+   * Checks a new credential of an admitted client. Throws `SessionRefusal`; with `unavailable`, the client keeps its
+   * old credential. If this method is absent, clients cannot renew credentials.
    */
   renew?(hello: Hello, principal: Principal): Promise<Principal>
   /** Throws `SessionRefusal`. */
   open(principal: Principal, request: Subscribe): Promise<Opened>
-  /** Tells a client which documents it may open, and what changes in that. Absent where a host has no list. */
+  /** Sends a client the documents that it may open, followed by updates. Absent if the host has no such list. */
   list?(principal: () => Principal | undefined, tell: TellDocuments): HostedList
 }

@@ -1,7 +1,7 @@
 /**
- * Presence in a document: the clients that are in it, with cursor, name and colour. It is not stored. Updates are merged per turn, or for
- * longer where they cost much: each client hears of each other, so traffic grows with the square of their number. A state that is not
- * renewed is forgotten.
+ * The presence states (cursor, name, colour) of the clients in a document. States are never stored, and expire unless
+ * renewed. Traffic grows quadratically with the number of clients, so updates are batched per turn, or longer under
+ * load.
  */
 import type { Budget } from './budget.ts'
 import type { SentEvent } from './event-frames.ts'
@@ -14,7 +14,7 @@ type Peer = Peers['peers'][number]
 
 interface Present extends Peer {
   readonly untilMs: number
-  /** Gives back what the state takes of the budget. */
+  /** Releases the state's share of the budget. */
   readonly release: () => void
 }
 
@@ -23,15 +23,15 @@ export interface PresenceBoardOptions {
   readonly scheduler: Scheduler
   /** The tenant of the document. */
   readonly tenant: string
-  /** What all states of a host share, in bytes. */
+  /** The memory budget shared by all presence states of a host, in bytes. */
   readonly budget: Budget
 }
 
 export interface PresenceWatcher {
   readonly session: string
-  /** States of others that are new; an empty one is gone. */
+  /** Called with the updated states of other clients. An empty state means that the client has left. */
   peers(peers: readonly Peer[]): void
-  /** A one-off event of somebody else. Absent for clients that do not know events. */
+  /** Called with another client's one-off event. Absent for clients that do not support events. */
   event?(event: SentEvent): void
 }
 
@@ -46,7 +46,7 @@ export class PresenceBoard {
   /** When the budget allows the next update. */
   #nextTellMs = 0
   #toldMs = 0
-  /** Bytes that events may still send. */
+  /** Rate limit for one-off events, in bytes. */
   #eventBytes: TokenBucket | undefined
 
   constructor(options: PresenceBoardOptions) {
@@ -57,7 +57,7 @@ export class PresenceBoard {
     return this.#present.size
   }
 
-  /** Tells a watcher all states, and updates from now on. */
+  /** Sends a watcher all current states, followed by updates. Returns an unsubscribe function. */
   watch(watcher: PresenceWatcher): () => void {
     this.#watchers.add(watcher)
     if (this.#present.size > 0) watcher.peers([...this.#present.values()])
@@ -67,7 +67,7 @@ export class PresenceBoard {
     }
   }
 
-  /** The state of a session; empty: gone. One for which there is no room is ignored, and the one before it is gone. */
+  /** Sets a session's state. An empty state, or one that exceeds the budget, just removes the previous one. */
   set(session: string, node: string, state: Uint8Array): void {
     const known = this.#present.get(session)
     known?.release()
@@ -79,9 +79,9 @@ export class PresenceBoard {
   }
 
   /**
-   * Passes a one-off event to all watchers but `from`, and keeps nothing of it. Returns 0, or the milliseconds until
-   * the document has room for events again: then nobody got it. It is static because the instance type is part of
-   * the released port `HostedDocument`.
+   * Delivers a one-off event to all watchers except `from`, without storing it. Returns 0, or the milliseconds to wait
+   * if the event was dropped by the document's rate limit. Static because the instance type is part of the public
+   * `HostedDocument` interface.
    */
   static broadcast(board: PresenceBoard, event: SentEvent, from: string = event.session): number {
     const { limits, scheduler } = board.#options
@@ -107,7 +107,7 @@ export class PresenceBoard {
   #tellLater(): void {
     const { scheduler } = this.#options
     const nowMs = scheduler.nowMs()
-    // A clock that was set back does not tell how long ago the last update was.
+    // If the clock was set back, the time since the last update is unknown, so do not wait.
     const waitMs = nowMs < this.#toldMs ? 0 : this.#nextTellMs - nowMs
     if (waitMs > 0) scheduler.after(waitMs, () => this.#tell())
     else scheduler.soon(() => this.#tell())

@@ -1,23 +1,23 @@
-/** Takes the payloads of one document off the present connection: joins their parts, restores short ones, and lets the server send more. */
+/** Receives one document's payloads: reassembles chunks, expands short bundles and grants flow-control credit. */
 import { ShortBundleReader } from '@joinery/core'
 import { Assembly } from './assembly.ts'
 import type { Chunk, Resume, Update } from './frames.ts'
 import type { DocumentSession } from './remote-types.ts'
 
-/** A document that a client takes in one piece. */
+/** Maximum size of a document that a client downloads. */
 export const TRANSFER_BYTES_MAX = 268_435_456
 
 type Received = Pick<Update, 'version' | 'payload'>
 
 export class Receiver {
-  /** What was received over the present connection, as far as short bundles refer to it. */
+  /** Expands short bundles, using the changes received on the current connection. */
   #restorer = new ShortBundleReader()
   #transfer: Assembly | undefined
   #takenBytes = 0
   #windowBytes = 0
   #creditedBytes = 0
 
-  /** A connection is there. @param windowBytes what the server sends ahead of `credit`. */
+  /** Resets the state for a new connection with the given flow-control window. */
   begin(windowBytes: number): void {
     this.#restorer = new ShortBundleReader()
     this.#windowBytes = windowBytes
@@ -25,17 +25,17 @@ export class Receiver {
     this.#creditedBytes = 0
   }
 
-  /** Where a transfer goes on that was interrupted. */
+  /** Where to resume an interrupted transfer, if there is one. */
   get resume(): Resume | undefined {
     return this.#transfer?.name ? { transfer: this.#transfer.name, offset: this.#transfer.offset } : undefined
   }
 
-  /** How much of a large payload is here, while it is under way. */
+  /** Download progress of the current chunked payload, if any. */
   get progress(): { readonly bytes: number; readonly total: number } | undefined {
     return this.#transfer && { bytes: this.#transfer.offset, total: this.#transfer.bytes.length }
   }
 
-  /** The bundle or snapshot that a payload stands for. */
+  /** Inflates and expands a payload into a full bundle or snapshot. */
   restore({ version, payload }: Received, packer: DocumentSession['packer']): Uint8Array {
     const unpacked = packer?.unpack(payload, TRANSFER_BYTES_MAX) ?? payload
     const restored = this.#restorer.read(unpacked, version)
@@ -43,15 +43,15 @@ export class Receiver {
     return restored === unpacked ? unpacked : restored.slice()
   }
 
-  /** Takes a part. Answers the whole payload with the last one. */
+  /** Adds a chunk. Returns the complete payload after the last one. */
   join(frame: Chunk): Received | undefined {
     const { transfer, total, version } = frame
-    // Another transfer than before: what the old one brought is no use any more.
+    // A new transfer has started, so discard any partial data of the previous one.
     if (this.#transfer?.name !== transfer || frame.offset === 0) {
       this.#transfer = new Assembly(transfer, total, TRANSFER_BYTES_MAX)
     }
     const assembly = this.#transfer
-    // A part that does not fit ends the connection: over the next one all of it comes again.
+    // Cleared first: an invalid chunk throws and closes the connection, and the transfer must then start over.
     this.#transfer = undefined
     assembly.add(frame)
     if (assembly.isWhole) return { version, payload: assembly.bytes }
@@ -59,7 +59,7 @@ export class Receiver {
     return undefined
   }
 
-  /** Counts what was taken. Answers the sum when half of the window is used, so that the server may send more. */
+  /** Counts consumed bytes. Returns the total to send as credit once half of the window is used. */
   taken(bytes: number): number | undefined {
     this.#takenBytes += bytes
     if (this.#takenBytes - this.#creditedBytes < this.#windowBytes / 2) return undefined

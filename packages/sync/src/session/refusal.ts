@@ -6,38 +6,38 @@ export type RefusalCode =
   | 'unauthenticated'
   /** The principal may not do this. */
   | 'permission_denied'
-  /** The frame cannot be read, or does not belong here. The connection is closed. */
+  /** The frame is invalid or unexpected. The connection is closed. */
   | 'malformed'
   /** No protocol version or required feature in common. */
   | 'unsupported_version'
-  /** Something exceeds a limit that does not go away by waiting. */
+  /** A fixed limit was exceeded. Retrying will not help. */
   | 'payload_too_large'
-  /** Too much at once: try again after `retryAfterMs`. */
+  /** A rate or capacity limit was exceeded. Retry after `retryAfterMs`. */
   | 'rate_limited'
   /** A change touches fields or types that the document does not have, or the document is of another type. */
   | 'schema_mismatch'
-  /** The document has another incarnation now: changes of the earlier one cannot be taken. */
+  /** The document has a new incarnation, so changes to the earlier one cannot be accepted. */
   | 'incarnation_mismatch'
   /** The document was deleted. */
   | 'deleted'
-  /** A time too far ahead of this side's clock: see `serverMicros`. */
+  /** A timestamp is too far ahead of the server's clock: see `serverMicros`. */
   | 'clock_skew'
-  /** A change follows others that are not here. */
+  /** A change depends on changes that the receiver does not have. */
   | 'missing_dependencies'
-  /** Two histories under one actor. */
+  /** One actor has written two different histories. */
   | 'forked'
-  /** The connection did not keep up or fell silent. */
+  /** The connection was too slow or idle for too long. */
   | 'timeout'
-  /** The server stops: connect again later. */
+  /** The server is shutting down. Reconnect later. */
   | 'shutting_down'
-  /** The store cannot take it now: try again. */
+  /** The store is temporarily unavailable. Try again. */
   | 'unavailable'
   /** An unexpected failure. */
   | 'internal'
 
 /**
- * The tenant has used up a limit: edits wait until it is raised, or something is deleted. Newer than `RefusalCode`, and not part of the type, so that programs
- * that list all codes go on compiling. Clients of versions before 4 are told `rate_limited`.
+ * The tenant has reached a quota. Edits wait until it is raised or data is deleted. Not part of the `RefusalCode`
+ * union, so that existing exhaustive switches still compile. Clients before version 4 get `rate_limited` instead.
  */
 export const quotaExceeded: RefusalCode = 'quota_exceeded' as string as RefusalCode
 
@@ -61,13 +61,13 @@ export const refusalCodes: ReadonlySet<string> = new Set<RefusalCode>([
   'internal',
 ])
 
-/** Cuts a message to the length that a frame allows. */
+/** Messages are truncated to this many UTF-16 code units, so that they fit in a frame. */
 const messageUnitsMax = 160
 
 export class SessionRefusal extends Error {
   override readonly name = 'SessionRefusal'
   readonly code: RefusalCode
-  /** When trying again makes sense, from now; 0 when it does not. */
+  /** Milliseconds to wait before retrying; 0 if retrying will not help. */
   readonly retryAfterMs: number
 
   constructor(
@@ -81,7 +81,7 @@ export class SessionRefusal extends Error {
   }
 }
 
-/** Why a document that the core does not take is refused. */
+/** Maps a core error to a refusal code. */
 export function refusalOf({ code }: CoreError): RefusalCode {
   switch (code) {
     case 'CORE_INCARNATION_MISMATCH':

@@ -1,6 +1,6 @@
 /**
- * A document as the server has it, on the client's side: takes what others change, and sends the caller's changes. It lives across
- * connections. The caller stores its changes first, and has the only list of those that the server lacks.
+ * Syncs one client document with the server across connections: applies remote changes and sends local ones. The caller
+ * stores its changes first, and owns the list of unacknowledged changes.
  */
 
 import { CoreError, encodeBundle } from '@joinery/core'
@@ -37,7 +37,7 @@ import { everythingAllowed } from './roles.ts'
 import type { Outgoing } from './send-window.ts'
 import { Sender } from './sender.ts'
 
-/** Documents of a megabyte arrive without a pause for credit. */
+/** Default flow-control window, large enough for a 1 MB document without waiting for credit. */
 const WINDOW_BYTES = 2_097_152
 
 export class RemoteDocument {
@@ -51,16 +51,16 @@ export class RemoteDocument {
   #handle = 0
   #state: FollowState = 'connecting'
   #refusal: SessionRefusal | undefined
-  /** Refused are changes only: what others change is still taken. */
+  /** Whether the refusal applies only to local changes, so remote changes are still received. */
   #sendsOnly = false
   #incarnationThere = ''
   #isLost = false
-  /** What the server had of the own actor when the document was subscribed to. */
+  /** The server's last change by the local actor, as of subscribing. */
   #known: Known = { known: 0, knownCheck: 0 }
   readonly #log: LogPosition
   /**
-   * Where this client was in the server's log when it last reconnected because an update depended on changes that had not arrived. If they are missing
-   * again from there on, the server does not have them either, and the client goes on without them.
+   * The log version at which the client last reconnected because an update had missing dependencies. If that happens
+   * again at the same version, the server is missing them too, and the client continues without them.
    */
   #lackingAt: number | undefined = -1
   #synced = false
@@ -85,7 +85,7 @@ export class RemoteDocument {
     return this.#refusal
   }
 
-  /** Whether the server takes the document, though perhaps not what was changed here. */
+  /** Whether the document can be subscribed to, even if local changes are refused. */
   get followable(): boolean {
     return this.#refusal === undefined || this.#sendsOnly
   }
@@ -94,27 +94,27 @@ export class RemoteDocument {
     return this.#refusal === undefined && this.options.pending().length > 0
   }
 
-  /** The incarnation that the server has; empty before it said so, and where it has none. */
+  /** The server's incarnation of the document; empty if it is not known yet or the document does not exist. */
   get incarnationThere(): string {
     return this.#incarnationThere
   }
 
-  /** After `incarnation_mismatch`: whether the server has lost the incarnation that is here, rather than deleted it. */
+  /** After `incarnation_mismatch`: whether the server lost the local incarnation, rather than deleting it. */
   get isLost(): boolean {
     return this.#isLost
   }
 
-  /** How far in the server's log everything is here; undefined before it said so. */
+  /** The server log position up to which all changes were received; undefined if not known yet. */
   get position(): Position | undefined {
     return this.#log.position
   }
 
-  /** The caller's list has something new to send. */
+  /** Schedules sending after the caller has added pending changes. */
   send(): void {
     this.#sender.schedule()
   }
 
-  /** Forgets that something was refused, and sends it again. Answers false where the document has to be subscribed to first. */
+  /** Clears the refusal and resends pending changes. Returns false if the document must be subscribed to first. */
   retry(): boolean {
     if (this.#refusal === undefined) return true
     this.#refusal = undefined
@@ -124,12 +124,12 @@ export class RemoteDocument {
     return subscribed
   }
 
-  /** Changes that the server had stored, has lost and is sent again. */
+  /** Number of acknowledged changes that the server has lost and that are being resent. */
   protected get lostCount(): number {
     return this.#sender.lostCount
   }
 
-  /** The document; undefined before the server said what there is. */
+  /** The local document; undefined until it is downloaded or the server reports that it does not exist. */
   get doc(): LocalDocument | undefined {
     return this.#doc
   }
@@ -138,21 +138,21 @@ export class RemoteDocument {
     return this.#handle
   }
 
-  /** Tells others in the document of oneself; empty: gone. */
+  /** Publishes this client's presence in the document. An empty state removes it. */
   present(state: Uint8Array): void {
     if (this.#session !== undefined && this.#handle > 0) {
       this.#session.send({ kind: 'presence', handle: this.#handle, state })
     }
   }
 
-  /** Sends a one-off event, if there is a connection to a server that takes events. `onEvent` gets the response. */
+  /** Sends a one-off event if connected to a server that supports events. `onEvent` gets the response. */
   broadcast(id: string, payload: Uint8Array): void {
     if (this.#handle > 0 && (this.#session?.welcome?.version ?? 0) >= protocolVersions.events) {
       this.#session?.send({ kind: 'broadcast', handle: this.#handle, id, payload })
     }
   }
 
-  /** What to ask for over a new connection. */
+  /** Builds the `subscribe` frame for a new connection. */
   request(number: number, storeId: string, version = 0): Subscribe {
     const { id, type, actor, windowBytes = WINDOW_BYTES } = this.options
     return {
@@ -180,19 +180,19 @@ export class RemoteDocument {
     return { by: 'vector', incarnation: this.#doc.incarnation, entries, owns }
   }
 
-  /** The server follows. Answers false when it has to be asked again, for all of the document. */
+  /** Handles the `subscribed` frame. Returns false if the client must subscribe again without its log position. */
   begin(session: DocumentSession, frame: Subscribed): boolean {
     if (!this.#partial.isEmpty && frame.incarnation !== this.position?.incarnation) {
-      // What has arrived belongs to another incarnation.
+      // The partial download belongs to another incarnation.
       this.#partial.take()
       this.#log.forget()
       return false
     }
-    // Positions say nothing of what was lost.
+    // The log was rolled back. Subscribe again with a version vector, since a position cannot show what was lost.
     if (this.#doc !== undefined && this.#log.wentBack(session.storeId, frame.version)) return false
     this.#session = session
     this.#handle = frame.handle
-    // Servers of an earlier version do not say it.
+    // Servers before version 4 send no `access` frame.
     if (!session.shortens) this.#events.onAccess?.(everythingAllowed)
     this.#incarnationThere = frame.incarnation
     this.#known = frame
@@ -212,7 +212,7 @@ export class RemoteDocument {
     return true
   }
 
-  /** Brings back what the server has lost. Answers whether there is anything. */
+  /** Queues an upload of the data that the server has lost. Returns false if there is none or it is too large. */
   #recover(): boolean {
     const { stored } = this.options
     const snapshot = stored?.snapshot() ?? encodeHistory(stored?.history?.())
@@ -226,7 +226,7 @@ export class RemoteDocument {
     this.#tellPlace()
   }
 
-  /** Whoever keeps the document would go on from a position that means nothing any more. */
+  /** Emits an empty update with the current position if the one that the caller has stored is no longer valid. */
   #tellPlace(): void {
     const isThere = this.#doc !== undefined && this.#incarnationThere !== ''
     if (isThere && this.#log.isUntold) this.#tellUpdate(encodeBundle([]))
@@ -237,7 +237,7 @@ export class RemoteDocument {
     if (position !== undefined) this.#events.onUpdate?.(payload, position)
   }
 
-  /** The server has said what it has of the own actor: what it lacks is sent again. */
+  /** Compares the local actor's history with the server's, and queues missing changes for resending. */
   #greet(doc: LocalDocument): void {
     const { actor, pending } = this.options
     const { known } = this.#known
@@ -252,7 +252,7 @@ export class RemoteDocument {
     }
   }
 
-  /** The connection has gone, or the document is not followed over it any more. */
+  /** Called when the connection is lost or the subscription ends. */
   suspend(): void {
     this.#session = undefined
     this.#handle = 0
@@ -268,7 +268,7 @@ export class RemoteDocument {
     else this.#attempt(() => this.#apply(payload, version))
   }
 
-  /** One document that cannot be taken is no reason to be without the others. */
+  /** Runs a task, turning a core error into a refusal of this document so that the others keep syncing. */
   #attempt(task: () => void): void {
     try {
       task()
@@ -281,7 +281,7 @@ export class RemoteDocument {
   #apply(payload: Uint8Array, version: number): void {
     const { waiting = 0 } = this.#doc?.apply(payload) ?? {}
     const before = this.position?.version
-    // Something on the way has lost an update. Over another connection all comes again that came after the last one that was whole.
+    // An update was lost in transit. Throwing forces a reconnect, which resumes after the last complete update.
     if (waiting > 0 && before !== this.#lackingAt) {
       this.#lackingAt = before
       throw new SessionRefusal('missing_dependencies', 'an update follows others that did not arrive')
@@ -295,7 +295,7 @@ export class RemoteDocument {
     if (this.position !== undefined) this.#partial.add(payload, this.position)
   }
 
-  /** All at once: own changes among them are what its actor made before, not somebody else under its name. */
+  /** Loads all downloaded parts at once, so that the local actor's earlier changes are not mistaken for a fork. */
   #load(): void {
     const parts = this.#partial.take()
     this.#doc = this.options.make(parts.map(({ payload }) => payload))
@@ -317,12 +317,12 @@ export class RemoteDocument {
     else this.update(whole)
   }
 
-  /** How much of a large document is here, while it is under way. */
+  /** Download progress while a large document is being received. */
   get progress(): { readonly bytes: number; readonly total: number } | undefined {
     return this.#receiver.progress
   }
 
-  /** Counts what was taken, and lets the server send more when half of the window is used. */
+  /** Counts consumed bytes, and sends credit once half of the window is used. */
   taken(size: number): void {
     const bytes = this.#receiver.taken(size)
     if (bytes !== undefined) this.#session?.send({ kind: 'credit', handle: this.#handle, bytes })
@@ -333,12 +333,12 @@ export class RemoteDocument {
     this.#advance(version)
     this.#tellPlace()
     this.#synced = true
-    // Not before all that the server has is here: only the changes themselves show whether a copy of this storage made them.
+    // Report this only once synced: only the server's changes show whether a copy of this storage wrote them.
     if (this.followable && this.#refusal?.code !== 'forked') this.#events.onKnown?.(this.#known.known)
     if (this.#refusal === undefined) this.#become('live')
   }
 
-  /** The server said what may be done here. */
+  /** Handles an `access` frame. */
   permitted({ role, fields, reason, lacking }: AccessState): void {
     this.#events.onAccess?.({ role, fields, reason, lacking })
   }
@@ -351,7 +351,7 @@ export class RemoteDocument {
     this.#events.onEvent?.(frame)
   }
 
-  /** The server said whose changes are. */
+  /** Handles an `authors` frame. */
   named(authors: readonly AuthorName[]): void {
     this.#events.onAuthors?.(authors)
   }
@@ -369,7 +369,7 @@ export class RemoteDocument {
     const { stored, isRecovery } = this.#sender.refused(frame)
     this.#tellStored(stored)
     if (isRecovery) {
-      // Others may bring it back. What was changed here is looked at by itself.
+      // Another client may restore the lost data. Local changes are still sent, and are checked separately.
       this.#events.onUnwelcome?.()
       this.#recovered()
       this.#sender.flush()
@@ -384,12 +384,12 @@ export class RemoteDocument {
     this.#events.onHeld?.(new SessionRefusal(code as RefusalCode, message, { retryAfterMs }))
   }
 
-  /** The server does not take this document, or a change of it. What is here stays. */
+  /** Records that the document or one of its changes was refused. Local data is kept. */
   fail(code: RefusalCode, message: string): void {
     this.#sendsOnly = false
     this.#refusal = new SessionRefusal(code, message)
     this.#state = 'refused'
-    // Also when something was refused before: it is another refusal.
+    // Notify even if the state was already `refused`, because the refusal is new.
     this.#events.onStatus?.()
   }
 

@@ -1,4 +1,4 @@
-/** What a `RemoteDocument` takes and tells. */
+/** Options and events of `RemoteDocument`. */
 import type { Actor, SchemaDoc, VersionVector } from '@joinery/core'
 import type { Packer } from './compression.ts'
 import type { EventFrame } from './event-frames.ts'
@@ -18,18 +18,18 @@ import type {
 import type { RefusalCode, SessionRefusal } from './refusal.ts'
 import type { Outgoing, PendingChange } from './send-window.ts'
 
-/** What a document needs of the session it belongs to. */
+/** The session interface that a document depends on. */
 export interface DocumentSession {
   readonly storeId: string
   readonly frameBytesMax: number
-  /** Present where the server takes deflated payloads. */
+  /** Present if the server accepts deflated payloads. */
   readonly packer: Packer | undefined
-  /** Whether the server takes short bundles. */
+  /** Whether the server accepts short bundles. */
   readonly shortens: boolean
-  /** The version of the protocol is in here. */
+  /** The server's `welcome` frame, which holds the negotiated protocol version. */
   readonly welcome?: { readonly version: number } | undefined
   send(frame: Frame): void
-  /** Sends a batch in parts, between which other frames may go. */
+  /** Sends a batch in parts, which may be interleaved with other frames. */
   upload(batch: Omit<Changes, 'kind' | 'payload'>, payload: Uint8Array): void
   nowMs(): number
   soon(task: () => void): void
@@ -37,11 +37,11 @@ export interface DocumentSession {
 }
 
 export type FollowState =
-  /** Without a connection, or catching up. */
+  /** Disconnected, or still catching up. */
   | 'connecting'
-  /** Everything that the server has is here. */
+  /** Up to date with the server. */
   | 'live'
-  /** The server does not take it: see `refusal`. */
+  /** The document or a change was refused: see `refusal`. */
   | 'refused'
 
 /** The document on this device, of any schema. */
@@ -52,77 +52,77 @@ export interface RemoteOptions {
   /** Type of the document as the server knows it. */
   readonly type: string
   readonly actor: Pick<Actor, 'id'>
-  /** What is here already. */
+  /** An existing local copy of the document. */
   readonly doc?: LocalDocument
-  /** Makes the document from all that the server has, in its order; from nothing where the server has none. */
+  /** Builds the document from the server's ordered parts, which are empty for a new document. */
   readonly make: (parts: readonly Uint8Array[]) => LocalDocument
-  /** Changes made here that the server has not stored, oldest first. */
+  /** Returns the local changes that the server has not stored, oldest first. */
   readonly pending: () => readonly PendingChange[]
-  /** What is here already, in terms of the server's log, as an earlier session told `onUpdate`. */
+  /** The log position to resume from, as passed to `onUpdate` in an earlier session. */
   readonly position?: Position
-  /** What the server had stored, to be brought back where it was lost. */
+  /** The client's copy of the data that the server had stored, used to restore it if the server loses it. */
   readonly stored?: StoredThere
-  /** Bytes the server may send ahead. */
+  /** Flow-control window: bytes that the server may send before it must wait for credit. */
   readonly windowBytes?: number
 }
 
 export interface StoredThere {
-  /** Up to where of each actor. */
+  /** Returns the version vector of the changes that the server is known to have stored. */
   version(): VersionVector
-  /** All of it; undefined where there is none to be had, or the server does not take it. */
+  /** Returns a snapshot of the stored changes, or undefined if none is available or the server refuses it. */
   snapshot(): Uint8Array | undefined
-  /** The same as parts to load, if there is no snapshot because the document has unknown types. Protocol version 6. */
+  /** Returns the stored changes as parts, for when unknown types prevent a snapshot. Protocol version 6. */
   history?(): readonly Uint8Array[] | undefined
   /** Whether the last role that the server gave is `owner`. Protocol version 7. */
   owns?(): boolean
 }
 
 export interface FollowedEvents {
-  /** The state, or the count of pending changes, is another. */
+  /** Called when the state or the number of pending changes has changed. */
   onStatus?: () => void
-  /** The server said what may be done here. Until then, nothing is known to be forbidden. */
+  /** Called with the client's permissions. Until the first call, no restrictions are known. */
   onAccess?: (access: AccessState) => void
   onPeers?: (peers: Peers['peers']) => void
-  /** A one-off event has arrived, or the response to one that was sent from here. */
+  /** Called with another client's one-off event, or with the response to this client's. */
   onEvent?: ((frame: EventFrame) => void) | undefined
-  /** The server said whose the changes of some actors are. */
+  /** Called when the server announces the authors behind actors. */
   onAuthors?: (authors: readonly AuthorName[]) => void
-  /** The server does not take changes now. They are sent again by themselves. */
+  /** Called when the server temporarily refuses changes. They are resent automatically. */
   onHeld?: (refusal: SessionRefusal) => void
-  /** These are stored at the server now. */
+  /** Called with changes that the server has now stored. */
   onStored?: (changes: readonly Outgoing[]) => void
-  /** The server has stored everything of the own actor up to this dot, as it says over a new connection. */
+  /** Called after each (re)subscription with the local actor's last counter that the server has stored. */
   onKnown?: (last: number) => void
-  /** The server does not let this client bring back what it has lost. */
+  /** Called when the server refuses this client's upload of lost data. */
   onUnwelcome?: () => void
-  /** The server refused something at this time of its clock, microseconds since 1970. */
+  /** Called with the server's time, in microseconds since 1970, when it refuses a batch. */
   onServerTime?: (micros: number) => void
-  /** This was applied, and leads to a position of the server's log. */
+  /** Called after an update was applied, with the resulting server log position. */
   onUpdate?: (payload: Uint8Array, position: Position) => void
 }
 
-/** What a session keeps up to date over its connections: a document, or a list of documents. */
+/** A document or document list that a session keeps up to date across connections. */
 export interface Followed {
-  /** The server is not asked twice at the same time for what has the same id. */
+  /** At most one subscribe request per `id` is in flight at a time. */
   readonly options: { readonly id: unknown }
-  /** 0 while it is not followed. */
+  /** The handle on the current connection; 0 while not subscribed. */
   readonly handle: number
-  /** Whether to ask for it. */
+  /** Whether the session should subscribe to this. */
   readonly followable: boolean
-  /** Whether something waits to be sent. */
+  /** Whether there are changes waiting to be sent. */
   readonly hasUnsent?: boolean
-  /** @param compares whether the server takes a version vector with a position. */
+  /** Builds the `subscribe` frame. `version` is the negotiated protocol version. */
   request(number: number, storeId: string, version?: number): Subscribe
-  /** The server follows. Answers false when it has to be asked again. */
+  /** Handles the `subscribed` frame. Returns false if the session must subscribe again. */
   begin(session: DocumentSession, frame: Subscribed): boolean
-  /** The connection has gone, or it is not followed over it any more. */
+  /** Called when the connection is lost or the subscription ends. */
   suspend(): void
-  /** Forgets a refusal. Answers false where it has to be subscribed to first. */
+  /** Clears a refusal. Returns false if the session must subscribe first. */
   retry(): boolean
   fail(code: RefusalCode, message: string): void
   update(frame: Update): void
   chunk(frame: Chunk): void
-  /** So many bytes of it were taken off the connection. */
+  /** Counts consumed bytes for flow control. */
   taken(size: number): void
   synced(version: number): void
   acknowledged(batch: number): void
@@ -133,5 +133,5 @@ export interface Followed {
   named(authors: readonly AuthorName[]): void
 }
 
-/** Everything up to here is known. */
+/** A position in the server's log, up to which the client has all changes. */
 export type Position = Extract<From, { by: 'position' }>

@@ -1,6 +1,6 @@
 import type { AccessState } from './frames.ts'
 
-/** What somebody may do in a document. Each role includes those before it. */
+/** Document roles from weakest to strongest. Each includes the permissions of those before it. */
 export const roles = ['none', 'reader', 'commenter', 'writer', 'owner'] as const
 
 export type Role = (typeof roles)[number]
@@ -15,5 +15,5 @@ export function strongestRole(all: Iterable<Role>): Role {
   return strongest
 }
 
-/** What somebody may do where nothing is forbidden. */
+/** The access state used when there is no access control. */
 export const everythingAllowed: AccessState = { role: 'owner', fields: [], reason: '' }

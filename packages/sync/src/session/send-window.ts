@@ -1,27 +1,27 @@
 /**
- * The batches of changes that are on their way to the server. The caller has the list of changes that the server has not stored; they leave in
- * its order, and what was not acknowledged when a connection ends goes again over the next one.
+ * Tracks the change batches in flight to the server. The caller owns the list of pending changes, which are sent in
+ * order. Changes still unacknowledged when a connection ends are resent on the next one.
  */
 import { type ActorId, encodeBundle } from '@joinery/core'
 
 export interface Outgoing {
   readonly bytes: Uint8Array
-  /** The author: the actor that writes here, or an earlier one of this replica, whose last changes are still to be sent. */
+  /** The author: this replica's current actor, or an earlier one that still has unsent changes. */
   readonly actor: ActorId
   /** The last dot of the change. */
   readonly last: number
 }
 
-/** A change that the server has not stored. When it has, the caller takes it off its list. */
+/** A change that the server has not stored yet. The caller removes it from its list once it is acknowledged. */
 export interface PendingChange extends Outgoing {
-  /** `made`: it would be lost with this process, so it is not sent yet. `written`: it survives, and is to be sent. `sent`: it is under way. */
+  /** `made`: not stored locally yet, so it must not be sent. `written`: ready to send. `sent`: in flight. */
   state: 'made' | 'written' | 'sent'
 }
 
 export interface Batch {
   readonly number: number
   readonly payload: Uint8Array
-  /** Begins again after a refusal. */
+  /** Whether this is the first batch after a refusal. */
   readonly restart: boolean
 }
 
@@ -31,21 +31,21 @@ interface SentBatch {
   readonly sentMs: number
 }
 
-/** What the server has lost, as a snapshot. */
+/** A snapshot that restores data the server has lost. */
 interface Recovery {
   readonly snapshot: Uint8Array
-  /** The batch that holds it; 0 while it waits. */
+  /** Number of the batch that carries the snapshot; 0 until it is sent. */
   batch: number
 }
 
-/** So many batches are sent ahead of their acknowledgement; what is changed meanwhile gathers for the next. */
+/** Maximum unacknowledged batches. Further changes accumulate for the next batch. */
 const BATCHES_AHEAD_MAX = 4
 
-/** A server that takes so much longer than at its best is given one batch at a time, which holds more. */
+/** If an ack takes longer than `times` × the best latency + `ms`, only one (larger) batch is sent at a time. */
 const LATE = { times: 2, ms: 30 }
 
 export class SendWindow {
-  /** Changes that the server had stored and has lost: the caller does not have them on its list any more. */
+  /** Acknowledged changes that the server has lost. They are no longer in the caller's pending list. */
   #lost: readonly PendingChange[]
   #batches: SentBatch[] = []
   #number = 0
@@ -55,7 +55,7 @@ export class SendWindow {
   #isLate = false
   #recovery: Recovery | undefined
 
-  /** One per connection. @param lost changes that are sent before those of the caller. */
+  /** Creates the window for one connection. `lost` changes are sent before the caller's pending ones. */
   constructor(lost: readonly PendingChange[] = []) {
     this.#lost = lost
   }
@@ -64,29 +64,29 @@ export class SendWindow {
     return this.#lost.length
   }
 
-  /** Sends a snapshot before all changes, which may follow what it brings back. */
+  /** Queues a recovery snapshot ahead of all changes, since they may depend on it. */
   recover(snapshot: Uint8Array): void {
     this.#recovery = { snapshot, batch: 0 }
   }
 
-  /** Whether the server has not stored the snapshot yet. */
+  /** Whether a recovery snapshot is queued or unacknowledged. */
   get isRecovering(): boolean {
     return this.#recovery !== undefined
   }
 
-  /** Whether the snapshot waits to be sent. */
+  /** Whether a recovery snapshot is waiting to be sent. */
   get hasRecovery(): boolean {
     return this.#recovery?.batch === 0
   }
 
-  /** Goes on without the snapshot, if it was in this batch. Answers whether it was. */
+  /** Drops the recovery snapshot if it was in this batch, and returns whether it was. */
   giveUpRecovery(batch: number): boolean {
     if (this.#recovery?.batch !== batch) return false
     this.#recovery = undefined
     return true
   }
 
-  /** The next batch to send; undefined when there is nothing, or enough is under way. @param encode changes as they travel. */
+  /** Returns the next batch to send, or undefined if there is nothing to send or the window is full. */
   next(
     pending: readonly PendingChange[],
     bytesMax: number,
@@ -112,10 +112,10 @@ export class SendWindow {
     return { number: this.#number, payload, restart }
   }
 
-  /** The server has stored everything up to a batch. Answers what that is. */
+  /** Handles a cumulative acknowledgement up to a batch. Returns the changes that it covers. */
   acknowledged(number: number, nowMs: number): readonly PendingChange[] {
     const sentMs = this.#batches.find((batch) => batch.number === number)?.sentMs ?? Number.POSITIVE_INFINITY
-    // Clocks are set back at times.
+    // Skip the latency sample if the clock was set back.
     if (sentMs <= nowMs) {
       this.#bestMs = Math.min(this.#bestMs, nowMs - sentMs)
       this.#isLate = nowMs - sentMs > LATE.times * this.#bestMs + LATE.ms
@@ -135,7 +135,7 @@ export class SendWindow {
     return stored
   }
 
-  /** The server has stored the first changes of a batch and refused the rest; it passed over the batches behind it. */
+  /** Handles a refusal: returns the stored changes, and requeues the rest of the batch and all later ones. */
   refused(number: number, accepted: number): readonly PendingChange[] {
     const stored = this.#storedThrough(number - 1, accepted)
     if (this.#recovery !== undefined) this.#recovery.batch = 0
@@ -146,11 +146,11 @@ export class SendWindow {
   }
 }
 
-/** Changes that may be sent now, as many as a batch takes, and at least one; undefined where there is none. */
+/** Returns the next sendable changes, up to `bytesMax` but at least one, or undefined if there are none. */
 function nextChanges(pending: readonly PendingChange[], bytesMax: number): readonly PendingChange[] | undefined {
   const from = pending.findIndex(({ state }) => state !== 'sent')
   let [to, size] = [from, 0]
-  // Later changes may build on one that is not written yet.
+  // Stop at the first change not yet stored locally, because later ones may depend on it.
   while (pending[to]?.state === 'written') {
     size += (pending[to] as PendingChange).bytes.length + 5
     if (to > from && size > bytesMax) break

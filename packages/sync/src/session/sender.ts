@@ -1,4 +1,4 @@
-/** Sends the changes of one document over the present connection, in batches, and before them what the server has lost. */
+/** Sends one document's changes in batches over the current connection, starting with any the server has lost. */
 import { encodeBundle, ShortBundleWriter } from '@joinery/core'
 import type { Refused } from './frames.ts'
 import { frameOverheadBytes } from './limits.ts'
@@ -8,62 +8,62 @@ import { type Outgoing, type PendingChange, SendWindow } from './send-window.ts'
 export interface SenderOptions {
   /** Changes that the server has not stored, oldest first. */
   readonly pending: () => readonly PendingChange[]
-  /** Whether they may be sent. What the server has lost goes also where it refuses what was changed here. */
+  /** Returns whether pending changes may be sent. A recovery snapshot is sent regardless. */
   readonly maySend: () => boolean
 }
 
 export class Sender {
   readonly #options: SenderOptions
-  /** Batches under way over the present connection. */
+  /** Batches in flight on the current connection. */
   #window: SendWindow = new SendWindow()
-  /** What was sent over the present connection, as far as short bundles refer to it. */
+  /** Encodes short bundles, using the changes already sent on the current connection. */
   #shortener = new ShortBundleWriter()
   #session: DocumentSession | undefined
   #handle = 0
   #isScheduled = false
   #isHolding = false
-  /** The batch that is sent in parts. */
+  /** Number of the batch being uploaded in parts; 0 if there is none. */
   #uploading = 0
 
   constructor(options: SenderOptions) {
     this.#options = options
   }
 
-  /** Changes that the server had stored, has lost and is sent again. */
+  /** Number of acknowledged changes that the server has lost and that are being resent. */
   get lostCount(): number {
     return this.#window.lostCount
   }
 
-  /** Whether the server has not stored yet the snapshot that `recover` was given. */
+  /** Whether the snapshot passed to `recover` is still unacknowledged. */
   get isRecovering(): boolean {
     return this.#window.isRecovering
   }
 
-  /** A connection is there, over which the document has a handle. */
+  /** Attaches the sender to a new subscription. */
   begin(session: DocumentSession, handle: number): void {
     this.#session = session
     this.#handle = handle
     this.#shortener = new ShortBundleWriter()
   }
 
-  /** The server has said what it has. @param lost changes that are sent before all others. */
+  /** Resets the send window. `lost` changes are sent before all others. */
   restart(lost: readonly PendingChange[]): void {
     this.#window = new SendWindow(lost)
   }
 
-  /** The connection has gone. */
+  /** Detaches the sender when the connection is lost. */
   suspend(): void {
     this.#session = undefined
     this.#isHolding = false
     this.#uploading = 0
   }
 
-  /** Brings back what the server has lost, before any change. */
+  /** Queues a snapshot that restores the server's lost data, ahead of all changes. */
   recover(snapshot: Uint8Array): void {
     this.#window.recover(snapshot)
   }
 
-  /** Sends what there is at the end of this turn. */
+  /** Schedules a flush at the end of this event loop turn. */
   schedule(): void {
     if (this.#isScheduled || this.#session === undefined) return
     this.#isScheduled = true
@@ -87,7 +87,7 @@ export class Sender {
       const head = { handle: this.#handle, batch: number, tellReceived: false, restart }
       if (payload.length <= bytesMax) session.send({ kind: 'changes', ...head, payload })
       else {
-        // Nothing overtakes it, and whatever is changed meanwhile gathers.
+        // Hold later batches until this upload is acknowledged. New changes accumulate meanwhile.
         this.#uploading = number
         session.upload(head, payload)
       }
@@ -96,25 +96,25 @@ export class Sender {
 
   readonly #shorten = (changes: readonly Uint8Array[]): Uint8Array => this.#shortener.write(changes).bytes
 
-  /** Answers what the server has stored with this batch. */
+  /** Handles an acknowledgement, and returns the changes that it covers. */
   acknowledged(batch: number): readonly Outgoing[] {
     if (batch >= this.#uploading) this.#uploading = 0
     return this.#window.acknowledged(batch, this.#session?.nowMs() ?? 0)
   }
 
-  /** Answers what the server has stored before it refused, and whether it refused only what it had lost. */
+  /** Handles a refusal. Returns the changes stored before it, and whether the recovery snapshot was refused. */
   refused({ batch, accepted, retryAfterMs }: Refused): {
     readonly stored: readonly Outgoing[]
     readonly isRecovery: boolean
   } {
     this.#uploading = 0
-    // The server passes over what follows the refused batch.
+    // The server ignores the batches after the refused one, so short bundles must not refer to them.
     this.#shortener = new ShortBundleWriter()
     const isRecovery = retryAfterMs === 0 && this.#window.giveUpRecovery(batch)
     return { stored: this.#window.refused(batch, accepted), isRecovery }
   }
 
-  /** Sends nothing for a while. */
+  /** Pauses sending for `ms`. */
   hold(ms: number): void {
     this.#isHolding = true
     this.#session?.after(ms, () => {

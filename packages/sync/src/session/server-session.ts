@@ -1,6 +1,6 @@
 /**
- * The server's side of one connection: greets, serves many documents, and sends no faster than the client takes. It does no I/O:
- * frames come in by `receive` and leave by the link; time comes from the scheduler.
+ * The server side of one connection: performs the handshake and serves many documents with flow control. It does no
+ * I/O: frames arrive through `receive` and leave through the link, and time comes from the scheduler.
  */
 import { Batches, type BatchOwner, type RefusedBatch } from './batches.ts'
 import type { Budget } from './budget.ts'
@@ -22,23 +22,23 @@ export interface ServerSessionOptions {
   readonly link: Link
   readonly host: SessionHost
   readonly scheduler: Scheduler
-  /** Names the session in logs and in presence. */
+  /** Identifies the session in logs and in presence. */
   readonly name: string
   readonly limits?: Partial<SessionLimits>
-  /** What the connections of a host share; by default the session has all of it. */
+  /** Budgets shared by all connections of a host. By default, the session gets its own. */
   readonly budgets?: SessionBudgets
-  /** Deflates payloads for clients that take them so; without it none is. Shared by the connections of a host. */
+  /** Enables payload compression for clients that support it. Shared by all connections of a host. */
   readonly packer?: Packer
-  /** Told of what happens, for the log. */
+  /** Receives session events, for logging. */
   readonly observer?: SessionObserver
 }
 
 export interface SessionObserver {
   /** The client was admitted. */
   admitted?(principal: Principal, hello: Hello): void
-  /** A document is not given to the client, or not any more, or a batch of changes is not taken. */
+  /** A subscription was refused or revoked, or a batch of changes was refused. */
   refused?(refused: RefusedDocument): void
-  /** Once, when the connection ends. The code is what the client was told; absent when it went by itself. */
+  /** Called once when the connection ends, with the reason, or undefined if the client disconnected. */
   ended?(code: RefusalCode | undefined): void
   /** An unexpected failure. */
   fault?(error: unknown): void
@@ -50,7 +50,7 @@ export interface RefusedDocument {
   readonly code: RefusalCode
 }
 
-/** How a connection is closed that cannot go on; 1008 where it says nothing else. */
+/** WebSocket close code for each fatal refusal. The default is 1008. */
 const closeCodes: Readonly<Partial<Record<RefusalCode, LinkClose>>> = {
   internal: 1011,
   payload_too_large: 1009,
@@ -59,7 +59,7 @@ const closeCodes: Readonly<Partial<Record<RefusalCode, LinkClose>>> = {
   [quotaExceeded]: 1013,
 }
 
-/** Answers that the client does not read, in multiples of what waits in a socket at most. */
+/** A connection is dropped when its unsent data exceeds this multiple of `socketBytesMax`. */
 const UNREAD_SOCKETS_MAX = 4
 
 export class ServerSession implements SubscriptionsOwner, BatchOwner {
@@ -77,7 +77,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
   #list: HostedList | undefined
   #hasEnded = false
   #scheduled = false
-  /** The last credential that came after the greeting, while it is checked. */
+  /** The latest renewed credential, while it is being checked. */
   #renewal: Hello | undefined
   #heardMs: number
   #timer: () => void
@@ -139,23 +139,23 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     return this.#link.waitingBytes
   }
 
-  /** What was asked for of the documents that are followed, or will be once they are open. */
+  /** The subscribe requests of all open and opening documents. */
   get followed(): readonly Subscribe[] {
     return this.#subscriptions.requests
   }
 
-  /** Ends one document, also one that is being opened: the client gets the reason, and keeps its other documents. */
+  /** Revokes one subscription, even one still opening, and sends the reason. Other documents are unaffected. */
   endDocument(request: Subscribe, refusal: SessionRefusal): void {
     if (!this.#subscriptions.revoke(request, refusal)) return
     this.#options.observer?.refused?.({ document: request.id, code: refusal.code })
   }
 
-  /** Takes a message of the connection. */
+  /** Handles a message received on the connection. */
   receive(bytes: Uint8Array): void {
     if (this.heard()) this.#handle(bytes)
   }
 
-  /** Counts whatever came in as a frame. Answers whether it may be read. */
+  /** Counts any incoming message towards the frame rate limit. Returns whether it may be processed. */
   heard(): boolean {
     if (this.#hasEnded) return false
     this.#heardMs = this.scheduler.nowMs()
@@ -252,7 +252,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     )
   }
 
-  /** What the client may do from now on is what the new credential says. Tabs that share a connection may send several at once: the last one counts. */
+  /** Replaces the client's credential. Tabs that share a connection may send several at once; the last one wins. */
   #renew(hello: Hello): void {
     if (this.host.renew === undefined || this.#greeting.version < protocolVersions.shortening) {
       throw new SessionRefusal('malformed', 'credentials are not renewed here')
@@ -273,7 +273,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
           this.#list?.review()
         }
       } catch (error) {
-        // If credentials cannot be checked now, the client keeps what it had until that ends.
+        // If credentials cannot be checked right now, the client keeps its old one until it expires.
         if (!(error instanceof SessionRefusal && error.code === 'unavailable')) this.fail(error)
       }
       if (this.#renewal === hello) this.#renewal = undefined
@@ -307,7 +307,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     else this.#timer = this.scheduler.after(left, () => this.#watchIdle())
   }
 
-  /** What was sent has left: there is room for more. */
+  /** Resumes sending after the socket's buffer has drained. */
   drained(): void {
     this.#pump()
   }
@@ -342,7 +342,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     this.send({ kind: 'refused', ...refused, code: this.#known(code), message, retryAfterMs, serverMicros })
   }
 
-  /** The code as the client's version of the protocol has it. */
+  /** Maps a refusal code to one that the client's protocol version supports. */
   #known(code: RefusalCode): RefusalCode {
     const isKnown = code !== quotaExceeded || this.#greeting.version >= protocolVersions.permitting
     return isKnown ? code : 'rate_limited'
@@ -354,7 +354,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     return new SessionRefusal('internal', 'an unexpected failure', { cause: error })
   }
 
-  /** Answers are not held back. A client that goes on asking and reads no answer is cut off. */
+  /** Sends a frame without flow control. Drops a client that keeps sending requests but reads no responses. */
   send(frame: Frame): void {
     if (this.#hasEnded) return
     this.#link.send(encodeFrame(frame))
@@ -372,7 +372,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     this.end(closeCodes[code] ?? 1008, code, message, { retryAfterMs, windowMs: 0 })
   }
 
-  /** Tells the client why, and closes the connection. */
+  /** Sends `goodbye` with the reason, and closes the connection. */
   end(close: LinkClose, code: RefusalCode, message: string, retry = { retryAfterMs: 0, windowMs: 0 }): void {
     if (this.#hasEnded) return
     this.#batches.flush()
@@ -381,7 +381,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     this.#close(code)
   }
 
-  /** The connection has ended. */
+  /** Called by the transport when the connection has closed. */
   closed(): void {
     this.#close(undefined)
   }

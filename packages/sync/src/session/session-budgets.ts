@@ -1,11 +1,11 @@
-/** What the sessions of one host share. */
+/** Budgets shared by all sessions of one host. */
 import { Budget } from './budget.ts'
 import type { SessionLimits } from './limits.ts'
 
 export interface SessionBudgets {
-  /** Bytes of batches that have begun to arrive and are not stored. */
+  /** Bytes of batches that are being received or waiting to be stored. */
   readonly pending: Budget
-  /** Documents that are followed, counted per connection. */
+  /** Number of subscriptions across all connections. */
   readonly subscriptions: Budget
 }
 

@@ -1,4 +1,4 @@
-/** The one-off events of one connection: those that its client sends, and those that it gets. */
+/** Handles the one-off events that one connection sends and receives. */
 import { encodeUtf8 } from '@joinery/core'
 import type { Broadcast, SentEvent } from './event-frames.ts'
 import type { Frame } from './frames.ts'
@@ -17,10 +17,10 @@ export interface SessionEventsOwner {
   send(frame: Frame): void
 }
 
-/** A document that the connection follows. */
+/** The subscribed document in which an event is broadcast. */
 export interface Audience {
   readonly board: PresenceBoard
-  /** Whether the client's role lets it show itself to others. */
+  /** Whether the client's role allows it to publish presence and events. */
   readonly isVisible: boolean
 }
 
@@ -33,10 +33,10 @@ export class SessionEvents {
     this.#rate = new TokenBucket(eventsPerSecondMax, eventsBurstMax, owner.scheduler.nowMs())
   }
 
-  /** Passes an event on, and tells the client what became of it. A refusal does not end the connection. */
+  /** Forwards an event and reports the outcome to its sender. A refusal does not close the connection. */
   broadcast({ handle, id, payload }: Broadcast, { node, subject = '' }: Principal, audience?: Audience): void {
     const owner = this.#owner
-    // A longer text would make the frame malformed for everybody who gets it.
+    // Omit an overlong subject, which would make the frame malformed for every recipient.
     const who = encodeUtf8(subject).length > textBytesMax ? '' : subject
     const event = { session: owner.name, node, who, payload }
     const refusal = this.#pass(event, audience)
@@ -47,7 +47,7 @@ export class SessionEvents {
     }
   }
 
-  /** Sends an event of somebody else. A slow reader misses it. */
+  /** Delivers another client's event, or drops it if the socket's buffer is full. */
   deliver(handle: number, event: SentEvent): void {
     const owner = this.#owner
     if (owner.waitingBytes <= owner.limits.socketBytesMax) owner.send({ kind: 'event', handle, id: '', ...event })

@@ -1,18 +1,18 @@
-/** The updates of a feed as short bundles, made once for all who follow it. */
+/** Encodes a feed's updates as short bundles, once for all followers. */
 import { type ActorId, isSnapshot, readBundle, replicaOf, type ShortBundle, ShortBundleWriter } from '@joinery/core'
 import type { Feed, FeedUpdate } from './feed.ts'
 
 interface Forms {
-  /** Refers to earlier updates. */
+  /** The shortest form, which may refer to earlier updates. */
   readonly short: ShortBundle
-  /** The same for those who lack one of these. */
+  /** A self-contained form for followers that are missing one of those updates. */
   alone?: Uint8Array
 }
 
-/** By feed: its type is released, and would be another with them. */
+/** Kept outside `Feed` so that its public type does not change. */
 const byFeed = new WeakMap<Feed, ShortUpdates>()
 
-/** The short form of the updates of a feed. */
+/** Returns the short-bundle encoder of a feed, creating it on first use. */
 export function shortUpdatesOf(feed: Feed): ShortUpdates {
   let updates = byFeed.get(feed)
   if (updates === undefined) {
@@ -27,9 +27,9 @@ export class ShortUpdates {
   readonly #made = new WeakMap<FeedUpdate, Forms>()
 
   /**
-   * The payload of an update for a follower.
-   * @param since from this version on the follower has had every update, but its own.
-   * @param actor of the follower; empty for a reader.
+   * Returns the payload of an update for one follower.
+   * @param since the version since which the follower has received every update except its own.
+   * @param actor the follower's actor; empty for a read-only client.
    */
   of(update: FeedUpdate, since: number, actor: string): Uint8Array {
     if (isSnapshot(update.payload)) return update.payload

@@ -1,4 +1,4 @@
-/** The documents that one connection follows: asked for, served in turn, and left. */
+/** The subscriptions of one connection: opens them, serves them round-robin and closes them. */
 import { AccessWatch } from './access-watch.ts'
 import type { Batches } from './batches.ts'
 import type { Budget } from './budget.ts'
@@ -15,49 +15,49 @@ import { type RefusalCode, SessionRefusal } from './refusal.ts'
 import { SessionEvents } from './session-events.ts'
 import { TokenBucket } from './token-bucket.ts'
 
-/** What subscriptions ask of their session. */
+/** The session interface that `Subscriptions` depends on. */
 export interface SubscriptionsOwner {
-  /** Names the session in presence. */
+  /** Identifies the session in presence. */
   readonly name: string
   readonly limits: SessionLimits
   readonly scheduler: Scheduler
   readonly host: SessionHost
-  /** Documents that are followed over all connections. */
+  /** Budget for the number of subscriptions across all connections. */
   readonly following: Budget
-  /** Present where the client takes deflated payloads. */
+  /** Present if the client accepts deflated payloads. */
   readonly packer: Packer | undefined
-  /** Whether the client brings back what was lost here. */
+  /** Whether the client supports uploading changes that the server has lost. */
   readonly recovers: boolean
   readonly hasEnded: boolean
-  /** The client, as it is at the moment. */
+  /** The client's current identity. */
   readonly principal: Principal | undefined
-  /** Whether the client is told what it may do. */
+  /** Whether the client supports `access` frames. */
   readonly tellsAccess: boolean
-  /** Whether the client is told that it has changes which the server has lost. */
+  /** Whether the client can be notified that it has changes that the server has lost. */
   readonly tellsLacking: boolean
-  /** Whether the client knows one-off events. */
+  /** Whether the client supports one-off events. */
   readonly takesEvents: boolean
-  /** Bytes that were sent and have not left. */
+  /** Bytes buffered in the socket. */
   readonly waitingBytes: number
   send(frame: Frame): void
   sendEncoded(frame: Uint8Array): void
   refuseRequest(request: Subscribe, error: unknown): void
-  /** The refusal as the client gets it. */
+  /** Converts an error to the refusal that is sent to the client. */
   refusalOf(error: unknown): SessionRefusal
-  /** Something waits to be sent. */
+  /** Schedules sending of the frames that are ready. */
   wake(): void
 }
 
-/** A channel, with functions that end its watch of presence and release its share of all subscriptions. */
+/** A channel, with functions that stop watching presence and release its share of the subscription budget. */
 interface Subscription {
   readonly channel: Channel
   readonly unwatch: () => void
-  /** Present where the host forbids anything. */
+  /** Present if the host has access control. */
   readonly access: AccessWatch | undefined
   readonly release: () => void
 }
 
-/** The presence of a client that is not there. */
+/** The empty presence state, which removes a client's presence. */
 const GONE = new Uint8Array(0)
 
 const ENDED_MAX = 10_000
@@ -68,11 +68,11 @@ export class Subscriptions implements ChannelOwner {
   readonly #requests: TokenBucket
   readonly #events: SessionEvents
   readonly #open = new Map<number, Subscription>()
-  /** Handles that were open. Once there are too many to remember, no handle counts as wrong. */
+  /** Handles of ended subscriptions. Once this set is full, unknown handles are no longer treated as errors. */
   readonly #ended = new Set<number>()
-  /** Channels with something to send, the one that waits longest first. */
+  /** Channels with frames to send, longest waiting first. */
   readonly #ready = new Set<Channel>()
-  /** What was asked for and is not open yet; with a refusal where it was forbidden meanwhile. */
+  /** Requests that are still opening, each with a refusal if it was revoked in the meantime. */
   readonly #opening = new Map<Subscribe, SessionRefusal | undefined>()
 
   constructor(owner: SubscriptionsOwner, batches: Batches) {
@@ -92,7 +92,7 @@ export class Subscriptions implements ChannelOwner {
   }
 
   get comparesPositions(): boolean {
-    // One protocol version added both.
+    // Both features were added in the same protocol version.
     return this.#owner.tellsLacking
   }
 
@@ -113,8 +113,8 @@ export class Subscriptions implements ChannelOwner {
   }
 
   /**
-   * Throws `SessionRefusal` for a document that the client never followed here: it would wait for its changes to be stored. Changes of one that has
-   * ended may have been on their way.
+   * Throws `SessionRefusal` for a handle that this connection never had, since the client would otherwise wait forever
+   * for an acknowledgement. Ended handles are allowed, because their changes may have been in flight.
    */
   require(handle: number): void {
     if (this.#open.has(handle) || this.#ended.has(handle) || this.#ended.size === ENDED_MAX) return
@@ -139,12 +139,12 @@ export class Subscriptions implements ChannelOwner {
     )
   }
 
-  /** Takes room for one more document. Answers a function that gives it back. */
+  /** Reserves capacity for one subscription. Returns a release function, or a refusal. */
   #admit({ tenant }: Principal, { query }: Subscribe): (() => void) | SessionRefusal {
     const { limits, scheduler, following } = this.#owner
     const { channelsMax, retryAfterMs } = limits
     const room = query === undefined ? channelsMax : channelsMax + listChannelsMax
-    // First, so that a client with many documents goes on at once over another connection.
+    // Checked before the rate limit, so that a client with many documents can open another connection at once.
     if (this.#open.size + this.#opening.size >= room) {
       return new SessionRefusal('payload_too_large', `at most ${channelsMax} documents at once`)
     }
@@ -160,19 +160,19 @@ export class Subscriptions implements ChannelOwner {
     const { document, known, knownCheck, isLacking, isLost = false, isPositionVoid, unmergeable } = opened
     const owner = this.#owner
     const { handle } = document
-    // Earlier clients would drop their copy if they were told of another incarnation.
+    // Older clients would discard their copy if sent a different incarnation, so refuse them instead.
     const revoked = this.#opening.get(request) ?? (owner.tellsLacking ? undefined : unmergeable?.refusal)
     this.#opening.delete(request)
     if (revoked !== undefined || owner.hasEnded || this.#open.has(handle)) {
       document.release()
       release()
-      // The one before may be about to leave it, as when a document passes from tab to tab.
+      // Retryable: the existing subscription may be about to end, as when a document moves between tabs.
       const { retryAfterMs } = this.limits
       const followed = new SessionRefusal('rate_limited', 'this document is followed already', { retryAfterMs })
       owner.refuseRequest(request, revoked ?? followed)
       return
     }
-    // Updates that wait to be merged are for clients that were there before.
+    // Flush first: pending updates are only for the existing followers.
     document.feed.flush()
     const channel = new Channel(document, request, this)
     channel.mayRecover = isLacking
@@ -197,7 +197,7 @@ export class Subscriptions implements ChannelOwner {
     this.#open.set(handle, { channel, unwatch, access, release })
     this.#batches.begin(channel, request.type)
     access?.begin()
-    // The answer may have exceeded what the client reads.
+    // Sending the response may have ended the session, if the client is not reading.
     if (owner.hasEnded) this.end(handle)
     else if (this.channel(handle) === channel) channel.start()
   }
@@ -223,7 +223,7 @@ export class Subscriptions implements ChannelOwner {
       throw new SessionRefusal('payload_too_large', `presence has at most ${limits.presenceBytesMax} bytes`)
     }
     const subscription = this.#open.get(handle)
-    // Readers see others, and are not seen.
+    // Clients with the `reader` role receive presence but cannot publish it.
     if (subscription === undefined || subscription.access?.isVisible === false) return
     subscription.channel.document.presence.set(name, principal.node, state.slice())
   }
@@ -234,7 +234,7 @@ export class Subscriptions implements ChannelOwner {
     this.#events.broadcast(frame, principal, audience)
   }
 
-  /** Presence is the first thing that a slow reader goes without: what counts is the latest state. */
+  /** Sends presence updates, dropping them if the socket's buffer is full, since later states supersede them. */
   #peers(handle: number, peers: Peers['peers']): void {
     const { limits } = this.#owner
     for (const frame of peersFrames({ handle, peers }, limits.frameBytesMax)) {
@@ -243,7 +243,7 @@ export class Subscriptions implements ChannelOwner {
     }
   }
 
-  /** Leaves a document. */
+  /** Ends a subscription and releases its resources. */
   end(handle: number): void {
     const subscription = this.#open.get(handle)
     if (subscription === undefined) return
@@ -257,7 +257,7 @@ export class Subscriptions implements ChannelOwner {
     subscription.release()
   }
 
-  /** Ends what was asked for, and answers whether it was open. What is not open yet is refused once it would be. */
+  /** Revokes a subscription and returns whether it was open. One that is still opening is refused afterwards. */
   revoke(request: Subscribe, refusal: SessionRefusal): boolean {
     if (this.#opening.has(request)) this.#opening.set(request, refusal)
     for (const { channel } of this.#open.values()) {
@@ -268,7 +268,7 @@ export class Subscriptions implements ChannelOwner {
     return false
   }
 
-  /** The client has another credential, which may name other groups. */
+  /** Rechecks access after a credential renewal, which may have changed the client's groups. */
   reviewAccess(): void {
     const { principal } = this.#owner
     for (const { access, channel } of [...this.#open.values()]) {
@@ -301,7 +301,7 @@ export class Subscriptions implements ChannelOwner {
     this.#owner.send({ kind: 'closed', handle: channel.handle, code, message })
   }
 
-  /** Sends what may be sent, one frame of each document in turn, so that a large one does not hold up the others. */
+  /** Sends ready frames round-robin, one per document, so that a large document does not delay the others. */
   sendReady(): void {
     for (const channel of this.#ready) {
       if (this.#owner.waitingBytes > this.limits.socketBytesMax) return
@@ -309,7 +309,7 @@ export class Subscriptions implements ChannelOwner {
       const frame = channel.next()
       if (frame === undefined) continue
       this.#owner.sendEncoded(frame)
-      // Behind all others: a set keeps the order in which it was filled.
+      // Requeue the channel at the end: a `Set` iterates in insertion order.
       this.#ready.add(channel)
     }
   }

@@ -1,6 +1,6 @@
 /**
- * The client's side of live sync: many documents over one connection, which may come and go. It does no I/O: the transport calls
- * `connected`, `receive` and `disconnected`, and reads from `retryInMs` when to try again.
+ * The client side of the sync protocol: many documents over one connection, across reconnects. It does no I/O: the
+ * transport calls `connected`, `receive` and `disconnected`, and reads the reconnect delay from `retryInMs`.
  */
 import { encodeUtf8 } from '@joinery/core'
 import { type BackoffRange, backoffMs, equalJitter } from '../backoff.ts'
@@ -38,26 +38,26 @@ import type { DocumentSession, Followed } from './remote-types.ts'
 export interface SyncSessionOptions {
   readonly tenant: string
   readonly node: string
-  /** A function is asked for each connection. */
+  /** An API key or token, or a function that returns one for each new connection. */
   readonly credential?: string | (() => string)
   readonly agent: string
   readonly scheduler: Scheduler
-  /** From 0 up to 1, so that clients do not come back all at once. */
+  /** Returns a number in [0, 1), used as jitter so that clients do not all reconnect at once. */
   readonly random: () => number
-  /** Where it is there, payloads travel deflated: documents are a fraction of their size. */
+  /** Enables payload compression. */
   readonly packer?: Packer
   readonly retry?: { readonly minMs: number; readonly maxMs: number }
-  /** The connection is there, has gone, or is refused. */
+  /** Called when the connection is established, lost or refused. */
   readonly onStatus?: () => void
   /**
-   * The only person whom the session is for. A welcome for somebody else ends it like a rejected credential.
-   * A function is called with the person whom a welcome names, before any document is subscribed to. If it returns a
-   * promise, which must not reject, the session waits for that and calls it again.
+   * The subject that the session is restricted to. A `welcome` for another subject ends it like a rejected credential.
+   * A function is called with the subject in `welcome`, before any document is subscribed to. If it returns a promise,
+   * which must not reject, the session awaits it and calls the function again.
    */
   readonly subject?: string | ((named: string) => string | Promise<void> | undefined) | undefined
-  /** Told which documents the client may open, after it has sent `list`. */
+  /** Called with the documents that the client may open, after it has sent `list`. */
   readonly onListed?: (listed: Listed) => void
-  /** Told of frames that should not be, before the connection is ended. */
+  /** Called with the error caused by an invalid frame, before the connection is closed. */
   readonly onFault?: (error: unknown) => void
 }
 
@@ -69,13 +69,13 @@ interface UploadUnderWay {
   offset: number
 }
 
-/** Requests to subscribe that were put off come again over this time. */
+/** Maximum random delay added when retrying a subscribe request. */
 const SUBSCRIBE_SPREAD_MS = 1_000
 
-/** A document that the store could not be read for is asked for again after this time at the earliest. */
+/** Minimum delay before resubscribing to a document that was closed as `unavailable`. */
 const REOPEN_MS = 1_000
 
-/** How long a connection that is full is left alone. */
+/** Delay before sending the next upload part when the socket's buffer is full. */
 const PART_WAIT_MS = 10
 
 type ForDocument = Update | Chunk | Synced | Ack | Peers | Access | Authors | Closed | EventFrame
@@ -94,9 +94,9 @@ export class SyncSession implements DocumentSession {
   #failures = 0
   #uploads: UploadUnderWay[] = []
   #requestNumber = 0
-  /** Documents that wait until the server has answered a request for the same one, made before it was let go of. */
+  /** Documents waiting for the response to an earlier, abandoned subscribe request with the same id. */
   readonly #behind = new Set<Followed>()
-  /** How often in a row requests for documents were put off. */
+  /** Number of consecutive subscribe retries per document, for backoff. */
   readonly #putOff = new WeakMap<Followed, number>()
   #watch: LinkWatch | undefined
 
@@ -109,7 +109,7 @@ export class SyncSession implements DocumentSession {
     return this.#welcome !== undefined
   }
 
-  /** The longest credential that the present connection takes or, without one, the newest protocol. */
+  /** The maximum credential size on the current connection or, if disconnected, in the newest protocol version. */
   get credentialBytesMax(): number {
     const version = this.#welcome?.version ?? this.#newest
     return version < protocolVersions.longCredentials ? credentialBytesMax : longCredentialBytesMax
@@ -120,7 +120,7 @@ export class SyncSession implements DocumentSession {
     return this.#goodbye
   }
 
-  /** What the server said of itself over the present connection. */
+  /** The server's `welcome` frame on the current connection. */
   get welcome(): Welcome | undefined {
     return this.#welcome
   }
@@ -129,12 +129,12 @@ export class SyncSession implements DocumentSession {
     return this.#welcome?.storeId ?? ''
   }
 
-  /** Present where the server takes deflated payloads. */
+  /** Present if the server accepts deflated payloads. */
   get packer(): Packer | undefined {
     return (this.#welcome?.version ?? 0) >= protocolVersions.deflating ? this.#packer : undefined
   }
 
-  /** Whether the server takes short bundles. */
+  /** Whether the server accepts short bundles. */
   get shortens(): boolean {
     return (this.#welcome?.version ?? 0) >= protocolVersions.shortening
   }
@@ -143,7 +143,7 @@ export class SyncSession implements DocumentSession {
     return this.#welcome?.frameBytesMax ?? 0
   }
 
-  /** Milliseconds until the next attempt to connect makes sense; undefined when it makes none. */
+  /** Milliseconds to wait before reconnecting; undefined if reconnecting will not help. */
   get retryInMs(): number | undefined {
     const { random, retry = RETRY } = this.#options
     if (this.#goodbye !== undefined) {
@@ -154,13 +154,13 @@ export class SyncSession implements DocumentSession {
     return Math.max(this.#goodbye?.retryAfterMs ?? 0, waitMs)
   }
 
-  /** Whether edits wait for a client that the server has asked to come back within a window. Its first attempt should not wait for all of its time. */
+  /** Whether the first reconnect within the server's window should happen early, because edits are pending. */
   get isAwaited(): boolean {
     const isFirst = this.#failures === 1 && this.#goodbye !== undefined && this.#goodbye.windowMs > 0
     return isFirst && [...this.#documents].some(({ hasUnsent }) => hasUnsent)
   }
 
-  /** Follows a document from now on, over this connection and those to come. */
+  /** Subscribes to a document on the current connection and all future ones. */
   add(document: Followed): void {
     this.#documents.add(document)
     if (this.online) this.#subscribe(document)
@@ -179,42 +179,42 @@ export class SyncSession implements DocumentSession {
     document.suspend()
   }
 
-  /** Parts of a batch that come after this would belong to nothing. */
+  /** Cancels a document's multi-part uploads, whose remaining parts the server could not use. */
   #voidUploads(handle: number): void {
     this.#uploads = this.#uploads.filter(({ batch }) => batch.handle !== handle)
   }
 
-  /** Tries again what the server refused of a document. */
+  /** Retries a document's refused subscription or changes. */
   retry(document: Followed): void {
     const subscribed = document.retry()
     if (!subscribed && this.online && document.handle === 0) this.#subscribe(document)
   }
 
-  /** A connection is there. */
+  /** Starts the handshake on a new connection. */
   connected(link: Link): void {
     const { tenant, node, credential = '', agent, scheduler } = this.#options
     this.#link = link
     this.#goodbye = undefined
     const key = typeof credential === 'string' ? credential : credential()
     const keyBytes = encodeUtf8(key).length
-    // An older server then refuses the version, which explains more than a malformed frame.
+    // With a long credential, make an older server refuse the version, which is clearer than a malformed frame.
     const oldest = keyBytes > credentialBytesMax ? protocolVersions.longCredentials : protocolVersions.oldest
     const versions = [oldest, this.#newest] as const
     const hello: Hello = { kind: 'hello', versions, features: features.none, tenant, node, credential: key, agent }
     const isLong = keyBytes > textBytesMax
-    // Before it is greeted: a connection that tabs share may answer at once.
+    // Start the watch before sending `hello`, because a connection shared between tabs may respond immediately.
     const ping = (): void => this.send({ kind: 'ping', nonce: 0 })
     this.#watch = new LinkWatch({ link, scheduler, ping }, welcomeMsMax)
     this.send(isLong ? { ...hello, features: features.auth, credential: '' } : hello)
     if (isLong) this.send({ kind: 'auth', credential: key })
   }
 
-  /** Finds out whether the connection still leads anywhere, and drops it where it does not. */
+  /** Pings the server, and drops the connection if there is no prompt reply. */
   probe(): void {
     if (this.online) this.#watch?.probe()
   }
 
-  /** The connection has gone, or could not be made. */
+  /** Called when the connection is lost or could not be established. */
   disconnected(): void {
     this.#link = undefined
     this.#welcome = undefined
@@ -296,7 +296,7 @@ export class SyncSession implements DocumentSession {
     else this.#subscribeLater(document, retryAfterMs)
   }
 
-  /** Spread, because what was refused now was mostly refused to many, and after twice as long each time. */
+  /** Resubscribes with exponential backoff and jitter, since many clients were probably refused at once. */
   #subscribeLater(document: Followed, afterMs: number): void {
     const link = this.#link
     const { random, retry = RETRY } = this.#options
@@ -308,7 +308,7 @@ export class SyncSession implements DocumentSession {
     })
   }
 
-  /** What is for a document that is not followed any more was on its way already. */
+  /** Dispatches a frame to its document. Ignores frames that were in flight when it was unsubscribed. */
   #takeFor(document: Followed | undefined, frame: ForDocument, size: number): void {
     if (document === undefined) return
     switch (frame.kind) {
@@ -356,7 +356,7 @@ export class SyncSession implements DocumentSession {
     if (welcome.version > this.#newest)
       throw new SessionRefusal('unsupported_version', 'a version that was not offered')
     if (welcome.version === protocolVersions.deflating && this.#packer === undefined) {
-      // In that version whoever speaks it has to inflate. The next connection offers less.
+      // Version 2 requires compression, which this client lacks. Reconnect and offer only version 1.
       this.#newest = protocolVersions.oldest
       this.#link?.drop()
       return
@@ -382,7 +382,7 @@ export class SyncSession implements DocumentSession {
     this.#options.onStatus?.()
   }
 
-  /** A request for a document was answered that nobody waits for any more. */
+  /** Subscribes the documents that were waiting for an earlier request with the same id to finish. */
   #subscribeBehind({ options }: Followed): void {
     for (const document of this.#behind) {
       if (document.options.id !== options.id) continue
@@ -395,7 +395,7 @@ export class SyncSession implements DocumentSession {
     const { id } = document.options
     for (const asked of this.#requests.values()) {
       if (asked.options.id !== id) continue
-      // The server serves a document once per connection.
+      // The server allows only one subscription per document and connection.
       this.#behind.add(document)
       return
     }
@@ -422,7 +422,7 @@ export class SyncSession implements DocumentSession {
     if (this.#uploads.length === 1) this.#sendParts()
   }
 
-  /** Sends parts while the connection takes them, so that a large batch neither fills memory nor holds up the rest. */
+  /** Sends upload parts as the socket drains, so that a large batch neither fills memory nor blocks other frames. */
   #sendParts(): void {
     const [first] = this.#uploads
     const link = this.#link
@@ -450,5 +450,5 @@ export class SyncSession implements DocumentSession {
   }
 }
 
-/** Trying again does not help. */
+/** Refusal codes after which reconnecting will not help. */
 const FINAL: ReadonlySet<string> = new Set<RefusalCode>(['unauthenticated', 'permission_denied', 'unsupported_version'])

@@ -1,12 +1,12 @@
-/** Limits a rate: so many at once, then so many a second. Answers when the next may come. */
+/** A token bucket rate limiter with a burst size and a sustained rate per second. */
 export class TokenBucket {
   readonly #perSecond: number
   readonly #creditMax: number
-  /** Thousandths of tokens: whole numbers, so that time never falls short by a rounding. */
+  /** Available tokens in thousandths, so that refills use integer arithmetic without rounding errors. */
   #credit: number
   #atMs: number
 
-  /** @param burst how many may come at once, after a rest. */
+  /** @param burst the bucket's capacity in tokens. The bucket starts full. */
   constructor(perSecond: number, burst: number, nowMs: number) {
     this.#perSecond = perSecond
     this.#creditMax = burst * TOKEN
@@ -14,9 +14,9 @@ export class TokenBucket {
     this.#atMs = nowMs
   }
 
-  /** Takes a token. Answers 0, or the milliseconds until there is one: then none was taken. */
+  /** Takes a token and returns 0. If there is none, returns the milliseconds until one is available. */
   take(nowMs: number): number {
-    // A clock that was set back gives nothing, and takes nothing.
+    // If the clock was set back, treat it as no time having passed.
     const passedMs = Math.max(0, nowMs - this.#atMs)
     this.#atMs = nowMs
     this.#credit = Math.min(this.#creditMax, this.#credit + passedMs * this.#perSecond)
@@ -25,11 +25,11 @@ export class TokenBucket {
     return 0
   }
 
-  /** Takes so many tokens whether they are there or not: what comes next waits for them. */
+  /** Takes tokens unconditionally. The balance may go negative, which delays later calls to `take`. */
   spend(tokens: number): void {
     this.#credit -= Math.ceil(tokens * TOKEN)
   }
 }
 
-/** What a token costs: a rate of one a second earns it in as many milliseconds. */
+/** Credit per token. At a rate of one token per second, each millisecond earns one credit. */
 const TOKEN = 1000

@@ -1,9 +1,9 @@
-/** Chooses the few nodes, of all that an external gossip has found, to which a node keeps a connection. */
+/** Chooses which of the nodes discovered by external gossip this node stays connected to. */
 import type { Scheduler } from '@joinery/sync'
 import type { GossipBridgeOptions, GossipedNode } from './port.ts'
 
 export interface ContactLimits {
-  /** Connections at a time. */
+  /** Maximum number of simultaneous contacts. */
   readonly contactsMax: number
   /** A contact is replaced after this time if there are others to choose from. */
   readonly contactMsMax: number
@@ -29,8 +29,8 @@ export class Contacts {
   }
 
   /**
-   * @param found the addresses of all present nodes, according to the gossip. Contacts are chosen at random, or all nodes would choose the
-   * same, and replaced from time to time, because an address may be wrong.
+   * Updates the contacts from `found`, the addresses of all nodes that gossip reports as alive. Contacts are chosen at
+   * random to spread the load, and rotated periodically because an address may be wrong.
    */
   choose(found: ReadonlySet<string>): void {
     const { contactsMax, contactMsMax } = this.#limits

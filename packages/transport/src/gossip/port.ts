@@ -1,30 +1,33 @@
-/** An external gossip, such as Serf, beside the nodes: it finds nodes and carries change notifications. Data goes over the nodes' own connections. */
+/** External gossip, such as Serf, discovers nodes and carries change notifications, but never document data. */
 import type { Scheduler } from '@joinery/sync'
 
-/** What a gossip reports to a node. It need not be true: every connection is authenticated, and a false change notification costs one comparison. */
+/**
+ * The node methods that a gossip bridge calls. The input is untrusted: every connection is authenticated, and a false
+ * change notification costs only one comparison.
+ */
 export interface GossipedNode {
-  /** Keeps a connection to the node at this address until the returned function is called. Throws `TRANSPORT_ADDRESS`. */
+  /** Stays connected to this address until the returned function is called. Throws `TRANSPORT_ADDRESS`. */
   join(address: string): () => void
-  /** A change notification: this node has new data. */
+  /** Delivers a change notification: `node` has new data. */
   doorbell(node: string): void
 }
 
-/** What a node reports to a gossip. */
+/** A node's interface to an external gossip system. */
 export interface GossipBridge {
   /** Sends a change notification: this node has written something, and it is durable. */
   ring(): void
-  /** Stops, and drops the connections to nodes that the gossip has found. */
+  /** Stops the bridge and releases the connections to the nodes that it discovered. */
   stop(): Promise<void>
 }
 
 /** Options of every bridge. */
 export interface GossipBridgeOptions {
   readonly node: string
-  /** Where others reach this node. Empty where they cannot: then it only connects to others. */
+  /** The address advertised to other nodes. Empty if this node only makes outgoing connections. */
   readonly address: string
-  /** The node itself. */
+  /** The local node, which receives discovered addresses and change notifications. */
   readonly peers: GossipedNode
   readonly scheduler: Scheduler
-  /** An integer from 0 up to, but not including, `bound`. */
+  /** Returns a random integer from 0 up to, but not including, `bound`. */
   readonly random: (bound: number) => number
 }

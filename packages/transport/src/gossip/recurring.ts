@@ -1,11 +1,11 @@
-/** Runs a task soon after each request, with a minimum interval, and from time to time without one. */
+/** Runs a task on request, throttled to a minimum interval, and periodically in between. */
 import type { Scheduler } from '@joinery/sync'
 
 export interface RecurringOptions {
   readonly scheduler: Scheduler
-  /** The shortest interval. */
+  /** Minimum interval between runs. */
   readonly msMin: number
-  /** The longest interval after the first request. Infinite: only on request. */
+  /** Maximum interval between runs, once first requested. With `Infinity`, the task runs only on request. */
   readonly msMax: number
   readonly run: () => void
 }
@@ -24,7 +24,7 @@ export class Recurring {
     this.#at(Math.max(this.#options.scheduler.nowMs(), this.#ranMs + this.#options.msMin))
   }
 
-  /** Until the next request. */
+  /** Cancels scheduled runs until `ask` is called again. */
   stop(): void {
     this.#cancel()
     this.#dueMs = Number.POSITIVE_INFINITY

@@ -3,9 +3,9 @@ import { addressBytesMax, nodeNameBytesMax } from '../nodes/limits.ts'
 
 export interface Announcement {
   readonly node: string
-  /** Where others reach it; empty if they cannot. */
+  /** The node's advertised address; empty if it accepts no connections. */
   readonly address: string
-  /** A change notification: it has written something since its last announcement. */
+  /** Whether the node has written something since its last announcement. */
   readonly news: boolean
 }
 
@@ -13,14 +13,14 @@ export function encodeAnnouncement({ node, address, news }: Announcement): Uint8
   return Buffer.from(JSON.stringify({ node, address, news }))
 }
 
-/** Undefined for anything else: every peer may publish to the topic. */
+/** Decodes an announcement. Returns undefined if it is invalid, since any peer may publish to the topic. */
 export function decodeAnnouncement(bytes: Uint8Array, bytesMax: number): Announcement | undefined {
   if (bytes.length > bytesMax) return undefined
   let parsed: unknown
   try {
     parsed = JSON.parse(Buffer.from(bytes).toString('utf8'))
   } catch {
-    // Another application publishes to the same topic.
+    // Not JSON: probably another application publishing to the same topic.
     return undefined
   }
   const { node, address, news } = (parsed ?? {}) as Readonly<Record<string, unknown>>

@@ -1,7 +1,7 @@
 /**
- * Finds nodes by a network of libp2p. Each node announces its address in a topic of gossipsub and connects to a few of the others. After
- * writes it sends a change notification, and the others compare their data with it. The data itself goes over the nodes' own connections,
- * because gossipsub does not guarantee delivery.
+ * Discovers nodes over libp2p. Each node announces its address on a gossipsub topic and connects to a few of the
+ * others. After writes it sends a change notification, and the others compare their data with it. The data itself uses
+ * the nodes' own connections, because gossipsub does not guarantee delivery.
  */
 import { Contacts } from '../gossip/contacts.ts'
 import type { GossipBridge, GossipBridgeOptions } from '../gossip/port.ts'
@@ -9,7 +9,7 @@ import { Recurring } from '../gossip/recurring.ts'
 import { decodeAnnouncement, encodeAnnouncement } from './announcement.ts'
 import { type Libp2pLimits, libp2pLimits } from './limits.ts'
 
-/** The part of gossipsub that is used. Any peer of libp2p has it. */
+/** The subset of the libp2p gossipsub API that the bridge uses. */
 export interface Pubsub {
   subscribe(topic: string): void
   unsubscribe(topic: string): void
@@ -24,14 +24,14 @@ export interface PubsubMessage {
   readonly detail: {
     readonly topic: string
     readonly data: Uint8Array
-    /** The peer that has signed the message, which is the default of gossipsub. Unsigned messages are ignored. */
+    /** The peer that signed the message. Gossipsub signs by default; unsigned messages are ignored. */
     readonly from?: { toString(): string }
   }
 }
 
 export interface GossipsubBridgeOptions extends GossipBridgeOptions {
   readonly pubsub: Pubsub
-  /** The same for all nodes of a cluster. */
+  /** The gossipsub topic. Must be the same on all nodes of a cluster. */
   readonly topic: string
   readonly limits?: Partial<Libp2pLimits>
 }
@@ -53,7 +53,7 @@ class Bridge implements GossipBridge {
   readonly #choosing: Recurring
   /** Addresses of nodes, one for each peer that announces them. The least recently announced is first. */
   readonly #heard = new Map<string, Heard>()
-  /** A write was not announced yet. */
+  /** Whether there is a write that has not been announced yet. */
   #hasChanged = false
   #isStopped = false
 
@@ -101,7 +101,7 @@ class Bridge implements GossipBridge {
     }
   }
 
-  /** A peer has subscribed. */
+  /** Announces this node when a peer's subscriptions change. */
   #greet = (): void => this.#announcing.ask()
 
   #hear = ({ detail: { topic, data, from } }: PubsubMessage): void => {
@@ -119,7 +119,7 @@ class Bridge implements GossipBridge {
     if (announced.address !== before) this.#choosing.ask()
   }
 
-  /** Chooses among the nodes that were announced lately. */
+  /** Expires silent nodes, and chooses contacts among the rest. */
   #choose(): void {
     const sinceMs = this.#options.scheduler.nowMs() - this.#limits.silentMsMax
     for (const [peer, { heardMs }] of this.#heard) {

@@ -1,24 +1,24 @@
-/** Limits of announcements in a network of libp2p. Each name ends with its unit. */
+/** Default limits of node discovery over libp2p. */
 export const libp2pLimits = {
-  /** One announcement: the longest name and address, as JSON. Longer ones are ignored. */
+  /** Maximum announcement size, enough for the longest name and address as JSON. Larger ones are ignored. */
   announcementBytesMax: 2_048,
-  /** Shortest interval between announcements, which follow each write and each new subscriber: all nodes receive every one of them. */
+  /** Minimum interval between announcements, which every write or new subscriber triggers and all nodes receive. */
   announceMsMin: 1_000,
   /** Longest interval between announcements: new nodes have missed the earlier ones, and announcements get lost. */
   announceMsMax: 30_000,
-  /** A node without an announcement for so long is forgotten: three were lost, or it has gone. */
+  /** A node is forgotten after this long without an announcement, which means three were missed. */
   silentMsMax: 100_000,
-  /** Remembered nodes. Further ones are ignored: they are found through the others. */
+  /** Maximum number of remembered nodes. Further ones are ignored here and discovered through other nodes. */
   announcedMax: 1_024,
-  /** Nodes that a node keeps a connection to because of libp2p. Through these it finds all others; any more would make a mesh. */
+  /** Connections kept to nodes found by libp2p. The rest are discovered through these, avoiding a full mesh. */
   contactsMax: 8,
-  /** If there are more nodes than that, contacts are replaced after this time: an announced address may be wrong. */
+  /** With more nodes than `contactsMax`, contacts are rotated after this time, as an address may be wrong. */
   contactMsMax: 60_000,
   /** Shortest interval between choices of contacts, however often announced addresses change. */
   chooseMsMin: 1_000,
-  /** Interval between attempts to dial a peer of libp2p that is not connected. */
+  /** Interval between attempts to dial a disconnected libp2p peer. */
   redialMs: 5_000,
-  /** One frame of gossipsub, with the topics of a peer that has thousands. A longer one ends that peer's stream before memory is taken for it. */
+  /** Maximum gossipsub frame size, enough for thousands of topics. A larger frame closes the stream unbuffered. */
   frameBytesMax: 1_048_576,
 } as const
 

@@ -1,28 +1,25 @@
-/**
- * A peer of libp2p over TCP, for hosts that have none. Only this file loads the many packages of libp2p, which a host installs beside
- * Joinery.
- */
+/** A libp2p peer over TCP, for hosts without their own. Only this file loads the optional libp2p packages. */
 import type { Scheduler } from '@joinery/sync'
 import { TransportError } from '../nodes/errors.ts'
 import type { Pubsub } from './bridge.ts'
 import { type Libp2pLimits, libp2pLimits } from './limits.ts'
 
 export interface Libp2pPeerOptions {
-  /** Where it listens, such as `/ip4/0.0.0.0/tcp/4001`. Without it the peer only dials. */
+  /** The listen address, such as `/ip4/0.0.0.0/tcp/4001`. Without it the peer only dials. */
   readonly listen?: string
-  /** Peers that it keeps connections to, such as `/ip4/10.0.0.1/tcp/4001`. */
+  /** Addresses of peers to stay connected to, such as `/ip4/10.0.0.1/tcp/4001`. */
   readonly peers: readonly string[]
-  /** The only topic that it takes part in. */
+  /** The only gossipsub topic that the peer accepts. */
   readonly topic: string
   readonly scheduler: Scheduler
-  /** Called when one of `peers` cannot be reached: once, and again after it was reached meanwhile. */
+  /** Called once per outage when one of `peers` cannot be reached. */
   readonly failed: (address: string, error: Error) => void
   readonly limits?: Partial<Libp2pLimits>
 }
 
 export interface Libp2pPeer {
   readonly pubsub: Pubsub
-  /** Where others reach it. */
+  /** The multiaddrs on which this peer can be reached. */
   readonly addresses: readonly string[]
   stop(): Promise<void>
 }
@@ -39,7 +36,7 @@ export function checkMultiaddr(address: string): void {
   throw new TransportError('TRANSPORT_ADDRESS', `${JSON.stringify(address)} is not /ip4/HOST/tcp/PORT of libp2p`)
 }
 
-/** Resolves when it listens. Throws `TRANSPORT_ADDRESS`, `TRANSPORT_LIBP2P_MISSING`, `TRANSPORT_UNAVAILABLE`. */
+/** Resolves once listening. Throws `TRANSPORT_ADDRESS`, `TRANSPORT_LIBP2P_MISSING` or `TRANSPORT_UNAVAILABLE`. */
 export async function startLibp2pPeer(options: Libp2pPeerOptions): Promise<Libp2pPeer> {
   const { listen, peers, topic, scheduler, failed } = options
   const { redialMs, frameBytesMax } = { ...libp2pLimits, ...options.limits }
@@ -59,7 +56,7 @@ export async function startLibp2pPeer(options: Libp2pPeerOptions): Promise<Libp2
   })
 
   const missed = new Set<string>()
-  /** The peer that answered last at each address. Libp2p lists connections by peer, which an address need not name. */
+  /** The last peer id seen at each address. Libp2p lists connections by peer id, which an address may omit. */
   const answered = new Map<string, Awaited<ReturnType<typeof peer.dial>>['remotePeer']>()
   const isConnected = (address: string): boolean => {
     const other = answered.get(address)
@@ -95,13 +92,13 @@ export async function startLibp2pPeer(options: Libp2pPeerOptions): Promise<Libp2
   }
 }
 
-/** An own address ends with the id of the peer; a configured one may leave it out. */
+/** Compares a local multiaddr, which ends with the peer id, to a configured one, which may omit it. */
 function isAt(own: string, address: string): boolean {
   return own === address || own.startsWith(`${address}/p2p/`)
 }
 
 async function load() {
-  // Libp2p calls it, and Node 20 does not have it.
+  // Polyfill `Promise.withResolvers`, which libp2p needs and Node 20 lacks.
   const promise = Promise as { withResolvers?: () => unknown }
   promise.withResolvers ??= withResolvers
   try {

@@ -1,12 +1,11 @@
 /**
- * How nodes know that the other end is one of them. Either way the connection is TLS 1.3 with a certificate of an Ed25519 key at
- * both ends, and nothing is said before it stands.
+ * Mutual authentication of nodes. Both methods use TLS 1.3 with an Ed25519 certificate at each end, and send nothing
+ * before the TLS handshake completes.
  *
- * - By key: the certificate carries the key of the node, TLS proves that its owner is there, and a list says whose it is.
- * - By secret, for a start: certificates carry keys made for the occasion, and each end proves that it knows the secret of the
- *   cluster by a MAC over what TLS exports of this very connection (RFC 9266). The secret is not sent, a proof is of no use
- *   anywhere else or later, and who sits in between has two connections with different exports. Whoever knows the secret may call
- *   itself by any name.
+ * - By key: the certificate holds the node's key, TLS proves possession of it, and an allow list maps it to a name.
+ * - By secret (simpler to set up): certificates hold ephemeral keys, and each end proves that it knows the cluster
+ *   secret with a MAC over the connection's TLS exporter value (RFC 9266). The secret is never sent, proofs cannot be
+ *   replayed, and a man in the middle sees two different exporter values. Anyone with the secret can claim any name.
  */
 import { createHmac, type KeyObject, timingSafeEqual } from 'node:crypto'
 import { selfSignedCertificate } from './certificate.ts'
@@ -17,10 +16,10 @@ import { secretBytesMin } from './limits.ts'
 
 export type Role = 'dialled' | 'accepted'
 
-/** What both ends of a connection have and nobody else: TLS exporter, and greetings as they were sent. */
+/** The inputs that bind a proof to one connection: the TLS exporter value and both encoded `hello` frames. */
 export interface ProofContext {
   readonly exported: Uint8Array
-  /** Of the end that proves. */
+  /** The role of the end that creates the proof. */
   readonly role: Role
   readonly hello: Uint8Array
   readonly otherHello: Uint8Array
@@ -28,19 +27,19 @@ export interface ProofContext {
 
 export interface Authentication {
   readonly privateKey: KeyObject
-  /** PEM. */
+  /** The certificate in PEM format. */
   readonly certificate: string
-  /** Looks at the key of the other end before anything is said, and now and then while it is connected. */
+  /** Checks the peer's key before any frame is sent, and periodically while connected. */
   checkKey(key: NodePublicKey | undefined): TransportRefusal | undefined
-  /** Looks at who it says it is; the same holds. */
+  /** Checks the name that the peer claims, during the handshake and periodically while connected. */
   checkHello(key: NodePublicKey, hello: Hello): TransportRefusal | undefined
-  /** Where the key alone does not prove it. */
+  /** Computes the proof of the cluster secret. Absent if the key alone authenticates a node. */
   readonly prove?: (context: ProofContext) => Uint8Array
 }
 
 export interface KeyAuthenticationOptions {
   readonly identity: NodeIdentity
-  /** Asked at every connection, and again each second while it stands, so that the list may change. */
+  /** Returns the allow list. Called for each new connection and then every second, so the list may change. */
   readonly allow: () => AllowList
 }
 
@@ -66,7 +65,7 @@ export function secretAuthentication(secret: Uint8Array): Authentication {
     checkHello: () => undefined,
     prove({ exported, role, hello, otherHello }) {
       const mac = createHmac('sha256', secret).update(`joinery node 1 ${role}\n`).update(exported)
-      // Greetings have lengths in them, but where one ends and the other begins is not told by either.
+      // Prefix the first `hello` with its length, so that the boundary between the two is unambiguous.
       return mac
         .update(Uint8Array.of(hello.length >> 8, hello.length & 255))
         .update(hello)
@@ -76,7 +75,7 @@ export function secretAuthentication(secret: Uint8Array): Authentication {
   }
 }
 
-/** Takes as long whatever the difference. */
+/** Compares two proofs in constant time. */
 export function sameProof(expected: Uint8Array, given: Uint8Array): boolean {
   return expected.length === given.length && timingSafeEqual(expected, given)
 }

@@ -1,17 +1,17 @@
 /**
- * A certificate that says nothing but the key it carries: TLS wants one, and nodes know each other by their keys. It is made from
- * the key alone, so the same key has the same certificate for ever, and no clock can make it invalid.
+ * A minimal self-signed certificate: TLS requires one, but nodes identify each other only by key. It is derived
+ * deterministically from the key and never expires.
  */
 import { createPublicKey, type KeyObject, sign } from 'node:crypto'
 import { der, derTag, derText } from './der.ts'
 
-/** RFC 8410: the key and the signature have one name, without parameters. */
+/** The Ed25519 OID (RFC 8410), used without parameters for both the key and the signature algorithm. */
 const ED25519 = Uint8Array.of(0x2b, 0x65, 0x70)
 /** `commonName`, RFC 5280 appendix A. */
 const COMMON_NAME = Uint8Array.of(0x55, 0x04, 0x03)
 const VERSION_3 = Uint8Array.of(2)
 const SERIAL = Uint8Array.of(1)
-/** RFC 5280 section 4.1.2.5: the time of certificates without a last day. */
+/** The `notAfter` value for a certificate that never expires (RFC 5280 section 4.1.2.5). */
 const WITHOUT_END = '99991231235959Z'
 const BEGINNING = '200101000000Z'
 const LINE = 64
@@ -26,7 +26,7 @@ export function selfSignedCertificate(privateKey: KeyObject): string {
   const publicKey = createPublicKey(privateKey).export({ type: 'spki', format: 'der' })
   const version = der(context0, der(integer, VERSION_3))
   const body = der(sequence, version, der(integer, SERIAL), algorithm, name, validity, name, publicKey)
-  // A string of bits begins with how many of its last byte are not used.
+  // A DER bit string starts with the number of unused bits in its last byte.
   const signature = der(bitString, Uint8Array.of(0), sign(null, body, privateKey))
   return pem(der(sequence, body, algorithm, signature))
 }

@@ -1,4 +1,4 @@
-/** One connection to one node: greeting, messages, signs of life, and the reasons to end it. */
+/** A connection to one node: handshake, messages, keep-alive pings and timeouts. */
 import type { Duplex } from 'node:stream'
 import type { SecureContext, TLSSocket } from 'node:tls'
 import type { Scheduler } from '@joinery/sync'
@@ -13,37 +13,37 @@ import type { NodeTransportLimits } from './limits.ts'
 import { Outflow } from './outflow.ts'
 import { secureStream } from './secure-stream.ts'
 
-/** What connections of a transport have in common. */
+/** State and callbacks shared by all connections of a transport. */
 export interface ConnectionContext {
   readonly authentication: Authentication
   readonly secureContext: SecureContext
   readonly scheduler: Scheduler
   readonly limits: NodeTransportLimits
   hello(): Hello
-  /** Makes it the connection to this node, or says why not. */
+  /** Registers the connection as the active one for `peer`, or returns a refusal code. */
   admit(connection: NodeConnection, peer: Hello): TransportRefusal | undefined
   opened(connection: NodeConnection): void
   message(connection: NodeConnection, bytes: Uint8Array): void
-  /** The other end sends more than it may; told now and then. */
+  /** Called periodically while the peer exceeds its rate limit. */
   flooded(connection: NodeConnection): void
-  /** The end. Told once. */
+  /** Called once when the connection ends. */
   closed(connection: NodeConnection, end: ConnectionEnd): void
 }
 
 export interface ConnectionEnd {
-  /** Absent where nothing was wrong. */
+  /** Absent for a normal close. */
   readonly code?: TransportRefusal
   readonly detail: string
-  /** The other end said so, and this is who it is, where it says that too. */
+  /** Set if the peer closed the connection with `bye`: its node name, or empty if it gave none. */
   readonly saidBy?: string
 }
 
-/** After the last word was said the other end has this long to take it. */
+/** How long the peer has to read the final frames before the socket is destroyed. */
 const LAST_WORD_MS = 1_000
 
 export class NodeConnection {
   readonly role: Role
-  /** The address that was dialled, or that somebody came from. */
+  /** The dialled address, or the source address of an accepted connection. */
   readonly remote: string
   readonly openedAtMs: number
   readonly #context: ConnectionContext
@@ -54,7 +54,7 @@ export class NodeConnection {
   readonly #outflow: Outflow
   #peer: Hello | undefined
   #closed = false
-  /** The other end may have more to say, though this one has said its last word. */
+  /** Whether incoming frames are processed. Stays true for a retired connection after `bye` was sent. */
   #isListening = true
   #receivedAtMs: number
   #messageAtMs: number
@@ -81,7 +81,7 @@ export class NodeConnection {
     this.#listen(stream)
   }
 
-  /** Who is there, once that is proved. */
+  /** The peer's `hello`, once the peer is authenticated. */
   get peer(): Hello | undefined {
     return this.#peer
   }
@@ -90,7 +90,7 @@ export class NodeConnection {
     return this.#outflow.waitingBytes
   }
 
-  /** Answers false where there is no room. */
+  /** Sends a message. Returns false if the connection is not open, the message too large or the buffer full. */
   send(bytes: Uint8Array): boolean {
     const { limits, scheduler } = this.#context
     if (this.#closed || this.#peer === undefined || bytes.length > this.#peer.messageBytesMax) return false
@@ -100,14 +100,14 @@ export class NodeConnection {
     return true
   }
 
-  /** Ends it, after what was sent before. */
+  /** Closes the connection after flushing buffered data. */
   close(end: ConnectionEnd = { detail: '' }): void {
     if (this.#closed) return
     this.#isListening = false
     this.#leave(end)
   }
 
-  /** Ends it in favour of another one to the same node: what is on its way here still counts. */
+  /** Closes the connection in favour of another to the same node. Messages in flight are still received. */
   retire(end: ConnectionEnd = { detail: '' }): void {
     if (!this.#closed) this.#leave(end)
   }
@@ -125,15 +125,15 @@ export class NodeConnection {
     this.#context.scheduler.after(LAST_WORD_MS, () => this.#socket.destroy())
   }
 
-  /** Ends it at once. */
+  /** Destroys the connection immediately. */
   cut(end: ConnectionEnd): void {
     this.#isListening = false
-    // First: a socket may tell of its end while it is destroyed, and knows less of why.
+    // Report first: destroying the socket may emit its own close event, with a less specific reason.
     this.#finish(end)
     this.#socket.destroy()
   }
 
-  /** Looks after it, once a second or so. */
+  /** Checks revocation and timeouts, and sends a ping if one is due. Called about once a second. */
   tend(nowMs: number): void {
     const { limits } = this.#context
     const revoked = this.#peer && this.#greeting.revoked(this.#peer)
@@ -153,7 +153,7 @@ export class NodeConnection {
     }
   }
 
-  /** This process stood still: what came meanwhile was not read yet, so nobody was silent. */
+  /** Resets the silence timeout after this process was paused, since incoming data may not have been read yet. */
   excuse(nowMs: number): void {
     this.#receivedAtMs = nowMs
   }
@@ -162,7 +162,7 @@ export class NodeConnection {
     const socket = this.#socket
     const failed = (error: Error): void => this.cut(this.#failure(error))
     socket.on('error', failed)
-    // What lies below is closed with it; what it has to say has been said above.
+    // Forward errors and the close of the underlying stream to the TLS socket, which reports them.
     stream.on('error', (error) => socket.destroy(error))
     stream.on('close', () => socket.destroy())
     socket.on(this.role === 'dialled' ? 'secureConnect' : 'secure', () => this.#secured())
@@ -178,7 +178,7 @@ export class NodeConnection {
     const code = (error as { readonly code?: unknown } | undefined)?.code
     const isTls = typeof code === 'string' && /^ERR_(SSL|TLS)/.test(code)
     if (isTls) return { code: 'TRANSPORT_TLS', detail: code }
-    // An open connection may end; one that never stood is a failed dial, or a handshake that was abandoned.
+    // A close after authentication is normal. Before it, the dial failed or the handshake was abandoned.
     const detail = dialFailure(error) ?? 'the connection ended'
     return this.#peer === undefined ? { code: 'TRANSPORT_UNREACHABLE', detail } : { detail }
   }
@@ -191,7 +191,7 @@ export class NodeConnection {
   #receive(chunk: Uint8Array): void {
     if (!this.#isListening) return
     this.#receivedAtMs = this.#context.scheduler.nowMs()
-    // One kind of bytes everywhere: a `Buffer` copies nothing when it is sliced.
+    // Use a plain `Uint8Array` view, because `slice` on a `Buffer` does not copy.
     const bytes = new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length)
     let frames = 0
     const readable = this.#reader.push(bytes, (kind, body) => {

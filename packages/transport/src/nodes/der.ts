@@ -1,4 +1,4 @@
-/** As much of DER (X.690) as a certificate takes. */
+/** A minimal DER (X.690) encoder, sufficient for a certificate. */
 
 /** Tags of the values that are written here. */
 export const derTag = {
@@ -10,11 +10,11 @@ export const derTag = {
   generalizedTime: 0x18,
   sequence: 0x30,
   set: 0x31,
-  /** What is tagged 0 by its place. */
+  /** The context-specific tag `[0]`. */
   context0: 0xa0,
 } as const
 
-/** One value: tag, length, content. */
+/** Encodes one value as tag, length and content. */
 export function der(tag: number, ...parts: readonly Uint8Array[]): Uint8Array {
   const content = Buffer.concat(parts)
   return Buffer.concat([Uint8Array.of(tag), lengthOf(content.length), content])
@@ -24,7 +24,7 @@ export function derText(tag: number, text: string): Uint8Array {
   return der(tag, Buffer.from(text, 'utf8'))
 }
 
-/** Lengths from 128 on are written behind a byte that says how many bytes they take. */
+/** Encodes a length. From 128 on, it is prefixed with a byte that gives its size in bytes. */
 function lengthOf(length: number): Uint8Array {
   if (length < 128) return Uint8Array.of(length)
   const bytes: number[] = []

@@ -1,30 +1,30 @@
-/** Whom a transport dials, and when it does so again. */
+/** Manages a transport's outgoing connections and their retries. */
 import type { Scheduler } from '@joinery/sync'
 import { backoffMs, equalJitter } from '@joinery/sync/backoff'
 import type { NodeConnection } from './connection.ts'
 import type { NodeTransportLimits } from './limits.ts'
 
-/** One address. */
+/** The dial state of one address. */
 export interface Dial {
   readonly address: string
-  /** So many want it to be connected always. */
+  /** Number of callers that want a permanent connection to this address. */
   keepers: number
-  /** Who answered there last. */
+  /** The node last reached at this address. */
   node: string | undefined
   connection: NodeConnection | undefined
   failures: number
-  /** Takes back the next attempt. While it is there nobody dials. */
+  /** Cancels the backoff timer. While it is set, the address is not dialled. */
   cancel: (() => void) | undefined
 }
 
 export interface DialsOptions {
   readonly scheduler: Scheduler
-  /** An integer from 0 to before `bound`. */
+  /** Returns a random integer from 0 up to, but not including, `bound`. */
   readonly random: (bound: number) => number
   readonly limits: NodeTransportLimits
-  /** Opens a connection; undefined where there may be none now. */
+  /** Opens a connection, or returns undefined if none can be opened right now. */
   readonly connect: (address: string) => NodeConnection | undefined
-  /** True where a node is connected already. */
+  /** Returns whether a node is already connected. */
   readonly isLinked: (node: string) => boolean
 }
 
@@ -36,7 +36,7 @@ export class Dials {
     this.#options = options
   }
 
-  /** Keeps a connection to who is there, until everybody who asked for that has called what was answered. */
+  /** Stays connected to an address until every caller has called the returned release function. */
   keep(address: string): () => void {
     const dial = this.#of(address)
     dial.keepers += 1
@@ -48,14 +48,14 @@ export class Dials {
     }
   }
 
-  /** Dials once. Answers true while that is under way. */
+  /** Dials once, unless backing off. Returns whether a connection is open or being opened. */
   reach(address: string): boolean {
     const dial = this.#of(address)
     if (dial.connection === undefined && dial.cancel === undefined) this.#attempt(dial)
     return dial.connection !== undefined
   }
 
-  /** A connection that was dialled stands. */
+  /** Records that an outgoing connection was established. */
   reached(connection: NodeConnection, node: string): void {
     const dial = this.#dialOf(connection)
     if (dial === undefined) return
@@ -63,7 +63,7 @@ export class Dials {
     dial.failures = 0
   }
 
-  /** A connection has ended. `node` is who was there, as far as that is known. */
+  /** Records that a connection has ended. `node` is the peer's name, if known. */
   ended(connection: NodeConnection, node: string | undefined): void {
     const dial = this.#dialOf(connection)
     if (dial === undefined) return
@@ -72,7 +72,7 @@ export class Dials {
     this.#again(dial)
   }
 
-  /** A node is not connected any more: whoever is to be connected always is dialled again. */
+  /** Schedules a redial of a disconnected node's permanent addresses. */
   lost(node: string): void {
     for (const dial of this.#byAddress.values()) {
       if (dial.keepers > 0 && dial.node === node && dial.connection === undefined && dial.cancel === undefined) {
@@ -119,13 +119,13 @@ export class Dials {
   #attempt(dial: Dial): void {
     dial.cancel = undefined
     const { connect, isLinked } = this.#options
-    // It is connected already, by a dial of its own or at another address; `lost` goes on from here.
+    // The node is already connected, inbound or at another address. `lost` resumes dialling if that ends.
     if (dial.node !== undefined && isLinked(dial.node)) return
     dial.connection = connect(dial.address)
     if (dial.connection === undefined) this.#again(dial)
   }
 
-  /** Waits longer from time to time, and never as long as others who lost the same node at the same moment. */
+  /** Schedules a retry with exponential backoff, and jitter so that nodes do not all redial at once. */
   #again(dial: Dial): void {
     const { scheduler, random, limits } = this.#options
     const waitMs = backoffMs(dial.failures, { minMs: limits.redialMsMin, maxMs: limits.redialMsMax })

@@ -1,49 +1,49 @@
-/** Stable codes of what transports between nodes refuse: of their host, and of who connects. */
+/** Stable error codes of node transports, for invalid calls and for refused or failed connections. */
 export type TransportErrorCode =
   /** A key, secret or list of keys cannot be used. Nothing was opened. */
   | 'TRANSPORT_IDENTITY'
-  /** An address is none of this transport. Use `tcp://HOST:PORT`, `ws://HOST:PORT/PATH` or `wss://…`. */
+  /** The transport does not support the address. Use `tcp://HOST:PORT`, `ws://HOST:PORT/PATH` or `wss://…`. */
   | 'TRANSPORT_ADDRESS'
-  /** The address cannot be listened on: it is taken, or not one of this machine. */
+  /** Cannot listen on the address: it is in use or does not belong to this machine. */
   | 'TRANSPORT_UNAVAILABLE'
-  /** A message, or a frame of a peer, is longer than agreed. Nothing of it was sent, or kept. */
+  /** An outgoing message or incoming frame exceeds the size limit, and was discarded. */
   | 'TRANSPORT_TOO_LARGE'
   /** The transport is not open. */
   | 'TRANSPORT_CLOSED'
-  /** Nobody answers at an address, or the way there was cut. It is tried again. */
+  /** The address is unreachable or the connection was interrupted. It will be retried. */
   | 'TRANSPORT_UNREACHABLE'
-  /** What came is no TLS 1.3 with an Ed25519 certificate: something else connects, or a proxy looks inside. */
+  /** The peer does not use TLS 1.3 with an Ed25519 certificate: it is not a node, or a proxy intercepts TLS. */
   | 'TRANSPORT_TLS'
-  /** The other end did not say who it is in time. */
+  /** The peer did not complete the handshake in time. */
   | 'TRANSPORT_HANDSHAKE_TIMEOUT'
-  /** The key of the other end is not on the list. Add it to the list of this node if it should be. */
+  /** The peer's key is not on this node's allow list. Add it if the peer is trusted. */
   | 'TRANSPORT_KEY_UNKNOWN'
   /** The other end does not know the secret of the cluster. */
   | 'TRANSPORT_SECRET_WRONG'
-  /** The other end calls itself by a name that its key does not have, or by this node's own. Every node has its own name and key. */
+  /** The peer's name does not match its key, or equals this node's name. Each node needs its own name and key. */
   | 'TRANSPORT_NAME_MISMATCH'
   /** The other end belongs to another cluster. */
   | 'TRANSPORT_CLUSTER_MISMATCH'
-  /** The other end speaks no version that is spoken here. */
+  /** The peer supports no protocol version in common with this node. */
   | 'TRANSPORT_VERSION'
-  /** What the other end sent cannot be read. */
+  /** The peer sent an invalid frame. */
   | 'TRANSPORT_MALFORMED'
-  /** There is a connection to this node already, and that one stays. Nothing is wrong: both ends had dialled. */
+  /** The existing connection to this node is kept instead. Harmless: both ends dialled each other. */
   | 'TRANSPORT_DUPLICATE'
-  /** As many connections are open, or being opened, as there may be. */
+  /** The limit on open or pending connections was reached. */
   | 'TRANSPORT_FULL'
-  /** Nothing came for too long, not even a sign of life. */
+  /** Nothing was received for too long, not even a ping. */
   | 'TRANSPORT_SILENT'
-  /** The other end takes nothing of what is sent. */
+  /** The peer has stopped reading. */
   | 'TRANSPORT_STALLED'
-  /** The other end sends more than it may; what it sends is read more slowly. */
+  /** The peer exceeds its rate limit, so reading from it is throttled. */
   | 'TRANSPORT_FLOOD'
-  /** An agent of Serf does not do what it was asked. Without a key, or with a wrong one, it does nothing: give its `rpc_auth`. */
+  /** The Serf agent refused a request. If it requires authentication, pass its `rpc_auth` key. */
   | 'TRANSPORT_SERF_REFUSED'
-  /** The packages of libp2p are not installed. They are many, and few need them: install them as docs/guides/catalog.md says. */
+  /** The optional libp2p packages are not installed. See docs/guides/catalog.md for how to install them. */
   | 'TRANSPORT_LIBP2P_MISSING'
 
-/** What an end says, or counts, when it does not go on with another. */
+/** The error codes that can be reported for a single connection. */
 export type TransportRefusal = Exclude<
   TransportErrorCode,
   | 'TRANSPORT_IDENTITY'

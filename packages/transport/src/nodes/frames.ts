@@ -1,21 +1,21 @@
 /**
- * What goes over a connection between nodes, inside of TLS:
+ * The frame format of connections between nodes, inside TLS:
  *
  *     length (4 bytes, big-endian)  kind (1 byte)  body
  *
- * The length counts kind and body.
+ * The length includes the kind and the body.
  */
 const HEAD_BYTES = 4
 
 export const frameKind = {
-  /** Who speaks: the first frame of each end. */
+  /** Identifies the sender. The first frame from each end. */
   hello: 1,
-  /** That it knows the secret of the cluster. */
+  /** Proves that the sender knows the cluster secret. */
   proof: 2,
   message: 3,
-  /** A sign of life, without a body. */
+  /** A keep-alive with no body. */
   ping: 4,
-  /** Why the connection ends. */
+  /** Announces that the connection is closing, with the reason. */
   bye: 5,
 } as const
 
@@ -27,9 +27,9 @@ export function encodeNodeFrame(kind: number, body: Uint8Array): Uint8Array {
   return frame
 }
 
-/** Cuts what arrives into frames. Memory is taken for a frame only once its length was seen to be allowed. */
+/** Splits a byte stream into frames. Checks each frame's length before allocating memory for it. */
 export class NodeFrameReader {
-  /** Bytes of a body. May be raised as more is known of the other end. */
+  /** Maximum body size. May be raised once the peer is authenticated. */
   bytesMax: number
   readonly #head = new Uint8Array(HEAD_BYTES)
   #headBytes = 0
@@ -41,9 +41,9 @@ export class NodeFrameReader {
   }
 
   /**
-   * Takes the next bytes. A body is handed over as it is: it may be a part of `chunk`.
-   * @param take answers false when nothing more is wanted.
-   * @returns false where a frame is empty or too long: then nothing after it can be read.
+   * Consumes a chunk and passes each complete frame to `take`. A body may be a view into `chunk`.
+   * @param take returns false to stop reading.
+   * @returns false if a frame is empty or too long, after which the stream cannot be read.
    */
   push(chunk: Uint8Array, take: (kind: number, body: Uint8Array) => boolean): boolean {
     let at = 0

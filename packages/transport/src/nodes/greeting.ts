@@ -1,9 +1,9 @@
 /**
- * The beginning of a connection: who is there, and may they be. The end that was dialled answers only when it would have the other,
- * so that whoever dialled knows by the last answer that the connection stands.
+ * The handshake that authenticates and admits a peer. The accepting end sends its last frame only if it admits the
+ * peer, so that frame confirms the connection to the dialling end.
  *
  *     by key                         by secret
- *     dialled end     dialling end   dialled end     dialling end
+ *     accepting end   dialling end   accepting end   dialling end
  *             <- hello                       <- hello
  *        hello ->                       hello ->
  *                                            <- proof
@@ -23,11 +23,11 @@ export interface GreetingOptions {
   readonly hello: Hello
   /** Sends a frame. */
   readonly send: (kind: number, body: Uint8Array) => void
-  /** Asked last: answers why not, if not. */
+  /** The final check, called after authentication. Returns a refusal code, or undefined to admit the peer. */
   readonly admit: (peer: Hello) => TransportRefusal | undefined
 }
 
-/** Who is there, and has proved it; and why it is not to be connected all the same. */
+/** An authenticated peer, with a refusal code if it was not admitted. */
 export interface Greeted {
   readonly peer: Hello
   readonly refusal?: TransportRefusal
@@ -46,7 +46,7 @@ export class Greeting {
     this.#hello = encodeHello(options.hello)
   }
 
-  /** TLS stands. Answers why not to go on, if not. */
+  /** Starts the handshake once TLS is established. Returns a refusal code, or undefined to continue. */
   begin(socket: TLSSocket): TransportRefusal | undefined {
     const { role, authentication, send } = this.#options
     if (!speaksNode(socket)) return 'TRANSPORT_TLS'
@@ -58,17 +58,14 @@ export class Greeting {
     return refusal
   }
 
-  /**
-   * Takes a frame of the other end.
-   * @returns who is there, once that is certain, or undefined while it is not. Throws `TransportError` with why not.
-   */
+  /** Handles a handshake frame. Returns the peer once it is authenticated. Throws `TransportError` on failure. */
   take(kind: number, body: Uint8Array): Greeted | undefined {
     if (kind === frameKind.hello && this.#peer === undefined) return this.#takeHello(body)
     if (kind === frameKind.proof && this.#peer !== undefined) return this.#takeProof(this.#peer, body)
     throw new TransportError('TRANSPORT_MALFORMED', 'this is not how one introduces oneself')
   }
 
-  /** Asked again of who is connected: why it may not be any more, if so. */
+  /** Rechecks a connected peer. Returns a refusal code if it is no longer allowed. */
   revoked(peer: Hello): TransportRefusal | undefined {
     const { authentication } = this.#options
     return authentication.checkKey(this.#key) ?? authentication.checkHello(this.#key as NodePublicKey, peer)
@@ -103,7 +100,7 @@ export class Greeting {
     return prove?.({ exported: this.#exported, role, hello, otherHello }) ?? new Uint8Array(0)
   }
 
-  /** The end that was dialled has the last word, and says it only if it has the other. */
+  /** Completes the handshake. The accepting end sends the final frame, but only if it admits the peer. */
   #admit(peer: Hello, kind: number, lastWord: () => Uint8Array): Greeted {
     const refusal = this.#options.admit(peer)
     if (refusal !== undefined) return { peer, refusal }

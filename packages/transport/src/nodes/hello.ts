@@ -1,13 +1,9 @@
-/** How an end of a connection introduces itself, and how it takes its leave. */
+/** Encodes and decodes the `hello` and `bye` frames of connections between nodes. */
 import { CoreError, Reader, Writer } from '@joinery/core'
 import { TransportError, type TransportRefusal } from './errors.ts'
 import { addressBytesMax, clusterNameBytesMax, nodeNameBytesMax } from './limits.ts'
 
-/**
- * The first byte of a greeting. Versions of connections between nodes, each with what it brought:
- *
- * 1. Everything on this page and in `frames.ts`.
- */
+/** The link protocol version, sent as the first byte of `hello`. Version 1 covers this file and `frames.ts`. */
 const LINK_VERSION = 1
 export const instanceBytes = 16
 
@@ -15,11 +11,11 @@ export interface Hello {
   readonly cluster: string
   readonly node: string
   readonly region: string
-  /** Where it is reached; empty where it is not. */
+  /** The sender's advertised address; empty if it accepts no connections. */
   readonly address: string
-  /** Random, new whenever the node starts: tells a node that was started again from one that has dialled twice. */
+  /** A random id generated at each start. Distinguishes a restarted node from a duplicate connection. */
   readonly instance: Uint8Array
-  /** No longer message is taken. */
+  /** The largest message that the sender accepts. */
   readonly messageBytesMax: number
 }
 
@@ -51,7 +47,7 @@ export function decodeHello(bytes: Uint8Array): Hello {
   })
 }
 
-/** Why an end goes. Told by name only to who has proved to be a member. */
+/** The reason for closing a connection. The sender's name is revealed only to authenticated peers. */
 export interface Bye {
   readonly code: TransportRefusal | ''
   readonly node: string
@@ -66,7 +62,7 @@ export function encodeBye({ code, node }: Bye): Uint8Array {
   return writer.finish()
 }
 
-/** Throws `TRANSPORT_MALFORMED`. Codes that are not known here say as much. */
+/** Throws `TRANSPORT_MALFORMED` for invalid input. Unknown reason codes are decoded as that code, too. */
 export function decodeBye(bytes: Uint8Array): Bye {
   return decoding(bytes, (reader) => {
     const code = reader.string(CODE_BYTES_MAX)
@@ -77,7 +73,7 @@ export function decodeBye(bytes: Uint8Array): Bye {
   })
 }
 
-/** What one end may say to another of the reason. */
+/** The reason codes allowed in a `bye` frame. */
 const sayable: readonly Bye['code'][] = [
   '',
   'TRANSPORT_TOO_LARGE',

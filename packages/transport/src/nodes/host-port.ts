@@ -1,10 +1,10 @@
 export interface HostPort {
-  /** IPv6 without its brackets. */
+  /** A host name or IP address. IPv6 addresses have no brackets. */
   readonly host: string
   readonly port: number
 }
 
-/** Reads `HOST:PORT`, of IPv6 `[HOST]:PORT`; undefined where it is something else. */
+/** Parses `HOST:PORT`, or `[HOST]:PORT` for IPv6. Returns undefined for invalid input. */
 export function parseHostPort(text: string): HostPort | undefined {
   const [, host, digits] = /^(\[[0-9a-fA-F:.]+\]|[^\s:/?#@[\]]+):(\d{1,5})$/.exec(text) ?? []
   const port = Number(digits)

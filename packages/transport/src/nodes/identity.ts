@@ -1,9 +1,9 @@
-/** The key pair that a node is known by, and the list of those who may speak to it. */
+/** The key pair that identifies a node, and the allow list of nodes that may connect to it. */
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto'
 import { TransportError } from './errors.ts'
 import { nodeNameBytesMax } from './limits.ts'
 
-/** `ed25519:` and the 32 bytes of the public key in base64url: what is written into the lists of others. */
+/** A public key as written in allow lists: `ed25519:` followed by its 32 bytes in base64url. */
 export type NodePublicKey = `ed25519:${string}`
 
 export interface NodeIdentity {
@@ -12,7 +12,7 @@ export interface NodeIdentity {
   readonly privateKey: KeyObject
 }
 
-/** Names of nodes by their keys: who may connect, and as whom. */
+/** Maps the public keys that may connect to their node names. */
 export type AllowList = ReadonlyMap<NodePublicKey, string>
 
 export function generateIdentity(): NodeIdentity {
@@ -25,12 +25,12 @@ export function readIdentity(pem: string): NodeIdentity {
     return identityOf(createPrivateKey(pem))
   } catch (cause) {
     if (cause instanceof TransportError) throw cause
-    // Not with its cause: that may quote what it was given.
+    // Omit `cause`, whose message may quote the key.
     throw new TransportError('TRANSPORT_IDENTITY', 'this is no private key in PEM')
   }
 }
 
-/** The private key in PEM (PKCS 8), to be kept where nobody else can read it. */
+/** Returns the private key as PEM (PKCS 8). It must be kept secret. */
 export function identityPem({ privateKey }: NodeIdentity): string {
   return privateKey.export({ type: 'pkcs8', format: 'pem' }) as string
 }
@@ -41,7 +41,7 @@ function identityOf(privateKey: KeyObject): NodeIdentity {
   return { privateKey, publicKey }
 }
 
-/** Undefined for a key of another kind. */
+/** Formats a public key. Returns undefined if it is not an Ed25519 key. */
 export function publicKeyText(key: KeyObject): NodePublicKey | undefined {
   if (key.asymmetricKeyType !== 'ed25519') return undefined
   return `ed25519:${key.export({ format: 'jwk' }).x ?? ''}`
@@ -50,7 +50,7 @@ export function publicKeyText(key: KeyObject): NodePublicKey | undefined {
 const KEY_BYTES = 32
 const keyShape = /^ed25519:[A-Za-z0-9_-]{43}$/
 
-/** Checks what somebody typed or pasted. Throws `TRANSPORT_IDENTITY`. */
+/** Validates a public key entered by a user. Throws `TRANSPORT_IDENTITY`. */
 export function parsePublicKey(text: string): NodePublicKey {
   const isKey = keyShape.test(text) && Buffer.from(text.slice(8), 'base64url').length === KEY_BYTES
   if (!isKey) throw new TransportError('TRANSPORT_IDENTITY', `${JSON.stringify(text)} is not the public key of a node`)
@@ -58,8 +58,8 @@ export function parsePublicKey(text: string): NodePublicKey {
 }
 
 /**
- * Reads a list of nodes: a line each, `NAME ed25519:…`. Empty lines and what follows `#` say nothing. Throws
- * `TRANSPORT_IDENTITY`, with the number of the line: a list that is read in part would let in others than its writer meant.
+ * Parses an allow list with one `NAME ed25519:…` per line, ignoring blank lines and `#` comments. Any invalid line
+ * throws `TRANSPORT_IDENTITY` with its number, because a partly parsed list would not match its author's intent.
  */
 export function parseAllowList(text: string): AllowList {
   const names = new Map<NodePublicKey, string>()

@@ -1,9 +1,9 @@
-/** What comes in over a connection, no faster than it may: what is too much stays with who sends it. */
+/** Rate-limits a connection's incoming data by pausing the stream, which applies backpressure to the sender. */
 import type { Duplex } from 'node:stream'
 import { type Scheduler, TokenBucket } from '@joinery/sync'
 import type { NodeTransportLimits } from './limits.ts'
 
-/** Who sends too much is told of so often. */
+/** Minimum interval between reports of a flooding peer. */
 const TOLD_MS = 10_000
 
 export class Intake {
@@ -23,7 +23,7 @@ export class Intake {
     this.#bytes = new TokenBucket(bytes, bytes, nowMs)
   }
 
-  /** Counts what came, and reads nothing more for a while where it was too much. Answers true where that is to be told. */
+  /** Counts received data, and pauses reading if it exceeds the limit. Returns true if that should be reported. */
   count(messages: number, bytes: number): boolean {
     this.#messages.spend(messages)
     this.#bytes.spend(bytes)
@@ -43,7 +43,7 @@ export class Intake {
   stop(): void {
     this.#cancel?.()
     this.#cancel = undefined
-    // What still comes is thrown away, so that the end of the stream is seen.
+    // Drain any remaining data, so that the end of the stream is detected.
     this.#stream.resume()
   }
 }

@@ -1,48 +1,48 @@
-/** Limits of transports between nodes: name with its unit last, default, reason. */
+/** Default limits of transports between nodes. */
 export const nodeTransportLimits = {
-  /** One message. What is longer is refused before anything is kept of it. */
+  /** Maximum message size. Larger messages are refused before they are buffered. */
   messageBytesMax: 262_144,
-  /** The largest frame before the other end is authenticated, so that unknown peers take no memory. */
+  /** Maximum frame size before the peer is authenticated, which limits the memory that unknown peers can use. */
   strangerFrameBytesMax: 1_024,
-  /** The time for TLS and the handshake together. */
+  /** Timeout for the TLS and node handshakes together. */
   handshakeMsMax: 10_000,
-  /** Pending handshakes. Beyond it the oldest connection is closed. */
+  /** Maximum pending handshakes. Above this, the oldest connection is closed. */
   handshakesMax: 64,
   /** Pending handshakes from one address, so that one machine cannot block all others. */
   handshakesPerAddressMax: 16,
-  /** Open connections. Beyond it who connects is refused, and nobody else is dialled. */
+  /** Maximum open connections. At the limit, incoming connections are refused and no new ones are dialled. */
   connectionsMax: 1_024,
-  /** Addresses of nodes that are remembered. Beyond it the oldest is forgotten. */
+  /** Maximum number of remembered node addresses. Above this, the oldest is dropped. */
   addressesMax: 16_384,
-  /** Bytes that wait to be sent to one node. What is more is dropped: the exchange of nodes repairs it. */
+  /** Maximum bytes buffered for one node. Further messages are dropped, and replication recovers from the loss. */
   waitingBytesMax: 4_194_304,
-  /** The same while the node is being dialled. */
+  /** Maximum bytes buffered for a node that is still being dialled. */
   dialledBytesMax: 1_048_576,
-  /** A connection on which nothing was sent for so long carries a sign of life. */
+  /** A ping is sent after this long without outgoing data. */
   pingMs: 5_000,
-  /** A connection on which nothing came for so long is cut: the way is gone, or half of it. Three signs of life were lost. */
+  /** A connection is dropped after this long without incoming data, which means three missed pings. */
   silentMsMax: 16_000,
-  /** An end that takes nothing of what waits for it for so long is cut. */
+  /** A connection is dropped if the peer reads none of the buffered data for this long. */
   stalledMsMax: 16_000,
-  /** A connection without a message for so long is closed. The next message opens another one. */
+  /** A connection is closed after this long without a message. The next message opens a new one. */
   idleMsMax: 300_000,
-  /** A dial that failed is tried again after up to this time, then after up to twice as long. */
+  /** Initial backoff after a failed dial, before jitter. Doubles with each failure. */
   redialMsMin: 200,
-  /** The longest time between two dials of an address, so that a node that is back is found soon. */
+  /** Maximum backoff between dials, so that a returning node is found quickly. */
   redialMsMax: 10_000,
-  /** Messages a second from one node, on the average. Beyond it they are read more slowly, and its own connection holds it back. */
+  /** Sustained message rate from one node. Above it, reading is throttled, which applies backpressure. */
   receivedMessagesPerSecondMax: 5_000,
-  /** Bytes a second from one node, on the average; the same holds. */
+  /** Sustained byte rate from one node. Above it, reading is throttled. */
   receivedBytesPerSecondMax: 33_554_432,
 } as const
 
 export type NodeTransportLimits = { readonly [Name in keyof typeof nodeTransportLimits]: number }
 
-/** Name of a node or region, in bytes. */
+/** Maximum length of a node or region name. */
 export const nodeNameBytesMax = 128
-/** Name of a cluster, in bytes. */
+/** Maximum length of a cluster name. */
 export const clusterNameBytesMax = 128
-/** An address of a node, in bytes. It travels in the news of members. */
+/** Maximum length of a node address, which is included in membership updates. */
 export const addressBytesMax = 128
-/** A shared secret, in bytes. Shorter ones can be guessed by who is let connect. */
+/** Minimum length of a cluster secret. Anyone able to connect could try to guess a shorter one. */
 export const secretBytesMin = 32

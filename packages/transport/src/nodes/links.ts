@@ -1,4 +1,4 @@
-/** The connections that stand, one to a node. */
+/** The established connections, at most one per node. */
 import type { NodeId } from '@joinery/sync/replication'
 import type { NodeConnection } from './connection.ts'
 import type { TransportRefusal } from './errors.ts'
@@ -30,9 +30,9 @@ export class Links {
   }
 
   /**
-   * Why a connection is not to be the one to this node, if not. Of two that both ends have dialled at once, both ends keep the one
-   * that the smaller name has dialled. Who dials a second time has lost the first connection, whatever it looks like from here; and
-   * who was started again has lost all.
+   * Returns a refusal code if `connection` must not become the active one for its peer. If both ends dialled at once,
+   * both keep the connection dialled by the node with the smaller name. A node that dials again or has restarted has
+   * lost its old connection, so the new one is accepted.
    */
   refusalOf(connection: NodeConnection, peer: Hello): TransportRefusal | undefined {
     if (peer.node === this.#node) {
@@ -45,14 +45,14 @@ export class Links {
     return this.#isPreferred(other, peer) ? 'TRANSPORT_DUPLICATE' : undefined
   }
 
-  /** Answers the connection whose place it takes. */
+  /** Sets the active connection for a node, and returns the one it replaces. */
   put(connection: NodeConnection, { node }: Hello): NodeConnection | undefined {
     const replaced = this.#byNode.get(node)
     this.#byNode.set(node, connection)
     return replaced
   }
 
-  /** Answers whether it was the one to its node. */
+  /** Removes a connection. Returns whether it was the active one for its node. */
   remove(connection: NodeConnection): boolean {
     const node = connection.peer?.node
     return node !== undefined && this.#byNode.get(node) === connection && this.#byNode.delete(node)

@@ -1,11 +1,11 @@
-/** What leaves over a connection: frames of one turn go together, and what is not taken shows. */
+/** Writes frames to a connection, batching those of one tick and detecting a stalled peer. */
 import type { Duplex } from 'node:stream'
 
 export class Outflow {
   readonly #stream: Duplex
   readonly #nowMs: () => number
   #corked = false
-  /** When something was last taken, or began to wait. */
+  /** When a write last completed, or the buffer last became non-empty. */
   #movedAtMs: number
   #writtenAtMs: number
 
@@ -24,7 +24,7 @@ export class Outflow {
     return this.#writtenAtMs
   }
 
-  /** How long nothing was taken of what waits. */
+  /** Returns how long buffered data has made no progress; 0 if the buffer is empty. */
   stalledMs(nowMs: number): number {
     return this.waitingBytes === 0 ? 0 : nowMs - this.#movedAtMs
   }

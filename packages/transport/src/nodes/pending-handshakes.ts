@@ -15,7 +15,7 @@ export class PendingHandshakes {
     return [...this.#connections]
   }
 
-  /** Whether another connection from this address may wait. */
+  /** Returns whether this address may start another handshake. */
   hasRoom(remote: string): boolean {
     let same = 0
     for (const connection of this.#connections) if (connection.remote === remote) same += 1

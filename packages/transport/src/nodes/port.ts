@@ -1,75 +1,75 @@
 /**
- * The port of transports between nodes. A transport names the peer truthfully, hands over messages whole and of bounded size, and
- * drops what it cannot send instead of queueing it without bound. It may lose messages, and those of two connections may overtake
- * each other; connections are its own affair, and it opens them again.
+ * The interface of transports between nodes. A transport authenticates peers, delivers complete messages of bounded
+ * size, and drops messages rather than queueing them without bound. It may lose messages, or reorder them across
+ * connections. It manages its own connections, including reconnects.
  */
 import type { NodeId } from '@joinery/sync/replication'
 import type { TransportRefusal } from './errors.ts'
 
-/** Who is at the other end, as far as it has proved. */
+/** An authenticated peer. */
 export interface TransportPeer {
   readonly node: NodeId
-  /** As it says itself. */
+  /** The region that the peer reports. Not verified. */
   readonly region: string
-  /** Where it says that it is reached; empty where it is not. */
+  /** The peer's advertised address; empty if it accepts no connections. */
   readonly address: string
 }
 
-/** What a transport tells its host. None of these may throw. */
+/** Callbacks from a transport to its host. They must not throw. */
 export interface NodeTransportEvents {
-  /** A message of at most `messageBytesMax` bytes, which nobody writes to any more. */
+  /** Called with a message of at most `messageBytesMax` bytes. The transport does not reuse the buffer. */
   message(from: NodeId, bytes: Uint8Array): void
-  /** This node can be spoken to. Told once until `disconnected`. */
+  /** Called when a node becomes reachable. Not repeated for that node until after `disconnected`. */
   connected(peer: TransportPeer): void
   disconnected(node: NodeId): void
-  /** A connection was not opened, or ended, because of something that one should know of. */
+  /** Called when a connection fails, is refused or has a problem that an operator should know about. */
   refused(code: TransportRefusal, who: RefusedEnd): void
 }
 
-/** As much as is known of it. */
+/** The known details of a refused or failed connection. */
 export interface RefusedEnd {
-  /** Proved, or the one that was dialled. */
+  /** The authenticated or dialled node. */
   readonly node?: NodeId
-  /** The address that was dialled, or that somebody came from. */
+  /** The dialled address, or the source address of an accepted connection. */
   readonly remote?: string
-  /** In words, for the log. */
+  /** A human-readable description for the log. */
   readonly detail?: string
 }
 
-/** Figures since the transport was opened. */
+/** Counters since the transport was opened. */
 export interface NodeTransportFigures {
   readonly sentMessages: number
   readonly sentBytes: number
   readonly receivedMessages: number
   readonly receivedBytes: number
-  /** Messages that were not sent, because there was no way or no room. */
+  /** Messages dropped because the node was unreachable or the buffer was full. */
   readonly droppedMessages: number
-  /** Bytes that wait to be sent now. */
+  /** Bytes currently waiting to be sent. */
   readonly waitingBytes: number
 }
 
 export interface NodeTransport {
-  /** Beginnings of the addresses that it can dial, such as `tcp:`. */
+  /** The address schemes that this transport can dial, such as `tcp:`. */
   readonly schemes: readonly string[]
-  /** Begins. Resolves to the address where others reach this node, empty where they cannot. Throws `TransportError`. */
+  /** Starts the transport. Resolves to the address to advertise, or `''` if none. Throws `TransportError`. */
   open(events: NodeTransportEvents): Promise<string>
   /**
-   * Keeps a connection to who is at this address, whoever that is, until `close` or until what it answers is called: then nobody is
-   * dialled there any more, and a connection that stands stays as long as it is used. Throws `TRANSPORT_ADDRESS`.
+   * Stays connected to whichever node is at this address, until `close` or the returned function is called. That
+   * function stops redialling; an open connection remains while it is in use. Throws `TRANSPORT_ADDRESS`.
    */
   join(address: string): () => void
-  /** A node is at this address: it is dialled when there is something to send. An address that is none is passed over. */
+  /** Records a node's address, to be dialled when there is a message for it. Invalid addresses are ignored. */
   locate(node: NodeId, address: string): void
   /**
-   * Sends a message, soon. Answers false where it was dropped: no way is known, or too much waits. True is no promise.
-   * Throws `TRANSPORT_TOO_LARGE`.
+   * Queues a message. Returns false if it was dropped because the node is unreachable or the buffer is full. True does
+   * not guarantee delivery. Throws `TRANSPORT_TOO_LARGE`.
    */
   send(to: NodeId, bytes: Uint8Array): boolean
-  /** Whether a connection to this node stands. */
+  /** Returns whether there is an open connection to `node`. */
   reaches(node: NodeId): boolean
-  /** Those that can be spoken to now. */
+  /** Returns the currently connected peers. */
   peers(): readonly TransportPeer[]
   figures(): NodeTransportFigures
-  /** Sends what waits, as far as the others take it at once, and closes everything. Idempotent. */
+  /** Flushes buffered messages on a best-effort basis, and closes all connections. Idempotent. */
   close(): Promise<void>
 }

@@ -1,4 +1,4 @@
-/** TLS 1.3 over any stream of bytes: a socket, or a WebSocket that proxies pass on. */
+/** TLS 1.3 over any byte stream, such as a TCP socket or a proxied WebSocket. */
 import { constants } from 'node:crypto'
 import type { Duplex } from 'node:stream'
 import { connect, createSecureContext, type SecureContext, TLSSocket } from 'node:tls'
@@ -20,16 +20,16 @@ export function secureContext({ privateKey, certificate }: Authentication): Secu
   })
 }
 
-/** What was found out of the other end once TLS stands. */
+/** Information about the peer from the completed TLS handshake. */
 export interface SecureEnd {
   readonly key: NodePublicKey | undefined
-  /** Bytes that only the two ends of this connection have. */
+  /** Exported keying material, known only to the two ends of this connection. */
   readonly exported: Uint8Array
 }
 
 /**
- * Certificates are nobody's but the node's own, so no authority is asked: whose key it is, is looked up by the caller. That the other
- * end has the private key is proved by TLS all the same.
+ * Wraps a stream in TLS. Certificates are self-signed, so no CA is consulted, and the caller must check the peer's key.
+ * TLS still proves that the peer has the matching private key.
  */
 export function secureStream(stream: Duplex, role: Role, context: SecureContext): TLSSocket {
   const common = { secureContext: context, rejectUnauthorized: false, ALPNProtocols: [PROTOCOL] }
@@ -37,16 +37,16 @@ export function secureStream(stream: Duplex, role: Role, context: SecureContext)
   return connect({ ...common, socket: stream, checkServerIdentity: () => undefined })
 }
 
-/** Reads what TLS knows of the other end. To be called once: the platform hands out the certificate of a server only once. */
+/** Reads the peer's key and the keying material. Call it once: Node.js returns a server certificate only once. */
 export function secureEnd(socket: TLSSocket): SecureEnd {
   const certificate = socket.getPeerX509Certificate()
-  // A session that goes on shows no certificate; none is ever offered here.
+  // A resumed TLS session presents no certificate. This transport never offers resumption.
   const key = certificate === undefined || socket.isSessionReused() ? undefined : publicKeyText(certificate.publicKey)
   const exported = socket.exportKeyingMaterial(EXPORT_BYTES, EXPORT_LABEL, Buffer.alloc(0))
   return { key, exported }
 }
 
-/** True where the other end speaks this protocol, and not another one over TLS. */
+/** Returns whether ALPN negotiated the node protocol. */
 export function speaksNode(socket: TLSSocket): boolean {
   return socket.alpnProtocol === PROTOCOL
 }

@@ -1,4 +1,4 @@
-/** A transport of authenticated connections over any wire: at most one to each node, opened when there is something to say. */
+/** A transport of authenticated connections over any `Wire`: at most one per node, opened on demand. */
 import type { Duplex } from 'node:stream'
 import type { SecureContext } from 'node:tls'
 import type { Scheduler } from '@joinery/sync'
@@ -16,19 +16,19 @@ import { secureContext } from './secure-stream.ts'
 import { Unsent } from './unsent.ts'
 import type { Wire } from './wire.ts'
 
-/** What every transport over a wire is made of. */
+/** Options shared by the TCP and WebSocket node transports. */
 export interface SecureTransportOptions {
-  /** Name of this node. By key: the one that the lists of others have for its key. 1 to 128 bytes. */
+  /** This node's name, 1 to 128 bytes. With key authentication, it must match the allow lists of its peers. */
   readonly node: NodeId
   readonly region: string
-  /** Nodes of other clusters are refused. 1 to 128 bytes. */
+  /** The cluster name, 1 to 128 bytes. Nodes of other clusters are refused. */
   readonly cluster: string
   readonly authentication: Authentication
-  /** Milliseconds of a clock that is never set back. */
+  /** Must use a monotonic clock. */
   readonly scheduler: Scheduler
-  /** So many random bytes. */
+  /** Returns `count` random bytes. */
   readonly randomBytes: (count: number) => Uint8Array
-  /** Where others reach this node, if not where it listens: behind a proxy, or listening on all interfaces. */
+  /** The address to advertise instead of the listen address, when behind a proxy or listening on all interfaces. */
   readonly advertise?: string
   readonly limits?: Partial<NodeTransportLimits>
 }
@@ -53,7 +53,7 @@ class SecureTransport implements NodeTransport, ConnectionContext {
   readonly #handshakes: PendingHandshakes
   readonly #dials: Dials
   readonly #unsent: Unsent
-  /** Where nodes are, the one that was told longest ago first. */
+  /** Node addresses, least recently updated first. */
   readonly #addresses = new Map<NodeId, string>()
   readonly #counted = { sentMessages: 0, sentBytes: 0, receivedMessages: 0, receivedBytes: 0, droppedMessages: 0 }
   #events: NodeTransportEvents | undefined
@@ -272,7 +272,7 @@ function isAddress(wire: Wire, address: string): boolean {
     wire.check(address)
     return true
   } catch {
-    // A failed check is the result.
+    // `check` throws for an invalid address.
     return false
   }
 }
@@ -286,7 +286,7 @@ function checkNames({ node, region, cluster }: SecureTransportOptions): void {
   if (!fits(cluster, clusterNameBytesMax)) throw wrong('cluster', clusterNameBytesMax)
 }
 
-/** Near enough to even for spreading dials. */
+/** Returns a random integer below `bound`. Its slight bias does not matter for jitter. */
 function randomBelow(bound: number, randomBytes: (count: number) => Uint8Array): number {
   const word = Buffer.from(randomBytes(4)).readUInt32BE()
   return Math.floor((word / 2 ** 32) * bound)

@@ -8,10 +8,10 @@ import type { Wire } from './wire.ts'
 
 const SCHEME = 'tcp://'
 
-/** What was connected and not accepted yet, in the operating system. */
+/** Length of the operating system's queue of connections waiting to be accepted. */
 const BACKLOG = 128
 
-/** @param listen `tcp://HOST:PORT`; without it nobody can connect, but this node to others. */
+/** @param listen `tcp://HOST:PORT`. Without it, the node only makes outgoing connections. */
 export function tcpWire(listen: string | undefined): Wire {
   const place = listen === undefined ? undefined : parse(listen)
   let server: Server | undefined
@@ -32,7 +32,7 @@ export function tcpWire(listen: string | undefined): Wire {
   }
 }
 
-/** Resolves when it listens. Throws `TRANSPORT_UNAVAILABLE`. */
+/** Starts a server and resolves once it is listening. Rejects with `TRANSPORT_UNAVAILABLE`. */
 export function listening(
   server: Server,
   { host, port }: { host: string; port: number },
@@ -52,7 +52,7 @@ export function listening(
   })
 }
 
-/** An address that can be dialled; empty for one that stands for all interfaces. */
+/** Formats an address for dialling. Returns an empty string for a wildcard host. */
 function tcpAddress(host: string, port: number): string {
   if (host === '0.0.0.0' || host === '::') return ''
   return `tcp://${isIPv6(host) ? `[${host}]` : host}:${port}`

@@ -16,7 +16,7 @@ export class Unsent {
     this.#limits = limits
   }
 
-  /** Answers false where there is no room. */
+  /** Queues a message. Returns false if the node's queue is full. */
   add(node: NodeId, address: string, bytes: Uint8Array): boolean {
     const waiting = this.#byNode.get(node) ?? { address, messages: [], bytes: 0 }
     if (waiting.bytes + bytes.length > this.#limits.dialledBytesMax) return false
@@ -26,14 +26,14 @@ export class Unsent {
     return true
   }
 
-  /** What waits for a node, which waits no more. */
+  /** Removes and returns the messages queued for a node. */
   take(node: NodeId): readonly Uint8Array[] {
     const waiting = this.#byNode.get(node)
     this.#byNode.delete(node)
     return waiting?.messages ?? []
   }
 
-  /** Nobody, or somebody else, was at this address. Answers how many messages were dropped. */
+  /** Drops the messages queued for an address where their node was not reached. Returns their number. */
   drop(address: string): number {
     let dropped = 0
     for (const [node, waiting] of this.#byNode) {

@@ -1,7 +1,6 @@
 /**
- * Connections over WebSocket, for where only HTTP gets through: `ws://HOST:PORT/PATH`, and `wss:` where a proxy in front has a
- * certificate. The bytes of a connection, TLS between the nodes and all, are the payloads of binary messages: proxies pass them on and
- * can neither read nor change them.
+ * Node connections over WebSocket, for networks that allow only HTTP: `ws://HOST:PORT/PATH`, or `wss:` behind a
+ * TLS-terminating proxy. The nodes' own TLS stream is carried in binary messages, so proxies cannot read or alter it.
  */
 import { createServer, type IncomingMessage, type Server } from 'node:http'
 import { type AddressInfo, isIPv6 } from 'node:net'
@@ -13,9 +12,9 @@ import { addressBytesMax } from './limits.ts'
 import { listening } from './tcp-wire.ts'
 import type { Wire } from './wire.ts'
 
-/** One piece of the stream of bytes. */
+/** Maximum bytes of the stream per WebSocket message. */
 const PIECE_BYTES_MAX = 65_536
-/** A request to upgrade is not waited for longer, and carries nothing. */
+/** Timeout for the upgrade request, which has no body. */
 const REQUEST_MS_MAX = 5_000
 const HEADER_BYTES_MAX = 8_192
 
@@ -26,7 +25,7 @@ const common = {
   maxBufferedChunks: frameChunksMax,
 } as const
 
-/** @param listen `ws://HOST:PORT/PATH`; without it nobody can connect, but this node to others. */
+/** @param listen `ws://HOST:PORT/PATH`. Without it, the node only makes outgoing connections. */
 export function websocketWire(listen: string | undefined): Wire {
   const place = listen === undefined ? undefined : parse(listen)
   if (place?.protocol === 'wss:')
@@ -57,7 +56,7 @@ export function websocketWire(listen: string | undefined): Wire {
   }
 }
 
-/** TLS may hand over a great deal at once: it goes in pieces that the other end takes. */
+/** Wraps a WebSocket as a stream, splitting large TLS writes to fit the peer's message size limit. */
 function streamOver(socket: WebSocket): Duplex {
   const stream = createWebSocketStream(socket)
   const write = stream._write.bind(stream)
@@ -81,7 +80,7 @@ function acceptingServer(path: string, accept: (stream: Duplex, remote: string) 
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     if (request.url !== path) {
       socket.on('error', () => {
-        // The socket is only used to send the refusal.
+        // Ignore errors: the socket is only used to send the 404 response.
       })
       socket.end('HTTP/1.1 404 Not Found\r\nConnection: close\r\nContent-Length: 0\r\n\r\n', () => socket.destroy())
       return

@@ -1,18 +1,18 @@
-/** What carries the bytes of connections between nodes. */
+/** The byte-stream layer underneath connections between nodes. */
 import type { Duplex } from 'node:stream'
 
 export interface Wire {
-  /** Beginnings of its addresses. */
+  /** The supported address schemes, such as `tcp:`. */
   readonly schemes: readonly string[]
   /**
-   * Begins to listen, if it is to; resolves to its address, empty where it has none. Throws `TRANSPORT_UNAVAILABLE`.
+   * Starts listening, if configured to. Resolves to the address, or `''` if none. Throws `TRANSPORT_UNAVAILABLE`.
    * @param onError called when a connection cannot be accepted, for instance for lack of file descriptors.
    */
   listen(accept: (stream: Duplex, remote: string) => void, onError?: (error: Error) => void): Promise<string>
-  /** Throws `TRANSPORT_ADDRESS` for what is no address. */
+  /** Throws `TRANSPORT_ADDRESS` if the address is invalid. */
   check(address: string): void
-  /** Begins to connect; what is written waits until it has. `address` was checked. */
+  /** Starts connecting to an address that passed `check`. Writes are buffered until connected. */
   dial(address: string): Duplex
-  /** Accepts nothing more, and lets go of what it has open. */
+  /** Stops accepting connections and releases the wire's resources. */
   close(): Promise<void>
 }

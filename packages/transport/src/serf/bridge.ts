@@ -1,9 +1,9 @@
 /**
- * Connects nodes that run beside agents of Serf. Each node publishes its address as a tag of its agent, and connects to a few of the
- * members that have such a tag. After writes it also has its agent send a change notification, and the other nodes compare with it.
- * The changes themselves go over the nodes' own connections: an event of Serf holds a few hundred bytes, and many are lost.
+ * Connects nodes that run alongside Serf agents. Each node publishes its address as an agent tag, and connects to a few
+ * members with that tag. After writes it sends a change notification, and the other nodes compare with it. Changes
+ * themselves use the nodes' own connections, because Serf events are small and unreliable.
  *
- * Nothing that Serf says is trusted: nodes authenticate each connection, and a false notification costs one comparison.
+ * Serf is not trusted: nodes authenticate each connection, and a false notification costs one comparison.
  */
 import { backoffMs, equalJitter } from '@joinery/sync/backoff'
 import { Contacts } from '../gossip/contacts.ts'
@@ -15,15 +15,15 @@ import { parseAgentAddress, SerfConnection, type SerfEvent, type SerfMember } fr
 import { type SerfLimits, serfLimits } from './limits.ts'
 
 export interface SerfBridgeOptions extends GossipBridgeOptions {
-  /** `HOST:PORT` of the agent's RPC. */
+  /** The agent's RPC address, as `HOST:PORT`. */
   readonly agent: string
-  /** What the agent was given as `rpc_auth`. */
+  /** The agent's `rpc_auth` key. */
   readonly authKey?: string
-  /** Name of the tag and of the event: the same for all nodes of a cluster, and used by nothing else in this Serf. */
+  /** Name of the Serf tag and user event. Must be the same on all nodes, and not used for anything else. */
   readonly tag: string
-  /** Called when the agent accepts commands, at first and after each failure. */
+  /** Called each time the connection to the agent is established. */
   readonly connected: () => void
-  /** Called when the agent cannot be reached or refuses a command. It is tried again; each code is reported once until `connected`. */
+  /** Called when the agent is unreachable or refuses a command. Retries do not repeat a code until `connected`. */
   readonly failed: (error: TransportError) => void
   readonly limits?: Partial<SerfLimits>
 }
@@ -45,7 +45,7 @@ class Bridge implements GossipBridge {
   /** Code of the failure that was reported last. */
   #reported: string | undefined
   #isStopped = false
-  /** There are writes of which the other nodes were not notified. */
+  /** Whether there are writes that the other nodes have not been notified of. */
   #hasNews = false
   #cancelConnect: () => void = () => {}
 
@@ -104,7 +104,7 @@ class Bridge implements GossipBridge {
       connected()
       const sinceMs = scheduler.nowMs()
       why = await agent.ended
-      // An agent that closes each connection at once counts as unreachable.
+      // Reset the backoff only after a lasting connection, in case the agent closes each one immediately.
       if (scheduler.nowMs() - sinceMs >= this.#limits.reconnectMsMax) this.#failures = 0
     } catch (error) {
       if (!(error instanceof TransportError)) throw error
@@ -159,7 +159,7 @@ class Bridge implements GossipBridge {
     this.#agent?.members({ status: 'alive', tags: { [tag]: '.+' } }).then(choose, this.#failed)
   }
 
-  /** A connection that ends fails all its commands, so the same error arrives several times. */
+  /** Reports a failure without duplicates: a closed connection fails all its commands with the same error. */
   #failed = (error: TransportError): void => {
     if (this.#isStopped || error.code === this.#reported) return
     this.#reported = error.code

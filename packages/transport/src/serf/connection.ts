@@ -1,6 +1,6 @@
 /**
- * A connection to the RPC (version 1) of an agent of Serf. A request is a header with a sequence number and mostly a body; its answer is a
- * header with that number, and a body for some commands. Streams go on answering.
+ * A connection to a Serf agent's RPC interface (version 1). A request is a header with a sequence number, usually
+ * followed by a body. A response repeats the number and may have a body. Streams send many responses.
  */
 import { connect, type Socket } from 'node:net'
 import type { Scheduler } from '@joinery/sync'
@@ -11,15 +11,15 @@ import type { SerfLimits } from './limits.ts'
 import { type Packable, type Packed, pack, Unpacker } from './message-pack.ts'
 
 export interface SerfConnectionOptions {
-  /** `HOST:PORT` of the agent's RPC. */
+  /** The agent's RPC address, as `HOST:PORT`. */
   readonly address: string
-  /** What the agent was given as `rpc_auth`. */
+  /** The agent's `rpc_auth` key. */
   readonly authKey?: string
   readonly scheduler: Scheduler
   readonly limits: SerfLimits
 }
 
-/** An agent as another agent sees it. */
+/** A member of the Serf cluster, as reported by the agent. */
 export interface SerfMember {
   readonly name: string
   /** `alive`, `leaving`, `left` or `failed`. */
@@ -30,7 +30,7 @@ export interface SerfMember {
 export interface SerfEvent {
   /** `user`, `member-join`, `member-failed`, … */
   readonly event: string
-  /** Of a user event; empty otherwise. */
+  /** The name of a user event; empty for other events. */
   readonly name: string
   readonly payload: string
 }
@@ -63,14 +63,14 @@ export function parseAgentAddress(address: string): HostPort {
 }
 
 export class SerfConnection {
-  /** Resolves when the connection ends, to the error; to undefined after `close`. */
+  /** Resolves when the connection ends: with the error, or with undefined after `close`. */
   readonly ended: Promise<TransportError | undefined>
   readonly #options: SerfConnectionOptions
   readonly #socket: Socket
   readonly #unpacker: Unpacker
   readonly #waiting = new Map<number, Waiting>()
   readonly #streams = new Map<number, (event: SerfEvent) => void>()
-  /** Takes the body that comes next. */
+  /** The handler for the next value, if a response body is expected. */
   #body: ((body: Body) => void) | undefined
   #last = 0
   #isOpen = true
@@ -91,7 +91,7 @@ export class SerfConnection {
     this.#socket.on('close', () => this.#fail(unreachable('the agent has gone')))
   }
 
-  /** Resolves when the agent takes commands. Throws `TRANSPORT_UNREACHABLE`, `TRANSPORT_SERF_REFUSED` and what `ended` says. */
+  /** Performs the handshake. Rejects with `TRANSPORT_UNREACHABLE`, `TRANSPORT_SERF_REFUSED` or the `ended` error. */
   async open(): Promise<void> {
     const { authKey } = this.#options
     await this.command('handshake', { Version: VERSION })
@@ -105,26 +105,25 @@ export class SerfConnection {
     return members.map(memberOf)
   }
 
-  /** Sets tags of this agent, and removes some; the others stay. */
+  /** Sets and removes tags of this agent. Other tags are unchanged. */
   async setTags(tags: Readonly<Record<string, string>>, removed: readonly string[] = []): Promise<void> {
     await this.command('tags', { Tags: tags, DeleteTags: removed })
   }
 
-  /** Tells all agents, this one included. An agent keeps no event of more than 512 bytes. */
+  /** Broadcasts a user event to all agents, including this one. Agents limit events to 512 bytes. */
   async event(name: string, payload: string): Promise<void> {
     await this.command('event', { Name: name, Payload: payload, Coalesce: false })
   }
 
-  /** @param type `user:NAME`, `member-join`, …, or several of these by commas. */
+  /** Subscribes to events. `type` is `user:NAME`, `member-join`, …, or a comma-separated list of these. */
   async stream(type: string, listener: (event: SerfEvent) => void): Promise<void> {
     const sequence = this.#last + 1
     await this.command('stream', { Type: type }, false, () => this.#streams.set(sequence, listener))
   }
 
   /**
-   * Resolves to the body of the answer. Throws `TRANSPORT_SERF_REFUSED` with what the agent says.
-   *
-   * @param answered called as the answer comes, before anything that comes behind it.
+   * Sends a command and resolves to the response body. Rejects with `TRANSPORT_SERF_REFUSED` if the agent refuses.
+   * @param answered called synchronously on success, before any later response is processed.
    */
   command(name: string, body: Packable, hasBody = false, answered: () => void = () => {}): Promise<Body> {
     const { commandsMax, commandMsMax } = this.#options.limits
@@ -154,7 +153,7 @@ export class SerfConnection {
   #fail(why: TransportError | undefined): void {
     if (!this.#isOpen) return
     this.#isOpen = false
-    // What was written before is still sent.
+    // On a normal close, flush pending writes first.
     if (why === undefined) this.#socket.destroySoon()
     else this.#socket.destroy()
     for (const { reject, cancel } of this.#waiting.values()) {
@@ -220,7 +219,7 @@ function mapOf(value: Packed | undefined): Body {
   throw malformed('answers are maps')
 }
 
-/** Empty if absent: agents leave out empty strings. */
+/** Reads a string field. Returns `''` if it is absent, since agents omit empty strings. */
 function textOf(map: Body, name: string): string {
   const value = map.get(name) ?? ''
   if (typeof value !== 'string') throw malformed(`${name} is a text`)

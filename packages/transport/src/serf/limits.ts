@@ -1,30 +1,30 @@
-/** Limits of the connection to an agent of Serf. */
+/** Default limits of the connection to a Serf agent. */
 export const serfLimits = {
-  /** One answer, whole: some ten thousand members. What is longer ends the connection. */
+  /** Maximum response size, enough for tens of thousands of members. A larger one closes the connection. */
   answerBytesMax: 8_388_608,
-  /** Values in one answer. Each takes more memory than the byte it may come in. */
+  /** Maximum values per response. A value encoded in one byte uses far more memory once decoded. */
   answerValuesMax: 1_000_000,
-  /** Of what an agent says to a command that it refuses so much is told, and goes to logs. */
+  /** The agent's error messages are truncated to this length before they are reported and logged. */
   errorCharactersMax: 200,
-  /** Commands that wait for their answer. Beyond it others are refused. */
+  /** Maximum commands awaiting a response. Further commands are rejected. */
   commandsMax: 64,
-  /** An agent on this machine answers at once; one that has not answered by then does not any more. */
+  /** Command timeout. A local agent responds immediately, so one that takes this long is considered hung. */
   commandMsMax: 10_000,
-  /** A connection that failed is tried again after up to this time, then after up to twice as long. */
+  /** Initial backoff after a failed connection, before jitter. Doubles with each failure. */
   reconnectMsMin: 200,
-  /** The longest time between two tries. */
+  /** Maximum backoff between connection attempts. */
   reconnectMsMax: 10_000,
-  /** A node that stops waits so long for its agent to take back the tag. */
+  /** How long a stopping node waits for its agent to remove the tag. */
   farewellMsMax: 1_000,
-  /** Members that a node keeps a connection to because of Serf. Through these it finds all others; any more would make a mesh. */
+  /** Connections kept to nodes found by Serf. The rest are discovered through these, avoiding a full mesh. */
   contactsMax: 8,
-  /** Where there are more members than that, others are kept after this time: a tag may be wrong, or its node gone. */
+  /** With more members than `contactsMax`, contacts are rotated after this time, as a tag may be wrong or stale. */
   contactMsMax: 60_000,
-  /** The agent is asked for its members after any news of them, at most so often. */
+  /** Minimum interval between member list queries, which membership events trigger. */
   membersMsMin: 1_000,
-  /** And at least so often: an agent drops news when much of it comes. */
+  /** Maximum interval between member list queries, because an agent drops events under load. */
   membersMsMax: 30_000,
-  /** Writes are told to Serf at most so often. Each telling reaches every agent, and an agent remembers the last 512 only. */
+  /** Minimum interval between change notifications. Each reaches every agent, which keeps only the last 512. */
   doorbellMsMin: 1_000,
 } as const
 

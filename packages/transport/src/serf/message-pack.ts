@@ -1,16 +1,16 @@
 /**
- * MessagePack as agents of Serf use it: values follow each other without lengths. They do not tell strings from bytes, so both are read
- * as strings. Timestamps and other extensions are left out.
+ * The subset of MessagePack that Serf agents use: a stream of values without framing. Agents do not distinguish strings
+ * from bytes, so both decode as strings. Timestamps and other extension types are not supported.
  */
 import { TransportError } from '../nodes/errors.ts'
 
-/** Maps become a `Map`: keys such as `__proto__` are safe there. */
+/** A decoded value. Maps decode to `Map`, so keys such as `__proto__` are safe. */
 export type Packed = null | boolean | number | string | readonly Packed[] | ReadonlyMap<Packed, Packed>
 
-/** What is sent. Numbers are integers below 2^32. */
+/** A value that can be encoded. Numbers must be non-negative integers below 2^32. */
 export type Packable = boolean | number | string | readonly Packable[] | { readonly [name: string]: Packable }
 
-/** Answers of agents are maps of lists of maps. */
+/** Maximum nesting depth. Agent responses are only maps of lists of maps. */
 const DEPTH_MAX = 8
 
 export function pack(value: Packable): Buffer {
@@ -25,14 +25,14 @@ export function pack(value: Packable): Buffer {
   return Buffer.concat([sized(0xdf, members.length), ...members.flatMap(([name, each]) => [pack(name), pack(each)])])
 }
 
-/** Every length is written in four bytes: what is sent is short, and read by a program on the same machine. */
+/** Encodes a type byte and a four-byte size. Compact forms are not worth it for short, local requests. */
 function sized(kind: number, size: number): Buffer {
   const head = Buffer.alloc(5, kind)
   head.writeUInt32BE(size, 1)
   return head
 }
 
-/** The beginning of a value. */
+/** The header of an encoded value. */
 interface Head {
   readonly kind: 'constant' | 'number' | 'text' | 'list' | 'map'
   /** The value itself, or how many bytes, elements or pairs follow. */
@@ -94,16 +94,16 @@ export interface UnpackerLimits {
   readonly answerValuesMax: number
 }
 
-/** Cuts a stream into values. An incomplete value is scanned once and allocates nothing. */
+/** Splits a stream into values. An incomplete value is scanned only once, and not decoded until complete. */
 export class Unpacker {
   readonly #limits: UnpackerLimits
   /** Bytes of the value that is not complete yet. */
   #bytes: Buffer = Buffer.alloc(0)
-  /** Free bytes behind them. */
+  /** Unused capacity after `#bytes` in its buffer. */
   #spareBytes = 0
-  /** Bytes that were scanned. */
+  /** Number of bytes scanned so far. */
   #at = 0
-  /** Values in it so far, and how many of them are still to come. */
+  /** Number of values announced so far in the current response, and how many of them are not scanned yet. */
   #values = 1
   #open = 1
 

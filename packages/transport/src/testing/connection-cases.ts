@@ -1,4 +1,4 @@
-/** Who is there, and who has gone. */
+/** Conformance tests for connecting and disconnecting. */
 import { codeOf, equal, type TransportCase, test, until } from './suite-node.ts'
 
 export const connectionCases: readonly TransportCase[] = [

@@ -9,12 +9,10 @@ export interface FaultProxy {
   readonly port: number
   /** Delays all further data, in each direction. */
   delay(ms: number): void
-  /**
-   * Holds back all data in this direction, on present and new connections, until `release`: as when packets are lost and sent again.
-   */
+  /** Holds back data in one direction, on current and new connections, until `release`. Simulates packet loss. */
   hold(direction: Direction): void
   release(): void
-  /** Resets all connections. Answers how many there were. */
+  /** Resets all connections and returns their number. */
   reset(): number
   close(): Promise<void>
 }
@@ -69,13 +67,13 @@ export async function openFaultProxy(target: number): Promise<FaultProxy> {
 export type Trouble = 'reset' | 'delayed' | 'held'
 
 export interface TroubleOptions {
-  /** Below a bound. */
+  /** A source of random numbers below a bound. */
   readonly random: { below(bound: number): number }
   readonly delayMsMax: number
   readonly heldMsMax: number
 }
 
-/** Causes a fault. A delay stays; data that is held back is released again. Answers with the number of affected connections. */
+/** Injects a fault. A delay persists; held data is released. Returns the number of reset connections, or else 1. */
 export async function makeTrouble(
   proxy: FaultProxy,
   trouble: Trouble,
@@ -101,7 +99,7 @@ class Way {
   readonly direction: Direction
   readonly #to: Socket
   readonly #delayMs: () => number
-  /** Resolves when all data before has been delivered. */
+  /** Resolves when all earlier data has been delivered. */
   #last: Promise<void> = Promise.resolve()
 
   constructor(from: Socket, to: Socket, direction: Direction, delayMs: () => number) {

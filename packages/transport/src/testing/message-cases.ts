@@ -1,7 +1,7 @@
-/** What becomes of messages. */
+/** Conformance tests for message delivery. */
 import { codeOf, equal, type TransportCase, test, until } from './suite-node.ts'
 
-/** So many bytes, no two stretches of them alike. */
+/** Returns `length` bytes in a varying pattern, so that misplaced data is detected. */
 function manyBytes(length: number, seed: number): Uint8Array {
   return Uint8Array.from({ length }, (_, i) => (i * 31 + (i >> 8) + seed) % 251)
 }

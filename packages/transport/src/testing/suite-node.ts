@@ -1,4 +1,4 @@
-/** Nodes of the suite: a transport each, with all events that it reported. */
+/** Test nodes for the conformance suite. Each wraps a transport and records its events. */
 import { deepStrictEqual } from 'node:assert/strict'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { NodeTransportLimits } from '../nodes/limits.ts'
@@ -7,19 +7,19 @@ import type { NodeTransport } from '../nodes/port.ts'
 export interface SuiteTransportOptions {
   readonly node: string
   readonly region: string
-  /** The address of an earlier transport, to take its place. */
+  /** Reuses the address of an earlier transport, to simulate a restart. */
   readonly at?: string
   readonly limits?: Partial<Pick<NodeTransportLimits, 'messageBytesMax' | 'waitingBytesMax'>>
 }
 
-/** The network of one case. All of its nodes accept each other. */
+/** The network of one test case. All of its nodes accept each other. */
 export interface SuiteNetwork {
   transport(options: SuiteTransportOptions): NodeTransport
-  /** A valid address without a node. */
+  /** A valid address on which no node is listening. */
   readonly nowhere: string
 }
 
-/** One sentence of the contract. */
+/** A test case for one requirement of the transport contract. */
 export interface TransportCase {
   readonly name: string
   readonly run: (bench: Bench) => Promise<void>
@@ -82,7 +82,7 @@ export class Bench {
     this.network = network
   }
 
-  /** A node that is open. */
+  /** Creates and opens a node. */
   node(name: string, options: Partial<SuiteTransportOptions> = {}): Promise<SuiteNode> {
     const transport = this.network.transport({ node: name, region: `region of ${name}`, ...options })
     const node = new SuiteNode(name, transport)
@@ -90,7 +90,7 @@ export class Bench {
     return node.open()
   }
 
-  /** Two nodes that are connected. */
+  /** Creates two connected nodes. */
   async pair(options: Partial<SuiteTransportOptions> = {}): Promise<[SuiteNode, SuiteNode]> {
     const [a, b] = [await this.node('a', options), await this.node('b', options)]
     a.transport.join(b.address)
@@ -105,7 +105,7 @@ export class Bench {
 
 const TIMEOUT_MS = 30_000
 
-/** Waits until something holds. The time is no part of the contract. */
+/** Polls until a condition is true. The timeout is not part of the transport contract. */
 export async function until(holds: () => boolean, what: string): Promise<void> {
   const endMs = performance.now() + TIMEOUT_MS
   while (!holds()) {
@@ -118,7 +118,7 @@ export function equal<T>(found: T, expected: T, what: string): void {
   deepStrictEqual(found, expected, what)
 }
 
-/** The code that something throws. */
+/** Returns the code of the error that `attempt` throws, or undefined if it does not throw. */
 export function codeOf(attempt: () => unknown): unknown {
   try {
     attempt()

@@ -1,6 +1,6 @@
 /**
- * The trace of an edit. Everybody who has a change computes the same ids from it, so a trace crosses clients, servers and merged updates without a byte on
- * the wire, and everybody decides alike whether it is recorded.
+ * The trace of an edit. Its ids are derived from the change itself, so a trace spans clients, servers and merged
+ * updates with no extra bytes on the wire, and all participants make the same sampling decision.
  */
 import type { ChangeHeader } from '@joinery/core'
 import { sha256 } from '@joinery/core/sha256'
@@ -8,7 +8,7 @@ import { sha256 } from '@joinery/core/sha256'
 export interface EditTrace {
   /** The first 16 bytes of the SHA-256 of `["INCARNATION","ACTOR",FIRST]`, hexadecimal. */
   readonly traceId: string
-  /** The next 8 bytes: the span of the author, to which all others belong. */
+  /** The next 8 bytes of the hash: the id of the author's span, which is the root of the trace. */
   readonly editSpanId: string
 }
 
@@ -27,17 +27,17 @@ export function traceOf({
   }
 }
 
-/** The id of another span of the trace: the same if it is sent twice. */
+/** Derives a deterministic id for another span of the trace, so a span sent twice has the same id. */
 export function spanIdOf({ traceId }: EditTrace, name: string, instance: string): string {
   return hexOf(hashOf([traceId, name, instance]).subarray(0, SPAN_BYTES))
 }
 
-/** Hexadecimal digits that a number holds exactly. */
+/** Number of hexadecimal digits that a double represents exactly. */
 const EXACT_DIGITS = 13
 
 /**
- * Whether a trace is recorded at this ratio. It is decided by the end of the trace id, as OpenTelemetry does it, so whoever has a larger ratio records all
- * traces that others do.
+ * Returns whether a trace is sampled at this ratio. Uses the end of the trace id, as OpenTelemetry does, so a higher
+ * ratio samples every trace that a lower one does.
  */
 export function isRecorded({ traceId }: EditTrace, ratio: number): boolean {
   const end = Number.parseInt(traceId.slice(18, 18 + EXACT_DIGITS), 16) / 16 ** EXACT_DIGITS

@@ -1,6 +1,6 @@
 /** Interprets the response of a collector as OTLP/HTTP specifies it. */
 
-/** Why spans were not delivered. Logs show the messages of errors that have a code. */
+/** A failure to export spans. It has a code because logs show the message only for errors that have one. */
 export class ExportError extends Error {
   override readonly name = 'ExportError'
   readonly code: string
@@ -24,8 +24,8 @@ const RETRYABLE = [429, 502, 503, 504]
 const MESSAGE_UNITS_MAX = 200
 
 /**
- * Returns undefined if the collector has taken everything without complaint.
- * @param headers of the request. A collector may quote their secrets, which must not reach a log.
+ * Returns the error in a collector's response, or undefined if all spans were accepted without a warning.
+ * @param headers the request headers. Their secrets are redacted if the collector echoes them.
  */
 export function failureIn(
   status: number,
@@ -46,7 +46,7 @@ export function failureIn(
   return why === '' ? undefined : new ExportError('OTLP_WARNING', `the collector took all spans, but warns${why}`)
 }
 
-/** A request has no response. Only the code of the error is kept, because its message may quote a header. */
+/** Wraps a network error. Keeps only its code, because its message may quote a header. */
 export function unreachable(error: unknown, isLate: boolean): ExportError {
   const { code, cause } = Object(error) as { readonly code?: unknown; readonly cause?: { readonly code?: unknown } }
   const why = isLate ? 'it did not respond in time' : (cause?.code ?? code ?? 'check the endpoint and the headers')

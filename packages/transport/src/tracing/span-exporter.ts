@@ -35,32 +35,32 @@ export interface Span {
   readonly attributes: Readonly<Record<string, string | number>>
 }
 
-/** The numbers of the protocol. */
+/** The OTLP `SpanKind` values. */
 const kinds = { server: 2, client: 3, consumer: 5 } as const
 
 export interface SpanExporterOptions {
-  /** Of the collector, such as `http://localhost:4318`. */
+  /** The collector's URL, such as `http://localhost:4318`. */
   readonly endpoint: string
   /** Whether `/v1/traces` is added to the endpoint. Default true. */
   readonly appendPath?: boolean | undefined
   /** Additional headers, such as for authentication. */
   readonly headers?: Readonly<Record<string, string>> | undefined
-  /** Names the program. */
+  /** The `service.name` resource attribute. */
   readonly serviceName: string
-  /** Names this run of it, unless `resourceAttributes` has a `service.instance.id`. */
+  /** The `service.instance.id` resource attribute, unless `resourceAttributes` sets it. */
   readonly instance: string
-  /** Describe the program further, such as `deployment.environment.name`. */
+  /** Additional resource attributes, such as `deployment.environment.name`. */
   readonly resourceAttributes?: Readonly<Record<string, string>> | undefined
   /** How long a request may take. Default 10,000. */
   readonly timeoutMs?: number | undefined
-  /** How long spans wait for others before they are sent. Default 1,000. */
+  /** How long spans are batched before they are sent. Default 1,000. */
   readonly delayMs?: number | undefined
-  /** Spans in one request. Default 500. */
+  /** Maximum spans per request. Default 500. */
   readonly batchSpansMax?: number | undefined
-  /** Spans that wait. Beyond it, new ones are dropped. Default 5,000. */
+  /** Maximum queued spans. Further ones are dropped. Default 5,000. */
   readonly queueSpansMax?: number | undefined
   readonly send: SendSpans
-  /** Calls back once; returns a function that cancels it. */
+  /** Runs a task once after `ms`. Returns a function that cancels it. */
   readonly after: (ms: number, task: () => void) => () => void
   /** Spans were delayed or dropped. Called once for each kind of failure, until a request succeeds again. */
   readonly onFailure?: ((reason: unknown) => void) | undefined
@@ -68,9 +68,9 @@ export interface SpanExporterOptions {
 
 const DEFAULTS = { timeoutMs: 10_000, delayMs: 1_000, batchSpansMax: 500, queueSpansMax: 5_000 } as const
 const RETRY = { minMs: 2_000, maxMs: 60_000 } as const
-/** A mistaken `Retry-After` must not end the traces for long. */
+/** Caps `Retry-After`, so that a wrong value cannot suspend tracing for long. */
 const RETRY_AFTER_MS_MAX = 3_600_000
-/** A program that ends does not wait longer for the collector. */
+/** How long `close` waits for the collector. */
 const LAST_MS_MAX = 2_000
 
 interface Outcome {
@@ -97,7 +97,7 @@ export class SpanExporter {
     const url = new URL(options.endpoint)
     if (url.protocol !== 'http:' && url.protocol !== 'https:')
       throw new TypeError('the endpoint of traces must begin with http or https')
-    // `fetch` refuses such an address each time, and repeats the password in its message.
+    // `fetch` rejects URLs with credentials, and would include the password in its error message.
     if (url.username !== '' || url.password !== '')
       throw new TypeError('the endpoint of traces contains a user or password: pass them as a header')
     if (options.appendPath !== false) url.pathname = `${url.pathname.replace(/\/+$/, '')}/v1/traces`
@@ -117,7 +117,7 @@ export class SpanExporter {
       return
     }
     this.#spans.push(span)
-    // A run of requests that is under way takes this span along, or schedules a retry.
+    // A flush in progress will either send this span or schedule another flush.
     if (this.#sending === undefined) this.#cancel ??= this.#later(this.#setting('delayMs'))
   }
 
@@ -128,14 +128,14 @@ export class SpanExporter {
     })
   }
 
-  /** Sends a request without spans. Resolves to the reason if the collector does not take it. */
+  /** Sends an empty request to test the collector. Resolves to the error, or undefined on success. */
   async check(): Promise<Error | undefined> {
     return (await this.#send([])).failure
   }
 
-  /** Sends what waits now. Resolves when the collector has it, or does not take it. */
+  /** Sends the queued spans now. Resolves when they are delivered or the attempt has failed. */
   async flush(): Promise<void> {
-    // Somebody else who waited may have begun to send.
+    // Loop, because another waiting caller may have started a new flush.
     while (this.#sending !== undefined) await this.#sending
     this.#cancel?.()
     this.#cancel = undefined
@@ -146,7 +146,7 @@ export class SpanExporter {
     await this.#sending
   }
 
-  /** Spans that arrive meanwhile follow at once only if they fill a batch. */
+  /** Sends the queued spans in batches. Spans added meanwhile get another request only if they fill a batch. */
   async #sendWaiting(): Promise<void> {
     const batchSpansMax = Math.max(1, this.#setting('batchSpansMax'))
     let left = this.#spans.length
@@ -225,7 +225,7 @@ function shown({ startMicros, endMicros, kind, attributes, ...ids }: Span): obje
     ...ids,
     kind: kinds[kind],
     startTimeUnixNano: `${Math.round(startMicros)}000`,
-    // Clocks of several machines differ a little.
+    // Clock skew between machines could otherwise put the end before the start.
     endTimeUnixNano: `${Math.round(Math.max(startMicros, endMicros))}000`,
     attributes: attributesOf(attributes),
     status: {},

@@ -1,10 +1,10 @@
-/** A large payload that arrives in pieces. It takes only as much memory as has arrived, whatever size was announced. */
+/** Reassembles a large payload from pieces. Allocates only for received bytes, whatever size was announced. */
 import type { Hash64 } from '../hash64.ts'
 import type { IncarnationKey, NodeId, PartMessage } from '../messages/messages.ts'
 
-/** Pieces requested ahead at most, to make use of links with a long round trip. */
+/** Maximum number of pieces requested ahead, to keep high-latency links busy. */
 const AHEAD_MAX = 8
-/** A longer round trip is not assumed, however late a piece came. */
+/** Upper bound of the round-trip estimate. */
 const ROUND_TRIP_MS_MAX = 2_000
 
 export class Arrival {
@@ -12,20 +12,20 @@ export class Arrival {
   readonly key: IncarnationKey
   readonly transfer: Hash64
   readonly #total: number
-  /** All but the last are as long as the first. */
+  /** Size of every piece except the last. */
   readonly #pieceBytes: number
   readonly #pieces = new Map<number, Uint8Array>()
   /** When missing pieces were first requested, by offset. */
   readonly #askedMs = new Map<number, number>()
   /** Nothing is missing before this offset. */
   #whole = 0
-  /** Pieces requested ahead: one more with each that arrives, and only one after a loss, because the sender may be short of budget. */
+  /** Request window in pieces. Grows with each arrival; resets to 1 on loss, as the sender may be rate-limited. */
   #ahead = 1
   /** Bytes that have arrived. */
   length = 0
-  /** How long the last piece took; initially, a round trip between regions. */
+  /** Round-trip time of the last piece. Starts at a typical cross-region value. */
   roundTripMs = 250
-  /** Repeated requests in a row. */
+  /** Consecutive retries without a new piece. */
   tries = 0
   /** Changes with every piece, which invalidates older timers. */
   turn = 0
@@ -43,7 +43,7 @@ export class Arrival {
     return this.length === this.#total
   }
 
-  /** Takes a piece. Returns false if it is here already, or does not belong to the payload. */
+  /** Adds a piece. Returns false if it is a duplicate or does not belong to the payload. */
   take({ total, offset, bytes }: PartMessage, nowMs: number): boolean {
     const isPiece = total === this.#total && offset < total && offset % this.#pieceBytes === 0
     if (!isPiece || bytes.length !== Math.min(this.#pieceBytes, total - offset) || this.#pieces.has(offset))

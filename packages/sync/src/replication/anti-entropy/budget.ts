@@ -1,12 +1,12 @@
 /**
- * Limits how much repair each peer is sent. A node that returns after days lacks a lot, and sending that must not delay new changes. Messages
- * beyond the budget are dropped, not queued, because the peer requests them again.
+ * Rate-limits repair traffic per peer, so that catching up a long-absent node does not delay new changes. Messages over
+ * the budget are dropped, not queued, because the peer requests them again.
  */
 import { TokenBucket } from '../../session/token-bucket.ts'
 import type { Context } from '../context.ts'
 import type { NodeId } from '../messages/messages.ts'
 
-/** A token stands for so many bytes. */
+/** Bytes per token. */
 const TOKEN_BYTES = 1024
 
 export class RepairBudget {
@@ -17,7 +17,7 @@ export class RepairBudget {
     this.#context = context
   }
 
-  /** Whether a peer may be sent so many bytes now; they count as sent. */
+  /** Returns whether `bytes` may be sent to the peer now, and if so charges them to its budget. */
   take(to: NodeId, bytes: number): boolean {
     const { nowMs } = this.#context
     const bucket = this.#bucketOf(to)
@@ -32,7 +32,7 @@ export class RepairBudget {
     const { repairBytesPerSecondMax, repairBurstBytesMax, membersMax } = this.#context.limits
     const perSecond = repairBytesPerSecondMax / TOKEN_BYTES
     const bucket = new TokenBucket(perSecond, repairBurstBytesMax / TOKEN_BYTES, this.#context.nowMs)
-    // Peers come and go; a new bucket is a full one, so forgetting costs nothing but a burst.
+    // Bounds memory as peers come and go. New buckets start full, so clearing only allows one extra burst.
     if (this.#buckets.size >= membersMax) this.#buckets.clear()
     this.#buckets.set(node, bucket)
     return bucket

@@ -1,18 +1,18 @@
-/** Figures on comparisons with peers, for status pages, metrics and alerts. */
+/** Anti-entropy statistics for status pages, metrics and alerts. */
 import type { NodeId } from '../messages/messages.ts'
 
 export interface AntiEntropyFigures {
   /** Comparisons that this node began. */
   readonly rounds: number
-  /** Those after which the peer sent anything. */
+  /** Comparisons after which the peer sent a message. */
   readonly answered: number
-  /** Those after which the peer sent nothing for `ANSWER_MS`. */
+  /** Comparisons after which the peer sent nothing for `ANSWER_MS`. */
   readonly failed: number
   /** Differences that were found and resolved. */
   readonly syncs: number
-  /** The total time that took, each from the first difference to the first comparison without one. */
+  /** Total time spent resolving differences, each measured from detection to the next equal comparison. */
   readonly syncMs: number
-  /** The age of the present difference; 0 for none. */
+  /** How long the current difference has been unresolved; 0 if there is none. */
   readonly differsMs: number
 }
 

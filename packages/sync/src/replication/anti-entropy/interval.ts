@@ -1,8 +1,8 @@
-/** The interval between comparisons. It doubles after each that found no difference, and any difference makes it short again. */
+/** The interval between comparisons. It doubles while no difference is found, and resets on any difference. */
 import { backoffMs } from '../../backoff.ts'
 import type { Context } from '../context.ts'
 
-/** Comparisons without a difference before the interval grows: peers may still lack the last change. */
+/** Number of equal comparisons before the interval grows, since other peers may still be missing the last change. */
 const EQUALS_MIN = 3
 
 export class Interval {
@@ -20,22 +20,22 @@ export class Interval {
     return backoffMs(Math.max(0, this.#equals - EQUALS_MIN), { minMs, maxMs })
   }
 
-  /** The first comparison is spread over the shortest interval. */
+  /** Schedules the first comparison at a random time within the shortest interval. */
   start(): void {
     this.dueMs = this.#context.nowMs + this.#context.options.random(this.#ms)
   }
 
-  /** A comparison was begun. */
+  /** Schedules the next comparison. Called when one starts. */
   next(): void {
     this.dueMs = this.#context.nowMs + this.#context.jitter(this.#ms)
   }
 
-  /** It found no difference. Without an answer the interval stays as it is. */
+  /** Records a comparison that found no difference. Unanswered comparisons leave the interval unchanged. */
   equal(): void {
     this.#equals += 1
   }
 
-  /** Something is new here, or a difference was found. */
+  /** Returns to the shortest interval, after a new change or a detected difference. */
   reset(): void {
     const { antiEntropyMinMs } = this.#context.limits
     this.#equals = 0

@@ -1,12 +1,12 @@
-/** Which changes of a document a peer lacks, in causal order, and only those that are durable here. */
+/** Finds the locally durable changes of a document that a peer is missing, in causal order. */
 import { type ActorId, limits, openChange } from '@joinery/core'
 import type { DocumentReplica } from '../documents/replica.ts'
 import type { IncarnationFrontier, WantedRange } from '../messages/messages.ts'
 
-/** Changes, or `snapshot` if the log does not reach back so far. */
+/** The missing changes, or `snapshot` if the log no longer contains all of them. */
 export type Lacking = readonly Uint8Array[] | 'snapshot'
 
-/** @param frontier what the peer has, or one page of it. Actors outside the page are skipped. */
+/** Returns the changes beyond a peer's frontier, or one page of it. Actors outside the page are skipped. */
 export function lackingOf(replica: DocumentReplica, { entries, after, through }: Pagelike, young: Young): Lacking {
   const known = new Map(entries.map(({ actor, counter }) => [actor, counter]))
   if (after !== '' || through !== '') {
@@ -24,12 +24,12 @@ export function lackingOf(replica: DocumentReplica, { entries, after, through }:
   })
 }
 
-/** The first dot of each actor that is too young to be sent. */
+/** For each actor, the counter of its first change that is too recent to be sent as a repair. */
 export type Young = ReadonlyMap<ActorId, number>
 
 type Pagelike = Pick<IncarnationFrontier, 'entries' | 'after' | 'through'>
 
-/** The changes in these ranges. */
+/** Returns the durable changes in the requested ranges. */
 export function wantedOf(replica: DocumentReplica, ranges: readonly WantedRange[]): Lacking {
   const wanted = new Map(ranges.map((range) => [range.actor, range]))
   const known = new Map(replica.entries().map(({ actor, counter }) => [actor, counter]))

@@ -1,6 +1,6 @@
 /**
- * The third step of a comparison: two nodes compare their frontiers, document by document, and each sends what the other lacks. An exchange has
- * no state. Everything follows from the frontiers that just arrived and the content here, so any message may be lost.
+ * The third step of a comparison: two nodes compare frontiers per document, and each sends what the other is missing.
+ * The exchange is stateless: replies depend only on the received frontiers and local data, so any message may be lost.
  */
 import type { ActorId } from '@joinery/core'
 import type { Context } from '../context.ts'
@@ -20,10 +20,10 @@ import type { RepairBudget } from './budget.ts'
 import { lackingOf, wantedOf } from './lacking.ts'
 import type { Transfers } from './transfers.ts'
 
-/** Messages in one answer. The peer requests the rest when they are durable. */
+/** Maximum messages per reply. The peer requests the rest after it has stored these. */
 const ANSWER_PACKETS_MAX = 4
 
-/** A document that was too large to be sent may have become smaller after this time. */
+/** Delay before rechecking a document that was too large to send. */
 const TOO_LARGE_MS = 600_000
 
 const NOTHING_KNOWN: ReadonlyMap<string, FrontierEntry> = new Map()
@@ -32,9 +32,9 @@ export interface RepairParts {
   readonly documents: Documents
   readonly transfers: Transfers
   readonly budget: RepairBudget
-  /** The two nodes differ, and should compare again soon. */
+  /** Called when the two nodes differ, so that they compare again soon. */
   readonly differs: () => void
-  /** A peer has stored the same changes of an actor as this node, up to this one. */
+  /** Called when a peer's frontier shows that it has stored an actor's changes up to `entry`. */
   readonly shown: (replica: DocumentReplica, entry: FrontierEntry, by: NodeId) => void
 }
 
@@ -62,7 +62,7 @@ export class Repair {
     })
   }
 
-  /** Sends the frontiers of replicas. Each is read as soon as its replica is in memory, where there may not be room for all at once. */
+  /** Sends the frontiers of replicas. Each is read as its replica loads, as not all may fit in memory at once. */
   sendFrontiers(to: NodeId, replicas: readonly DocumentReplica[], options: Partial<FrontiersMessage> = {}): void {
     const pages: IncarnationFrontier[] = []
     let left = replicas.length
@@ -96,7 +96,7 @@ export class Repair {
     })
   }
 
-  /** Compares the frontiers of a peer with those here. */
+  /** Compares a peer's frontiers with the local ones. */
   receive(from: NodeId, message: FrontiersMessage): void {
     const { index } = this.#parts.documents
     const named = new Set<DocumentReplica>()
@@ -128,14 +128,14 @@ export class Repair {
     if (unnamed.length > 0) this.sendFrontiers(from, unnamed)
   }
 
-  /** Requests what is missing here by sending frontiers, empty ones for documents that are not here. */
+  /** Requests missing changes by sending the local frontiers, which are empty for unknown documents. */
   #ask(from: NodeId, wanted: readonly IncarnationFrontier[]): void {
     if (wanted.length === 0) return
     this.#parts.differs()
     this.#sendFrontiers(from, wanted, { answer: true })
   }
 
-  /** Sends what the peer lacks of a replica. Returns whether anything is missing here. */
+  /** Sends the changes that the peer is missing. Returns whether this node is missing any. */
   #compare(from: NodeId, replica: DocumentReplica, theirs: IncarnationFrontier, chained: boolean): boolean {
     const { policy } = this.#parts.documents
     const { tombstone } = replica
@@ -171,13 +171,13 @@ export class Repair {
       if (lacking !== 'snapshot') {
         policy.compare(from, replica, known, lacking)
         this.#answer(from, replica, lacking)
-        // The peer would refuse a snapshot of another history.
+        // Send no snapshot if the histories have forked, because the peer would refuse it.
       } else if (!isOther) this.#sendWhole(from, replica, chained)
     }
     return isMissing
   }
 
-  /** A peer requests the missing dependencies of a change. */
+  /** Handles a peer's request for the missing dependencies of a change. */
   want(from: NodeId, { life: key, ranges }: WantMessage): void {
     const replica = this.#parts.documents.index.find(key)
     if (replica === undefined || replica.isPrivate) return
@@ -185,7 +185,7 @@ export class Repair {
       const wanted = new Set(ranges.map(({ actor }) => actor))
       this.#parts.documents.policy.tellForks(from, replica, NOTHING_KNOWN, (actor) => wanted.has(actor))
       const changes = replica.tombstone === undefined ? wantedOf(replica, ranges) : []
-      // The frontiers let the peer request all that it lacks.
+      // The changes were compacted. Send the frontier so that the peer can request everything it is missing.
       if (changes === 'snapshot') this.sendFrontiers(from, [replica])
       else this.#answer(from, replica, changes)
     })
@@ -197,16 +197,16 @@ export class Repair {
   }
 
   #sendWhole(to: NodeId, replica: DocumentReplica, chained: boolean): void {
-    // It may have been deleted while this waited.
+    // The document may have been deleted while this call was deferred.
     if (replica.tombstone !== undefined) {
       this.#answer(to, replica, [])
       return
     }
     if (this.#parts.transfers.isLeaving(to, replica.key) || this.#wasTooLarge(replica)) return
-    // Its size in the store tells about how large the snapshot will be.
+    // Use the stored size as an estimate of the snapshot size.
     if (replica.logBytes > PART_BYTES_MAX && !this.#parts.transfers.hasRoom(to, replica.logBytes)) return
     if (replica.staged.some(({ via }) => via === undefined)) {
-      // The snapshot would hold own changes that are not durable. It waits for the pending write, and edits wait for the snapshot.
+      // A snapshot now would include unstored local changes. Wait for the write, and hold back edits until then.
       replica.isHeld = true
       this.#parts.documents.residents.whenLoaded(replica, () => this.#sendWhole(to, replica, chained))
     } else {
@@ -220,7 +220,7 @@ export class Repair {
     }
   }
 
-  /** Finding out again for every peer that lacks it would cost too much. */
+  /** Returns whether the document was recently too large to send. Cached because measuring it is expensive. */
   #wasTooLarge(replica: DocumentReplica): boolean {
     const atMs = this.#tooLarge.get(replica)
     return atMs !== undefined && atMs + TOO_LARGE_MS > this.#context.nowMs
@@ -248,7 +248,7 @@ export class Repair {
   }
 }
 
-/** About the most bytes that a frontier takes. Most of them are names. */
+/** Estimates an upper bound on a frontier's encoded size, which is dominated by names. */
 function frontierBytes({ document, incarnation, entries, after, through }: IncarnationFrontier): number {
   const names = document.length + incarnation.length + after.length + through.length
   return entries.reduce((sum, entry) => sum + entryBytes(entry), 3 * names + 20)

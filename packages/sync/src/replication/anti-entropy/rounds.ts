@@ -1,6 +1,7 @@
 /**
- * The first two steps of a comparison: two nodes find out in which documents they differ. One hash is enough if they do not. Otherwise they exchange the
- * frontiers of all documents if both have few, a sketch that grows until it can be decoded, or ranges if a sketch would take too much.
+ * The first two steps of a comparison, which find the documents in which two nodes differ. Equal nodes exchange only
+ * one hash. Otherwise they exchange all frontiers (if both have few documents), a sketch that grows until it can be
+ * decoded, or range hashes (if the sketch would be too large).
  */
 import type { Context } from '../context.ts'
 import { compareRanges, wholeRange } from '../digest/ranges.ts'
@@ -14,21 +15,21 @@ import { ComparisonFigures } from './figures.ts'
 import { Interval } from './interval.ts'
 import type { Repair } from './repair.ts'
 
-/** Cells in the first request. */
+/** Number of sketch cells in the first request. */
 const CELLS_FIRST = 16
 
-/** Differences that are ignored in a row. */
+/** Maximum number of consecutive differences ignored while changes are in flight. */
 const PASSED_OVER_MAX = 3
 
-/** When all members reach a node at the same moment, about so many compare with it at once: each would send it the same. */
+/** Roughly how many members compare with one node at once. More would only send it duplicate data. */
 const AT_ONCE = 8
 
 const NONE: ReadonlySet<DocumentReplica> = new Set()
 
-/** Attempts to get the documents of a peer without any change here. */
+/** How often to ask a peer again for its documents while the local digest stays unchanged. */
 const PURSUITS = 3
 
-/** A peer has something that is missing here. */
+/** A pending retry of a request for a peer's documents. */
 interface Pursuit {
   readonly from: NodeId
   readonly root: Hash64
@@ -39,7 +40,7 @@ interface Pursuit {
 /** A sketch that is being decoded. */
 interface Reading {
   readonly root: Hash64
-  /** The digest here when it was begun: the cells were compared with that one. */
+  /** The local digest when decoding began. The decoded cells are valid only for this digest. */
   readonly own: Hash64
   readonly decoder: SketchDecoder
 }
@@ -56,7 +57,7 @@ export class Rounds {
   #pursuit: Pursuit | undefined
   readonly #readings = new Map<NodeId, Reading>()
   #sorted: { readonly root: Hash64; readonly items: readonly Hash64[] } | undefined
-  /** When to compare with the peers that sent a change notification, the next one first. */
+  /** When to compare with each peer that sent a change notification, earliest first. */
   readonly #notifications = new Map<NodeId, number>()
   readonly figures: ComparisonFigures = new ComparisonFigures()
 
@@ -68,13 +69,13 @@ export class Rounds {
     this.interval = new Interval(context)
   }
 
-  /** Something was just written or pushed here, and peers may lack it. */
+  /** Records that a change was just written or received, which peers may not have yet. */
   news(): void {
     this.#newsMs = this.#context.nowMs
     this.interval.reset()
   }
 
-  /** While changes keep coming, two nodes mostly differ in those that are on their way. Most of these differences are ignored. */
+  /** Returns whether to ignore a difference because it is probably caused by changes still in flight. */
   #isOnItsWay(): boolean {
     const isRecent = this.#newsMs + this.#context.limits.repairAgeMs > this.#context.nowMs
     this.#passedOver = isRecent && this.#passedOver < PASSED_OVER_MAX ? this.#passedOver + 1 : 0
@@ -91,8 +92,8 @@ export class Rounds {
   }
 
   /**
-   * A connection to a peer stands, perhaps after a partition, in which both missed changes. So they compare at once, but not more often than in
-   * the shortest interval, in case the connection flaps.
+   * Compares with a newly connected peer immediately, since both sides may have missed changes during a partition. Does
+   * so at most once per shortest interval, in case the connection flaps.
    */
   reached(peer: NodeId): void {
     this.interval.reset()
@@ -103,8 +104,8 @@ export class Rounds {
   }
 
   /**
-   * A change notification: another gossip says that a peer has something new. Most of it is being pushed, so the comparison waits a little, and
-   * further notifications meanwhile add nothing. All members get the notification, but only a few compare.
+   * Handles a notification from external gossip that a peer has new data. The comparison is delayed because most of the
+   * data is being pushed, and repeated notifications are coalesced. All members are notified, but only a few compare.
    */
   notified(peer: NodeId): void {
     const { nowMs, limits } = this.#context
@@ -158,7 +159,7 @@ export class Rounds {
     } else this.#ask(from, message.root, this.#readSoFar(from, message))
   }
 
-  /** Cells of this sketch that are here already: decoding may take several rounds, and a message may have been lost. */
+  /** Returns how many cells of this sketch were already received, so that decoding resumes after a lost message. */
   #readSoFar(from: NodeId, { root }: DigestMessage): number {
     const known = this.#readings.get(from)
     const isSame = known !== undefined && sameHash(known.root, root) && sameHash(known.own, this.#index.root)
@@ -188,7 +189,7 @@ export class Rounds {
     return Math.min(this.interval.dueMs, this.#pursuit?.dueMs ?? Number.POSITIVE_INFINITY, notifiedMs)
   }
 
-  /** @param read cells that are here already. */
+  /** Requests more sketch cells. `read` is the number already received. */
   #ask(to: NodeId, root: Hash64, read: number): void {
     const count = Math.min(this.#context.limits.digestCellsMax, Math.max(CELLS_FIRST, Math.ceil(read / 2)))
     this.#context.send(to, { kind: 'more', root, from: read, count }, 'repair')
@@ -232,7 +233,7 @@ export class Rounds {
     return reading
   }
 
-  /** A peer decodes the sketch of this node. If that has changed, the peer begins again with the new one. */
+  /** Sends more sketch cells to a peer. If the sketch has changed since, restarts from the first cell. */
   more(from: NodeId, message: MoreMessage): void {
     this.interval.reset()
     if (sameHash(message.root, this.#index.root)) this.#send(from, message.from, message.count)
@@ -246,7 +247,7 @@ export class Rounds {
     for (const each of reply) this.#sendRanges(from, each)
   }
 
-  /** As many as fit into one message, since each may have to be loaded. The next comparison finds the others. */
+  /** Returns at most one message's worth of replicas, as each may need loading. Later comparisons find the rest. */
   #replicasOf(items: readonly Hash64[]): DocumentReplica[] {
     return items.slice(0, this.#context.limits.messageLivesMax).flatMap((item) => this.#index.ofItem(item) ?? [])
   }
@@ -255,7 +256,7 @@ export class Rounds {
     this.#context.send(to, { kind: 'ranges', ...ranges }, 'repair')
   }
 
-  /** Ascending. Sorted once, until something changes. */
+  /** Returns the digest items in ascending order. Cached until the digest changes. */
   #items(): readonly Hash64[] {
     const { root } = this.#index
     if (this.#sorted === undefined || !sameHash(this.#sorted.root, root)) {

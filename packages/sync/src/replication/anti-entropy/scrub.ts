@@ -1,7 +1,7 @@
 /**
- * Finds silent corruption: two nodes with the same version of a document must have the same state, byte for byte. Every few seconds a node
- * compares the state of one document with a peer's. If they differ, it asks others, and a node that is outvoted repairs its replica. In a tie
- * both nodes report the difference, and nothing is changed.
+ * Detects silent corruption: two nodes with the same version of a document must have byte-identical state. Every few
+ * seconds a node compares one document with a peer. If they differ, it asks other peers, and an outvoted node repairs
+ * its replica. In a tie, both nodes report the difference and change nothing.
  */
 import type { Context } from '../context.ts'
 import type { Documents } from '../documents/documents.ts'
@@ -11,9 +11,9 @@ import type { PeerChoice } from '../membership/peer-choice.ts'
 import type { ChecksumMessage, NodeId } from '../messages/messages.ts'
 import { Timers } from '../timers.ts'
 
-/** Peers to ask after a difference. */
+/** Number of additional peers asked to vote after a difference. */
 const WITNESSES = 4
-/** How long they have to answer. */
+/** How long to wait for the votes. */
 const ANSWERS_MS = 3_000
 
 /** The states that peers have at one version, while a difference is being examined. */
@@ -102,7 +102,7 @@ export class Scrub {
     for (const witness of this.#choice.several(WITNESSES, new Set([from]))) this.#compare(replica, witness)
   }
 
-  /** The state that most nodes have is the right one. A tie decides nothing. */
+  /** Decides by majority whether the local state is corrupt. A tie is only reported. */
   #decide(inquiry: Inquiry): void {
     const { replica, item, votes } = inquiry
     if (this.#inquiries.get(replica) !== inquiry) return

@@ -1,9 +1,9 @@
 /**
- * Payloads that are too large for a message. The sender keeps them for a while. The receiver requests the pieces, a few ahead, and repeats the
- * request for those that were lost. Either side may forget a transfer; the next round of anti-entropy begins it again.
+ * Transfers payloads that are too large for one message. The receiver requests pieces a few at a time and retries lost
+ * ones. Either side may drop a transfer; the next anti-entropy round restarts it.
  *
- * Only a few are sent at once, and one that is being fetched is kept until it is complete. All share the budget for repair: with too many
- * at a time, their first pieces would use it up, and none would ever be complete.
+ * Only a few transfers run at once, and an active one is kept until it completes. They share the repair budget, so with
+ * too many, their first pieces would exhaust it and none would finish.
  */
 import { backoffMs } from '../../backoff.ts'
 import type { Context } from '../context.ts'
@@ -15,17 +15,17 @@ import { Timers } from '../timers.ts'
 import { Arrival } from './arrival.ts'
 import type { RepairBudget } from './budget.ts'
 
-/** Transfers to one peer at a time. */
+/** Maximum concurrent transfers per peer. */
 const LEAVING_MAX = 4
-/** A transfer without requests for so long is forgotten. Receivers repeat their requests more often. */
+/** A transfer is dropped after this long without a request. Receivers retry at shorter intervals. */
 const IDLE_MS = 10_000
-/** The interval between requests doubles, up to so many times the first one. */
+/** The retry interval doubles, up to this multiple of its initial value. */
 const ASK_GROWTH_MAX = 8
-/** A payload that was completed a moment ago does not begin again: repeated pieces may still arrive. */
+/** How long to ignore pieces of a completed payload, so that late duplicates do not restart the transfer. */
 const WHOLE_MS = 3_000
 
 interface Leaving {
-  /** The name of its replica. */
+  /** Name of the document replica that the payload belongs to. */
   readonly key: string
   readonly transfer: Hash64
   readonly payload: Uint8Array
@@ -72,7 +72,7 @@ export class Transfers {
     for (const [name, each] of this.#leaving) {
       const isIdle = each.askedMs + IDLE_MS < this.#context.nowMs
       const isSent = ![...each.sent.keys()].some((peer) => isUnderWay(each, peer))
-      // A transfer of which all pieces were sent is only kept in case one was lost.
+      // A fully sent transfer is kept only for retransmissions, so it can be evicted.
       if (isIdle || (isSent && isFull())) this.#forget(name, each)
       else if (isUnderWay(each, to)) leaving += 1
     }
@@ -80,8 +80,8 @@ export class Transfers {
   }
 
   /**
-   * Whether a document is on its way to a peer, so that its snapshot need not be made again. If no piece was requested, the first one may
-   * have been lost, and is repeated.
+   * Returns whether a document is already being sent to a peer, so that no new snapshot is needed. Resends the first
+   * piece if the peer has requested nothing, since that piece may have been lost.
    */
   isLeaving(to: NodeId, key: IncarnationKey): boolean {
     const { nowMs, limits: own } = this.#context
@@ -93,7 +93,7 @@ export class Transfers {
     return false
   }
 
-  /** Sends the first piece, if there is room; the rest is asked for. */
+  /** Starts a transfer by sending the first piece, if there is capacity. The peer requests the rest. */
   begin(to: NodeId, key: IncarnationKey, payload: Uint8Array): void {
     const transfer = hash64(this.#context.hashKey, payload)
     const name = hashText(transfer)
@@ -118,7 +118,7 @@ export class Transfers {
     this.#send(from, key, leaving, offset)
   }
 
-  /** Returns whether it was sent. */
+  /** Sends one piece if the budget allows. Returns whether it was sent. */
   #send(to: NodeId, key: IncarnationKey, leaving: Leaving, offset: number): boolean {
     const { payload, transfer } = leaving
     const bytes = payload.subarray(offset, offset + PART_BYTES_MAX)
@@ -131,11 +131,11 @@ export class Transfers {
     return true
   }
 
-  /** Takes a piece. Returns the payload once it is complete. */
+  /** Adds a received piece. Returns the payload once it is complete. */
   take(from: NodeId, part: PartMessage): Uint8Array | undefined {
     const name = hashText(part.transfer)
     const arrival = this.#arriving.get(name) ?? this.#begin(name, from, part)
-    // Another peer could spoil the transfer with false pieces.
+    // Accept pieces only from the original sender: another peer could corrupt the transfer.
     if (arrival?.from !== from || !arrival.take(part, this.#context.nowMs)) return undefined
     this.#arrivingBytes += part.bytes.length
     if (arrival.isWhole) return this.#whole(name, arrival)
@@ -144,7 +144,7 @@ export class Transfers {
     return undefined
   }
 
-  /** If too much arrives at once, drops the transfer that has progressed least. It begins again later. */
+  /** Drops the least advanced incoming transfers while over the memory limit. They restart later. */
   #makeRoom(): void {
     const { transfersBytesMax, lifeBytesMax } = this.#context.limits
     while (this.#arrivingBytes > transfersBytesMax + lifeBytesMax) {

@@ -1,14 +1,14 @@
 /**
- * Range-based reconciliation (Meyer, "Range-based set reconciliation", 2023). The items of both sides, in ascending order, are cut into ranges,
- * which are compared by count and sum. Ranges that differ are cut again, down to the items. The number of rounds is bounded, whatever sets
- * a malicious peer makes up.
+ * Range-based reconciliation (Meyer, "Range-based set reconciliation", 2023). Both sides split their sorted items into
+ * ranges and compare them by count and sum. Differing ranges are split recursively, down to single items. The number of
+ * rounds is bounded even for sets crafted by a malicious peer.
  */
 import { addHash, type Hash64, sameHash, ZERO } from '../hash64.ts'
 import type { ItemRange, RangesMessage } from '../messages/messages.ts'
 
-/** Ranges that a differing range is cut into. */
+/** Number of subranges that a differing range is split into. */
 const CUTS = 16
-/** A range with up to so many items is listed. */
+/** A range with at most this many items is sent as a list instead of being split. */
 const LISTED_MAX = 32
 /** Ranges in one message. */
 const RANGES_MAX = 256
@@ -24,12 +24,12 @@ export interface RangeDifference {
   readonly mine: readonly Hash64[]
 }
 
-/** The whole set, cut once. */
+/** Returns the first-level split of the whole set. */
 export function wholeRange(items: readonly Hash64[]): Ranges {
   return { from: ZERO, ranges: cut(items, undefined) }
 }
 
-/** @param items all of them, ascending. */
+/** @param items all local items, in ascending order. */
 export function compareRanges(items: readonly Hash64[], message: RangesMessage): RangeDifference {
   const reply: Ranges[] = []
   const unknown: Hash64[] = []
@@ -68,7 +68,7 @@ function cut(items: readonly Hash64[], end: Hash64 | undefined): ItemRange[] {
   return ranges
 }
 
-/** Joins adjacent ranges into one message, up to a size. */
+/** Merges adjacent ranges into messages of about `RANGES_MAX` ranges. */
 function joined(replies: readonly Ranges[]): Ranges[] {
   const messages: { readonly from: Hash64; readonly ranges: ItemRange[] }[] = []
   for (const { from, ranges } of replies) {
@@ -85,7 +85,7 @@ function between(items: readonly Hash64[], from: Hash64, end: Hash64 | undefined
   return items.slice(placeOf(items, from), end === undefined ? items.length : placeOf(items, end))
 }
 
-/** Index of the first item that is not before another. */
+/** Returns the index of the first item greater than or equal to the given hash (binary search). */
 function placeOf(items: readonly Hash64[], { high, low }: Hash64): number {
   let from = 0
   for (let to = items.length; from < to; ) {

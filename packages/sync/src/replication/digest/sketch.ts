@@ -1,13 +1,12 @@
 /**
- * A rateless set sketch (Yang, Gilad, Alizadeh, "Practical rateless set reconciliation", 2024): an endless sequence of cells. The first ones,
- * 1.35 to 1.7 for each item in which two sets differ, are enough to find these items, and their number need not be known in advance.
- *
- * Cells that were needed once are kept up to date, so sending a digest costs no computation.
+ * A rateless set sketch (Yang, Gilad, Alizadeh, "Practical rateless set reconciliation", 2024): an infinite sequence of
+ * cells. A prefix of 1.35 to 1.7 cells per differing item is enough to recover the difference of two sets, whose size
+ * need not be known in advance. Computed cells are updated incrementally, so sending a digest is cheap.
  */
 import type { Hash64 } from '../hash64.ts'
 import type { Cell } from '../messages/messages.ts'
 
-/** Indices of the cells that hold an item, ascending: the first one, then rarer and rarer ones. */
+/** Generates the indices of the cells that contain an item: cell 0, then increasingly sparse ones. */
 class Placement {
   index = 0
   #state: number
@@ -26,7 +25,7 @@ class Placement {
   }
 }
 
-/** Distinguishes a single item from the sum of several. */
+/** Returns a checksum that distinguishes a cell with a single item from one with several. */
 function checkOf({ high, low }: Hash64): number {
   let mixed = Math.imul(low ^ 0x85eb_ca6b, 0xcc9e_2d51) ^ Math.imul((high << 13) | (high >>> 19), 0x1b87_3593)
   mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85eb_ca6b)
@@ -34,7 +33,7 @@ function checkOf({ high, low }: Hash64): number {
   return (mixed ^ (mixed >>> 16)) >>> 0
 }
 
-/** Cells in columns. */
+/** Sketch cells, stored as one typed array per field. */
 class Cells {
   counts = new Int32Array(0)
   highs = new Uint32Array(0)
@@ -115,13 +114,13 @@ interface Found {
   readonly place: Placement
 }
 
-/** In which items two sets differ. */
+/** The items that only one of two sets contains. */
 export interface Difference {
   readonly mine: readonly Hash64[]
   readonly theirs: readonly Hash64[]
 }
 
-/** Takes cells of another set until they are enough to find the difference. */
+/** Consumes cells of a peer's sketch until the set difference can be decoded. */
 export class SketchDecoder {
   readonly #own: Sketch
   readonly #cells = new Cells()
@@ -138,7 +137,7 @@ export class SketchDecoder {
     return this.#cells.length
   }
 
-  /** Returns the difference once it is known. Made-up cells lead to none, or to items that no node has. */
+  /** Adds cells and returns the difference once decoded. Forged cells yield nothing, or items that no node has. */
   take(cells: readonly Cell[]): Difference | undefined {
     const from = this.#cells.length
     this.#cells.grow(from + cells.length)

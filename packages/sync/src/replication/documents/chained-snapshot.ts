@@ -1,8 +1,8 @@
 /**
- * A snapshot as it is stored and sent where changes are not signed: preceded by the history of each actor in it. A receiver may join a
- * snapshot only if it continues the histories that the receiver has. Otherwise it would take what the snapshot does not show for removed.
+ * The stored and transmitted form of a snapshot in unsigned clusters, prefixed with each actor's history. A receiver
+ * merges it only if it extends the receiver's histories; otherwise, data absent from it would be treated as removed.
  *
- *     kind (0x1c)  count  per actor: actor  count  per change: counters passed over  check   snapshot
+ *     kind (0x1c)  count  per actor: actor  count  per change: counters skipped  check   snapshot
  */
 import { type ActorId, Reader, Writer } from '@joinery/core'
 import { type Boundary, readBoundaries, writeBoundaries } from '../messages/boundaries.ts'
@@ -11,7 +11,7 @@ import { isProof } from '../messages/fork-proof.ts'
 
 export const KIND_CHAINED = 0x1c
 
-/** Per actor the ends of its changes, ascending and without gaps; at least the last one. */
+/** For each actor, the boundaries of consecutive changes in ascending order, including at least the last. */
 export type ActorChains = readonly (readonly [actor: ActorId, boundaries: readonly Boundary[]])[]
 
 export interface ChainedSnapshot {
@@ -31,7 +31,7 @@ export function encodeChained({ chains, snapshot }: ChainedSnapshot): Uint8Array
   return writer.finish()
 }
 
-/** Reads a chained snapshot, or a plain one. The snapshot is a view. Throws `CORE_DECODE_*`. */
+/** Decodes a chained or plain snapshot, without copying the snapshot bytes. Throws `CORE_DECODE_*`. */
 export function decodeChained(part: Uint8Array): ChainedSnapshot {
   if (part[0] !== KIND_CHAINED) return { chains: [], snapshot: part }
   const reader = new Reader(part, 1)
@@ -42,10 +42,10 @@ export function decodeChained(part: Uint8Array): ChainedSnapshot {
   return { chains, snapshot: reader.view(reader.remaining) }
 }
 
-/** An actor with a name of one byte, a count, and a boundary. */
+/** Minimum encoded size of an entry: an actor with a one-byte name, a count and one boundary. */
 const ACTOR_BYTES = 25
 
-/** Stored parts without what only replication needs: what a document is loaded from. */
+/** Strips fork proofs and actor chains from stored parts, leaving the input for `Doc.load`. */
 export function documentParts(parts: readonly Uint8Array[]): readonly Uint8Array[] {
   return parts.filter((part) => !isProof(part)).map((part) => decodeChained(part).snapshot)
 }

@@ -1,11 +1,11 @@
 /**
- * The index of deleted documents. They are remembered for ever, because a peer that still has one may return at any time. Memory holds only
- * what it takes to notice that: the name, and the item in the digest. The tombstone is read from the store when it is needed.
+ * The index of deleted documents. Deletions are remembered forever, because a peer that still has the document may
+ * return at any time. Only the name and digest item stay in memory; the tombstone is read from the store on demand.
  */
 import { type Hash64, hashText, readHash } from '../hash64.ts'
 
 export class DeletedIndex {
-  /** Both as text, so that each is in memory once. */
+  /** Names and items are both strings, so that the two maps share them in memory. */
   readonly #itemOf = new Map<string, string>()
   readonly #nameOf = new Map<string, string>()
 

@@ -1,6 +1,6 @@
 /**
- * All replicas of a node by name and by digest item, and the digest over them: its root, and a sketch that finds differences. A deleted
- * document is evicted to `DeletedIndex` when it leaves memory, and becomes a replica again when it is needed.
+ * Indexes a node's replicas by name and digest item, and maintains their digest: a root hash and a sketch for finding
+ * differences. A deleted document is evicted to `DeletedIndex` when it leaves memory, and restored on demand.
  */
 import { Sketch } from '../digest/sketch.ts'
 import { addHash, type Hash64, type HashKey, hashText, sameHash, subtractHash, ZERO } from '../hash64.ts'
@@ -9,14 +9,14 @@ import { DeletedIndex } from './deleted-index.ts'
 import type { EarlyBytes } from './early-changes.ts'
 import { DocumentReplica, keyOfName, nameOfKey } from './replica.ts'
 
-/** So many evicted documents take as much memory as one replica. */
+/** Number of evicted documents that use as much memory as one replica. */
 const DELETED_PER_REPLICA = 4
 
 export class DocumentIndex {
   readonly #hashKey: HashKey
   readonly #early: EarlyBytes
   readonly #byName = new Map<string, DocumentReplica>()
-  /** Those with durable content, by digest item. */
+  /** Replicas with durable content, by digest item. */
   readonly #byItem = new Map<string, DocumentReplica>()
   readonly #deleted = new DeletedIndex()
   readonly sketch: Sketch
@@ -42,7 +42,7 @@ export class DocumentIndex {
     return this.#byItem.size + this.#deleted.size
   }
 
-  /** The room that they take, in replicas, including those that have nothing durable yet. */
+  /** Capacity in use, measured in replicas. Includes replicas with no durable content yet. */
   get held(): number {
     return this.#byName.size + Math.ceil(this.#deleted.size / DELETED_PER_REPLICA)
   }
@@ -52,12 +52,12 @@ export class DocumentIndex {
     yield* this.#deleted.items()
   }
 
-  /** Those with durable content, without the evicted ones. */
+  /** Returns the replicas with durable content, excluding evicted ones. */
   listed(): IterableIterator<DocumentReplica> {
     return this.#byItem.values()
   }
 
-  /** Up to `max` documents with durable content that are not among these. */
+  /** Returns up to `max` documents with durable content that are not in `except`. */
   others(except: ReadonlySet<DocumentReplica>, max: number): DocumentReplica[] {
     const others: DocumentReplica[] = []
     const isFull = (): boolean => others.length >= max
@@ -81,13 +81,13 @@ export class DocumentIndex {
     return this.#byName.values()
   }
 
-  /** Reloads the replica from the index of deleted documents if it is there. The caller has to load its content. */
+  /** Finds a replica, restoring it from `DeletedIndex` if it was evicted. The caller must load its content. */
   find(key: IncarnationKey): DocumentReplica | undefined {
     const name = nameOfKey(key)
     return this.#byName.get(name) ?? this.#reload(name)
   }
 
-  /** The same, without those that were evicted. */
+  /** Like `find`, but does not restore evicted replicas. */
   peek(key: IncarnationKey): DocumentReplica | undefined {
     return this.#byName.get(nameOfKey(key))
   }
@@ -120,7 +120,7 @@ export class DocumentIndex {
     this.#deleted.add(name, listed)
   }
 
-  /** Adds a deleted document from the store, which knows its digest item. */
+  /** Adds a deleted document, using the digest item read from the store. */
   restoreDeleted(key: IncarnationKey, item: Hash64): void {
     this.#deleted.add(nameOfKey(key), item)
     this.#root = addHash(this.#root, item)
@@ -137,7 +137,7 @@ export class DocumentIndex {
     return replica
   }
 
-  /** Updates the digest when something of a replica has become durable. What cannot be shared stays out of it. */
+  /** Updates the digest after a replica's write became durable. Private replicas are excluded. */
   update(replica: DocumentReplica): void {
     if (replica.isPrivate) return
     const item = replica.item()

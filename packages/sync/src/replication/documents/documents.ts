@@ -1,4 +1,4 @@
-/** The documents of a node: what is known of each (`index`), which are in memory (`residents`), and what has to be stored (`writes`). */
+/** A node's documents: metadata (`index`), the in-memory cache (`residents`) and pending writes (`writes`). */
 import type { Context } from '../context.ts'
 import type { IncarnationKey } from '../messages/messages.ts'
 import type { StoredIncarnation } from '../ports.ts'
@@ -14,7 +14,7 @@ import { type OnDurable, WriteQueue } from './write-queue.ts'
 
 export interface DocumentsParts {
   readonly policy: (documents: Documents) => ForkPolicy
-  /** These parts of a replica are durable now. */
+  /** Called when parts of a replica have become durable. */
   readonly onDurable: OnDurable
 }
 
@@ -48,7 +48,7 @@ export class Documents {
     for (const { document, incarnation, ended, summary } of stored) {
       const key = { document, incarnation }
       const deleted = ended ? readDeleted(hashKey, summary) : undefined
-      // An earlier message may have begun the replica.
+      // An earlier message may already have created the replica.
       if (deleted !== undefined && this.index.peek(key) === undefined) {
         this.index.restoreDeleted(key, deleted)
         continue
@@ -64,7 +64,7 @@ export class Documents {
     }
   }
 
-  /** The replica with a key, begun now if there is none; undefined if the node holds as many as it may. */
+  /** Returns the replica for a key, creating it if necessary. Returns undefined if that would exceed `livesMax`. */
   obtain(key: IncarnationKey): DocumentReplica | undefined {
     const known = this.index.find(key)
     if (known !== undefined || this.index.held >= this.#context.limits.livesMax) return known
@@ -73,7 +73,7 @@ export class Documents {
     return replica
   }
 
-  /** Takes what a peer sent, or what is admitted here. The replica must be in memory. */
+  /** Applies parts received from a peer or submitted locally. The replica must be in memory. */
   take(replica: DocumentReplica, parts: readonly Uint8Array[], via: Via | undefined): IntakeResult {
     const { document, tombstone } = replica
     if (document === undefined || tombstone !== undefined) return new IntakeResult()
@@ -87,7 +87,7 @@ export class Documents {
     return result
   }
 
-  /** Deletes a document here, because of a local call or a peer. */
+  /** Deletes the local replica in response to a local call or a peer's tombstone. */
   delete(
     replica: DocumentReplica,
     tombstone: Uint8Array,

@@ -1,6 +1,6 @@
 /**
- * Changes that arrived before their dependencies, by their dots. The document itself keeps them, too. Their size is bounded over all
- * documents, because a peer could send changes whose dependencies never arrive.
+ * Changes that arrived before their dependencies, keyed by dot. The document also buffers them. Their total size across
+ * documents is limited, because a peer could send changes whose dependencies never arrive.
  */
 import type { ChangeHeader } from '@joinery/core'
 import type { Via } from './parts.ts'
@@ -10,13 +10,13 @@ export interface EarlyChange {
   readonly via: Via | undefined
 }
 
-/** Their size over all documents. */
+/** Current and maximum size of buffered changes across all documents. */
 export interface EarlyBytes {
   sum: number
   readonly max: number
 }
 
-/** The key of a change among those that wait. */
+/** Returns the key of a change in `EarlyChanges`. */
 export function dotsOf({ actor, first }: ChangeHeader): string {
   return `${first}@${actor}`
 }
@@ -33,7 +33,7 @@ export class EarlyChanges {
     return this.#byDots.size
   }
 
-  /** Whether there is room for so many bytes, over all documents. */
+  /** Returns whether `bytes` more fit within the limit shared by all documents. */
   hasRoom(bytes: number): boolean {
     return this.#all.sum + bytes <= this.#all.max
   }

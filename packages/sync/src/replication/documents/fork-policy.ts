@@ -1,6 +1,6 @@
 /**
- * What the engine asks of its policy for forked actors. There are two, in `../forks`: `rename` keeps both histories, the second one under
- * a new actor; `quarantine`, for signed changes, ends the actor at its fork. The rest of the engine does not know which one is in use.
+ * The engine's interface for handling forked actors. `../forks` has two implementations: `rename` keeps both histories,
+ * the second under a new actor; `quarantine`, for signed changes, cuts the actor off at the fork.
  */
 import type { ActorId, SchemaDoc } from '@joinery/core'
 import type { ChainMessage, ForksMessage, FrontierEntry, IncarnationKey, NodeId } from '../messages/messages.ts'
@@ -13,37 +13,37 @@ import type { DocumentReplica } from './replica.ts'
 export interface Fork {
   readonly life: IncarnationKey
   readonly actor: ActorId
-  /** Nothing that the actor wrote from this dot on is accepted. Absent where changes are not signed: both branches stay. */
+  /** The actor's changes are refused from this counter on. Absent in unsigned clusters, which keep both branches. */
   readonly from?: number
 }
 
 export interface ForkPolicy {
-  /** Peers may send chained snapshots. */
+  /** Whether this node accepts chained snapshots from peers. */
   readonly takesChained: boolean
   readonly dueMs: number
   wake(): void
-  /** Forks found so far, the latest last. */
+  /** Forks found so far, oldest first. */
   readonly listed: readonly Fork[]
   /** Whether the stored summary of a document can be used without loading the document. */
   isCurrent(summary: string | undefined): boolean
-  /** Makes a document of stored parts, and gives the replica the histories in it. */
+  /** Creates a document from stored parts, and sets `replica.histories`. */
   open(replica: DocumentReplica, parts: readonly Uint8Array[], choice: ActorChoice): SchemaDoc
-  /** A replica was loaded from the store. */
+  /** Called after a replica was loaded from the store. */
   loaded(replica: DocumentReplica): void
-  /** Parts were taken in. @param via absent for changes admitted here. */
+  /** Called after incoming parts were processed. `via` is absent for locally submitted changes. */
   taken(replica: DocumentReplica, result: IntakeResult, via: Via | undefined): void
-  /** Something that a peer sent belongs to another history than the one here. */
+  /** Called when a peer sent a part that conflicts with the local history of its actor. */
   contested(replica: DocumentReplica, result: IntakeResult, from: NodeId): void
-  /** The frontier of a peer shows another history of an actor. */
+  /** Called when a peer's frontier shows a different history of an actor. */
   differs(replica: DocumentReplica, entry: FrontierEntry, from: NodeId): void
-  /** Tells a peer of forks that it does not know, by what it has of each actor. */
+  /** Notifies a peer of forks that it does not know about, judging by its frontier. */
   tellForks(
     to: NodeId,
     replica: DocumentReplica,
     theirs: ReadonlyMap<string, FrontierEntry>,
     isAbout: (actor: ActorId) => boolean,
   ): void
-  /** Compares the changes that a peer lacks with the last ones it has. */
+  /** Checks whether the changes that a peer is missing follow on from the last ones it has. */
   compare(
     from: NodeId,
     replica: DocumentReplica,

@@ -1,6 +1,6 @@
 /**
- * The part of a fork policy that belongs to one loaded document: it knows the history of each actor there, and judges what arrives.
- * An actor forks when it writes two histories under the same dots, usually because its disk was copied or restored.
+ * The per-document part of a fork policy: tracks each actor's history and checks incoming parts against it. An actor
+ * forks when it writes two histories under the same dots, usually because its disk was copied or restored.
  */
 import type { ActorId, ChangeHeader, readChange } from '@joinery/core'
 import type { ForkProof } from '../messages/fork-proof.ts'
@@ -13,7 +13,7 @@ export type ForkFinding =
   | { readonly type: 'fork'; readonly actor: ActorId }
   /** A snapshot has branches under new names, and this document has them under the old ones. */
   | { readonly type: 'renamed'; readonly actors: readonly ActorId[] }
-  /** The author of a change knew other renamed actors. The change comes again in a snapshot. */
+  /** The change's author knew a different set of renamed actors. The change will arrive again in a snapshot. */
   | { readonly type: 'other-names' }
   | { readonly type: 'proof'; readonly proof: ForkProof }
   /** The change comes after a proven fork. */
@@ -22,40 +22,40 @@ export type ForkFinding =
 export type Verdict =
   | { readonly is: 'change'; readonly change: ReadChange }
   | { readonly is: 'snapshot'; readonly bytes: Uint8Array; readonly snapshot: Uint8Array }
-  /** @property dots names the change where it may still be waiting for its dependencies. */
+  /** A duplicate. `dots` identifies the change if it may still be waiting for its dependencies. */
   | { readonly is: 'known'; readonly dots?: string }
   | { readonly is: 'refused'; readonly code: string }
   | { readonly is: 'finding'; readonly finding: ForkFinding }
 
 export interface Histories {
-  /** Every change is kept for ever and can be checked by itself, so the log is never folded into a snapshot. */
+  /** Whether all changes are kept and individually verifiable, so the log is never compacted into a snapshot. */
   readonly keepsChanges: boolean
-  /** Nothing of the document may be shared. */
+  /** Whether the document must not be sent to peers. */
   readonly isPrivate: boolean
   /** Stored with the summary of the document; empty for none. */
   readonly flags: string
-  /** Judges a part that arrived, before anything of it is applied. */
+  /** Classifies an incoming part before it is applied. */
   examine(part: Uint8Array): Verdict
-  /** A snapshot that `examine` let pass was joined, or failed to. */
+  /** Called after merging a snapshot that `examine` accepted, whether or not the merge succeeded. */
   joined(): void
-  /** A change that arrived was applied. Returns what it proves. */
+  /** Called after a received change was applied. Returns any evidence of a fork. */
   applied(part: Uint8Array): ForkFinding | undefined
-  /** A change made here was applied. */
+  /** Called after a local change was applied. */
   written(change: ReadChange): void
-  /** The document refused a change. @param waiting the change itself, if it had waited for its dependencies. */
+  /** Called when the document refuses a change. `waiting` holds its bytes if it was buffered for dependencies. */
   contradiction(header: ChangeHeader, waiting: Uint8Array | undefined): Verdict
-  /** The chain check of a change shows that its actor has another history. */
+  /** Called when a change's chain check shows that its actor has a different history. */
   forked(actor: ActorId): Verdict
   /** Whether a peer's history of an actor is known to differ from the one here. */
   differs(entry: FrontierEntry): boolean
-  /** Whether no peer will ever accept this change of an actor under its present name. */
+  /** Returns true if no peer will ever accept this change under its actor's current name. */
   isAbandoned(entry: FrontierEntry): boolean
   /** Everything to store or send; undefined if the document holds types that this build does not know. */
   parts(): Uint8Array[] | undefined
-  /** The same for peers that predate chained snapshots. */
+  /** Like `parts`, for peers that predate chained snapshots. */
   partsForOldPeers(): Uint8Array[]
-  /** In causal order; undefined if the log does not reach back so far. */
+  /** Returns the changes after `known` in causal order, or undefined if some were compacted. */
   changesBeyond(known: ReadonlyMap<ActorId, number>): readonly Uint8Array[] | undefined
-  /** Whether everything here is what its authors signed; true where nothing is signed. */
+  /** Returns whether all content matches its authors' signatures. Always true if changes are not signed. */
   isSound(): boolean
 }

@@ -1,6 +1,6 @@
 /**
- * Applies what others sent to a document. Known changes are skipped, changes whose dependencies are missing wait in the document, and a
- * refused part changes nothing. The result says what is new, to be stored and passed on.
+ * Applies received parts to a document. Known changes are skipped, changes with missing dependencies are buffered, and
+ * a refused part has no effect. The result lists the new parts, which must be stored and forwarded.
  */
 import { type ChangeHeader, CoreError, openChange, readChange, type SchemaDoc } from '@joinery/core'
 import { dotsOf } from './early-changes.ts'
@@ -8,16 +8,16 @@ import type { ForkFinding, Histories, ReadChange, Verdict } from './histories.ts
 import type { StagedPart, Via } from './parts.ts'
 import type { DocumentReplica } from './replica.ts'
 
-/** What became of parts that arrived. */
+/** The outcome of applying received parts. */
 export class IntakeResult {
   readonly news: StagedPart[] = []
   readonly headers: ChangeHeader[] = []
-  /** Parts that were known. */
+  /** Number of parts that were already known. */
   duplicates = 0
   /** Changes that arrived and now wait for their dependencies. */
   waiting = 0
   readonly findings: ForkFinding[] = []
-  /** Peers know more changes of this node's own actor than it does: an older copy of its store was restored. */
+  /** Whether peers have more changes by this node's actor than it does, meaning that an older store was restored. */
   reused = false
   /** Error codes of refused parts. */
   readonly refused: string[]
@@ -26,7 +26,7 @@ export class IntakeResult {
     this.refused = refused
   }
 
-  /** A part belongs to another history than the one here, and no signature says which of them holds. */
+  /** Whether a part conflicts with the local history and no signature settles the conflict. */
   get isContested(): boolean {
     return this.findings.some(({ type }) => type !== 'proof' && type !== 'quarantined')
   }
@@ -41,7 +41,7 @@ export class Intake {
   /** The dots of changes that may wait for their dependencies. */
   readonly #early: string[] = []
 
-  /** @param via how the parts came; absent for changes admitted here. */
+  /** @param via how the parts arrived; absent for locally submitted changes. */
   constructor(replica: DocumentReplica, document: SchemaDoc, via: Via | undefined) {
     this.#replica = replica
     this.#document = document
@@ -64,14 +64,14 @@ export class Intake {
     return this.#result
   }
 
-  /** Takes a change that this node made itself, in place of what a forked actor wrote. */
+  /** Applies a locally created void change, which replaces the changes of a forked actor. */
   takeVoid(bytes: Uint8Array): IntakeResult {
     this.#takeChange(readChange(bytes), bytes)
     this.#dropKnown()
     return this.#result
   }
 
-  /** Drops waiting changes whose dots are taken by now. */
+  /** Drops buffered changes whose dots the document now covers. */
   #dropKnown(): void {
     if (this.#result.news.length === 0) return
     for (const [key, { bytes }] of this.#replica.early.entries()) {
@@ -116,7 +116,7 @@ export class Intake {
       const { applied, refused } = this.#document.apply(bytes)
       if (applied.length === 0 && refused.length === 0) this.#keepEarly(dotsOf(change.header), bytes)
       this.#note(applied, bytes, change)
-      // If nothing was applied, the refused change is the one that arrived. Another branch may wait under the same dots, and stays.
+      // If nothing was applied, the incoming change was refused. Keep any other branch buffered under the same dots.
       if (applied.length === 0)
         for (const header of refused) this.#reject(this.#histories.contradiction(header, undefined))
       else for (const header of refused) this.#dropRefused(header)
@@ -138,7 +138,7 @@ export class Intake {
         this.#result.duplicates += 1
         return
       }
-      // Waiting changes that the snapshot released are stored in the same write, so all that the document knows now becomes durable with it.
+      // Buffered changes that the snapshot unblocked go into the same write, so the whole frontier becomes durable.
       this.#result.news.push({ bytes, knows: this.#document.chain(), headers: [], via: this.#via })
       this.#note(applied)
       for (const header of refused) this.#dropRefused(header)
@@ -147,12 +147,12 @@ export class Intake {
     }
   }
 
-  /** Records what was applied: the change that arrived, and those that had waited for it. */
+  /** Records the applied changes: the incoming one and any buffered changes that it unblocked. */
   #note(applied: readonly ChangeHeader[], bytes?: Uint8Array, change?: ReadChange): void {
     const arrived = change && dotsOf(change.header)
     for (const header of applied) {
       const key = dotsOf(header)
-      // A change of another branch may have waited under the dots of the one that arrived.
+      // A change from another branch may be buffered under the same dots as the incoming one.
       const early = key === arrived ? undefined : this.#replica.early.get(key)
       this.#replica.early.delete(key)
       const part = early?.bytes ?? (bytes as Uint8Array)
@@ -166,7 +166,7 @@ export class Intake {
     }
   }
 
-  /** The document refused a change that had waited. */
+  /** Drops a buffered change that the document refused. */
   #dropRefused(header: ChangeHeader): void {
     const early = this.#replica.early.get(dotsOf(header))
     this.#replica.early.delete(dotsOf(header))

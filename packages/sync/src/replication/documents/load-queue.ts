@@ -1,6 +1,6 @@
 /**
- * Which replicas are read from the store next. A few at a time: each takes memory until it can be evicted, and a node may have many more
- * documents than fit into memory.
+ * Queues reads of replicas from the store. Only a few run at once, because each replica uses memory until it can be
+ * evicted, and a node may have far more documents than fit in memory.
  */
 import type { DocumentReplica } from './replica.ts'
 
@@ -9,16 +9,16 @@ const READING_MAX = 16
 export class LoadQueue {
   readonly #read: (replica: DocumentReplica) => void
   readonly #reading = new Set<DocumentReplica>()
-  /** A task waits for these. */
+  /** Replicas that a task is waiting for. Read first. */
   readonly #awaited = new Set<DocumentReplica>()
-  /** Only their digest items are needed. */
+  /** Replicas that are read only to compute their digest item. */
   readonly #unknown = new Set<DocumentReplica>()
 
   constructor(read: (replica: DocumentReplica) => void) {
     this.#read = read
   }
 
-  /** Reads a replica that a task waits for. */
+  /** Queues a high-priority read of a replica that a task is waiting for. */
   ask(replica: DocumentReplica): void {
     replica.loading = true
     this.#unknown.delete(replica)
@@ -26,14 +26,14 @@ export class LoadQueue {
     this.#next()
   }
 
-  /** Reads a replica after all that tasks wait for. */
+  /** Queues a low-priority read. */
   askLater(replica: DocumentReplica): void {
     replica.loading = true
     this.#unknown.add(replica)
     this.#next()
   }
 
-  /** A replica was read, or need not be read any more. */
+  /** Removes a replica that was read or is no longer needed, and starts the next read. */
   end(replica: DocumentReplica): void {
     replica.loading = false
     for (const replicas of [this.#reading, this.#awaited, this.#unknown]) replicas.delete(replica)

@@ -1,4 +1,4 @@
-/** Local edits, submissions and deletions. Each has a ticket, under which the host hears whether it is durable or refused. */
+/** Local edits, submissions and deletions. Each is reported to the host as durable or refused under its ticket. */
 import { readChange, type SchemaDoc } from '@joinery/core'
 import type { Context } from '../context.ts'
 import { ReplicationError, type ReplicationErrorCode } from '../errors.ts'
@@ -31,7 +31,7 @@ export class LocalWrites {
     })
   }
 
-  /** Also works on a damaged replica: a node without peers may get back what it lost from a program that carries changes. */
+  /** Also works on a damaged replica, so that an application can resubmit lost changes to a node without peers. */
   submit(key: IncarnationKey, ticket: number, changes: readonly Uint8Array[]): void {
     this.#whenLoaded(key, ticket, (replica) => {
       const { news, refused, findings } = this.#documents.take(replica, changes, undefined)
@@ -50,13 +50,13 @@ export class LocalWrites {
     this.#whenWhole(key, ticket, (replica, document) => {
       const { id, clock } = document.actor
       const end = { actor: id, timeMicros: clock.now() }
-      // Signed changes cannot move to another incarnation, so there the deletion covers unseen changes, too.
+      // Signed changes cannot move to another incarnation, so a signed deletion also covers concurrent changes.
       const bytes = signing ? signTombstone(signing, key, end) : encodeTombstone({ ...end, seen: document.chain() })
       this.#documents.delete(replica, bytes, { ticket })
     })
   }
 
-  /** For writes that build on the content: a damaged replica has none. */
+  /** Like `#whenLoaded`, but refuses a damaged replica. For writes that depend on the existing content. */
   #whenWhole(
     key: IncarnationKey,
     ticket: number,

@@ -1,19 +1,19 @@
-/** Parts of a document, changes and snapshots, on their way from a peer or a local write to the store. */
+/** Types that track document parts (changes and snapshots) from a peer or a local write to the store. */
 import type { ChangeHeader } from '@joinery/core'
 import type { Cause, FrontierEntry, NodeId } from '../messages/messages.ts'
 
-/** How a part came here. */
+/** How a part reached this node. */
 export interface Via {
   readonly from: NodeId
   readonly cause: Cause
   readonly hops: number
-  /** Marks of other nodes that were sent it. */
+  /** Marks (two-byte ids) of the other nodes that the part was already sent to. */
   readonly told: readonly number[]
-  /** It comes from another region. */
+  /** Whether the part came from another region. */
   readonly foreign: boolean
 }
 
-/** For what a node derived from content that it had. */
+/** Returns the `Via` for a part that this node derived from its own data. */
 export function byItself(node: NodeId): Via {
   return { from: node, cause: 'repair', hops: 0, told: [], foreign: false }
 }
@@ -21,24 +21,24 @@ export function byItself(node: NodeId): Via {
 /** A part that was applied and is not durable yet. */
 export interface StagedPart {
   readonly bytes: Uint8Array
-  /** What the node knows once the part is durable: of one actor, or of all for a snapshot. */
+  /** The frontier entries that this part advances: one actor's for a change, all actors' for a snapshot. */
   readonly knows: readonly FrontierEntry[]
-  /** Headers of the changes in it. */
+  /** Headers of the changes in this part. */
   readonly headers: readonly ChangeHeader[]
-  /** Absent if it was made or admitted here, so that no other node has it. */
+  /** Absent if the part was created or submitted locally, in which case no other node has it yet. */
   readonly via?: Via | undefined
-  /** Of the local write that it belongs to. */
+  /** Ticket of the local write that produced this part. */
   readonly ticket?: number
 }
 
 /** A write that was given to the store and is not durable yet. */
 export interface PendingWrite {
   readonly write: number
-  /** How many of the staged parts it contains: none if it only folds durable ones. */
+  /** Number of staged parts in this write; 0 if it only compacts durable ones. */
   readonly count: number
   readonly kind: 'append' | 'replace' | 'end'
-  /** Bytes that the document takes in the store once it is done. */
+  /** Stored size of the document after this write. */
   readonly logBytes: number
-  /** `DocumentReplica.rewrites` when it was given out. */
+  /** The value of `DocumentReplica.rewrites` when the write was issued. */
   readonly rewrites: number
 }

@@ -1,8 +1,8 @@
 /**
- * Applies deletions that peers made. A node that deleted a document may not have seen all of it, if others wrote to it while they were cut
- * off. Then the whole document is carried over to its next incarnation, as file synchronisers keep a file that was changed after all.
+ * Applies deletions from peers. If the document has changes that the deleting node had not seen, the whole document is
+ * carried over to its next incarnation, much as file synchronisers keep a file that was both deleted and edited.
  *
- * Every node with unseen changes does this by itself. All derive the same new actors for the same dots, so the results merge.
+ * Each node with such changes does this independently. All derive the same new actors, so the results merge.
  */
 import { type ActorId, CoreError, KIND_CHANGE, readChange, replicaOf, Writer } from '@joinery/core'
 import { renameBranches } from '@joinery/core/branches'
@@ -16,10 +16,10 @@ import { byItself, type Via } from './parts.ts'
 import type { DocumentReplica } from './replica.ts'
 import { hadSeen } from './tombstone.ts'
 
-/** The names of actors must not depend on the secret of a cluster, which may be changed. */
+/** A fixed hash key: derived actor names must not depend on the cluster secret, which can change. */
 const NAMING = hashKey(new Uint8Array(16))
 
-/** A whole document on its way to another incarnation. */
+/** The full content of a document that is being carried over to another incarnation. */
 interface Content extends ChainedSnapshot {
   readonly key: IncarnationKey
   readonly known: readonly FrontierEntry[]
@@ -35,8 +35,8 @@ export class PeerDeletions {
   }
 
   /**
-   * Deletes a document that is in memory. Returns false if that has to wait: the next incarnation is still being loaded, or there is no room
-   * for it. Peers repeat the deletion.
+   * Deletes a loaded document. Returns false if that is not possible yet, because the next incarnation is still loading
+   * or there is no capacity for it. Peers resend the deletion.
    */
   apply(replica: DocumentReplica, tombstone: Uint8Array, via: Via): boolean {
     const documents = this.#documents
@@ -45,7 +45,7 @@ export class PeerDeletions {
       const next = this.#carryOver(replica, tombstone, via)
       if (next === 'not yet') return false
       if (next !== undefined) {
-        // After a crash between the two writes the document is there as before, and peers repeat the deletion.
+        // Store the successor first. A crash in between leaves the old document intact, and peers resend the deletion.
         replica.awaitsSuccessor = true
         next.whenDurable(() => {
           replica.awaitsSuccessor = false
@@ -57,7 +57,7 @@ export class PeerDeletions {
     return true
   }
 
-  /** Whether the deleting node knew all of these parts. Others must not be confirmed. */
+  /** Returns whether the deleting node had seen all of these parts. Unseen parts must not be acknowledged. */
   hadSeen({ tombstone }: DocumentReplica, parts: readonly Uint8Array[]): boolean {
     try {
       return parts.every((part) => hadSeen(tombstone as Uint8Array, knownOf(part)))
@@ -68,7 +68,7 @@ export class PeerDeletions {
     }
   }
 
-  /** Merges the content of a replica into the next incarnation. Returns that one; undefined if the document stays deleted. */
+  /** Merges a replica into its next incarnation and returns that, or undefined if the document stays deleted. */
   #carryOver(replica: DocumentReplica, tombstone: Uint8Array, via: Via): DocumentReplica | 'not yet' | undefined {
     const { residents } = this.#documents
     const { successor } = this.#context.options
@@ -107,7 +107,7 @@ export class PeerDeletions {
   }
 }
 
-/** What the sender of a part knows of the actors in it. */
+/** Returns the frontier entry of each actor in a part. */
 function knownOf(part: Uint8Array): FrontierEntry[] {
   if (part[0] !== KIND_CHANGE) {
     return decodeChained(part).chains.map(([actor, boundaries]) => ({ actor, ...(boundaries.at(-1) as Boundary) }))
@@ -121,7 +121,7 @@ function contentOf({ key, document, histories }: DocumentReplica): Content | und
   return whole && document && { key, known: document.chain(), ...decodeChained(whole) }
 }
 
-/** The same content for another incarnation; undefined if the names of its new actors are taken, which only malice brings about. */
+/** Renames all actors for another incarnation. Returns undefined on a name collision, which requires an attacker. */
 function renamed({ key: before, snapshot, chains, known }: Content, key: IncarnationKey): Content | undefined {
   const actors = new Map(known.map(({ actor }) => [actor, successorOf(actor, before)]))
   const renamedActor = (actor: ActorId): ActorId => actors.get(actor) ?? actor
@@ -139,7 +139,7 @@ function renamed({ key: before, snapshot, chains, known }: Content, key: Incarna
   }
 }
 
-/** The actor that owns in the next incarnation what an actor wrote in this one. No node writes as this actor. */
+/** Derives the actor that owns `actor`'s content in the next incarnation. No node writes as this actor. */
 function successorOf(actor: ActorId, { document, incarnation }: IncarnationKey): ActorId {
   const writer = new Writer(256)
   for (const text of [actor, document, incarnation]) writer.string(text)

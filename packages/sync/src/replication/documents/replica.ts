@@ -1,6 +1,6 @@
 /**
- * A node's replica of one incarnation of a document: what is durable of it, what waits to be stored, and the document itself while it is in
- * memory. Peers are only told of what is durable, so a crash never takes back what the node has said.
+ * A node's replica of one incarnation of a document: its durable frontier, its unstored parts and, while loaded, the
+ * document itself. Only durable state is reported to peers, so a crash never invalidates what the node has reported.
  */
 import { type ActorId, CoreError, compareActorIds, type SchemaDoc, Writer } from '@joinery/core'
 import { addHash, type Hash64, type HashKey, hash64, subtractHash, ZERO } from '../hash64.ts'
@@ -12,45 +12,45 @@ import type { PendingWrite, StagedPart } from './parts.ts'
 export class DocumentReplica {
   readonly key: IncarnationKey
   readonly name: string
-  /** Undefined while it is not in memory, and once it is deleted. */
+  /** Undefined if the document is not loaded or was deleted. */
   document: SchemaDoc | undefined
-  /** The histories of its actors, while it is in memory. */
+  /** The histories of the document's actors. Set only while the document is loaded. */
   histories: Histories | undefined
-  /** How it was deleted. */
+  /** Set once the document is deleted. */
   tombstone: Uint8Array | undefined
-  /** It is deleted and was evicted to the index of deleted documents. Its tombstone has to be read again. */
+  /** Whether the document was evicted to `DeletedIndex`, so its tombstone must be read from the store. */
   wasEvicted = false
-  /** Failed attempts to read its tombstone. */
+  /** Number of failed attempts to read the tombstone. */
   unreadable = 0
-  /** Parts that wait to be stored, in order. The first of them may be in the pending write. */
+  /** Parts waiting to be stored, in order. The leading ones may belong to the pending write. */
   staged: StagedPart[] = []
   writing: PendingWrite | undefined
   /** When to try a failed write again. */
   writeAgainAtMs: number | undefined
-  /** Edits wait for the pending write, because another task needs a state in which everything is durable. */
+  /** Whether edits are paused until the pending write ends, because a task needs a fully durable state. */
   isHeld = false
-  /** It was deleted, and unseen changes of it are not durable yet in the next incarnation. */
+  /** Whether the deletion is waiting for concurrent changes to become durable in the next incarnation. */
   awaitsSuccessor = false
-  /** How many tasks need it in memory while they wait for another replica. */
+  /** Number of tasks that keep this replica in memory while they wait for another one. */
   pins = 0
-  /** Its item in the digest. */
+  /** The hash that currently represents this replica in the digest. */
   digestItem: Hash64 | undefined
   /** Parts ever staged, and how many of them are durable. */
   stagedCount = 0
   storedCount = 0
-  /** Bytes that it takes in the store, and how many of them are a snapshot at the beginning. */
+  /** Stored size of the document, and of the snapshot that it starts with. */
   logBytes = 0
   snapshotBytes = 0
   /** Tasks that need the document in memory. */
   onceLoaded: (() => void)[] = []
-  /** Tasks that wait until so many parts are durable. */
+  /** Tasks to run when `storedCount` reaches `count`. */
   onceDurable: { readonly count: number; readonly task: () => void }[] = []
   loading = false
-  /** Its stored content was lost and is being fetched from peers. */
+  /** Whether the stored content was lost and is being fetched from peers. */
   damaged = false
-  /** Most peers have another state of it, so its signatures are checked when it is read. */
+  /** Set when most peers have a different state, so that signatures are verified on the next load. */
   isSuspect = false
-  /** How often everything in the store had to be replaced, and how often it was. */
+  /** Number of full rewrites of the stored document that were requested, and that were completed. */
   rewrites = 0
   rewritten = 0
   readonly early: EarlyChanges
@@ -59,7 +59,7 @@ export class DocumentReplica {
   readonly #key: HashKey
   /** The last durable change of each actor. Empty while the document is not in memory. */
   readonly #durable = new Map<ActorId, FrontierEntry>()
-  /** Sum of the hashes of these entries: an update costs one hash, whatever the number of actors. */
+  /** Sum of the hashes of the `#durable` entries, so that updates take constant time for any number of actors. */
   #sum: Hash64 = ZERO
 
   constructor(key: IncarnationKey, hashKey: HashKey, early: EarlyBytes) {
@@ -69,7 +69,7 @@ export class DocumentReplica {
     this.#key = hashKey
   }
 
-  /** Peers would refuse it: it is older than the signatures that they require. */
+  /** Whether the document predates signing, so peers that require signatures would refuse it. */
   get isPrivate(): boolean {
     return this.histories?.isPrivate === true && this.tombstone === undefined
   }
@@ -78,12 +78,12 @@ export class DocumentReplica {
     return this.#sum
   }
 
-  /** Takes over the sum from the store. */
+  /** Restores the sum from the stored summary. */
   restore(sum: Hash64): void {
     this.#sum = sum
   }
 
-  /** Takes a document in which everything is durable. */
+  /** Sets the document and marks all of its content as durable. */
   useDocument(document: SchemaDoc): void {
     this.document = document
     this.#durable.clear()
@@ -99,7 +99,7 @@ export class DocumentReplica {
     this.#durable.clear()
   }
 
-  /** Forgets what an actor wrote after a change, which is durable; without one, everything. */
+  /** Rolls an actor's durable frontier back to `boundary`, or removes the actor if `boundary` is undefined. */
   truncate(actor: ActorId, boundary: FrontierEntry | undefined): void {
     const known = this.#durable.get(actor)
     if (known !== undefined && known.counter > (boundary?.counter ?? 0)) {
@@ -109,7 +109,7 @@ export class DocumentReplica {
     }
   }
 
-  /** Records entries in this order: a void change may replace another one with the same counter. */
+  /** Records entries as durable. Order matters: a void change may replace an entry with the same counter. */
   markDurable(entries: readonly FrontierEntry[]): void {
     for (const entry of entries) {
       const known = this.#durable.get(entry.actor)
@@ -120,7 +120,7 @@ export class DocumentReplica {
     }
   }
 
-  /** The sum once these entries are durable, too. */
+  /** Returns what `sum` will be once these entries are durable. */
   sumWith(entries: readonly FrontierEntry[]): Hash64 {
     const later = new Map<ActorId, FrontierEntry>()
     let sum = this.#sum
@@ -148,7 +148,7 @@ export class DocumentReplica {
     return [...this.#durable.values()].sort((a, b) => compareActorIds(a.actor, b.actor))
   }
 
-  /** The item that represents it in a digest. It changes with every change. */
+  /** Computes the hash that represents this replica in a digest. Every durable change alters it. */
   item(): Hash64 {
     const writer = Writer.take()
     writer.string(this.key.document)
@@ -173,18 +173,18 @@ export class DocumentReplica {
     return hash
   }
 
-  /** Undefined if it is not in memory, or holds types that this build does not know. */
+  /** Returns a snapshot, or undefined if the document is not loaded or has types unknown to this build. */
   snapshot(): Uint8Array | undefined {
     return this.document && snapshotOf(this.document)
   }
 
-  /** Runs a task as soon as everything staged so far is durable: now, if it is. */
+  /** Runs a task once everything staged so far is durable, or immediately if nothing is staged. */
   whenDurable(task: () => void): void {
     if (this.staged.length === 0) task()
     else this.onceDurable.push({ count: this.stagedCount, task })
   }
 
-  /** The first dot of each actor that arrived after a time. Older ones are forgotten. */
+  /** Returns each actor's first counter that arrived after `atMs`, and drops older entries from `recent`. */
   youngerThan(atMs: number): ReadonlyMap<ActorId, number> {
     const old = this.recent.findIndex((each) => each.atMs > atMs)
     this.recent.splice(0, old < 0 ? this.recent.length : old)
@@ -194,7 +194,7 @@ export class DocumentReplica {
   }
 }
 
-/** Undefined if the document holds types that this build does not know. */
+/** Returns a snapshot, or undefined if the document has types unknown to this build. */
 export function snapshotOf(document: SchemaDoc): Uint8Array | undefined {
   try {
     return document.snapshot()
@@ -210,12 +210,12 @@ function writeHalves(writer: Writer, { high, low }: Hash64): void {
   writer.varint(low)
 }
 
-/** A key for maps. */
+/** Encodes an incarnation key as a string for use in maps. */
 export function nameOfKey({ document, incarnation }: IncarnationKey): string {
   return `${incarnation.length}:${incarnation}${document}`
 }
 
-/** The key again. */
+/** The inverse of `nameOfKey`. */
 export function keyOfName(name: string): IncarnationKey {
   const from = name.indexOf(':') + 1
   const to = from + Number(name.slice(0, from - 1))

@@ -1,6 +1,6 @@
 /**
- * Which documents are in memory. They are loaded when a task needs them, and leave memory when there are too many and nothing of them exists
- * only there. Also decides what to do with content that the store has lost.
+ * The cache of loaded documents. Documents are loaded on demand, and evicted when the cache is full unless they have
+ * state that exists only in memory. Also handles content that the store has lost.
  */
 import { CoreError } from '@joinery/core'
 import type { Context } from '../context.ts'
@@ -14,14 +14,14 @@ import type { DocumentReplica } from './replica.ts'
 import { readSummary } from './summary.ts'
 import { isTombstone } from './tombstone.ts'
 
-/** A tombstone that cannot be read is read again after this time, so often. */
+/** Retry delay and retry limit for a tombstone that cannot be read. */
 const UNREADABLE_MS = 5_000
 const TOMBSTONE_READS_MAX = 3
 
-/** Documents that are considered for eviction at a time. */
+/** Maximum number of eviction candidates examined per call. */
 const LOOKS_MAX = 8
 
-/** Whether something of a replica exists only in memory, or a task needs it there. */
+/** Returns whether a replica cannot be evicted, because it has unstored state or a task has pinned it. */
 const isNeeded = ({ staged, writing, early, damaged, isPrivate, pins }: DocumentReplica): boolean =>
   staged.length > 0 || writing !== undefined || early.size > 0 || damaged || isPrivate || pins > 0
 
@@ -30,9 +30,9 @@ export class Residents {
   readonly #index: DocumentIndex
   readonly #policy: ForkPolicy
   readonly #loads: LoadQueue
-  /** The one that was kept longest ago first. */
+  /** Loaded replicas, least recently kept first. */
   readonly #resident = new Set<DocumentReplica>()
-  /** When the tombstones of these are read again, the next one first. */
+  /** Retry times for replicas with an unreadable tombstone, earliest first. */
   readonly #unreadable = new Map<DocumentReplica, number>()
 
   constructor(context: Context, index: DocumentIndex, policy: ForkPolicy) {
@@ -59,7 +59,7 @@ export class Residents {
     return this.#resident.has(replica)
   }
 
-  /** Begins a document that the node does not have. */
+  /** Creates an empty document for a new replica. */
   begin(replica: DocumentReplica): void {
     replica.document = this.#policy.open(replica, [], 'own')
     this.keep(replica)
@@ -70,7 +70,7 @@ export class Residents {
     return (document !== undefined && !isHeld) || tombstone !== undefined
   }
 
-  /** Runs a task as soon as the replica is in memory: now, if it is. */
+  /** Runs a task once the replica is loaded, or immediately if it is ready. */
   whenLoaded(replica: DocumentReplica, task: () => void): void {
     if (this.isReady(replica)) {
       task()
@@ -80,7 +80,7 @@ export class Residents {
     if (replica.document === undefined && !this.#unreadable.has(replica)) this.#loads.ask(replica)
   }
 
-  /** The same, and meanwhile others stay in memory. */
+  /** Like `whenLoaded`, but pins `others` in memory while waiting. */
   whenLoadedBeside(others: readonly DocumentReplica[], replica: DocumentReplica, task: () => void): void {
     for (const other of others) other.pins += 1
     this.whenLoaded(replica, () => {
@@ -89,7 +89,7 @@ export class Residents {
     })
   }
 
-  /** Runs a task as soon as nothing of a replica waits to be stored: now, if nothing does. Later edits wait behind it. */
+  /** Runs a task once the replica has no pending writes, possibly immediately. Later edits queue behind it. */
   whenStored(replica: DocumentReplica, task: () => void): void {
     if (replica.tombstone !== undefined) return
     if (replica.staged.length === 0 && replica.writing === undefined) task()
@@ -106,13 +106,13 @@ export class Residents {
     for (const [at, task] of tasks.entries()) {
       task()
       if (!replica.isHeld) continue
-      // The task waits for the pending write, and the others must not cause another write before it.
+      // The task is waiting for the pending write. Requeue the rest so that they cannot start another write first.
       replica.onceLoaded.push(...tasks.slice(at + 1))
       return
     }
   }
 
-  /** Loads a replica after all that tasks wait for. */
+  /** Loads a replica with low priority. */
   loadLater(replica: DocumentReplica): void {
     this.#loads.askLater(replica)
   }
@@ -152,13 +152,13 @@ export class Residents {
     return !replica.isSuspect || replica.histories?.isSound() !== false
   }
 
-  /** The stored content is lost: begin with nothing, so that peers send everything, which then replaces it. */
+  /** Handles lost content by resetting the replica to empty, so that peers send the whole document again. */
   damaged(key: IncarnationKey): void {
     const replica = this.#index.peek(key)
     if (replica === undefined) return
     this.#loads.end(replica)
     if (replica.wasEvicted && replica.unreadable < TOMBSTONE_READS_MAX) {
-      // Without its tombstone a peer could bring the document back. A disk that failed for a while may answer later.
+      // Retry, as the disk failure may be transient. Without the tombstone, a peer could resurrect the document.
       replica.unreadable += 1
       replica.loading = true
       this.#unreadable.set(replica, this.#context.nowMs + UNREADABLE_MS)
@@ -174,8 +174,8 @@ export class Residents {
   }
 
   /**
-   * Most peers have another state of a replica. It is fetched again; but where each change can be checked by itself it is read again and
-   * checked, unless something of it waits to be stored: a majority may be malicious.
+   * Handles a replica whose state differs from that of most peers by fetching it again. A signed replica is instead
+   * reloaded and verified (unless it has pending writes), because the majority may be malicious.
    */
   outvoted(replica: DocumentReplica): void {
     if (!replica.histories?.keepsChanges) {
@@ -190,8 +190,8 @@ export class Residents {
   }
 
   /**
-   * Peers know changes of this node's own actor that are not here: an older copy of the store was restored. The node continues under a new
-   * actor, and gets the missing changes from its peers.
+   * Switches to a new actor because peers have changes by this node's actor that are missing here, which means that an
+   * older store was restored. The missing changes are then fetched from peers.
    */
   renew(replica: DocumentReplica, then: () => void): void {
     const lost = replica.document?.actor.id
@@ -202,7 +202,7 @@ export class Residents {
       }
       then()
     })
-    // No peer has said so of the other documents yet.
+    // Also switch the other loaded documents that use the old actor, without waiting for a peer to report them.
     for (const other of this.#resident) {
       if (other === replica || other.document?.actor.id !== lost) continue
       other.whenDurable(() => {
@@ -211,7 +211,7 @@ export class Residents {
     }
   }
 
-  /** Continues with the same content under an actor that was never used. Returns false if that is impossible. */
+  /** Reopens the document with the same content and a fresh actor. Returns false if that is impossible. */
   reopen(replica: DocumentReplica): boolean {
     const parts = replica.histories?.parts()
     if (parts === undefined) return false
@@ -219,13 +219,13 @@ export class Residents {
     return true
   }
 
-  /** Replaces the document in memory by one in which everything counts as durable. */
+  /** Rebuilds the in-memory document from `parts`, treating all of them as durable. */
   replace(replica: DocumentReplica, parts: readonly Uint8Array[], choice: ActorChoice): void {
     replica.early.clear()
     replica.useDocument(this.#policy.open(replica, parts, choice))
   }
 
-  /** Keeps a replica in memory, and evicts what was used longest ago if there is too much. */
+  /** Marks a replica as recently used, and evicts the least recently used ones if the cache is full. */
   keep(replica: DocumentReplica): void {
     this.#resident.delete(replica)
     this.#resident.add(replica)
@@ -235,7 +235,7 @@ export class Residents {
       looks -= 1
       this.#resident.delete(old)
       if (old === replica || isNeeded(old)) {
-        // To the end: looking at all of them each time would take too long.
+        // Move it to the end, so that later calls do not rescan the same unevictable replicas.
         this.#resident.add(old)
         continue
       }
@@ -253,7 +253,7 @@ export class Residents {
     this.#index.forget(replica)
   }
 
-  /** Drops changes whose dependencies no peer has. Peers send them again. Returns false if the replica has to stay in memory. */
+  /** Unloads a replica to drop changes with unavailable dependencies; peers resend them. Returns false if in use. */
   dropEarly(replica: DocumentReplica): boolean {
     if (replica.staged.length > 0 || replica.writing !== undefined || replica.damaged || replica.loading) return false
     this.#resident.delete(replica)

@@ -1,16 +1,16 @@
-/** What a store keeps beside a document, so that a node can start without loading everything it has. */
+/** The summary stored with each document, which lets a node start without loading all of its documents. */
 import { type Hash64, type HashKey, hash64, hashText, readHash } from '../hash64.ts'
 import type { StagedPart } from './parts.ts'
 import type { DocumentReplica } from './replica.ts'
 
 const NOTHING = new Uint8Array(0)
 
-/** Flags behind the sum. All changes are signed; some of the parts are proofs of forks; the document is deleted. */
+/** Flags that follow the sum: all changes are signed, the parts include fork proofs, the document is deleted. */
 export const SIGNED = 's'
 export const FORKED = 'f'
 const DELETED = 'e'
 
-/** The digest sum that a replica will have when these parts are durable, or the digest item of a deleted one. */
+/** Encodes the sum that a replica will have once `parts` are durable, or its digest item if it is deleted. */
 export function summaryOf(key: HashKey, replica: DocumentReplica, parts: readonly StagedPart[]): string {
   if (replica.tombstone !== undefined) return `${keyName(key)}.${hashText(replica.item())}.${DELETED}`
   const sum = `${keyName(key)}.${hashText(replica.sumWith(parts.flatMap(({ knows }) => knows)))}`
@@ -18,12 +18,12 @@ export function summaryOf(key: HashKey, replica: DocumentReplica, parts: readonl
   return flags === '' ? sum : `${sum}.${flags}`
 }
 
-/** Whether all changes of a document are signed, as far as the store says. */
+/** Returns whether the summary says that all changes of the document are signed. */
 export function isSignedSummary(summary: string | undefined): boolean {
   return summary?.split('.')[2]?.includes(SIGNED) ?? false
 }
 
-/** Whether there are proofs of forks among the parts. */
+/** Returns whether the summary says that the stored parts include fork proofs. */
 export function isForkedSummary(summary: string | undefined): boolean {
   return summary?.split('.')[2]?.includes(FORKED) ?? false
 }
@@ -35,7 +35,7 @@ export function readSummary(key: HashKey, summary: string | undefined): Hash64 |
   return readHash(text)
 }
 
-/** The digest item of a deleted document; undefined if the store does not say. */
+/** Returns the digest item from a deleted document's summary, or undefined if it has none. */
 export function readDeleted(key: HashKey, summary: string | undefined): Hash64 | undefined {
   return summary?.split('.')[2] === DELETED ? readSummary(key, summary) : undefined
 }

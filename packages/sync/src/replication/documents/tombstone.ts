@@ -1,9 +1,9 @@
 /**
- * How a document was deleted: by which actor, when, and which changes that actor had seen. If two nodes delete a document at once, the smaller
- * tombstone stays, with what either of them had seen, so that all nodes have the same one.
+ * A tombstone records which actor deleted a document, when, and which changes it had seen. Concurrent tombstones
+ * converge to the smaller one, with the union of the changes seen.
  *
  *     kind (0x1d)  time  actor  count  per actor, ascending: actor  last counter  check
- *     kind (0x1e)  time  actor  signature, where changes are signed          covers unseen changes, too
+ *     kind (0x1e)  time  actor  signature (if changes are signed)          also deletes unseen changes
  */
 import { type ActorId, CoreError, compareActorIds, limits, Reader, replicaOf, Writer } from '@joinery/core'
 import type { ReplicationErrorCode } from '../errors.ts'
@@ -12,18 +12,18 @@ import { readActor, readCount, readWord, writeWord } from '../messages/fields.ts
 import type { FrontierEntry, IncarnationKey } from '../messages/messages.ts'
 import { type Signing, signatureBytes } from '../signing.ts'
 
-/** First bytes: no change, bundle or snapshot begins with them. */
+/** Leading bytes of tombstones. No change, bundle or snapshot starts with these. */
 const KIND_SEEN = 0x1d
 const KIND_TOMBSTONE = 0x1e
-/** An actor of one byte of name, a counter and a check. */
+/** Minimum encoded size of an entry: an actor with a one-byte name, a counter and a check. */
 const ENTRY_BYTES = 24
 
 export interface Tombstone {
   readonly actor: ActorId
   readonly timeMicros: number
-  /** The last change of each actor that the deleting actor knew, ascending by actor. Absent: unseen changes are deleted, too. */
+  /** The deleting actor's frontier, sorted by actor. If absent, unseen changes are also deleted. */
   readonly seen?: readonly FrontierEntry[] | undefined
-  /** Present where changes are signed. */
+  /** Present only if the cluster signs changes. */
   readonly signature?: Uint8Array
 }
 
@@ -58,12 +58,12 @@ function readSeen(reader: Reader): FrontierEntry[] {
   return seen
 }
 
-/** Signed by this node. */
+/** Encodes a tombstone with this node's signature. */
 export function signTombstone(signing: Signing, key: IncarnationKey, tombstone: Tombstone): Uint8Array {
   return encodeTombstone({ ...tombstone, signature: signing.sign(digestOf(signing, key, tombstone)) })
 }
 
-/** Why a tombstone is refused; undefined if a node of the cluster made it for this document and incarnation. */
+/** Returns an error code unless a node of the cluster signed the tombstone for this document and incarnation. */
 export function tombstoneRefusal(
   signing: Signing,
   key: IncarnationKey,
@@ -93,7 +93,7 @@ export function isTombstone(bytes: Uint8Array | undefined): boolean {
   return bytes !== undefined && (bytes[0] === KIND_TOMBSTONE || bytes[0] === KIND_SEEN)
 }
 
-/** Returns undefined for anything else. */
+/** Decodes a tombstone. Returns undefined if the bytes are not a valid one. */
 export function readTombstone(bytes: Uint8Array): Tombstone | undefined {
   if (!isTombstone(bytes)) return undefined
   const reader = new Reader(bytes, 1)
@@ -110,11 +110,11 @@ export function readTombstone(bytes: Uint8Array): Tombstone | undefined {
   }
 }
 
-/** Joins two tombstones: commutative, associative and idempotent. Returns `known` itself if the other one adds nothing. */
+/** Merges two tombstones (commutative, associative, idempotent). Returns `known` itself if nothing changes. */
 export function joinTombstones(known: Uint8Array | undefined, other: Uint8Array): Uint8Array {
   if (known === undefined) return other
   const [mine, theirs] = [readTombstone(known), readTombstone(other)]
-  // A joined tombstone would need a new signature.
+  // Signed tombstones cannot be merged without a new signature, so keep the smaller one.
   if (!mine || !theirs || mine.signature || theirs.signature) return isSmaller(other, known) ? other : known
   const first = isSmaller(nameOf(theirs), nameOf(mine)) ? theirs : mine
   const joined = encodeTombstone({ ...first, seen: mine.seen && theirs.seen && joinSeen(mine.seen, theirs.seen) })
@@ -134,12 +134,12 @@ function joinSeen(some: readonly FrontierEntry[], others: readonly FrontierEntry
   return [...joined.values()].sort((a, b) => compareActorIds(a.actor, b.actor))
 }
 
-/** Of two histories that end at the same counter all nodes choose the same one. */
+/** Compares by counter, and breaks ties by chain check so that all nodes choose the same history. */
 function isFurther(a: FrontierEntry, b: FrontierEntry): boolean {
   return a.counter > b.counter || (a.counter === b.counter && a.check > b.check)
 }
 
-/** Whether the deleting actor knew all of this. */
+/** Returns whether the deleting actor had seen all of these frontier entries. */
 export function hadSeen(tombstone: Uint8Array, entries: readonly FrontierEntry[]): boolean {
   const seen = readTombstone(tombstone)?.seen
   if (seen === undefined) return true

@@ -1,6 +1,6 @@
 /**
- * What has to be stored. Each replica has at most one write at the store; what is staged meanwhile goes into the next one, so that a busy
- * document shares flushes. Long logs are folded into snapshots.
+ * Queues store writes. Each replica has at most one write in flight; parts staged meanwhile are batched into the next
+ * one. Long logs are compacted into snapshots.
  */
 import type { Context } from '../context.ts'
 import type { DocumentIndex } from './document-index.ts'
@@ -9,7 +9,7 @@ import type { DocumentReplica } from './replica.ts'
 import type { Residents } from './residents.ts'
 import { summaryOf } from './summary.ts'
 
-/** From so many recent changes on, old ones are removed from the list. */
+/** Length above which expired entries are pruned from `replica.recent`. */
 const RECENT_MAX = 1_000
 
 export type OnDurable = (replica: DocumentReplica, parts: readonly StagedPart[]) => void
@@ -42,7 +42,7 @@ export class WriteQueue {
     return this.stagedBytes > this.#context.limits.unstoredBytesMax
   }
 
-  /** Has parts stored that were applied. */
+  /** Queues applied parts for storage. */
   stage(replica: DocumentReplica, parts: readonly StagedPart[]): void {
     for (const part of parts) {
       replica.staged.push(part)
@@ -56,13 +56,13 @@ export class WriteQueue {
     this.writeNext(replica)
   }
 
-  /** Gives the next write of a replica to the store, if it has one and none is pending. */
+  /** Issues a replica's next write, unless there is nothing to write or a write is in flight. */
   writeNext(replica: DocumentReplica): void {
     const { staged, tombstone, histories } = replica
     const isRewrite = replica.rewritten < replica.rewrites
     if (replica.writing !== undefined || replica.awaitsSuccessor || (staged.length === 0 && !isRewrite)) return
     const news = staged.map(({ bytes }) => bytes)
-    // Where changes are not kept, a rewrite begins with a staged snapshot.
+    // Without `keepsChanges`, the staged parts of a rewrite already start with a full snapshot.
     const content = (isRewrite && histories?.keepsChanges ? histories.parts() : undefined) ?? news
     const parts = tombstone === undefined ? content : [tombstone]
     const kind = tombstone !== undefined ? 'end' : replica.damaged || isRewrite ? 'replace' : 'append'
@@ -99,17 +99,17 @@ export class WriteQueue {
     while ((replica.onceDurable[0]?.count ?? Number.POSITIVE_INFINITY) <= replica.storedCount) {
       replica.onceDurable.shift()?.task()
     }
-    // A deleted document has to be evicted, even if it had left memory before.
+    // Track a deleted document even if it is not loaded, so that it is eventually evicted to `DeletedIndex`.
     if (this.#residents.has(replica) || replica.tombstone !== undefined) this.#residents.keep(replica)
     const wasHeld = replica.isHeld
     replica.isHeld = false
-    // Before the tasks that were held cause another write.
+    // Compact before the held tasks start another write.
     this.#fold(replica)
     if (wasHeld && !replica.isHeld) this.#residents.runTasks(replica)
     this.writeNext(replica)
   }
 
-  /** Records that a write is durable, and returns what was in it. */
+  /** Records that a write is durable, and returns its parts. */
   #settle(replica: DocumentReplica, { count, kind, logBytes, rewrites }: PendingWrite): readonly StagedPart[] {
     replica.writing = undefined
     const parts = replica.staged.splice(0, count)
@@ -137,27 +137,27 @@ export class WriteQueue {
   wake(): void {
     for (const replica of this.#failed) {
       if ((replica.writeAgainAtMs ?? 0) > this.#context.nowMs) continue
-      // If only a fold failed, there is nothing to write, and perhaps nothing to fold any more.
+      // If the failed write was a compaction, there may be nothing left to write or compact.
       this.#failed.delete(replica)
       this.writeNext(replica)
       if (replica.writing === undefined) this.#fold(replica)
     }
   }
 
-  /** Replaces a long log by a snapshot, which must hold nothing that is not durable. */
+  /** Compacts a long log into a snapshot. The snapshot must contain only durable changes. */
   #fold(replica: DocumentReplica): void {
     const { document, histories, tombstone, staged, logBytes } = replica
     if (histories?.keepsChanges || document === undefined || tombstone !== undefined) return
     const foldBytes = Math.max(this.#context.limits.foldBytesMin, 4 * replica.snapshotBytes)
     if (logBytes < foldBytes) return
     if (staged.length > 0) {
-      // A document that is written to without a pause would never be folded: hold the next edits until the next write is done.
+      // A continuously edited document would never be compacted, so pause edits until the next write is done.
       if (logBytes >= 2 * foldBytes) replica.isHeld = true
       return
     }
     const parts = histories?.parts()
     if (parts !== undefined) this.#write(replica, 'replace', parts, 0)
-    // The document holds types that are not known here. Try again, and hold edits for it, when the log is four times as long.
+    // The document has unknown types. Retry (and pause edits) only once the log is four times as long.
     else replica.snapshotBytes = logBytes
   }
 }

@@ -1,4 +1,4 @@
-/** The forks that a node has found, the latest last. */
+/** The forks that a node has found, oldest first. */
 import type { Fork } from '../documents/fork-policy.ts'
 import { nameOfKey } from '../documents/replica.ts'
 import { forksListedMax } from '../limits.ts'

@@ -1,12 +1,12 @@
 /**
- * Short pushes that refer to changes which are not known here. Most of these changes are on their way, and nothing could be applied before them, so
- * waiting for them costs no time. What waits for longer is requested whole.
+ * Buffers short pushes whose base changes have not arrived. Those are usually in flight and must be applied first
+ * anyway, so waiting adds no latency. A push that waits too long is requested in full.
  */
 import type { Context } from '../context.ts'
 import { ReplicationError } from '../errors.ts'
 import type { ChangesMessage, NodeId, ShortChangesMessage } from '../messages/messages.ts'
 
-/** What is beyond it is requested whole at once. */
+/** Limits on the number of buffered pushes and the size of each. Others are requested in full immediately. */
 const WAITING_MAX = 64
 const BYTES_MAX = 4_096
 
@@ -19,7 +19,7 @@ interface EarlyPush {
 export class EarlyPushes {
   readonly #context: Context
   readonly #receive: (from: NodeId, message: ChangesMessage) => void
-  /** The one that arrived first first. */
+  /** In order of arrival. */
   #waiting: EarlyPush[] = []
 
   constructor(context: Context, receive: (from: NodeId, message: ChangesMessage) => void) {
@@ -38,7 +38,7 @@ export class EarlyPushes {
     else this.#waiting.push({ from, message, untilMs: nowMs + limits.askAfterMs })
   }
 
-  /** Changes have arrived: receives the pushes that waited for them. */
+  /** Delivers the buffered pushes that can be restored now that more changes have arrived. */
   retry(): void {
     for (let i = 0; i < this.#waiting.length; i += 1) {
       const early = this.#waiting[i] as EarlyPush
@@ -46,7 +46,7 @@ export class EarlyPushes {
       if (restored === undefined) continue
       this.#waiting.splice(i, 1)
       if (restored !== 'refused') this.#receive(early.from, restored)
-      // Others may have waited for this one.
+      // Restart the scan: this push may have unblocked earlier entries.
       i = -1
     }
   }

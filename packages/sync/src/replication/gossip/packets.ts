@@ -1,4 +1,4 @@
-/** Packs new parts into messages: by document, in order, none too large. */
+/** Packs new parts into size-limited messages, grouped by document and in order. */
 import type { StagedPart } from '../documents/parts.ts'
 import type { DocumentReplica } from '../documents/replica.ts'
 import { isTombstone } from '../documents/tombstone.ts'
@@ -6,7 +6,7 @@ import type { FrontierEntry, IncarnationChanges } from '../messages/messages.ts'
 
 /** Bytes of changes in one message, unless a single part is larger. */
 export const PACKET_BYTES_MAX = 65_536
-/** A larger part travels in pieces, which the receiver requests. */
+/** Parts above this size are sent in pieces, which the receiver requests. */
 export const PART_BYTES_MAX = 196_608
 
 /** A part to push to peers. */
@@ -25,7 +25,7 @@ export interface Packet {
   readonly incarnations: readonly IncarnationChanges[]
   readonly hops: number
   readonly foreign: boolean
-  /** Marks of nodes that were sent all of it. */
+  /** Marks (two-byte ids) of the nodes that were already sent every part of this packet. */
   readonly told: readonly number[]
   readonly own: readonly OwnDot[]
 }
@@ -73,7 +73,7 @@ function packetOf(news: readonly News[]): Packet {
     const end = parts.filter(isTombstone)
     return { ...replica.key, ended: end.length > 0, parts: end.length > 0 ? end.slice(-1) : parts }
   })
-  // The limit of hops is only a fuse, so a packet counts as its youngest part.
+  // The hop limit is only a safeguard, so use the lowest hop count of all parts.
   const hops = news.reduce((least, { part: { via } }) => Math.min(least, via?.hops ?? 0), 255)
   const [first] = news
   const told = first?.part.via?.told.filter((mark) => news.every(({ part: { via } }) => via?.told.includes(mark))) ?? []

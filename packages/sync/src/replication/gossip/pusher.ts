@@ -1,8 +1,8 @@
 /**
- * Pushes new changes to a few peers. Changes of some milliseconds share a message, unless the last one is longer ago. A push is repeated until
- * the peer confirms that it is durable there; one with changes of this node is sent to others until at least one peer has confirmed it.
+ * Pushes new changes to a few peers. The first change after a pause is sent immediately; later ones are batched. A push
+ * is retried until the peer acknowledges it as durable. Local changes are sent to further peers until one does.
  *
- * Peers that understand the short form get it once. All repetitions are whole.
+ * The first attempt uses the short form if the peer supports it. Retries always send the full changes.
  */
 import { backoffMs } from '../../backoff.ts'
 import type { Context } from '../context.ts'
@@ -16,14 +16,14 @@ import { type News, type OwnDot, PART_BYTES_MAX, type Packet, packetsOf } from '
 interface Push {
   readonly id: number
   readonly message: ChangesMessage
-  /** Its messages, as far as they were needed. */
+  /** The encoded message in full and in short form. Each is created only if needed. */
   whole?: Uint8Array
   readonly short?: Uint8Array | undefined
   readonly size: number
   readonly waiting: Map<NodeId, number>
   readonly own: readonly OwnDot[]
   confirmed: boolean
-  /** How often it was sent to further peers, because none had confirmed it. */
+  /** Number of times the push was sent to new peers because none had acknowledged it. */
   rounds: number
 }
 
@@ -38,16 +38,16 @@ export class Pusher {
   #news: News[] = []
   #flushMs = Number.POSITIVE_INFINITY
   #flushedMs = Number.NEGATIVE_INFINITY
-  /** Begins at a random number: a late confirmation of a push before a restart must not confirm another one. */
+  /** The last push id. Starts at a random value so that a late ack from before a restart matches no new push. */
   #lastPush: number
   readonly #pushes = new Map<number, Push>()
   #pushesBytes = 0
-  /** The last own change of an actor in a document that no push will confirm, until a peer shows that it has it. */
+  /** Last local counter that no push will acknowledge, by actor and document. Kept until a peer's frontier has it. */
   readonly #unpushed = new Map<string, number>()
   /** Pushes sent, and those repeated because they were not confirmed in time. */
   readonly counted: { pushed: number; repeated: number } = { pushed: 0, repeated: 0 }
   readonly #again = new Timers<Again>()
-  /** Peers that understand the short form, by their last confirmation. */
+  /** Peers whose last acknowledgement announced support for the short form. */
   readonly #takeShort = new Set<NodeId>()
 
   constructor(context: Context, choice: PeerChoice) {
@@ -60,7 +60,7 @@ export class Pusher {
     return Math.min(this.#flushMs, this.#again.dueMs)
   }
 
-  /** Pushes that wait for a confirmation. */
+  /** Number of unacknowledged pushes. */
   get pending(): number {
     return this.#pushes.size
   }
@@ -68,7 +68,7 @@ export class Pusher {
   add(news: News): void {
     if ((news.part.via?.hops ?? 0) >= this.#context.limits.hopsMax + this.#choice.diameter()) return
     if (news.part.bytes.length > PART_BYTES_MAX) {
-      // Peers find it by the next digest, and request it.
+      // Too large to push. Peers notice the part in the next digest and request it.
       this.#noteLarge(news)
       return
     }
@@ -82,7 +82,7 @@ export class Pusher {
     if (via === undefined) this.#awaitShown(knows.map((entry) => ({ replica, entry })))
   }
 
-  /** No push will confirm these own changes. The frontiers of a peer show when it has them. */
+  /** Tracks local changes that no push will acknowledge, until a peer's frontier shows that it has them. */
   #awaitShown(own: readonly OwnDot[]): void {
     for (const { replica, entry } of own) {
       const name = `${entry.actor} ${replica.name}`
@@ -94,7 +94,7 @@ export class Pusher {
     }
   }
 
-  /** The frontier of a peer shows up to which change of an actor it has stored. */
+  /** Reports unpushed local changes as replicated when they appear in a peer's frontier. */
   shown({ key, name }: DocumentReplica, { actor, counter }: FrontierEntry, by: NodeId): void {
     const unpushed = `${actor} ${name}`
     const last = this.#unpushed.get(unpushed)
@@ -121,7 +121,7 @@ export class Pusher {
     }
   }
 
-  /** Sends each target what no other node is known to have sent it. Targets that lack the same parts get the same message. */
+  /** Sends each target the parts it is not known to have been sent. Targets missing the same parts share a message. */
   #tell(news: readonly News[], targets: readonly NodeId[]): void {
     const groups = new Map<string, { readonly news: readonly News[]; readonly to: NodeId[] }>()
     const marks = targets.map((node) => this.#choice.mark(node))
@@ -138,7 +138,7 @@ export class Pusher {
       if (group === undefined) groups.set(name, { news: some, to: [node] })
       else group.to.push(node)
     }
-    // Own changes without a target wait for one.
+    // Local changes without a target still become a push, which is retried until there is a peer.
     if (missed.size > 0) groups.set('', { news: [...missed], to: [] })
     for (const { news: some, to } of groups.values()) {
       for (const packet of packetsOf(some)) this.#send(packet, to, marks)
@@ -171,7 +171,7 @@ export class Pusher {
     this.#pushes.set(id, push)
     this.#pushesBytes += size
     for (const node of targets) this.#sendTo(push, node, 0)
-    // An own change waits for the first peer.
+    // There is no peer yet, so schedule a retry for this local change.
     if (targets.length === 0) this.#wait(push, '', 0)
     this.#leaveOldest()
   }
@@ -214,7 +214,7 @@ export class Pusher {
     this.#context.emit({ type: 'send', to, bytes: push.whole, cause: 'live' })
   }
 
-  /** A peer cannot restore the short form of these pushes. It may ask once for each: further ones count as lost. */
+  /** Resends pushes in full when a peer cannot restore their short form. Repeated requests are ignored. */
   wanted(by: NodeId, pushes: readonly number[]): void {
     for (const id of pushes) {
       const push = this.#pushes.get(id)
@@ -247,7 +247,7 @@ export class Pusher {
     else this.#tryOthers(push)
   }
 
-  /** No peer has confirmed an own change: it is sent to others, more and more rarely, until one does. */
+  /** Sends an unacknowledged local change to other peers, with exponential backoff. */
   #tryOthers(push: Push): void {
     if (push.own.every(isObsolete)) {
       this.#forget(push)
@@ -259,7 +259,7 @@ export class Pusher {
     if (targets.length === 0) this.#wait(push, '', 0)
   }
 
-  /** A peer has stored these pushes. */
+  /** Handles a peer's acknowledgement that it has stored these pushes. */
   confirmed(by: NodeId, pushes: readonly number[]): void {
     if (pushes[0] === TAKES_SHORT) this.#takeShort.add(by)
     else this.#takeShort.delete(by)
@@ -275,14 +275,14 @@ export class Pusher {
   }
 }
 
-/** Tries at even intervals, because a lost message is likelier than a lost peer. From then on each interval doubles. */
+/** Retries at a fixed interval before backoff starts, as a lost message is more likely than a lost peer. */
 const EVEN_TRIES = 6
-/** The longest interval is so many times the first one: every few minutes. */
+/** Maximum backoff factor, which gives a retry every few minutes. */
 const RETRY_GROWTH_MAX = 1024
-/** Without peers it costs nothing to look again, and the first one gets the change soon. */
+/** Limits the backoff while there are no peers, so that the first peer to connect gets the change soon. */
 const ALONE_ROUNDS_MAX = 4
 
-/** Whether no peer will accept an own change any more: its document was deleted, or its branch renamed. */
+/** Returns true if peers can no longer accept a local change: its document was deleted or its branch renamed. */
 function isObsolete({ replica: { histories, tombstone }, entry }: OwnDot): boolean {
   return tombstone !== undefined || histories?.isAbandoned(entry) === true
 }

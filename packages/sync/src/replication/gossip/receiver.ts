@@ -1,4 +1,4 @@
-/** Receives changes from peers: applies them, pushes on those that are new, and confirms them once they are durable. */
+/** Receives changes from peers: applies them, forwards new ones, and acknowledges them once they are durable. */
 import { replicaOf } from '@joinery/core'
 import { backoffMs } from '../../backoff.ts'
 import { TokenBucket } from '../../session/token-bucket.ts'
@@ -15,11 +15,11 @@ import type { News } from './packets.ts'
 
 export interface ReceiverParts {
   readonly documents: Documents
-  /** Pushes a part on to other peers. */
+  /** Forwards a part to other peers. */
   readonly push: (news: News) => void
-  /** Something new came by repair: others may lack it, too. */
+  /** Called when a repair delivered new data, which other peers may also be missing. */
   readonly repaired: () => void
-  /** Sends a peer the frontiers of replicas, because it has more of them. */
+  /** Sends a peer the frontiers of these replicas, so that it sends its remaining changes. */
   readonly more: (from: NodeId, replicas: readonly DocumentReplica[]) => void
   /** A peer to ask for missing changes if the last one did not help. */
   readonly partner: () => NodeId | undefined
@@ -36,20 +36,20 @@ interface Gap {
   readonly missing: string
 }
 
-/** Missing ranges in one request: it fits into a message however long the names of their actors are. */
+/** Maximum ranges per request, chosen so that it fits in one message even with the longest actor names. */
 const WANTED_RANGES_MAX = 256
 
-/** Requests at even intervals, because answers may be lost. From then on each interval doubles, up to so many times the first one. */
+/** Retries at a fixed interval (replies may be lost) before backoff starts, and the maximum backoff factor. */
 const EVEN_TRIES = 4
 const ASK_GROWTH_MAX = 32
 
 /**
- * Changes from repair that are pushed on at once, and per second: of documents that were here, and of new ones. A node that lacks more was
- * away or has just joined, and the others have them.
+ * Burst and per-second limit for forwarding repaired changes, for known and for new documents. A node that is missing
+ * more than this was offline or has just joined, so its peers already have the changes.
  */
 const MISSED_MAX = { known: 32, unknown: 4 }
 
-/** Messages that wait for one document to be loaded. More are dropped, and sent again by their senders. */
+/** Maximum messages queued while one document loads. Further ones are dropped, and their senders retry. */
 const WAITING_MAX = 256
 
 export class Receiver {
@@ -105,7 +105,7 @@ export class Receiver {
     }
   }
 
-  /** Returns whether all changes are applied, now or before. */
+  /** Applies one document's changes. Returns true if all were applied or already known. */
   #take(from: NodeId, message: ChangesMessage, replica: DocumentReplica, changes: IncarnationChanges): boolean {
     const { documents } = this.#parts
     const before = replica.stagedCount
@@ -145,7 +145,7 @@ export class Receiver {
     return taken.waiting === 0 && taken.refused.length === 0 && !taken.isContested
   }
 
-  /** Why a deletion is refused; undefined if it is accepted. */
+  /** Validates a tombstone. Returns an error code, or undefined if it is accepted. */
   #refusalOf(replica: DocumentReplica, tombstone: Uint8Array | undefined): ReplicationErrorCode | undefined {
     const { signing } = this.#context.options
     const end = tombstone && readTombstone(tombstone)
@@ -154,8 +154,8 @@ export class Receiver {
   }
 
   /**
-   * Pushes on what was new here, each part with its own `via`: a part that had waited came another way. Changes that this node wrote itself
-   * and lost are left to the peers that still have them.
+   * Forwards newly staged parts, each with its own `via`, since a buffered part may have come from another peer.
+   * Changes that this node wrote and then lost are not forwarded; the peers that still have them spread them.
    */
   #tell(replica: DocumentReplica, before: number): void {
     const { node } = this.#context.options
@@ -168,8 +168,8 @@ export class Receiver {
   }
 
   /**
-   * Whether to push on a change that came by repair. A node that lacked only a few changes missed a push, and so did the peers that it would
-   * have pushed to. Snapshots and signed changes are left to anti-entropy.
+   * Returns whether to forward a change received by repair. If only a few changes were missing, a push was lost, and
+   * this node's own targets missed it too. Snapshots and signed changes are left to anti-entropy.
    */
   #wasMissed({ histories, digestItem }: DocumentReplica, { headers }: StagedPart): boolean {
     if (histories?.keepsChanges || headers.length === 0) return false
@@ -183,7 +183,7 @@ export class Receiver {
     this.#gaps.add(this.#context.nowMs + this.#context.jitter(this.#context.limits.askAfterMs), gap)
   }
 
-  /** Requests missing dependencies: from the sender of the change first, then from others. One request per document at a time. */
+  /** Requests missing dependencies from the change's sender, then from others. One request per document at a time. */
   wake(): void {
     const { nowMs, limits } = this.#context
     for (let gap = this.#gaps.take(nowMs); gap !== undefined; gap = this.#gaps.take(nowMs)) {
@@ -193,7 +193,7 @@ export class Receiver {
         this.#asked.delete(replica)
         continue
       }
-      // Some have arrived, so the rest may be on its way.
+      // If the missing ranges have changed, there is progress, so reset the retry count.
       const missing = JSON.stringify(ranges)
       const tries = missing === gap.missing ? gap.tries : 0
       if (tries >= limits.askTriesMax && this.#parts.documents.residents.dropEarly(replica)) {

@@ -1,23 +1,23 @@
 /**
- * The health of this node itself (Lifeguard: Dadgar, Phillips, Currey, 2018). A slow node misses answers, so it waits longer before it suspects
- * others.
+ * Tracks this node's own health (Lifeguard: Dadgar, Phillips, Currey, 2018). A slow node misses replies, so it waits
+ * longer before suspecting others.
  */
 const WORST = 8
 
 export class Awareness {
   #score = 0
 
-  /** Timeouts take so many times as long. */
+  /** The multiplier applied to timeouts. */
   get factor(): number {
     return 1 + this.#score
   }
 
-  /** An answer came in time. */
+  /** Records that a probe was answered in time. */
   well(): void {
     this.#score = Math.max(0, this.#score - 1)
   }
 
-  /** An answer did not arrive in time, or another node suspected this one. */
+  /** Records that a probe timed out, or that another node suspected this one. */
   badly(): void {
     this.#score = Math.min(WORST, this.#score + 1)
   }

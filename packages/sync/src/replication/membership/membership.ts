@@ -1,4 +1,4 @@
-/** Who is a member. The engine uses this to choose peers, never to decide what is true. */
+/** Cluster membership. The engine uses it only to choose peers; correctness never depends on it. */
 import type { MemberNews, NodeId, PingMessage, PongMessage } from '../messages/messages.ts'
 import type { Roster } from '../roster.ts'
 
@@ -11,12 +11,12 @@ export interface Membership {
   /** Whether this is a known member other than the node itself, up or not. */
   knows(node: NodeId): boolean
   start(): void
-  /** The host knows of a node. */
+  /** Adds a node that the host has discovered. */
   meet(peer: { readonly node: NodeId; readonly region: string; readonly address: string }): void
-  /** A message arrived from this node. */
+  /** Records that a message arrived from `node`. */
   heard(node: NodeId): void
   receive(from: NodeId, message: PingMessage | PongMessage): void
   wake(): void
-  /** This node leaves for good. */
+  /** Announces that the local node is leaving permanently. */
   leave(): void
 }

@@ -1,4 +1,4 @@
-/** News to attach to messages, each a few times, starting with those that were sent least often. */
+/** Updates to piggyback on messages. Each is sent a few times, the least often sent first. */
 
 interface Queued<N> {
   readonly news: N
@@ -6,9 +6,9 @@ interface Queued<N> {
 }
 
 export interface NewsQueueOptions {
-  /** Items in one message. */
+  /** Maximum updates per message. */
   readonly perMessage: number
-  /** How often each is sent, times the logarithm of the number of members. */
+  /** Retransmit multiplier: each update is sent `times` × log10(members) times, rounded up. */
   readonly times: number
 }
 
@@ -24,12 +24,12 @@ export class NewsQueue<N extends { readonly node: string }> {
     return this.#queued.size === 0
   }
 
-  /** Replaces older news of the same node. */
+  /** Queues an update, replacing any older one about the same node. */
   add(news: N): void {
     this.#queued.set(news.node, { news, times: 0 })
   }
 
-  /** @param members their number: in a larger cluster each item is sent more often. */
+  /** Returns the updates for the next message. `members` is the cluster size, which scales retransmissions. */
   take(members: number): N[] {
     const { perMessage, times } = this.#options
     const timesMax = times * Math.ceil(Math.log10(members + 1))

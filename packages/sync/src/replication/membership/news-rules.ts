@@ -1,21 +1,21 @@
-/** Which news of a member holds. */
+/** Precedence rules for conflicting updates about a member. */
 import type { MemberNews, MemberState, NodeId } from '../messages/messages.ts'
 
 /**
- * News from third parties is ignored if its incarnation is further than this beyond the known one, which honest news never is. A malicious
- * member could otherwise claim the largest number, and the member concerned could not answer with a larger one.
+ * The largest jump in incarnation number accepted from a third party. Honest updates stay below it. Without a limit, a
+ * malicious member could claim the maximum number, which the affected member could not refute with a higher one.
  */
 export const HEARSAY_STEP = 65_536
 
 const rank: Readonly<Record<MemberState, number>> = { alive: 0, suspect: 1, dead: 2, left: 3 }
 
-/** A later incarnation is newer; of one incarnation the worse news. */
+/** The higher incarnation number wins. For equal numbers, the worse state wins. */
 function isNewer(news: MemberNews, than: MemberNews): boolean {
   if (news.incarnation !== than.incarnation) return news.incarnation > than.incarnation
   return rank[news.state] > rank[than.state]
 }
 
-/** Whether news replaces what is known. News from the member itself also overrides numbers that others made up. */
+/** Returns whether an update replaces the known one. A member can override forged incarnation numbers for itself. */
 export function replaces(by: NodeId, news: MemberNews, known: MemberNews): boolean {
   const isOwn = by === news.node
   if (isNewer(news, known)) return isOwn || news.incarnation <= known.incarnation + HEARSAY_STEP

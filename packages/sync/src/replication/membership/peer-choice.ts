@@ -1,9 +1,9 @@
-/** Chooses the peers to push changes to and to compare with: mostly in the region of the node, with a few links to other regions. */
+/** Chooses peers for pushes and comparisons: mostly in the node's own region, with a few cross-region links. */
 import type { Context } from '../context.ts'
 import type { NodeId } from '../messages/messages.ts'
 import type { Roster } from '../roster.ts'
 
-/** One comparison in so many is with another region; for a gateway, one in two. */
+/** One in this many comparisons is with another region (one in two for a gateway). */
 const ACROSS_EVERY = 5
 
 export class PeerChoice {
@@ -16,8 +16,8 @@ export class PeerChoice {
   }
 
   /**
-   * The successor in the ring of the region, and random others of the region. The ring makes sure that every node is reached, the random
-   * ones that it is reached soon.
+   * Returns the push targets: the successor in the region's ring, which guarantees that every node is reached, and
+   * random peers of the region, which make it fast.
    */
   targets(except: ReadonlySet<NodeId>): NodeId[] {
     const roster = this.#roster()
@@ -38,7 +38,7 @@ export class PeerChoice {
     return targets
   }
 
-  /** One node in each region to which this one is a gateway. */
+  /** Returns one peer in each region for which this node is a gateway. */
   across(): NodeId[] {
     const roster = this.#roster()
     const { node, region, random } = this.#context.options
@@ -66,7 +66,7 @@ export class PeerChoice {
     return peers
   }
 
-  /** Draws whether this node is one of about `count` members that act, without any coordination. */
+  /** Returns true with probability `count` / members, so that about `count` nodes act without coordination. */
   isAmong(count: number): boolean {
     return this.#context.options.random(this.#roster().size) < count
   }
@@ -100,7 +100,7 @@ export class PeerChoice {
     )
   }
 
-  /** A random other region, now and then. */
+  /** Occasionally returns one random other region, and otherwise an empty array. */
   #across(roster: Roster): string[] {
     const { node, region, random } = this.#context.options
     const others = roster.regions.filter((other) => other !== region)

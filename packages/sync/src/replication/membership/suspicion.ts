@@ -1,9 +1,9 @@
-/** How long a suspected member has to answer: long while only one node suspects it, and shorter with each further one. */
+/** The time that a suspected member has to respond. It shrinks as more nodes confirm the suspicion. */
 import type { NodeId } from '../messages/messages.ts'
 
-/** With so many further nodes that suspect it, the time is the shortest. */
+/** Number of confirmations at which the timeout reaches its minimum. */
 const CONFIRMATIONS = 3
-/** The longest time is so many times the shortest. */
+/** Ratio of the maximum timeout to the minimum. */
 const LONGEST = 6
 
 export class Suspicion {
@@ -11,7 +11,7 @@ export class Suspicion {
   readonly #shortestMs: number
   readonly #others = new Set<NodeId>()
 
-  /** @param members their number: in a larger cluster news takes longer. */
+  /** @param members the cluster size. Updates take longer to spread in a larger cluster. */
   constructor(startMs: number, probeMs: number, members: number) {
     this.#startMs = startMs
     this.#shortestMs = 4 * Math.max(1, Math.log10(Math.max(1, members))) * probeMs

@@ -1,9 +1,9 @@
 /**
- * Membership by probing (SWIM: Das, Gupta, Motivala, 2002), with suspicion and local health (Lifeguard). Each node pings one member at a time,
- * asks others to ping it if no answer comes, and attaches news of members to its messages. The result is only used to choose peers, so a
- * mistake costs time, never data.
+ * Membership by probing (SWIM: Das, Gupta, Motivala, 2002), with suspicion and local health (Lifeguard). Each node
+ * pings one member at a time, asks others to ping it if it does not reply, and piggybacks member updates on its
+ * messages. The result is used only to choose peers, so a mistake causes delay but never data loss.
  *
- * Dead members are pinged now and then, so that the two halves of a partitioned cluster find each other again.
+ * Dead members are pinged occasionally, so that the halves of a partitioned cluster find each other again.
  */
 import type { Context } from '../context.ts'
 import type { MemberNews, NodeId, PingMessage, PongMessage } from '../messages/messages.ts'
@@ -19,7 +19,7 @@ interface Member {
   news: MemberNews
   suspicion: Suspicion | undefined
   sinceMs: number
-  /** When it was last told that it is considered dead. */
+  /** When the member was last notified that it is considered dead. */
   toldMs: number
 }
 
@@ -29,9 +29,9 @@ interface Probe {
   readonly sequence: number
 }
 
-/** Members that are asked to ping another one. */
+/** Number of members asked to send an indirect ping. */
 const HELPERS = 3
-/** Members in one message to a node that may know none of them. */
+/** Members per message when sending the member list. */
 const PAGE = 128
 export class Swim implements Membership {
   readonly #context: Context
@@ -39,14 +39,14 @@ export class Swim implements Membership {
   readonly #timers = new Timers<() => void>()
   readonly #news = new NewsQueue<MemberNews>({ perMessage: 6, times: 4 })
   readonly #awareness = new Awareness()
-  /** Pings on behalf of others, by their own sequence: who asked, and under which sequence. */
+  /** Indirect pings sent for others: maps the local sequence number to the requester and its sequence number. */
   readonly #passedOn = new Map<number, { readonly to: NodeId; readonly sequence: number }>()
   #probing: Probe | undefined
   #order: NodeId[] = []
   #sequence = 0
   #roster: Roster | undefined
   #left = false
-  /** When a member last came or went. After that, more is sent. */
+  /** When membership last changed. The member list is gossiped more often for a while afterwards. */
   #changedMs = 0
 
   constructor(context: Context) {
@@ -86,7 +86,7 @@ export class Swim implements Membership {
   meet({ node, region, address }: { readonly node: NodeId; readonly region: string; readonly address: string }): void {
     if (node === this.#self.node || this.#members.has(node)) return
     this.#take(this.#self.node, { node, region, address, incarnation: 0, state: 'alive' })
-    // The new member learns about this one, and answers with all others that it knows.
+    // Introduce this node. The new member replies with its member list.
     this.#ping(node, '', [this.#self])
   }
 
@@ -94,7 +94,7 @@ export class Swim implements Membership {
     const member = this.#members.get(node)
     const { nowMs, limits } = this.#context
     if (member === undefined || !isGone(member.news) || member.toldMs + limits.probeMs > nowMs) return
-    // It is up after all. Once told that it is considered dead, it will deny that. Not each time, because its answer ends here, too.
+    // The member is alive, so let it refute its dead state. Throttled, because its reply also calls this method.
     member.toldMs = nowMs
     this.#ping(node, '', [member.news])
   }
@@ -193,7 +193,7 @@ export class Swim implements Membership {
     }
   }
 
-  /** Neither the member nor the helpers have answered. */
+  /** Marks a member as suspect if neither the direct nor the indirect pings were answered. */
   #suspect(probe: Probe): void {
     if (this.#probing !== probe) return
     this.#probing = undefined
@@ -210,7 +210,7 @@ export class Swim implements Membership {
     else this.#take(this.#self.node, { ...member.news, state: 'dead' })
   }
 
-  /** Takes news of a member. Known or older news changes nothing. */
+  /** Applies an update about a member. Duplicate and outdated updates are ignored. */
   #take(by: NodeId, news: MemberNews): void {
     if (news.node === this.#self.node) {
       this.#hearOfSelf(news)
@@ -230,12 +230,12 @@ export class Swim implements Membership {
     if (replaces(by, news, member.news)) this.#set(news)
   }
 
-  /** Another node suspects this one, or remembers it from before a restart: it announces that it is up. */
+  /** Refutes an update that suspects this node or describes it as it was before a restart. */
   #hearOfSelf(news: MemberNews): void {
     const { incarnation, region, address } = this.#self
     if (this.#left) return
     if (news.incarnation < incarnation || news.incarnation > incarnation + HEARSAY_STEP) {
-      // The sender has missed the answer, or was told a number that was made up.
+      // The sender missed the refutation, or received a forged incarnation number.
       if (news.state !== 'alive') this.#news.add(this.#self)
       return
     }
@@ -262,7 +262,7 @@ export class Swim implements Membership {
     this.#changedMs = nowMs
   }
 
-  /** Now and then, sends a page of all members to one of them, and pings a dead one. */
+  /** Periodically sends a page of the member list to a random member, and pings a dead one. */
   #tellPage(): void {
     const { nowMs, limits, options } = this.#context
     this.#timers.add(nowMs + this.#context.jitter(limits.gossipIntervalMs), () => this.#tellPage())

@@ -1,4 +1,4 @@
-/** The body of each message, as docs/protocol/replication.md describes it. Properties stand in the order in which they travel. */
+/** Codecs of the message bodies in docs/protocol/replication.md. Properties are listed in wire order. */
 import { limits } from '@joinery/core'
 import { type Hash64, sameHash } from '../hash64.ts'
 import {
@@ -32,7 +32,7 @@ const { digestCellsMax, digestCellsTotalMax, messageChangesMax, messageLivesMax,
   replicationLimits
 const { vectorEntriesMax } = replicationLimits
 
-/** Small magnitudes take few bytes, whatever their sign. */
+/** Zigzag encoding: small values take few bytes, whatever their sign. */
 const signed: Codec<number> = {
   write: (writer, value) => writer.varint(value < 0 ? -2 * value - 1 : 2 * value),
   read(reader) {
@@ -68,7 +68,7 @@ const entry: Codec<FrontierEntry> = {
   read: (reader) => ({ actor: readActor(reader), counter: counter.read(reader), check: readWord(reader) }),
 }
 
-/** An actor with a name of one byte, a counter and a check. */
+/** Minimum encoded size: an actor with a one-byte name, a counter and a check. */
 const ENTRY_BYTES = 24
 const frontierPage = record<Omit<IncarnationFrontier, 'document' | 'incarnation'>>({
   ended: flag,
@@ -129,7 +129,7 @@ const member = record<MemberNews>({
     read: (reader) => states[reader.byte()] ?? reader.invalid('out of range'),
   },
 })
-/** Three texts, an incarnation and a state. */
+/** Minimum encoded size: three strings, an incarnation number and a state. */
 const MEMBER_BYTES = 5
 const probe = record<Body<'ping'>>({
   sequence: varint(),
@@ -142,25 +142,25 @@ const MORE = 2
 const FOREIGN = 4
 const COMPLETE = 1
 const ANSWER = 2
-/** Precedes the unknown items. No document has it, so nodes that predate it ignore it. */
+/** Sentinel before the unknown items that signals chained-snapshot support. Older nodes match it to no document. */
 const CHAINED: Hash64 = { high: 0x6368_6169, low: 0x6e65_6400 }
 
 const told = list(mark, 2, toldMax)
 const pushes = list(varint(), 1, pushesMax)
-/** An incarnation takes at least two texts, a flag and a count. */
+/** Minimum encoded size: two strings, a flag and a count. */
 const INCARNATION_BYTES = 4
 const changedIncarnations = list(changes, INCARNATION_BYTES, messageLivesMax)
 const frontiers = list(frontier, INCARNATION_BYTES, messageLivesMax)
-/** A count, a sum and a check. */
+/** Minimum encoded size: a count, a sum and a check. */
 const CELL_BYTES = 13
-/** The last range may be empty: flags, and a count. */
+/** Minimum encoded size: flags and a count, for an empty last range. */
 const RANGE_BYTES = 2
-/** An actor with a name of one byte, and two counters. */
+/** Minimum encoded size: an actor with a one-byte name and two counters. */
 const WANTED_BYTES = 21
-/** Two texts, an actor with a name of one byte, and two claims. */
+/** Minimum encoded size: two strings, an actor with a one-byte name and two claims. */
 const FORK_BYTES = 281
 const ACTOR_BYTES = 19
-/** A text, a sequence and a length. */
+/** Minimum encoded size: a string, a sequence number and a length. */
 const PRESENCE_BYTES = 3
 
 export const bodies: { readonly [K in Kind]: Codec<Body<K>> } = {

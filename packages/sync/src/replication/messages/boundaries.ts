@@ -1,9 +1,9 @@
-/** The history of one actor in messages and snapshots: where each of its changes ends, with the chain check over it. */
+/** Encodes an actor's history for messages and snapshots, as the last counter and chain check of each change. */
 import { limits, type Reader, type Writer } from '@joinery/core'
 import { chainChangesMax } from '../limits.ts'
 import { readCount, readWord, writeWord } from './fields.ts'
 
-/** The end of a change, and the check over its bytes; 0 and 0 before the first. */
+/** The last counter of a change and its chain check. Both are 0 before an actor's first change. */
 export interface Boundary {
   readonly counter: number
   readonly check: number
@@ -21,7 +21,7 @@ export function writeBoundaries(writer: Writer, boundaries: readonly Boundary[])
   }
 }
 
-/** Ascending, and at least one. Throws `CORE_DECODE_*`. */
+/** Reads a non-empty, ascending list of boundaries. Throws `CORE_DECODE_*`. */
 export function readBoundaries(reader: Reader): readonly Boundary[] {
   const boundaries: Boundary[] = []
   let counter = 0

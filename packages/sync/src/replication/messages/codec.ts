@@ -1,4 +1,4 @@
-/** Encodes and decodes messages. Their length is bounded, and so is what they inflate to, which is checked first. */
+/** Encodes and decodes messages. The encoded and inflated sizes are both checked before decoding. */
 import { CoreError, Reader, Writer } from '@joinery/core'
 import type { Compression } from '../../session/compression.ts'
 import { ReplicationError } from '../errors.ts'
@@ -6,9 +6,9 @@ import { deflateMessageBytesMin, replicationLimits } from '../limits.ts'
 import { bodies } from './bodies.ts'
 import { type EngineMessage, kinds, MESSAGE_VERSION, type Message } from './messages.ts'
 
-/** Flag in the second byte: the body is deflated, and preceded by its length without that. */
+/** Flag in the second byte: the body is deflated, and prefixed with its uncompressed length. */
 const DEFLATED = 0x80
-/** A body is only sent deflated if that makes it this much smaller. */
+/** A body is sent deflated only if it shrinks to at most this fraction of its size. */
 const GAIN_MIN = 0.95
 
 const kindOf = new Map<number, EngineMessage['kind']>(
@@ -54,7 +54,7 @@ export class MessageCodec {
     return out.finish()
   }
 
-  /** Payloads are views of `bytes`, or of what it inflates to. Refuses messages that only engines understand. Throws `REPLICATION_*`. */
+  /** Decodes a message without copying payloads. Refuses engine-only message kinds. Throws `REPLICATION_*`. */
   decode(bytes: Uint8Array): Message {
     const message = decodeMessage(bytes, this.#compression)
     if (message.kind === 'short-changes' || message.kind === 'want-whole')
@@ -63,7 +63,7 @@ export class MessageCodec {
   }
 }
 
-/** Decodes all messages, as `MessageCodec.decode` does. */
+/** Like `MessageCodec.decode`, but also accepts engine-only message kinds. */
 export function decodeMessage(bytes: Uint8Array, compression?: Compression): EngineMessage {
   if (bytes.length > replicationLimits.messageBytesMax)
     throw new ReplicationError('REPLICATION_TOO_LARGE', `a message of ${bytes.length} bytes`)

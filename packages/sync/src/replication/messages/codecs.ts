@@ -1,4 +1,4 @@
-/** Building blocks of messages. A codec writes and reads one kind of value, so that both directions stand side by side. */
+/** Building blocks of messages. Each codec pairs the writer and the reader for one kind of value. */
 import { type ActorId, limits, type Reader, type Writer } from '@joinery/core'
 import type { Hash64 } from '../hash64.ts'
 import { documentIdBytesMax, nodeIdBytesMax } from '../limits.ts'
@@ -7,7 +7,7 @@ import type { IncarnationKey } from './messages.ts'
 
 export interface Codec<T> {
   readonly write: (writer: Writer, value: T) => void
-  /** Trusts nothing, and checks every count before it is used. Throws `CORE_DECODE_*`. */
+  /** Reads untrusted input, checking every count before using it. Throws `CORE_DECODE_*`. */
   readonly read: (reader: Reader) => T
 }
 
@@ -36,7 +36,7 @@ export const flag: Codec<boolean> = {
   },
 }
 
-/** What is read is a view of the message. */
+/** Length-prefixed bytes. Reading returns a view into the message, not a copy. */
 export const bytes = (max: number): Codec<Uint8Array> => ({
   write(writer, value) {
     writer.varint(value.length)
@@ -58,8 +58,8 @@ export const hash: Codec<Hash64> = {
 }
 
 /**
- * An empty incarnation is refused, because its document could be begun and never be loaded. Stores keep both names with a line feed between
- * them, so an incarnation must not contain one.
+ * Refuses an empty incarnation, because such a document could be created but never loaded. Also refuses one that
+ * contains a line feed, which stores use to separate the two names.
  */
 export const key: Codec<IncarnationKey> = {
   write(writer, { document, incarnation }) {
@@ -74,7 +74,7 @@ export const key: Codec<IncarnationKey> = {
   },
 }
 
-/** @param bytesEach the least that an item takes, so that a count cannot announce more items than there are bytes. */
+/** @param bytesEach minimum encoded size of an item, used to refuse counts that exceed the remaining input. */
 export function list<T>(item: Codec<T>, bytesEach: number, max: number): Codec<readonly T[]> {
   return {
     write(writer, items) {

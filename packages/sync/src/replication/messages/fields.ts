@@ -12,14 +12,14 @@ export function readWord(reader: Reader): number {
   return value >>> 0
 }
 
-/** An actor id takes at most the replica id, the mark and the epoch. */
+/** Maximum length of an actor id: the replica id, the `~` separator and a 16-character epoch. */
 export const actorBytesMax: number = limits.replicaIdBytesMax + 17
 
 export function readActor(reader: Reader): ActorId {
   return parseActorId(reader.string(actorBytesMax))
 }
 
-/** The number of items, each of which takes at least some bytes. */
+/** Reads an item count, checking it against `max` and against the remaining input at `bytesEach` per item. */
 export function readCount(reader: Reader, bytesEach: number, max: number): number {
   const count = reader.count(bytesEach)
   if (count > max) reader.invalid('out of range')

@@ -1,6 +1,6 @@
 /**
- * Two changes that one actor signed and that cannot both be in its history: they share dots, or one follows the other and names a
- * different change as its predecessor. Only the holder of the node's key can make such a pair, so anybody can check it.
+ * A fork proof is two changes signed by one actor that cannot both be in its history: they share dots, or one follows
+ * the other but names a different predecessor. Only the node's key can create such a pair, and anyone can verify it.
  *
  *     kind (0x1f, as a stored part)  actor  two claims: first  length  previous  content  signature
  */
@@ -8,7 +8,7 @@ import { type ActorId, CoreError, limits, Reader, Writer } from '@joinery/core'
 import { hashBytes, signatureBytes } from '../signing.ts'
 import { readActor } from './fields.ts'
 
-/** What the signature of a change covers, without the change itself. */
+/** The signed summary of a change, with a hash in place of its content. */
 export interface Claim {
   readonly first: number
   readonly length: number
@@ -27,7 +27,7 @@ export interface ForkProof {
 /** First byte: no change, snapshot or tombstone begins with it. */
 const KIND_PROOF = 0x1f
 
-/** The first dot of the fork. Everything before it is the same in both histories, or a proof of an earlier fork exists. */
+/** Returns the first counter of the fork. Both histories agree before it, unless an earlier fork can be proven. */
 export function forkedFrom({ claims: [one, other] }: ForkProof): number {
   return Math.min(one.first, other.first)
 }
@@ -41,7 +41,7 @@ export function writeProof(writer: Writer, { actor, claims }: ForkProof): void {
   }
 }
 
-/** The proof keeps no view of the message. */
+/** Reads a proof, copying its bytes out of the message. */
 export function readProof(reader: Reader): ForkProof {
   return { actor: readActor(reader), claims: [readClaim(reader), readClaim(reader)] }
 }
@@ -54,7 +54,7 @@ function readClaim(reader: Reader): Claim {
   return { first, length, previous: bytes(hashBytes), content: bytes(hashBytes), signature: bytes(signatureBytes) }
 }
 
-/** As a stored part of a document. */
+/** Encodes a proof for storage as a part of its document. */
 export function encodeProof(proof: ForkProof): Uint8Array {
   const writer = new Writer(512)
   writer.byte(KIND_PROOF)
@@ -66,7 +66,7 @@ export function isProof(part: Uint8Array): boolean {
   return part[0] === KIND_PROOF
 }
 
-/** Returns undefined for anything else. */
+/** Decodes a stored proof. Returns undefined if the part is not a valid proof. */
 export function decodeProof(part: Uint8Array): ForkProof | undefined {
   if (!isProof(part)) return undefined
   const reader = new Reader(part, 1)

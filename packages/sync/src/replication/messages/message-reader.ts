@@ -1,4 +1,4 @@
-/** Reads the messages between nodes for programs that are no node, such as checks and captures. */
+/** Decodes messages between nodes for external tools, such as checkers and traffic captures. */
 import type { Compression } from '../../session/compression.ts'
 import { hashKey } from '../hash64.ts'
 import { decodeMessage } from './codec.ts'
@@ -9,15 +9,15 @@ export class MessageReader {
   readonly #compression: Compression | undefined
   readonly #short: ShortChanges
 
-  /** @param digestKey that of the cluster, as in `NodeOptions`. */
+  /** @param digestKey the cluster's digest key, as in `NodeOptions`. */
   constructor(digestKey: Uint8Array, compression?: Compression) {
     this.#compression = compression
     this.#short = new ShortChanges(hashKey(digestKey))
   }
 
   /**
-   * Short changes are restored, as far as they refer to changes in messages that were read before. Answers undefined for others, and for requests
-   * to send them whole. Throws `REPLICATION_*`.
+   * Decodes a message, restoring short changes from messages read earlier. Returns undefined for short changes that
+   * cannot be restored and for `want-whole` requests. Throws `REPLICATION_*`.
    */
   read(bytes: Uint8Array): Message | undefined {
     const message = this.#short.received(decodeMessage(bytes, this.#compression))

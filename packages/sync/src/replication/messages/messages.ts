@@ -1,5 +1,5 @@
 /**
- * The messages between nodes. Any of them may be lost, repeated or reordered: no message depends on the arrival of another one.
+ * The messages between nodes. Any of them may be lost, duplicated or reordered; none depends on another arriving.
  *
  * Fields named `life` and `lives` hold incarnations of documents, as in `../ports.ts`.
  *
@@ -10,18 +10,18 @@ import type { Hash64 } from '../hash64.ts'
 import type { Boundary } from './boundaries.ts'
 import type { ForkProof } from './fork-proof.ts'
 
-/** Name of a node: 1 to 128 bytes, unique in the cluster, vouched for by the transport. */
+/** Name of a node: 1 to 128 bytes, unique in the cluster, authenticated by the transport. */
 export type NodeId = string
 
-/** One incarnation of a document, the unit of replication: a document that is deleted and created again begins a new one. */
+/** Identifies an incarnation, the unit of replication. Deleting and recreating a document starts a new one. */
 export interface IncarnationKey {
   readonly document: string
   readonly incarnation: string
 }
 
-/** Changes of one incarnation in causal order, after a snapshot if they are not all; or its tombstone. */
+/** Either an incarnation's changes in causal order, possibly preceded by a snapshot, or its tombstone. */
 export interface IncarnationChanges extends IncarnationKey {
-  /** It is deleted, and the one part is its tombstone. */
+  /** Whether the incarnation is deleted. If so, the only part is its tombstone. */
   readonly ended: boolean
   readonly parts: readonly Uint8Array[]
 }
@@ -34,47 +34,47 @@ export type Cause = 'live' | 'repair'
 
 export interface ChangesMessage {
   readonly kind: 'changes'
-  /** Identifies the push in its confirmation; 0 if none is wanted. */
+  /** The id used to acknowledge this push; 0 if no acknowledgement is wanted. */
   readonly push: number
-  /** How often it was pushed on. */
+  /** Number of times the changes were forwarded. */
   readonly hops: number
   readonly cause: Cause
-  /** Marks of nodes that were sent these changes by the same push, or before. */
+  /** Marks (two-byte ids) of the nodes that were sent these changes, by this push or an earlier one. */
   readonly told: readonly number[]
   /** The changes come from another region, and were pushed to all regions already. */
   readonly foreign: boolean
-  /** The sender has more. Request it when these changes are stored. */
+  /** Whether the sender has more changes, which the receiver should request after storing these. */
   readonly more: boolean
   readonly lives: readonly IncarnationChanges[]
 }
 
-/** Changes that a peer lacks. @param more the sender has more, to request when these are stored. */
+/** Creates a message with changes that a peer is missing. `more` asks it to request the rest afterwards. */
 export function repairMessage(lives: readonly IncarnationChanges[], more: boolean): ChangesMessage {
   return { kind: 'changes', push: 0, hops: 0, cause: 'repair', told: [], foreign: false, more, lives }
 }
 
-/** A push of new changes in the form of `short-changes.ts`. */
+/** A push of new changes in the compact encoding of `short-changes.ts`. */
 export interface ShortChangesMessage extends Pick<ChangesMessage, 'push' | 'hops' | 'told' | 'foreign'> {
   readonly kind: 'short-changes'
-  /** Over the short changes and their documents. */
+  /** Checksum of the shortened changes and their documents, verified after restoring them. */
   readonly check: number
   readonly changes: Uint8Array
 }
 
-/** The sender cannot restore these pushes, because it does not know the changes that they refer to. */
+/** Requests pushes in full, because the sender does not have the changes that their short form refers to. */
 export interface WantWholeMessage {
   readonly kind: 'want-whole'
   readonly pushes: readonly number[]
 }
 
-/** The changes in these pushes are durable at the sender of this message. */
+/** Acknowledges that the sender has durably stored the changes in these pushes. */
 export interface AckMessage {
   readonly kind: 'ack'
   /** Begins with `TAKES_SHORT` if the sender understands short changes. Older nodes do not, and ignore it. */
   readonly pushes: readonly number[]
 }
 
-/** No push has this number. */
+/** A reserved push id that announces support for short changes in an acknowledgement. */
 export const TAKES_SHORT = 0
 
 /** One cell of a rateless set sketch. */
@@ -95,13 +95,13 @@ export interface DigestMessage {
   readonly cells: readonly Cell[]
 }
 
-/** The sender has the same digest. */
+/** Reply to a digest: the sender has the same one. */
 export interface EqualMessage {
   readonly kind: 'equal'
   readonly root: Hash64
 }
 
-/** The sender has another digest, and requests cells of the receiver's sketch. */
+/** Reply to a digest that differs from the sender's: requests cells of the receiver's sketch. */
 export interface MoreMessage {
   readonly kind: 'more'
   readonly root: Hash64
@@ -117,22 +117,22 @@ export interface FrontierEntry {
   readonly check: number
 }
 
-/** What a node has of one incarnation. */
+/** A node's frontier for one incarnation: the last change it has from each actor. */
 export interface IncarnationFrontier extends IncarnationKey {
   readonly ended: boolean
-  /** Ascending by actor. A page of a longer list has the actors after `after` and, unless it is the last page, up to `through`. */
+  /** Sorted by actor. A page holds the actors after `after` and, except on the last page, up to `through`. */
   readonly entries: readonly FrontierEntry[]
   readonly after: string
   /** Empty on the last page. */
   readonly through: string
 }
 
-/** Second step: what the sender has of the documents that differ, so that the receiver can send the rest. */
+/** Second step of a comparison: frontiers of the differing documents, so the receiver can send what is missing. */
 export interface FrontiersMessage {
   readonly kind: 'frontiers'
   /** The sender has no other documents. */
   readonly complete: boolean
-  /** This answers frontiers. Send what is missing, and no frontiers. */
+  /** Whether this is a reply to frontiers. If so, the receiver sends missing changes but no frontiers. */
   readonly answer: boolean
   /** The sender accepts chained snapshots. Older nodes get plain ones. */
   readonly chained: boolean
@@ -177,15 +177,15 @@ export interface WantPartMessage {
 
 /** A range of ascending items that begins where the previous one ended, with their sum or the items themselves. */
 export interface ItemRange {
-  /** The first item that is not in it; absent for the last range. */
+  /** Exclusive upper bound; absent for the last range. */
   readonly end?: Hash64
   readonly count: number
   readonly sum: Hash64
-  /** Present if they are few. */
+  /** The items themselves. Present only for small ranges. */
   readonly items?: readonly Hash64[]
 }
 
-/** Ranges of the sender's items, for the receiver to compare with its own. Used if a sketch would take too much. */
+/** Ranges of the sender's items, for the receiver to compare with its own. Used if a sketch would be too large. */
 export interface RangesMessage {
   readonly kind: 'ranges'
   readonly from: Hash64
@@ -198,7 +198,7 @@ export interface ChecksumMessage {
   readonly life: IncarnationKey
   readonly item: Hash64
   readonly state: Hash64
-  /** Requests the hash of the receiver. */
+  /** Whether the receiver should reply with its own hash. */
   readonly answer: boolean
 }
 
@@ -208,30 +208,30 @@ export interface ForksMessage {
   readonly forks: readonly { readonly life: IncarnationKey; readonly proof: ForkProof }[]
 }
 
-/** The sender's history of an actor, so that the receiver can find out where its own one differs. */
+/** The sender's history of an actor, which lets the receiver find where its own history diverges. */
 export interface ChainMessage {
   readonly kind: 'chain'
   readonly life: IncarnationKey
   readonly actor: ActorId
   /** Ascending and without gaps. */
   readonly boundaries: readonly Boundary[]
-  /** The renamed actors under which branches of this actor continue, as far as the sender knows. */
+  /** The renamed actors known to the sender that own branches of this actor. */
   readonly heirs: readonly ActorId[]
 }
 
 export type MemberState = 'alive' | 'suspect' | 'dead' | 'left'
 
-/** News of one member. */
+/** An update on the state of one member. */
 export interface MemberNews {
   readonly node: string
   readonly region: string
-  /** The address of its transport. */
+  /** The member's transport address. */
   readonly address: string
   readonly incarnation: number
   readonly state: MemberState
 }
 
-/** Asks whether the receiver is up; with `target`, whether that member is, which the sender cannot reach. */
+/** Asks whether the receiver is alive. With `target`, asks it to ping that member on the sender's behalf. */
 export interface PingMessage {
   readonly kind: 'ping'
   readonly sequence: number
@@ -239,7 +239,7 @@ export interface PingMessage {
   readonly news: readonly MemberNews[]
 }
 
-/** The sender is up; with `target`, that member is. */
+/** Reply to a ping: the sender is alive or, if `target` is set, that member is. */
 export interface PongMessage {
   readonly kind: 'pong'
   readonly sequence: number
@@ -247,7 +247,7 @@ export interface PongMessage {
   readonly news: readonly MemberNews[]
 }
 
-/** The presence of a node. The one with the largest sequence counts. */
+/** The presence state of a node. The highest sequence number wins. */
 export interface PresenceNews {
   readonly node: string
   readonly sequence: number
@@ -277,10 +277,10 @@ export type Message =
   | PresenceMessage
   | ChainMessage
 
-/** With those that only engines understand: programs that read messages were written for the others. */
+/** `Message` plus the engine-only kinds, which existing external readers of messages do not expect. */
 export type EngineMessage = Message | ShortChangesMessage | WantWholeMessage
 
-/** The second byte. */
+/** The code of each message kind, stored in the second byte of a message. */
 export const kinds: Readonly<Record<EngineMessage['kind'], number>> = {
   changes: 1,
   ack: 2,
@@ -302,9 +302,5 @@ export const kinds: Readonly<Record<EngineMessage['kind'], number>> = {
   'want-whole': 18,
 }
 
-/**
- * The first byte. Versions of the protocol:
- *
- * 1. All messages in this file.
- */
+/** The protocol version, stored in the first byte of a message. Version 1 has all messages in this file. */
 export const MESSAGE_VERSION = 1 as const

@@ -1,6 +1,7 @@
 /**
- * Pushed changes in a short form. Each refers to the one before it of the same author, which the receiver nearly always has, and so names neither
- * its document nor its actors. References are checks over the content: it does not matter who sent that change, nor in which order.
+ * A compact encoding for pushed changes. Each refers to its author's previous change, which the receiver nearly always
+ * has, and omits the document and actor names. References are content checksums, so it does not matter who sent the
+ * previous change or in what order.
  *
  *     per change:  size  form
  */
@@ -17,13 +18,13 @@ import type {
   ShortChangesMessage,
 } from './messages.ts'
 
-/** The first byte of the form where a document and a whole change of it follow. */
+/** Leading byte of an entry that holds a document key and an unshortened change. */
 const WHOLE = 1
 
-/** Documents whose hashes are remembered. */
+/** Maximum number of cached document key hashes. */
 const PLACES_MAX = 1_024
 
-/** Restored changes share buffers: one for each would cost more than the rest. */
+/** Size of the buffers that restored changes share, since allocating one each would dominate the cost. */
 const SLAB_BYTES = 4_096
 
 interface Place extends IncarnationKey {
@@ -42,13 +43,13 @@ export class ShortChanges {
     this.#hashKey = hashKey
   }
 
-  /** A message that arrived, restored if that is possible here. Throws `REPLICATION_MALFORMED`. */
+  /** Processes an incoming message, restoring short changes if possible. Throws `REPLICATION_MALFORMED`. */
   received(message: EngineMessage): EngineMessage {
     if (message.kind === 'changes') this.learn(message.lives)
     return message.kind === 'short-changes' ? (this.restore(message) ?? message) : message
   }
 
-  /** Remembers changes that travel whole, so that later ones can refer to them. */
+  /** Remembers changes that were sent in full, so that later ones can refer to them. */
   learn(incarnations: readonly IncarnationChanges[]): void {
     for (const incarnation of incarnations) {
       const place = this.#placeOf(incarnation)
@@ -73,20 +74,20 @@ export class ShortChanges {
     try {
       return this.#known.learn(part, place)
     } catch (error) {
-      // The document will refuse it, and say why.
+      // Ignore a malformed change here: the document will refuse it and report the error.
       if (error instanceof CoreError) return undefined
       throw error
     }
   }
 
-  /** Remembers the changes of a push, too. Answers undefined where none of them becomes shorter. */
+  /** Encodes a push in short form and remembers its changes. Returns undefined if none of them gets shorter. */
   shorten({ push, hops, told, foreign, lives }: ChangesMessage): ShortChangesMessage | undefined {
     const writer = Writer.take()
     let before: Known | undefined
     let isShorter = false
     let check = 0
     for (const incarnation of lives) {
-      // Deletions are rare, and no changes.
+      // Tombstones have no short form, and are too rare to need one.
       if (incarnation.ended) return undefined
       const place = this.#placeOf(incarnation)
       for (const part of incarnation.parts) {
@@ -110,7 +111,7 @@ export class ShortChanges {
     return isShorter ? { kind: 'short-changes', push, hops, told, foreign, check, changes } : undefined
   }
 
-  /** The push as it was. Answers undefined where it refers to changes that are not known here. Throws `REPLICATION_MALFORMED`. */
+  /** Restores the original push. Returns undefined if it refers to unknown changes. Throws `REPLICATION_MALFORMED`. */
   restore(message: ShortChangesMessage): ChangesMessage | undefined {
     try {
       return this.#restore(message)
@@ -159,14 +160,14 @@ interface Restored extends IncarnationChanges {
   readonly parts: Uint8Array[]
 }
 
-/** Puts successive changes of one document together. */
+/** Appends a part, grouping consecutive parts of the same document. */
 function add(lives: Restored[], { document, incarnation }: Place, part: Uint8Array): void {
   const last = lives.at(-1)
   if (last?.document === document && last.incarnation === incarnation) last.parts.push(part)
   else lives.push({ document, incarnation, ended: false, parts: [part] })
 }
 
-/** Shows whether changes were restored as they were: a reference is only a word, and may by chance lead to another change. */
+/** Adds a change to the push's checksum, which detects a 32-bit reference that resolved to the wrong change. */
 function checkWith(sum: number, { hash }: Place, { change }: Known): number {
   return Math.imul(sum ^ hash ^ change.check, 0x9e37_79b1) >>> 0
 }

@@ -1,6 +1,6 @@
 /**
- * Presence: short-lived states of nodes, such as their load, kept in memory by all and stored by none. The state with the larger sequence
- * wins, and one that is not renewed is forgotten. Nothing is confirmed, since a lost state is soon followed by the next one.
+ * Presence: ephemeral node state, such as load, that every node keeps in memory only. The highest sequence number wins,
+ * and a state expires unless renewed. There are no acknowledgements, since a lost state is soon superseded.
  */
 import type { Context } from '../context.ts'
 import { NewsQueue } from '../membership/news-queue.ts'
@@ -9,20 +9,20 @@ import type { NodeId, PresenceNews } from '../messages/messages.ts'
 
 interface Present {
   sequence: number
-  /** Undefined once it is too old. The sequence is kept for a while, so that a late message cannot bring the state back. */
+  /** Undefined once expired. The sequence number is kept a while longer, so a late message cannot revive it. */
   state: Uint8Array | undefined
   heardMs: number
 }
 
 /**
- * States from third parties are ignored if their sequence is further than this beyond the known one, which takes a node more than a century. A
- * malicious member could otherwise claim the largest number, and the node concerned could not continue.
+ * The largest jump in sequence number accepted from a third party; a real node would need over a century for it.
+ * Without a limit, a malicious member could claim the maximum number and block a node's further updates.
  */
 const HEARSAY_STEP = 2 ** 32
 
-/** States in one message: some kilobytes. */
+/** Maximum states per message, typically a few kilobytes. */
 const STATES_PER_MESSAGE = 32
-/** Half as often as news of members, because the next state of a node follows soon. */
+/** Retransmit multiplier. Half that of membership updates, because a node's next state follows soon. */
 const TIMES = 2
 
 export class Presence {
@@ -71,7 +71,7 @@ export class Presence {
     }
   }
 
-  /** Peers still know a state from before a restart of this node. It continues with a larger sequence. */
+  /** Advances this node's sequence number past one that peers remember from before a restart. */
   #recall({ sequence }: PresenceNews, known: Present | undefined): void {
     const last = known?.sequence ?? 0
     if (sequence <= last || sequence > last + HEARSAY_STEP) return
@@ -132,7 +132,7 @@ export class Presence {
   }
 }
 
-/** Whether a state replaces the known one. A state from the node itself also does after a restart, or if others made up a number. */
+/** Returns whether a state replaces the known one. A node can override its own expired or forged sequence number. */
 function counts({ sequence }: PresenceNews, known: Present, isOwn: boolean): boolean {
   if (sequence > known.sequence) return isOwn || sequence <= known.sequence + HEARSAY_STEP
   return isOwn && (sequence + HEARSAY_STEP < known.sequence || (sequence < known.sequence && known.state === undefined))

@@ -1,13 +1,13 @@
 /**
- * What the signature of a change covers: the actor and its dots, the digest of the actor's previous change, the document with its
- * incarnation, and a hash of the content. A claim stands for the change wherever the content does not matter, so the proof of a fork takes
- * a few hundred bytes, however large the changes are.
+ * A claim is the signed summary of a change: its actor and dots, the digest of the actor's previous change, the
+ * document and incarnation, and a content hash. Fork proofs hold claims instead of changes, so they take a few hundred
+ * bytes however large the changes are.
  *
- * The signature block of a change holds the digest of its author's previous change, and the signature. The digest of a change is
+ * A change's signature block holds the previous change's digest and the signature. The digest of a change is
  *
  *     SHA-256("joinery change 1\n"  document  incarnation  actor  first  length  previous  content)
  *
- * with content = SHA-256(all bytes of the change but the signature). It is what is signed, and what the next change names.
+ * with content = SHA-256(the change without its signature). This digest is signed, and the next change refers to it.
  */
 import { type ActorId, type Change, type ChangeSeal, openChange, replicaOf, Writer } from '@joinery/core'
 import type { ReplicationErrorCode } from '../../errors.ts'
@@ -18,7 +18,7 @@ import { claimBytes, hashBytes, type Signing, sameBytes, signatureBytes } from '
 const DOMAIN = 'joinery change 1\n'
 const NO_CHANGE = new Uint8Array(hashBytes)
 
-/** Returns undefined for a change that is not signed in this way. */
+/** Extracts the claim of a change. Returns undefined if the change has no signature block of this format. */
 export function claimOf(signing: Signing, { bytes, header, payloadAt }: Change): Claim | undefined {
   const { first, length, signature: block } = header
   if (block?.length !== claimBytes) return undefined
@@ -44,7 +44,7 @@ export function claimDigest(
   return signing.hash(writer.finish())
 }
 
-/** Why a claim is refused; undefined if its author's node made it. */
+/** Verifies a claim. Returns an error code, or undefined if the actor's node signed it. */
 export function claimRefusal(
   signing: Signing,
   key: IncarnationKey,
@@ -57,13 +57,13 @@ export function claimRefusal(
   return isSigned ? undefined : 'REPLICATION_SIGNATURE'
 }
 
-/** Why the signature of a change is refused; undefined if it is valid. */
+/** Verifies the signature of a change. Returns an error code, or undefined if it is valid. */
 export function changeRefusal(signing: Signing, key: IncarnationKey, change: Change): ReplicationErrorCode | undefined {
   const claim = claimOf(signing, change)
   return claim === undefined ? 'REPLICATION_UNSIGNED' : claimRefusal(signing, key, change.header.actor, claim)
 }
 
-/** The digest that the next change of the actor has to name. */
+/** Returns the digest of a change, which the actor's next change must refer to. */
 export function changeDigest(signing: Signing, key: IncarnationKey, change: Change): Uint8Array | undefined {
   const claim = claimOf(signing, change)
   return claim && claimDigest(signing, key, change.header.actor, claim)
@@ -92,7 +92,7 @@ export function sealOf(
   }
 }
 
-/** Whether two claims of one actor cannot be in one history. Their signatures are not checked. */
+/** Returns true if two claims by one actor cannot belong to the same history. Does not check signatures. */
 export function contradict(
   signing: Signing,
   key: IncarnationKey,
@@ -117,7 +117,7 @@ function isSameClaim(one: Claim, other: Claim): boolean {
   )
 }
 
-/** Why something that looks like a proof of a fork is refused. */
+/** Verifies a fork proof. Returns an error code, or undefined if it is valid. */
 export function proofRefusal(
   signing: Signing,
   key: IncarnationKey,

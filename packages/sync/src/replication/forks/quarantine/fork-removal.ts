@@ -1,6 +1,6 @@
 /**
- * Removes from a document what actors wrote from their forks on, and ends these actors there. That takes making the document anew, so forks
- * that are found shortly after each other are removed together.
+ * Removes a forked actor's changes from the fork onwards, and blocks further ones. This requires rebuilding the
+ * document, so forks found in quick succession are removed together.
  */
 import { type ActorId, limits, type SchemaDoc } from '@joinery/core'
 import type { Context } from '../../context.ts'
@@ -16,9 +16,9 @@ export class ForkRemoval {
   readonly #context: Context
   readonly #documents: Documents
   readonly #policy: Pick<ForkPolicy, 'open' | 'taken'>
-  /** Replicas with a fork that is removed later. */
+  /** Replicas whose rebuild is deferred. */
   readonly #waiting = new Set<DocumentReplica>()
-  /** When a replica may be made anew again. */
+  /** The earliest time at which each replica may be rebuilt again. */
   readonly #againAtMs = new WeakMap<DocumentReplica, number>()
 
   constructor(context: Context, documents: Documents, policy: Pick<ForkPolicy, 'open' | 'taken'>) {
@@ -41,7 +41,7 @@ export class ForkRemoval {
     for (const replica of this.#waiting) {
       if (this.#dueMs(replica) > this.#context.nowMs) continue
       this.#waiting.delete(replica)
-      // A document that has left memory loses its forks when it is loaded.
+      // If the document was unloaded, its forks are removed on the next load.
       if (replica.document !== undefined) this.#rebuild(replica, replica.document, this.#byItself())
     }
   }
@@ -50,7 +50,7 @@ export class ForkRemoval {
     return byItself(this.#context.options.node)
   }
 
-  /** Stores a proof and removes the fork. Returns the fork that holds now; undefined if it was known. */
+  /** Stores a proof and removes the fork. Returns the proof now in effect, or undefined if nothing changed. */
   learn(replica: DocumentReplica, shown: ForkProof, via: Via): ForkProof | undefined {
     const proof = signedOf(replica)?.learn(shown)
     if (proof === 'unsound') {
@@ -64,12 +64,12 @@ export class ForkRemoval {
     return proof
   }
 
-  /** The node may have stopped when a proof was durable and its fork not yet removed. */
+  /** Finishes pending removals: the node may have stopped after storing a proof but before removing the fork. */
   loaded(replica: DocumentReplica): void {
     for (const { actor } of signedOf(replica)?.pending() ?? []) this.#end(replica, actor, this.#byItself())
   }
 
-  /** Ends a forked actor before its fork, once all its changes before that are here. */
+  /** Cuts an actor off at its fork, provided that all its earlier changes have been received. */
   #end(replica: DocumentReplica, actor: ActorId, via: Via): void {
     const cut = signedOf(replica)?.cut(actor)
     const { document } = replica
@@ -85,7 +85,7 @@ export class ForkRemoval {
     this.#context.emit({ type: 'changed', life: replica.key, headers: [] })
   }
 
-  /** Makes the document anew from what stays, and has its whole content stored again. */
+  /** Rebuilds the document from the remaining changes, and schedules a full rewrite in the store. */
   #rebuild(replica: DocumentReplica, { actor }: SchemaDoc, via: Via): void {
     const signed = signedOf(replica)
     const cuts = signed?.pending().flatMap((fork) => signed.cut(fork.actor) ?? []) ?? []

@@ -1,7 +1,7 @@
 /**
- * The policy for forks where changes are signed. Two signed changes that contradict each other prove a fork to anybody, so a proof is
- * accepted because of what it says, whoever sends it. The forked actor ends at its fork (`fork-removal.ts`), and the proof is told to all
- * nodes once. Nodes that were away get it with the repair of the document.
+ * The fork policy for signed changes. Two contradictory signed changes prove a fork, so a valid proof is accepted from
+ * any sender. The actor is cut off at the fork (`fork-removal.ts`), and the proof is broadcast once. Nodes that were
+ * offline receive it through anti-entropy.
  */
 import { type ActorId, type ChangeSeal, openChange, type SchemaDoc } from '@joinery/core'
 import type { RepairBudget } from '../../anti-entropy/budget.ts'
@@ -24,10 +24,10 @@ import { proofRefusal } from './claim.ts'
 import { ForkRemoval } from './fork-removal.ts'
 import { SignedHistories, signedOf } from './signed-histories.ts'
 
-/** About what a proof takes in a message: most of it are names. */
+/** Approximate encoded size of a proof, mostly names. */
 const PROOF_BYTES = 512
 
-/** A document that has unsigned changes accepts no more. */
+/** A seal that rejects every edit, used for documents that contain unsigned changes. */
 const REFUSING: ChangeSeal = {
   signature: new Uint8Array(0),
   sign() {
@@ -43,7 +43,7 @@ export interface QuarantinePolicyParts {
   readonly signing: Signing
   readonly budget: RepairBudget
   readonly choice: PeerChoice
-  /** Something is new here that peers may lack. */
+  /** Called when this node has new data that peers may be missing. */
   readonly news: () => void
 }
 
@@ -100,17 +100,17 @@ export class QuarantinePolicy implements ForkPolicy {
     if (known.length > 0 && via !== undefined) this.#tell(via.from, replica, known)
   }
 
-  /** Signatures decide which history holds. */
+  /** Nothing to do: conflicts between histories are settled by signed proofs. */
   contested(): void {}
 
-  /** The change here and the one of the peer are a proof together, so this node asks for the other one. */
+  /** Requests the peer's conflicting change, which together with the local one proves the fork. */
   differs(replica: DocumentReplica, { actor, counter }: FrontierEntry, from: NodeId): void {
     if (signedOf(replica)?.forks.has(actor)) return
     const ranges = [{ actor, from: counter, to: counter }]
     this.#context.send(from, { kind: 'want', life: replica.key, ranges }, 'repair')
   }
 
-  /** The change after the last one that a peer has of an actor names its predecessor, which may be another one than the peer's. */
+  /** Detects a fork by checking that the first change a peer is missing refers to the last one that it has. */
   compare(
     from: NodeId,
     replica: DocumentReplica,
@@ -130,7 +130,7 @@ export class QuarantinePolicy implements ForkPolicy {
     const { index, residents } = this.#parts.documents
     for (const { life, proof } of message.forks) {
       const replica = index.peek(life)
-      // A node that gets the document later gets the proof with it.
+      // Ignore unknown documents: the proof will arrive together with the document.
       if (replica !== undefined) residents.whenLoaded(replica, () => this.#receive(from, replica, proof))
     }
   }

@@ -1,8 +1,8 @@
 /**
- * The histories of the actors of one document, where changes are signed: every change, in order, and the forks that were proven.
+ * The actor histories of a signed document: every change, in order, and all proven forks.
  *
- * Everything that a forked actor wrote from its fork on is removed, on both branches; what it wrote before stays. All nodes end with the
- * same fork: of two proofs the one of the earlier fork holds, and a node with another history before a fork has the proof of an earlier one.
+ * A forked actor's changes are removed from the fork onwards, on both branches. All nodes converge on the same fork
+ * point: the earliest proof wins, and a node whose history differs before that point can prove an earlier fork.
  */
 import {
   type ActorId,
@@ -31,26 +31,26 @@ export function signedOf({ histories }: DocumentReplica): SignedHistories | unde
   return histories instanceof SignedHistories ? histories : undefined
 }
 
-/** How a forked actor ends in a document. */
+/** Describes how to cut a forked actor off in a document. */
 export interface Cut {
   readonly actor: ActorId
   readonly from: number
-  /** The void change that replaces everything from there on. */
+  /** The void change that replaces all of the actor's changes starting at `from`. */
   readonly bytes: Uint8Array
-  /** The last change that stays. */
+  /** The actor's last change that is kept. */
   readonly boundary: FrontierEntry | undefined
-  /** The document has changes from the fork on. */
+  /** Whether the document contains changes at or after the fork, which must be removed. */
   readonly removes: boolean
 }
 
 export class SignedHistories implements Histories {
   readonly keepsChanges = true
   readonly log: SignedLog = new SignedLog()
-  /** By actor, the earliest that is known. */
+  /** The proof of each actor's earliest known fork. */
   readonly forks: Map<ActorId, ForkProof> = new Map()
-  /** Forked actors that may not have ended here yet. */
+  /** Forked actors that may not have been cut off on this node yet. */
   readonly #pending = new Set<ActorId>()
-  /** Some parts are not signed: the document was begun before its cluster signed changes. It is kept, and not shared. */
+  /** Whether the document has unsigned parts from before signing was enabled. If so, it is kept but not shared. */
   isPrivate = false
   readonly #signing: Signing
   readonly #key: IncarnationKey
@@ -62,7 +62,7 @@ export class SignedHistories implements Histories {
     this.#early = early
   }
 
-  /** Takes the stored parts, and returns those that the document is loaded from. */
+  /** Indexes the stored parts, and returns those needed to load the document. */
   load(parts: readonly Uint8Array[]): readonly Uint8Array[] {
     const rest = documentParts(parts)
     for (const proof of parts.map(decodeProof)) if (proof !== undefined) this.#keep(proof)
@@ -84,7 +84,7 @@ export class SignedHistories implements Histories {
     return this.forks.size > 0 ? SIGNED + FORKED : SIGNED
   }
 
-  /** A snapshot cannot be checked by itself, so peers get proofs and changes only. */
+  /** Returns proofs and changes, never a snapshot, which peers could not verify. */
   parts(): Uint8Array[] {
     return [...[...this.forks.values()].map(encodeProof), ...this.log.entries.map(({ bytes }) => bytes)]
   }
@@ -133,13 +133,13 @@ export class SignedHistories implements Histories {
     this.log.append(change)
   }
 
-  /** A change that had waited is half of a proof, now that another one has its dots or those before. */
+  /** Tries to prove a fork from a buffered change and the applied change that it conflicts with. */
   contradiction({ actor }: ChangeHeader, waiting: Uint8Array | undefined): Verdict {
     const proof = waiting && this.#proofIn(openChange(waiting))
     return proof === undefined ? this.forked(actor) : { is: 'finding', finding: proof }
   }
 
-  /** An author that contradicts itself in nothing but the chain check has made a change that no node can apply. */
+  /** A change that conflicts only in its chain check proves no fork, but no node can apply it, so it is refused. */
   forked(_actor: ActorId): Verdict {
     return { is: 'refused', code: 'CORE_ACTOR_FORKED' }
   }
@@ -161,7 +161,7 @@ export class SignedHistories implements Histories {
     return this.log.beyond((actor) => known.get(actor) ?? 0).map(({ bytes }) => bytes)
   }
 
-  /** Compares a change with its predecessor, which may not have been here when the change arrived. */
+  /** Checks a change against its predecessor, which may have arrived later. Returns a fork proof on conflict. */
   #proofIn(change: Change): ForkFinding | undefined {
     const { actor } = change.header
     const claim = claimOf(this.#signing, change)
@@ -169,9 +169,9 @@ export class SignedHistories implements Histories {
     return claim && conflict && proofOf(actor, conflict, claim)
   }
 
-  /** A claim here that contradicts another one of the same actor. */
+  /** Returns a known claim by the same actor that contradicts `claim`. */
   #conflictOf(actor: ActorId, claim: Claim, waiting: Uint8Array | undefined): Claim | undefined {
-    // The history of an actor has no gaps, so a change that overlaps the claim has its first dot.
+    // An actor's history has no gaps, so if any change overlaps the claim, one contains the claim's first dot.
     const entries = [this.log.at(actor, claim.first - 1), this.log.at(actor, claim.first)]
     const claims = entries.flatMap((entry) => this.#claimOf(entry) ?? [])
     const early = waiting === undefined ? undefined : claimOf(this.#signing, openChange(waiting))
@@ -180,8 +180,8 @@ export class SignedHistories implements Histories {
   }
 
   /**
-   * Returns the fork to act on, which may be an earlier one than shown; undefined if it was known, and `unsound` if the changes here are not
-   * what their author signed.
+   * Records a fork proof and returns the one to act on, which may be for an earlier fork. Returns undefined if the fork
+   * was known, or `unsound` if the local changes do not match their signatures.
    */
   learn(shown: ForkProof): ForkProof | 'unsound' | undefined {
     let proof = shown
@@ -193,7 +193,7 @@ export class SignedHistories implements Histories {
     return proof
   }
 
-  /** The proof of an earlier fork: the change here before this fork may contradict one of its sides. */
+  /** Returns a proof of an earlier fork if the local change preceding this fork contradicts one of its branches. */
   #below({ actor, claims }: ForkProof): ForkProof | undefined {
     const from = Math.min(...claims.map(({ first }) => first))
     const before = this.#claimOf(from > 1 ? this.log.at(actor, from - 1) : undefined)
@@ -203,7 +203,7 @@ export class SignedHistories implements Histories {
     return before && side && { actor, claims: [before, side] }
   }
 
-  /** How a forked actor has to end; undefined if it has ended, or changes before its fork are missing here. */
+  /** Returns the cut for a forked actor, or undefined if it is already cut off or earlier changes are missing. */
   cut(actor: ActorId): Cut | undefined {
     const fork = this.forks.get(actor)
     const head = this.log.head(actor)
@@ -218,7 +218,7 @@ export class SignedHistories implements Histories {
     return { actor, from, bytes, boundary, removes: (head?.last ?? 0) >= from }
   }
 
-  /** Forks of actors that have not ended here, or ended at a later dot. */
+  /** Returns the forks whose actors are not cut off yet, or were cut off at a later dot. */
   pending(): ForkProof[] {
     const pending: ForkProof[] = []
     for (const actor of this.#pending) {
@@ -231,7 +231,7 @@ export class SignedHistories implements Histories {
     return pending
   }
 
-  /** Whether a peer that has this of a forked actor does not know its fork as it is known here. */
+  /** Returns whether a peer still needs this proof, judging by its frontier entry for the forked actor. */
   isForkNews({ actor }: ForkProof, theirs: FrontierEntry | undefined): boolean {
     const head = this.log.head(actor)
     if (head?.isVoid !== true) return theirs !== undefined

@@ -1,7 +1,4 @@
-/**
- * Every change of a document whose changes are signed, in the order in which they were applied. A snapshot could not be checked by a peer,
- * so the log is never folded into one.
- */
+/** All changes of a signed document, in the order applied. Never compacted, as peers cannot verify a snapshot. */
 import { type ActorId, type Change, type ChangeHeader, openChange } from '@joinery/core'
 import { isVoid } from './void-change.ts'
 
@@ -10,20 +7,20 @@ export interface LogEntry {
   readonly first: number
   readonly last: number
   readonly bytes: Uint8Array
-  /** A void change, which replaces everything that the actor wrote from its fork on. */
+  /** Whether this is a void change, which replaces an actor's changes from its fork onwards. */
   readonly isVoid: boolean
 }
 
 export class SignedLog {
   #entries: LogEntry[] = []
-  /** Per actor, ascending. */
+  /** Each actor's entries, in ascending order. */
   readonly #byActor = new Map<ActorId, LogEntry[]>()
 
   get entries(): readonly LogEntry[] {
     return this.#entries
   }
 
-  /** Adds the next change of its actor. Its bytes are kept. */
+  /** Appends an actor's next change. Retains `bytes` without copying. */
   append({ header, bytes }: { readonly header: ChangeHeader; readonly bytes: Uint8Array }): void {
     const entry = entryOf(header, bytes)
     this.#entries.push(entry)
@@ -41,7 +38,7 @@ export class SignedLog {
     return this.#byActor.get(actor)?.at(-1)
   }
 
-  /** The change that has a dot. O(log n). */
+  /** Returns the change that contains a dot. O(log n). */
   at(actor: ActorId, dot: number): LogEntry | undefined {
     const own = this.#byActor.get(actor) ?? []
     let from = 0
@@ -59,13 +56,13 @@ export class SignedLog {
     return this.#entries.filter((entry) => !entry.isVoid && entry.last > known(entry.actor))
   }
 
-  /** Replaces all that an actor wrote from one of its changes on by one change. */
+  /** Replaces all of an actor's changes starting at counter `from` with a single change. */
   replace(actor: ActorId, from: number, bytes: Uint8Array): void {
     const own = this.#byActor.get(actor) ?? []
     const removed = own.filter(({ first }) => first >= from)
     const gone = new Set(removed)
     const entry = entryOf(openChange(bytes).header, bytes)
-    // Changes of others that depend on the replaced ones stay behind them.
+    // Insert at the first removed change, so that dependent changes by other actors still come after it.
     const place = removed[0] === undefined ? this.#entries.length : this.#entries.indexOf(removed[0])
     this.#entries.splice(place, 0, entry)
     this.#entries = this.#entries.filter((each) => !gone.has(each))

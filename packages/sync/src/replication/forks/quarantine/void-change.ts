@@ -1,9 +1,9 @@
 /**
- * The void change replaces everything that a forked actor wrote from its fork on. It owns all dots from there up to the largest possible
- * one and does nothing, so the actor can write no more, and changes that depend on it can be applied. All nodes that have the proof make the
- * same bytes, so void changes are never sent.
+ * A void change replaces a forked actor's changes from the fork onwards. It is a no-op that owns all remaining dots, so
+ * the actor cannot write again and dependent changes can still be applied. Every node derives the same bytes from the
+ * proof, so void changes are never sent.
  *
- * It is a change of format 1 without a signature: time 0, no dependencies, no field.
+ * It is an unsigned format 1 change with time 0, no dependencies and no fields.
  */
 import { type ActorId, KIND_CHANGE, limits, Writer } from '@joinery/core'
 import { writeWord } from '../../messages/fields.ts'
@@ -29,7 +29,7 @@ export function voidChange(incarnation: string, actor: ActorId, first: number, c
   return writer.finish()
 }
 
-/** Whether a stored change is void: no other reaches the largest dot without being signed. */
+/** Returns whether a stored change is void. Only void changes are unsigned and end at the maximum counter. */
 export function isVoid({
   first,
   length,

@@ -1,6 +1,6 @@
 /**
- * Renames branches: what an actor wrote from its fork on gets a new actor. The document itself is rewritten, so neither the log of the
- * branch is needed nor that of the changes that others based on it.
+ * Renames branches: assigns an actor's changes from the fork onwards to a new actor. This rewrites the document state,
+ * so it needs no log of the branch or of the changes that depend on it.
  */
 import { CoreError } from '@joinery/core'
 import { type Branch, renameBranches } from '@joinery/core/branches'
@@ -21,7 +21,7 @@ export class BranchRenaming {
     this.#documents = documents
   }
 
-  /** Renames branches as soon as nothing of the replica waits to be stored. @param find returns those that still have their old names. */
+  /** Renames branches once the replica has no pending writes. `find` returns the branches still to be renamed. */
   rename(replica: DocumentReplica, find: () => readonly Branch[]): void {
     if (find().length === 0) return
     this.#documents.residents.whenStored(replica, () => {
@@ -30,7 +30,7 @@ export class BranchRenaming {
     })
   }
 
-  /** No node continues to write as an actor that forked. */
+  /** Switches this node to a new actor if its current one has forked. */
   replaceForkedActor(replica: DocumentReplica): void {
     if (!chainsOf(replica)?.isForked()) return
     this.#documents.residents.whenStored(replica, () => {
@@ -58,8 +58,8 @@ export class BranchRenaming {
 }
 
 /**
- * Returns undefined if the branches have to keep their names: the document holds types that are not known here, or a malicious member made
- * up renamed actors that have written already.
+ * Returns a snapshot with the branches renamed. Returns undefined if the document has unknown types, or if a malicious
+ * member has already written under one of the new names.
  */
 function renamed(replica: DocumentReplica, branches: readonly Branch[]): Uint8Array | undefined {
   const snapshot = replica.snapshot()

@@ -1,7 +1,7 @@
 /**
- * Finds out where two histories of one actor part. A node that meets another history sends the boundaries of its own, and the receiver
- * compares. The branch whose first change has the smaller check keeps its name; nodes that have the other branch rename it. No exchange
- * leaves any state behind, so any message may be lost.
+ * Finds where two histories of an actor diverge. A node that detects a fork sends its change boundaries, and the
+ * receiver compares them with its own. The branch whose first change has the smaller check keeps its name, and the
+ * other is renamed. The exchange is stateless, so any message may be lost.
  */
 import type { ActorId } from '@joinery/core'
 import type { Branch } from '@joinery/core/branches'
@@ -15,7 +15,7 @@ import type { ChainMessage, NodeId } from '../../messages/messages.ts'
 import type { BranchRenaming } from './branch-renaming.ts'
 import { branchOf, type ChainedHistories, chainsOf } from './chained-histories.ts'
 
-/** About what a boundary takes in a message. */
+/** Approximate encoded size of a boundary. */
 const BOUNDARY_BYTES = 6
 
 export interface ChainExchangeParts {
@@ -27,7 +27,7 @@ export interface ChainExchangeParts {
 export class ChainExchange {
   readonly #context: Context
   readonly #parts: ChainExchangeParts
-  /** When a peer was last told of the histories in a replica. */
+  /** When a message about each replica's histories was last sent. */
   readonly #toldMs = new WeakMap<DocumentReplica, number>()
 
   constructor(context: Context, parts: ChainExchangeParts) {
@@ -35,12 +35,12 @@ export class ChainExchange {
     this.#parts = parts
   }
 
-  /** A peer has another history of an actor. */
+  /** Sends an actor's change boundaries to a peer that has a different history of it. */
   meet(replica: DocumentReplica, actor: ActorId, from: NodeId): void {
     this.rarely(replica, () => this.#send(replica, actor, from))
   }
 
-  /** Limits what is sent about a replica: every message that arrives may give a reason to answer. */
+  /** Throttles `send` per replica, because every incoming message could otherwise trigger a reply. */
   rarely(replica: DocumentReplica, send: () => void): void {
     const { nowMs, limits } = this.#context
     if ((this.#toldMs.get(replica) ?? Number.NEGATIVE_INFINITY) + limits.askAgainMs > nowMs) return
@@ -71,7 +71,7 @@ export class ChainExchange {
   }
 }
 
-/** Branches here that have to be renamed, by what a peer has. */
+/** Returns the local branches that must be renamed, given a peer's chain. */
 function branchesToRename(chains: ChainedHistories | undefined, message: ChainMessage): Branch[] {
   if (chains === undefined) return []
   const { actor, boundaries, heirs } = message
@@ -81,7 +81,7 @@ function branchesToRename(chains: ChainedHistories | undefined, message: ChainMe
   return fork === undefined || keepsName(fork.mine, fork.theirs) ? [] : [branchOf(actor, fork.common, fork.mine)]
 }
 
-/** Whether the peer has a branch that it has to rename, by what is here. */
+/** Returns whether the peer must rename a branch, given the local histories. */
 function mustRename(chains: ChainedHistories, { actor, boundaries }: ChainMessage): boolean {
   const fork = forkOf(chains.boundaries(actor), boundaries)
   return fork !== undefined || boundaries.some((each) => chains.renamedActors.includes(actor, each))
@@ -98,7 +98,7 @@ interface HistoryFork {
   readonly theirs: Boundary
 }
 
-/** Returns undefined if one history continues the other, or they parted before what is remembered. */
+/** Finds the fork point. Returns undefined if one history extends the other or no shared boundary is retained. */
 function forkOf(mine: readonly Boundary[], theirs: readonly Boundary[]): HistoryFork | undefined {
   const places = new Map(theirs.map(({ counter }, i) => [counter, i]))
   const at = mine.findLastIndex(({ counter, check }) => theirs[places.get(counter) ?? -1]?.check === check)

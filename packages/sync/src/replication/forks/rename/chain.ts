@@ -1,10 +1,10 @@
 /**
- * The last changes of one actor: where each ends, and the chain check over it. Two histories of an actor are equal up to the last boundary
- * that they share.
+ * The boundaries of an actor's recent changes: the last counter and chain check of each. Two histories of an actor are
+ * identical up to their last shared boundary.
  */
 import type { Boundary } from '../../messages/boundaries.ts'
 
-/** The actor wrote beyond this dot, but none of its changes ends there. */
+/** Result for a dot that is within an actor's history but is not the end of a change. */
 export const NO_BOUNDARY = -1
 
 export class Chain {
@@ -35,15 +35,13 @@ export class Chain {
     this.#counters.push(counter)
     this.#checks.push(check)
     this.next = undefined
-    // In batches: each time costs a copy of all of them.
+    // Trim in batches, because trimming copies both arrays.
     if (this.#counters.length < 2 * this.#max) return
     this.#counters = this.#counters.slice(-this.#max)
     this.#checks = this.#checks.slice(-this.#max)
   }
 
-  /**
-   * Adds what a peer remembers of the same history, before and after. If there is a gap between the two parts, the later one stays.
-   */
+  /** Merges a peer's boundaries of the same history. If the two ranges do not overlap, keeps the later one. */
   join(others: readonly Boundary[]): void {
     const own = this.boundaries()
     const { next } = this

@@ -1,10 +1,10 @@
 /**
- * The histories of the actors of one document, where changes are not signed. Each change carries, in its signature block, the chain
- * checks of the changes that it depends on (four bytes each, in their order). A document that has another change at one of these dots
- * does not apply it, so two histories of one actor never mix.
+ * The actor histories of an unsigned document. Each change's signature block carries the chain checks of its
+ * dependencies (four bytes each, in order). A document with a different change at one of those dots refuses the change,
+ * so two histories of an actor never mix.
  *
- * Renaming a branch changes the names of its dots. Four more bytes therefore say which renamed actors the author knew. A node that knows
- * others does not apply the change; it gets the change in a snapshot, in which all dots have the same names.
+ * Renaming a branch renames its dots, so four more bytes identify the set of renamed actors that the author knew. A
+ * node with a different set refuses the change, and later receives it in a snapshot with consistent names.
  */
 import {
   type ActorId,
@@ -46,8 +46,8 @@ export class ChainedHistories implements Histories, ChangeSeal {
   readonly #early: EarlyChanges
 
   /**
-   * @param parts what the document was loaded from.
-   * @param early changes that wait in the document for their dependencies.
+   * @param parts the stored parts that the document was loaded from.
+   * @param early changes buffered in the document until their dependencies arrive.
    */
   constructor(document: SchemaDoc, parts: readonly Uint8Array[], early: EarlyChanges) {
     this.#document = document
@@ -84,12 +84,12 @@ export class ChainedHistories implements Histories, ChangeSeal {
     return { is: 'snapshot', bytes, snapshot }
   }
 
-  /** The author of the snapshot may have known other renamed actors. */
+  /** Refreshes the renamed actors, because the merged snapshot may have added some. */
   joined(): void {
     this.findRenamedActors()
   }
 
-  /** `trusts` has recorded the change before it was applied. */
+  /** Nothing to do: `trusts` recorded the change before it was applied. */
   applied(): undefined {}
 
   written(): void {}
@@ -104,7 +104,7 @@ export class ChainedHistories implements Histories, ChangeSeal {
   }
 
   isAbandoned(entry: FrontierEntry): boolean {
-    // A change that is missing for another reason may exist nowhere but in the push.
+    // Only a renamed branch is abandoned. For any other missing change, the pending push may hold the only copy.
     if (!this.renamedActors.mayConcern(entry.actor)) return false
     return this.#document.known(entry.actor) < entry.counter || this.differs(entry)
   }
@@ -114,7 +114,7 @@ export class ChainedHistories implements Histories, ChangeSeal {
     return snapshot && [encodeChained({ chains: this.all(), snapshot })]
   }
 
-  /** They get nothing once a branch is renamed: they would have it twice, under its old name and the new one. */
+  /** Returns nothing once a branch is renamed, because older peers would end up with it under both names. */
   partsForOldPeers(): Uint8Array[] {
     const snapshot = this.renamedActors.size === 0 ? snapshotOf(this.#document) : undefined
     return snapshot === undefined ? [] : [snapshot]
@@ -129,7 +129,7 @@ export class ChainedHistories implements Histories, ChangeSeal {
     return true
   }
 
-  /** Reads them anew from the document. */
+  /** Recomputes `renamedActors` from the document. */
   findRenamedActors(): void {
     this.renamedActors = new RenamedActors().add(this.#document.chain().map(({ actor }) => actor))
   }
@@ -139,7 +139,7 @@ export class ChainedHistories implements Histories, ChangeSeal {
     return this.renamedActors.of(this.#document.actor.id).length > 0
   }
 
-  /** The branches that the document has under their old names. @param actors known to others, renamed ones among them. */
+  /** Returns the branches that still have their old names here, given the (possibly renamed) actors of a peer. */
   branchesToRename(actors: Iterable<ActorId>): Branch[] {
     const renamedActors = new RenamedActors().add(actors).add(this.renamedActors)
     if (renamedActors.size === 0) return []
@@ -161,7 +161,7 @@ export class ChainedHistories implements Histories, ChangeSeal {
     return chain
   }
 
-  /** A change was applied. It carries the check of its predecessor. */
+  /** Records an applied change, whose header carries the check of its predecessor. */
   #passed({ actor, first, length, previous }: ChangeHeader): void {
     const before = first - 1
     let chain = this.#byActor.get(actor)
@@ -170,11 +170,11 @@ export class ChainedHistories implements Histories, ChangeSeal {
     chain.next = before + length
   }
 
-  /** The chain of an actor up to what the document has now. */
+  /** Returns an actor's chain, updated to match the document's current state. */
   #chainOf(actor: ActorId): Chain {
     const counter = this.#document.known(actor)
     const known = this.#byActor.get(actor)
-    // It may have come with a snapshot that could not be joined.
+    // Drop boundaries that came from a snapshot that failed to merge.
     known?.cut(counter)
     if (known !== undefined && known.length > 0 && known.last === counter) return known
     const follows = known !== undefined && (known.next === counter || actor === this.#document.actor.id)
@@ -183,7 +183,7 @@ export class ChainedHistories implements Histories, ChangeSeal {
     return chain
   }
 
-  /** The check at a dot of an actor; `NO_BOUNDARY` if none of its changes ends there, undefined if that is not known. */
+  /** Returns the check at an actor's dot, `NO_BOUNDARY` if no change ends there, or undefined if unknown. */
   #at(actor: ActorId, counter: number): number | undefined {
     const known = this.#document.known(actor)
     if (counter === known) return this.#document.checkOf(actor)
@@ -203,7 +203,7 @@ export class ChainedHistories implements Histories, ChangeSeal {
     return this.#document.chain().map(({ actor }) => [actor, this.boundaries(actor)] as const)
   }
 
-  /** The same once branches are renamed. */
+  /** Like `all`, but as it will be after `branches` are renamed. */
   allWithout(branches: readonly Branch[]): ActorChains {
     return this.all().flatMap(([actor, boundaries]) => {
       const branch = branches.find((each) => each.actor === actor)
@@ -214,7 +214,7 @@ export class ChainedHistories implements Histories, ChangeSeal {
     })
   }
 
-  /** An actor of which a snapshot has another history than the document, or a branch that is renamed here. */
+  /** Returns an actor whose history in a snapshot differs from the local one or has a locally renamed branch. */
   #conflictIn(chains: ActorChains): ActorId | undefined {
     return chains.find(([actor, boundaries]) => {
       const counter = this.#document.known(actor)
@@ -227,18 +227,18 @@ export class ChainedHistories implements Histories, ChangeSeal {
     })?.[0]
   }
 
-  /** A snapshot with these histories is about to be joined. Changes that wait for it are compared with them right then. */
+  /** Merges a snapshot's chains before the snapshot itself, so that the changes it unblocks can be checked. */
   #joinAll(chains: ActorChains): void {
     for (const [actor, chain] of this.#byActor) {
       if (this.#document.known(actor) > 0) this.#chainOf(actor)
-      // The next change of an actor need not follow its last one here.
+      // After the merge, an actor's next change may not directly follow its last recorded boundary.
       chain.next = undefined
     }
     this.renamedActors.add(chains.map(([actor]) => actor))
     for (const [actor, boundaries] of chains) this.#join(actor, boundaries)
   }
 
-  /** For the next local change: the checks of its dependencies. */
+  /** The signature block for the next local change: the chain checks of its dependencies. */
   get signature(): Uint8Array {
     const { id } = this.#document.actor
     this.#chainOf(id)
@@ -248,16 +248,16 @@ export class ChainedHistories implements Histories, ChangeSeal {
     return blockOf(words)
   }
 
-  /** Nothing is left to do: `signature` has it all. */
+  /** Nothing to do: `signature` already provides the whole block. */
   sign(): void {}
 
   trusts(header: ChangeHeader): boolean {
-    // It is not applied yet, so the end of its predecessor can still be recorded.
+    // The change is not applied yet, so this is the last chance to record its predecessor's boundary.
     this.#chainOf(header.actor).next = header.first + header.length - 1
     return !this.#hasOtherNames(header) && this.#conflictOf(header) === undefined && !this.#wasRenamed(header)
   }
 
-  /** Whether a change waited here while its branch was renamed. */
+  /** Returns whether a buffered change belongs to a branch that has since been renamed. */
   #wasRenamed(header: ChangeHeader): boolean {
     const waiting = this.renamedActors.size === 0 ? undefined : this.#early.get(dotsOf(header))
     if (waiting === undefined) return false
@@ -267,13 +267,16 @@ export class ChainedHistories implements Histories, ChangeSeal {
     })
   }
 
-  /** Whether the author of a change knew other renamed actors. Changes that no node wrote do not say so, and were admitted where they were known. */
+  /**
+   * Returns whether a change's author knew a different set of renamed actors. Changes not written by a node carry no
+   * such information and always pass: the node that admitted them knew the set.
+   */
   #hasOtherNames(header: ChangeHeader): boolean {
     const words = wordsOf(header)
     return words !== undefined && (wordAt(words, header.deps.length) ?? 0) !== this.renamedActors.checksum
   }
 
-  /** A dependency of a change of which the document has another history. */
+  /** Returns the actor of a dependency whose chain check conflicts with the local history. */
   #conflictOf(header: ChangeHeader): ActorId | undefined {
     const words = wordsOf(header)
     if (words === undefined) return undefined
@@ -284,7 +287,7 @@ export class ChainedHistories implements Histories, ChangeSeal {
   }
 }
 
-/** All that an actor wrote from its change `first` on, which follows `before`. */
+/** Returns the branch of an actor that starts with the change `first`, directly after `before`. */
 export function branchOf(actor: ActorId, before: Boundary, first: Boundary): Branch {
   return { actor, after: before.counter, check: before.check, heir: renamedActor(actor, first) }
 }

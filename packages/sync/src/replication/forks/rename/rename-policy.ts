@@ -1,6 +1,6 @@
 /**
- * The policy for forks where changes are not signed. Nobody can tell which of two histories is the true one, so both stay: one keeps the
- * name of the actor, and the other continues under a new actor whose name all nodes derive alike (docs/decisions/0008-branch-renaming.md).
+ * The fork policy for unsigned changes. Neither history is authoritative, so both are kept: one keeps the actor's name,
+ * and the other moves to a deterministically named new actor (docs/decisions/0008-branch-renaming.md).
  */
 import type { ActorId, SchemaDoc } from '@joinery/core'
 import type { RepairBudget } from '../../anti-entropy/budget.ts'
@@ -87,7 +87,7 @@ export class RenamePolicy implements ForkPolicy {
     if (message.kind === 'chain') this.#exchange.receive(from, message)
   }
 
-  // Peers find these forks by comparing frontiers, and nothing is due by itself.
+  // Not needed: peers detect these forks by comparing frontiers, and this policy has no timers.
   tellForks(): void {}
   compare(): void {}
   wake(): void {}

@@ -1,6 +1,6 @@
 /**
- * A **renamed actor** is the actor under which a branch continues after a fork. Its name is made from the forked actor and the first change
- * of the branch, so all nodes choose the same name, and can read from a name what it stands for.
+ * A **renamed actor** owns a branch after a fork. Its name is derived from the forked actor and the branch's first
+ * change, so all nodes choose the same name and can identify the branch from it.
  */
 import { type ActorId, replicaOf } from '@joinery/core'
 import type { Boundary } from '../../messages/boundaries.ts'
@@ -8,17 +8,17 @@ import type { Boundary } from '../../messages/boundaries.ts'
 /** A set of renamed actors. */
 export class RenamedActors {
   readonly #names = new Set<ActorId>()
-  /** The checks in their names: most lookups find nothing, and a number is cheaper to look up than a name is to write. */
+  /** The chain checks embedded in the names. Lets most lookups fail fast without building a name. */
   readonly #checks = new Set<number>()
   readonly #origins = new Set<string>()
-  /** XOR of the checks in their names; 0 for an empty set. */
+  /** XOR of the chain checks embedded in the names; 0 for an empty set. */
   checksum = 0
 
   get size(): number {
     return this.#names.size
   }
 
-  /** Adds the renamed ones among some actors. */
+  /** Adds the given actors, ignoring any that are not renamed actors. */
   add(actors: Iterable<ActorId>): this {
     for (const actor of actors) {
       if (!isRenamedActor(actor) || this.#names.has(actor)) continue
@@ -31,19 +31,19 @@ export class RenamedActors {
     return this
   }
 
-  /** Whether a change begins a branch that continues under one of these. @param first the end of that change. */
+  /** Returns whether the change ending at `first` starts a branch that was renamed to an actor in this set. */
   includes(actor: ActorId, first: Boundary): boolean {
     if (!this.#checks.has(first.check)) return false
     const renamed = renamedActor(actor, first)
     return renamed !== actor && this.#names.has(renamed)
   }
 
-  /** Whether a branch of an actor may continue under one of these. */
+  /** Returns whether this set may contain a renamed branch of `actor`. */
   mayConcern(actor: ActorId): boolean {
     return this.#names.size > 0 && this.#origins.has(originOf(actor))
   }
 
-  /** Those that continue a branch of an actor. */
+  /** Returns the renamed actors that own a branch of `actor`. */
   of(actor: ActorId): ActorId[] {
     return [...this.#names].filter((renamed) => isRenamedFrom(renamed, actor))
   }
@@ -53,7 +53,7 @@ export class RenamedActors {
   }
 }
 
-/** The epoch of a renamed actor: a mark, four characters of the forked actor's epoch, check and counter of the first change in hexadecimal. */
+/** Matches a renamed epoch: `zz`, 4 characters of the old epoch, and the first change's check and counter in hex. */
 const RENAMED = /~zz([-\w]{4})([0-9a-f]{8})[0-9a-f]{2}$/
 const ORIGIN_LENGTH = 4
 
@@ -61,7 +61,7 @@ export function isRenamedActor(actor: ActorId): boolean {
   return RENAMED.test(actor)
 }
 
-/** The check over the first change of the branch. */
+/** Extracts the chain check of the branch's first change from a renamed actor's name. */
 function checkIn(renamed: ActorId): number {
   return Number.parseInt(RENAMED.exec(renamed)?.[2] ?? '0', 16)
 }
@@ -71,7 +71,7 @@ export function isRenamedFrom(renamed: ActorId, actor: ActorId): boolean {
   return renamed !== actor && isRenamedActor(renamed) && renamed.startsWith(originOf(actor))
 }
 
-/** The part of its name that an actor shares with those that continue its branches. */
+/** Returns the name prefix shared by all renamed actors derived from `actor`. */
 function originOf(actor: ActorId): string {
   return `${replicaOf(actor)}~zz${RENAMED.exec(actor)?.[1] ?? actor.slice(-ORIGIN_LENGTH)}`
 }

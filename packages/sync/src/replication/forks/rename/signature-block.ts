@@ -1,4 +1,4 @@
-/** The signature block of an unsigned change: words of four bytes, the checks of its dependencies and of the renamed actors. */
+/** The signature block of an unsigned change: 4-byte checks of its dependencies and of the renamed actors. */
 import { type ChangeHeader, limits } from '@joinery/core'
 import { claimBytes } from '../../signing.ts'
 
@@ -6,16 +6,16 @@ const WORD_BYTES = 4
 const NOTHING = new Uint8Array(0)
 
 export function blockOf(words: number[]): Uint8Array {
-  // An unsigned change must not pass for a signed one by its length.
+  // Pad the block, because a block of exactly `claimBytes` would be mistaken for a signature.
   if (words.length * WORD_BYTES === claimBytes) words.push(0)
-  // Most changes have no such dependencies. More than fits is left out.
+  // The block is empty if there are no checks (the usual case) or too many to fit.
   if (words.length === 0 || words.length * WORD_BYTES > limits.noteBytesMax) return NOTHING
   const view = new DataView(new ArrayBuffer(words.length * WORD_BYTES))
   for (const [i, word] of words.entries()) view.setUint32(i * WORD_BYTES, word, true)
   return new Uint8Array(view.buffer)
 }
 
-/** The checks in the signature block; undefined where there are none, or it holds a signature. */
+/** Returns the checks in a change's signature block, or undefined if it is absent or holds a real signature. */
 export function wordsOf({ signature }: ChangeHeader): Uint8Array | undefined {
   return signature?.length === claimBytes ? undefined : signature
 }
