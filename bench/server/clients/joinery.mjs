@@ -20,6 +20,7 @@ const scheduler = {
 
 /** The kinds of frames that count as taken: update, chunk. */
 const COUNTED = new Set([0x43, 0x44])
+const [PONG] = encodeFrame({ kind: 'pong', nonce: 0 })
 const WINDOW_BYTES = 2_097_152
 
 class JoineryClient {
@@ -123,8 +124,14 @@ class JoineryClient {
   /** From now on counts what arrives, and lets the server go on, but does not look at it. */
   mute() {
     this.#creditedBytes = this.#takenBytes
+    const listeners = this.#socket.listeners('message')
     this.#socket.removeAllListeners('message')
-    this.#socket.on('message', (data) => {
+    this.#socket.on('message', (data, isBinary) => {
+      // Without pongs the session would reconnect after 40 s, and then apply every update.
+      if (new Uint8Array(data)[0] === PONG) {
+        for (const listener of listeners) listener.call(this.#socket, data, isBinary)
+        return
+      }
       this.#count(new Uint8Array(data))
       if (this.#takenBytes - this.#creditedBytes < WINDOW_BYTES / 2) return
       this.#creditedBytes = this.#takenBytes
