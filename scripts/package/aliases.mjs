@@ -2,24 +2,16 @@
  * The `@joinery/…` packages as they are published: other names for modules of `joinery`. So there is one copy of each, whichever
  * names an application and what it uses import.
  */
-import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { commonFields, nameInJoinery, packages, placeInJoinery, publishedExports, root } from './packages.mjs'
+import { entries } from './entries.mjs'
+import { commonFields, nameInJoinery, packages, root } from './packages.mjs'
 
 /** Its command and its modules are `joinery` itself. */
 const WITHOUT_ALIAS = 'cli'
 
 /** Dependencies that are optional peers of `joinery`, but come with the alias that needs them. @type {Record<string, string[]>} */
 const INSTALLED_WITH = { testing: ['fast-check'] }
-
-/** What a package exports, each module by its name. @param {import('./packages.mjs').Package} one @returns {string[]} such as `./types/text` */
-function exportedPaths({ name, manifest }) {
-  return publishedExports(manifest).flatMap(([path, conditions]) => {
-    if (!path.endsWith('/*')) return [path]
-    const modules = readdirSync(join(root, dirname(placeInJoinery(name, conditions.default))))
-    return modules.filter((file) => file.endsWith('.js')).map((file) => path.replace('*', file.slice(0, -3)))
-  })
-}
 
 /** Writes each into a folder of its own. @param {string} into @returns {string[]} the folders */
 export function writeAliases(into) {
@@ -30,10 +22,10 @@ export function writeAliases(into) {
       const folder = join(into, one.name)
       /** @type {Record<string, string>} */
       const exports = {}
-      for (const path of exportedPaths(one)) {
+      for (const { subpath: path, specifier } of entries.filter(({ workspace }) => workspace === one.name)) {
         const module = path === '.' ? './index' : path
         const file = join(folder, module)
-        const text = `export * from '${nameInJoinery(`${one.manifest.name}${path.slice(1)}`)}'\n`
+        const text = `export * from '${specifier}'\n`
         mkdirSync(dirname(file), { recursive: true })
         writeFileSync(`${file}.js`, text)
         writeFileSync(`${file}.d.ts`, text)

@@ -5,8 +5,9 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { bundleCommand } from './bundle.mjs'
+import { builtModule, writeFrozenEntries } from './entries.mjs'
 import { writeNodeEntry } from './node-entry.mjs'
-import { nameInJoinery, packages, placeInJoinery, root } from './packages.mjs'
+import { nameInJoinery, packages, root } from './packages.mjs'
 
 const IMPORT = /((?:\bfrom|\bimport)\s*\(?\s*)(['"])(@joinery\/[^'"]+)\2/g
 const NAME = /@joinery\/[\w-]+(\/[\w-]+)*/g
@@ -14,18 +15,10 @@ const COMMENT = /^\s*(\/?\*|\/\/)/
 
 const COMMAND = join(root, 'packages/cli/dist')
 
-const all = packages()
-
 /** The module that a name stands for, in `lib/`. @param {string} specifier */
 function moduleOf(specifier) {
   const [, name = '', path = ''] = /^@joinery\/([^/]+)(.*)$/.exec(specifier) ?? []
-  const exports = all.find((one) => one.name === name)?.manifest.exports ?? {}
-  const exact = exports[`.${path}`]
-  if (exact !== undefined) return join(root, placeInJoinery(name, exact.default))
-  const pattern = Object.keys(exports).find((key) => key.endsWith('/*') && `.${path}`.startsWith(key.slice(0, -1)))
-  if (pattern === undefined) throw new Error(`no package exports ${specifier}`)
-  const rest = `.${path}`.slice(pattern.length - 1)
-  return join(root, placeInJoinery(name, exports[pattern].default.replace('*', rest)))
+  return join(root, builtModule(name, `.${path}`))
 }
 
 /** @param {string} code @param {string} file where it will be */
@@ -85,7 +78,7 @@ function putFolder(from, to) {
 }
 
 rmSync(join(root, 'lib'), { recursive: true, force: true })
-for (const { name, folder, manifest } of all) {
+for (const { name, folder, manifest } of packages()) {
   const to = join(root, 'lib', name)
   for (const part of manifest.files.filter((file) => file !== 'src' && !file.startsWith('!'))) {
     putFolder(join(folder, part), join(to, part))
@@ -95,4 +88,5 @@ for (const { name, folder, manifest } of all) {
   writeFileSync(join(to, 'package.json'), JSON.stringify({ type: 'module', version, sideEffects }))
 }
 writeNodeEntry()
+writeFrozenEntries()
 await bundleCommand(join(root, 'lib/cli/dist'))

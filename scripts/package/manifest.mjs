@@ -1,12 +1,13 @@
 /**
- * What the root's `package.json` says for the packages inside `joinery`: exports, commands, dependencies. Their own manifests are
- * where it is written. `node scripts/package/manifest.mjs` brings the root's up to date.
+ * The exports, commands and dependencies in the root's `package.json`, derived from `entries.json` and the manifests
+ * of the workspaces. `node scripts/package/manifest.mjs` updates them.
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { entries, exportsOf } from './entries.mjs'
 import { NODE_ENTRY } from './node-entry.mjs'
-import { nameInJoinery, packages, placeInJoinery, publishedExports, readManifest, root } from './packages.mjs'
+import { packages, placeInJoinery, readManifest, root } from './packages.mjs'
 
 /** @typedef {import('./packages.mjs').Versions} Versions */
 
@@ -30,13 +31,7 @@ function asked(kind) {
 }
 
 function exported() {
-  const entries = packages().flatMap(({ name, manifest }) =>
-    publishedExports(manifest).map(([path, conditions]) => [
-      nameInJoinery(`@joinery/${name}${path.slice(1)}`).replace('joinery', '.'),
-      placeInJoinery(name, conditions.default),
-    ]),
-  )
-  const all = sorted(Object.fromEntries(entries))
+  const all = exportsOf(entries)
   return { ...all, '.': { node: NODE_ENTRY, default: all['.'] }, './package.json': './package.json' }
 }
 

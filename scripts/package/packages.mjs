@@ -44,12 +44,6 @@ export const packages = () =>
       return { name, folder, manifest: readManifest(folder) }
     })
 
-/** A package exports under this path, and below it, what only the other packages may import. */
-const PRIVATE_EXPORT = /^\.\/internal(\/|$)/
-
-/** The exports of a package that are published, as pairs of path and conditions. @param {Manifest} manifest */
-export const publishedExports = ({ exports }) => Object.entries(exports).filter(([path]) => !PRIVATE_EXPORT.test(path))
-
 /** `@joinery/core/system` is `joinery/system`, `@joinery/client/react` is `joinery/client/react`. @param {string} specifier */
 export const nameInJoinery = (specifier) =>
   specifier.replace(/^@joinery\/(core(?=\/|$)\/?)?/, 'joinery/').replace(/\/$/, '')

@@ -5,26 +5,19 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { buildSync } from 'esbuild'
-import {
-  commonFields,
-  nameInJoinery,
-  packages,
-  placeInJoinery,
-  publishedExports,
-  readManifest,
-  root,
-} from './packages.mjs'
+import { exportsOf, entries as published } from './entries.mjs'
+import { commonFields, readManifest, root } from './packages.mjs'
 
 const PACKAGES = ['core', 'client', 'http-client', 'codemirror', 'prosemirror', 'tiptap']
 const NODE_ONLY = /\/(node|file-queue|sqlite-queue)$/
 const RELATIVE_IMPORT = /(?<=^(?!\s*\/?\*).*(?:from |import[ (])['"])\.[^'"]+/gm
 /** Entry points of the other packages, which are mostly for servers. */
 const FURTHER_ENTRIES = [
-  './storage/indexeddb',
-  './storage/key-value',
-  './storage/memory',
-  './sync',
-  './transport/websocket',
+  'joinery/storage/indexeddb',
+  'joinery/storage/key-value',
+  'joinery/storage/memory',
+  'joinery/sync',
+  'joinery/transport/websocket',
 ]
 
 const DESCRIPTION =
@@ -42,17 +35,9 @@ npm install joinery@file:/path/to/joinery-web-<version>.tgz
 For the server, the command and clients in Node, install \`joinery\` instead.
 `
 
-/** @returns {Record<string, string>} the module of each entry point */
-function webExports() {
-  const entries = packages().flatMap(({ name, manifest }) =>
-    publishedExports(manifest).flatMap(([path, conditions]) => {
-      const entry = nameInJoinery(`${manifest.name}${path.slice(1)}`).replace('joinery', '.')
-      const isForPages = PACKAGES.includes(name) ? !NODE_ONLY.test(entry) : FURTHER_ENTRIES.includes(entry)
-      return isForPages ? [[entry, placeInJoinery(name, conditions.default)]] : []
-    }),
-  )
-  return Object.fromEntries(entries)
-}
+/** @param {import('./entries.mjs').Entry} entry */
+const isForPages = ({ workspace, specifier }) =>
+  PACKAGES.includes(workspace) ? !NODE_ONLY.test(specifier) : FURTHER_ENTRIES.includes(specifier)
 
 /** The modules that these reach, and the names of the packages that they import. @param {string[]} entryPoints */
 function reachedFrom(entryPoints) {
@@ -87,7 +72,8 @@ function declarationsOf(modules) {
 
 /** The modules with their source maps, the declarations, and the manifests. @param {ReturnType<typeof reachedFrom>} reached */
 function filesOf({ entries, modules }) {
-  const files = [...modules.flatMap((path) => [path, `${path}.map`]), ...declarationsOf(entries)]
+  const maps = modules.filter((path) => !path.includes('/frozen/')).map((path) => `${path}.map`)
+  const files = [...modules, ...maps, ...declarationsOf(entries)]
   return [...files, ...new Set(files.map((path) => join(...path.split('/', 2), 'package.json')))]
 }
 
@@ -107,7 +93,7 @@ function optionalPeers(names) {
 
 /** Writes the package from `lib/`. @param {string} folder @returns {string} the folder */
 export function writeWebPackage(folder) {
-  const exports = webExports()
+  const exports = exportsOf(published.filter(isForPages))
   const reached = reachedFrom(Object.values(exports))
   for (const file of [...filesOf(reached), 'LICENSE']) cpSync(join(root, file), join(folder, file))
   const manifest = {

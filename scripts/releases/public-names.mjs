@@ -1,7 +1,7 @@
 /** Finds out which names of a released package were public, and in which source modules they are defined. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { nameInJoinery, publishedExports, readManifest } from '../package/packages.mjs'
+import { nameInJoinery, readManifest } from '../package/packages.mjs'
 
 const REEXPORT = /^export (?:\{([^}]*)\}|\*) from '(\.[^']+)'/gm
 
@@ -9,14 +9,16 @@ const REEXPORT = /^export (?:\{([^}]*)\}|\*) from '(\.[^']+)'/gm
 
 /** @param {string} folder of the package @returns {Entry[]} */
 export function entriesOf(folder) {
-  return publishedExports(readManifest(folder)).flatMap(([path, { '@joinery/source': source, default: built }]) => {
-    const modules = path.endsWith('*') ? readdirSync(join(folder, dirname(source))) : ['']
-    return modules.map((file) => {
-      const named = (/** @type {string} */ pattern) => pattern.replace('*', basename(file, '.ts'))
-      const specifier = nameInJoinery(`@joinery/${basename(folder)}${named(path).slice(1)}`)
-      return { source: join(folder, named(source)), built: join(folder, named(built)), specifier }
-    })
-  })
+  return Object.entries(readManifest(folder).exports).flatMap(
+    ([path, { '@joinery/source': source, default: built }]) => {
+      const modules = path.endsWith('*') ? readdirSync(join(folder, dirname(source))) : ['']
+      return modules.map((file) => {
+        const named = (/** @type {string} */ pattern) => pattern.replace('*', basename(file, '.ts'))
+        const specifier = nameInJoinery(`@joinery/${basename(folder)}${named(path).slice(1)}`)
+        return { source: join(folder, named(source)), built: join(folder, named(built)), specifier }
+      })
+    },
+  )
 }
 
 /**

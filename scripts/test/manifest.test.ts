@@ -1,4 +1,7 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { entries } from '../package/entries.mjs'
 import { derivedManifest } from '../package/manifest.mjs'
 import { packages, readManifest, root } from '../package/packages.mjs'
 
@@ -10,6 +13,16 @@ test('joinery exports and asks for what its packages do: otherwise run node scri
     derivedManifest(),
   )
   expect(Object.keys(exports).length).toBeGreaterThan(40)
+})
+
+test('the reference lists exactly the documented entry points', () => {
+  const page = readFileSync(join(root, 'docs/reference/imports.md'), 'utf8')
+  const documented = entries.filter(({ frozen }) => !frozen).map(({ specifier }) => specifier)
+  expect([...new Set(page.match(/(?<=`)joinery[\w/-]*(?=`)/g))].sort()).toEqual(documented)
+})
+
+test('no entry point is a pattern, which would publish every new file', () => {
+  expect(Object.keys(readManifest(root).exports).filter((path) => path.includes('*'))).toEqual([])
 })
 
 test('the packages have one version', () => {

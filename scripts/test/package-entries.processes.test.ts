@@ -4,8 +4,9 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { type BuildOptions, build, type Platform } from 'esbuild'
+import { type BuildOptions, build, buildSync, type Platform } from 'esbuild'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { entries } from '../package/entries.mjs'
 import { readManifest, root } from '../package/packages.mjs'
 
 let app = ''
@@ -50,6 +51,27 @@ test('what the packages export only for each other cannot be imported', () => {
     const server = await import('joinery/server')
     console.log('markFiles' in server, 'claimFiles' in server)`
   expect(node(program)).toBe(`${'ERR_PACKAGE_PATH_NOT_EXPORTED\n'.repeat(5)}false true\n`)
+})
+
+test('the modules behind frozen entry points still have every listed value and type', () => {
+  const frozen = entries.filter((entry) => entry.frozen)
+  // Linking checks the values, without running the test suites among these modules.
+  const entryPoints = frozen.map(({ file }) => join(root, file))
+  buildSync({
+    entryPoints,
+    bundle: true,
+    splitting: true,
+    format: 'esm',
+    packages: 'external',
+    outdir: app,
+    write: false,
+  })
+  const declarations = entryPoints.map((file) => file.replace(/js$/, 'd.ts'))
+  const flags = ['--strict', '--noEmit', '--module', 'nodenext', '--listFiles', ...declarations]
+  const tsc = join(root, 'node_modules/typescript/bin/tsc')
+  const { stdout } = spawnSync(process.execPath, [tsc, ...flags], { cwd: app, encoding: 'utf8' })
+  expect(stdout).toContain('lib/sync/dist/keyed-mutex.d.ts')
+  expect(stdout.match(/.*\/frozen\/.*error TS.*/g)).toBeNull()
 })
 
 test('in Node it exports run beside the library', () => {
@@ -104,6 +126,6 @@ test('a page gets the same modules from it as from the packages, whose size is c
 })
 
 test('a bundle keeps the modules that turn off the native parts of ws', async () => {
-  const modules = await bundledModules("import 'joinery/transport/ws'", app, 'node')
+  const modules = await bundledModules("export { WebSocket } from 'joinery/transport/ws'", app, 'node')
   expect(modules).toEqual(['transport/dist/plain-ws.js', 'transport/dist/ws.js'])
 })
