@@ -1,6 +1,6 @@
 /**
- * For each rule of the linter that this workspace leans on, a file that breaks it, where it would stand. The test writes them
- * into a copy of the configuration and asks whether the rule fires there.
+ * For each rule of the linter that this workspace leans on, a file that breaks it, where it would stand. The test
+ * writes them into a copy of the configuration and asks whether the rule fires there.
  */
 
 const lines = (count) => Array.from({ length: count }, (_, i) => `  list.push(${i})`).join('\n')
@@ -80,8 +80,19 @@ export const fixtures = [
     client: '@joinery/server',
     server: '@joinery/client',
   }).map(([name, imported]) => ({
-    rule: 'style/noRestrictedImports',
+    rule: 'correctness/noUndeclaredDependencies',
     path: `packages/${name}/src/backwards.ts`,
+    text: `import { a } from '${imported}'\nexport const b = a\n`,
+  })),
+  ...Object.entries({
+    'nats-kv/src': '@joinery/sync',
+    'server/src/documents': '../features/webhooks/types.ts',
+    'server/src/api': '../document-service.ts',
+    'server/src/http/routes': '../../console/console.ts',
+    'client/src/binding': 'react',
+  }).map(([folder, imported]) => ({
+    rule: 'style/noRestrictedImports',
+    path: `packages/${folder}/backwards.ts`,
     text: `import { a } from '${imported}'\nexport const b = a\n`,
   })),
   ...['core', 'sync', 'testing'].flatMap((name) =>
