@@ -38,7 +38,9 @@ function project(name: string, selection: Pick<TestUserConfig, 'include' | 'excl
   }
 }
 
-/** The files of one kind that `make test` runs. They share workers, since importing the sources is much of their cost. */
+/**
+ * The files of one kind that `make test` runs. They share workers, since importing the sources is much of their cost.
+ */
 function projectOf(kind: Kind) {
   const pattern = kind === 'unit' ? '*.test.ts' : `*.${kind}.test.ts`
   const otherKinds = kinds.filter((other) => other !== kind).map((other) => `**/*.${other}.test.ts`)

@@ -1,8 +1,8 @@
 /**
  * `npm run bench -- SUITE [CASE...] [--json] [--quick] [--shared]`
  *
- * Each case runs in a process of its own, so that what one case teaches the optimising compiler does not change the next;
- * `--shared` runs all of them in one, as an application that uses every type would.
+ * Each case runs in a process of its own, so that what one case teaches the optimising compiler does not change the
+ * next; `--shared` runs all of them in one, as an application that uses every type would.
  *
  * The suites `engines` and `server` have drivers of their own, and more flags: see README.md.
  */

@@ -1,7 +1,7 @@
 /**
- * Deliberately wrong merges. Each is one replacement in one source file, made while the file is loaded for a test run; the
- * sources stay as they are. `find` must occur exactly once. `tests` are the files that must notice, `only` narrows them down
- * to the suites that look, so that a run is short.
+ * Deliberately wrong merges. Each is one replacement in one source file, made while the file is loaded for a test run;
+ * the sources stay as they are. `find` must occur exactly once. `tests` are the files that must notice, `only` narrows
+ * them down to the suites that look, so that a run is short.
  *
  * @typedef {{ name: string, file: string, find: string, replace: string, tests: string[], only?: string }} Mutant
  */

@@ -1,6 +1,7 @@
 /**
- * Shows that the tests notice wrong merges: runs them once per mutant of mutants-list.mjs and prints which test failed first.
- * Fails when a mutant survives, when its text is not found exactly once, or when tests fail for another reason than a test.
+ * Shows that the tests notice wrong merges: runs them once per mutant of mutants-list.mjs and prints which test failed
+ * first. Fails when a mutant survives, when its text is not found exactly once, or when tests fail for another reason
+ * than a test.
  *
  *     npm run mutants [-- NAME...]
  */

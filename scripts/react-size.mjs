@@ -1,6 +1,6 @@
 /**
- * What the React hooks add to an application that has React and the client SDK: its bundle with them, less the one without. Fails
- * above the limit.
+ * What the React hooks add to an application that has React and the client SDK: its bundle with them, less the one
+ * without. Fails above the limit.
  */
 import { firstLoad } from './first-load.mjs'
 

@@ -1,8 +1,8 @@
 /**
  * Simulated histories of nodes: `npm run sim -- --seed S --nodes N --regions R --loss 0.3 --scenario NAME --json`
  *
- * `--seeds COUNT` runs so many, from `--seed` on; without `--scenario` every seed runs every one. Ends with 1 if any fails, and
- * says how to run it again. `--list` tells the scenarios. Runs what was built (`npm run build`).
+ * `--seeds COUNT` runs so many, from `--seed` on; without `--scenario` every seed runs every one. Ends with 1 if any
+ * fails, and says how to run it again. `--list` tells the scenarios. Runs what was built (`npm run build`).
  */
 import { parseArgs } from 'node:util'
 import { deflateRawSync, inflateRawSync } from 'node:zlib'

@@ -1,6 +1,6 @@
 /**
- * CPU time per edit, with rules and grants and without. Only the document service runs, on a store in memory: without sockets and disks, the share of
- * permissions is larger than in any real server.
+ * CPU time per edit, with rules and grants and without. Only the document service runs, on a store in memory: without
+ * sockets and disks, the share of permissions is larger than in any real server.
  */
 import { Doc, defineSchema, encodeBundle, pnCounter } from '../../packages/core/dist/index.js'
 import { newActor } from '../../packages/core/dist/system.js'

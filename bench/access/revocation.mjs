@@ -1,4 +1,7 @@
-/** From the API call that takes a permission away to the first edit that is refused, at a server with SQLite and a client that never stops editing. */
+/**
+ * From the API call that takes a permission away to the first edit that is refused, at a server with SQLite and a
+ * client that never stops editing.
+ */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'

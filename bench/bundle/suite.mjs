@@ -1,6 +1,6 @@
 /**
- * The suite `bundle`: what a local-first page loads before its own code, ours and others', bundled the same way: documents, a client
- * that connects by WebSocket, and persistence in IndexedDB.
+ * The suite `bundle`: what a local-first page loads before its own code, ours and others', bundled the same way:
+ * documents, a client that connects by WebSocket, and persistence in IndexedDB.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'

@@ -1,6 +1,7 @@
 /**
- * The process that opens a filled catalog: `reader.mjs DIRECTORY RUNS`. It answers with the seconds until the first answer and until all
- * documents are read, its memory at both times, and the times of queries, as a node does that was restarted.
+ * The process that opens a filled catalog: `reader.mjs DIRECTORY RUNS`. It answers with the seconds until the first
+ * answer and until all documents are read, its memory at both times, and the times of queries, as a node does that was
+ * restarted.
  */
 import { catalogLoaded } from '@joinery/catalog'
 import { queries } from './queries.mjs'

@@ -1,4 +1,7 @@
-/** The suite `catalog`: nodes of the catalog on LevelDB. Its query case fills 1,000,000 entries, which takes long; `--quick` 100,000. */
+/**
+ * The suite `catalog`: nodes of the catalog on LevelDB. Its query case fills 1,000,000 entries, which takes long;
+ * `--quick` 100,000.
+ */
 import { runAndSave } from '../lib/saved-report.mjs'
 import { cases } from './cases.mjs'
 

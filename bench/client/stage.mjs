@@ -91,7 +91,10 @@ export async function onStage(run, { script, startServer = startJoinery }) {
         await page.goto(pages.url)
         return page
       },
-      /** A page that opens a document by itself, as pages do, and what tells the milliseconds that its main thread has worked. */
+      /**
+       * A page that opens a document by itself, as pages do, and what tells the milliseconds that its main thread has
+       * worked.
+       */
       async openPage(options) {
         const page = await browser.context.newPage()
         const session = await page.context().newCDPSession(page)

@@ -5,8 +5,8 @@ import { nodeScheduler } from '@joinery/transport/scheduler'
 import { SerfConnection, serfLimits } from '@joinery/transport/serf'
 
 /**
- * Sends so many events to the first of so many agents, each when `paced` says so; answers how many each has heard in the end, and how long
- * after the last was sent the last was heard.
+ * Sends so many events to the first of so many agents, each when `paced` says so; answers how many each has heard in
+ * the end, and how long after the last was sent the last was heard.
  */
 export async function serfEvents({ agents, events, paced, quietMs }) {
   const running = await startSerfAgents({ count: agents })

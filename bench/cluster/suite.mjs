@@ -1,4 +1,6 @@
-/** The suite `cluster`: real processes on this machine. `--save` writes what was measured to `bench/results/cluster.md`. */
+/**
+ * The suite `cluster`: real processes on this machine. `--save` writes what was measured to `bench/results/cluster.md`.
+ */
 import { runAndSave } from '../lib/saved-report.mjs'
 import { cases } from './cases.mjs'
 

@@ -2,7 +2,10 @@
 import { replicaId } from '../../packages/core/dist/index.js'
 import { newActor } from '../../packages/core/dist/system.js'
 
-/** The figures to beat, ns per operation: a Go implementation as measured, and a published claim for the same operations. */
+/**
+ * The figures to beat, ns per operation: a Go implementation as measured, and a published claim for the same
+ * operations.
+ */
 export const reference = {
   'gcounter.increment': { measured: 16.5, claimed: 12.3 },
   'lww.set': { measured: 77, claimed: 15.7 },

@@ -1,6 +1,6 @@
 /**
- * Stand-alone types, delta recording on: one `takeDelta()` at the end of a run is inside the timing. Every run works on a
- * fresh value.
+ * Stand-alone types, delta recording on: one `takeDelta()` at the end of a run is inside the timing. Every run works on
+ * a fresh value.
  */
 import { GCounter, LwwRegister, OrMap, OrSet } from '../../packages/core/dist/index.js'
 import { readRecord, writeRecord } from './floors.mjs'

@@ -1,6 +1,6 @@
 /**
- * What a case measures with, inside the process of one engine. Results go to the driver one by one, so that what was measured
- * before a limit is reached is not lost.
+ * What a case measures with, inside the process of one engine. Results go to the driver one by one, so that what was
+ * measured before a limit is reached is not lost.
  */
 import { timed } from '../lib/main-thread.mjs'
 

@@ -1,6 +1,7 @@
 /**
- * Drives one case: a process per engine, which lives through all rounds as an application does that opens one document after the
- * other; in every round each process does one iteration, in turn, so that what disturbs the machine disturbs them all.
+ * Drives one case: a process per engine, which lives through all rounds as an application does that opens one document
+ * after the other; in every round each process does one iteration, in turn, so that what disturbs the machine disturbs
+ * them all.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -11,7 +12,9 @@ import { PeerProcess } from './process.mjs'
 const START_MS_MAX = 20_000
 /** How long an iteration may take in cases that do not say so themselves. */
 const ITERATION_MS_MAX = 10_000
-/** A full run and a quick one: rounds, after how long an engine begins no further one, and how long other work may take. */
+/**
+ * A full run and a quick one: rounds, after how long an engine begins no further one, and how long other work may take.
+ */
 const FULL = { rounds: 5, budgetMs: 8000, metrics: 2, otherMsMax: 20_000 }
 const QUICK = { rounds: 3, budgetMs: 6000, metrics: 1, otherMsMax: 8000 }
 
@@ -35,7 +38,9 @@ class Run {
     }
   }
 
-  /** What no figure is known of failed for this reason: first what was being measured, then what could not be reached. */
+  /**
+   * What no figure is known of failed for this reason: first what was being measured, then what could not be reached.
+   */
   fail(metrics, cause) {
     const reason = withoutPaths(cause)
     const missing = metrics.filter((metric) => !this.figures.has(metric) && !this.failures.has(metric))

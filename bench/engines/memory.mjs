@@ -1,6 +1,6 @@
 /**
- * What a value occupies: the JavaScript heap, and what lies outside of it (buffers, and the linear memory of WebAssembly, which
- * never shrinks: for such peers the figure is a high-water mark).
+ * What a value occupies: the JavaScript heap, and what lies outside of it (buffers, and the linear memory of
+ * WebAssembly, which never shrinks: for such peers the figure is a high-water mark).
  */
 
 function occupiedBytes() {

@@ -1,4 +1,7 @@
-/** Updates between the one who made them and the one who receives them: their bytes in one buffer, and nothing else of them. */
+/**
+ * Updates between the one who made them and the one who receives them: their bytes in one buffer, and nothing else of
+ * them.
+ */
 
 /** @param updates of which some may be undefined: a transaction that changed nothing has none. */
 export function pack(updates) {

@@ -28,8 +28,8 @@ export class PeerProcess {
   }
 
   /**
-   * Sends a message and waits until the process is done with it. Answers `{ figures, artifact, failed }`; `failed` says what
-   * went wrong, with `over` when the time limit was reached and the process killed.
+   * Sends a message and waits until the process is done with it. Answers `{ figures, artifact, failed }`; `failed` says
+   * what went wrong, with `over` when the time limit was reached and the process killed.
    */
   ask(message, limitMs) {
     const answer = { figures: {}, artifact: undefined, failed: undefined, over: false }

@@ -1,6 +1,6 @@
 /**
- * The suite `history`: what it costs a document to keep its past, and to be able to undo, and what looking back costs then. A recorded
- * writing of a text, a transaction per edit (see `engines/traces.mjs`).
+ * The suite `history`: what it costs a document to keep its past, and to be able to undo, and what looking back costs
+ * then. A recorded writing of a text, a transaction per edit (see `engines/traces.mjs`).
  */
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'

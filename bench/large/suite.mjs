@@ -1,6 +1,6 @@
 /**
- * The suite `large`: one list of a million elements, and one text of ten megabytes, in documents: the longest pause and the median of
- * each operation, and what it all occupies.
+ * The suite `large`: one list of a million elements, and one text of ten megabytes, in documents: the longest pause and
+ * the median of each operation, and what it all occupies.
  */
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'

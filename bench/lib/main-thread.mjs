@@ -1,6 +1,6 @@
 /**
- * The clock of comparisons: CPU time of the main thread, which other programs on the machine do not lengthen, beside wall time. Linux only;
- * elsewhere the CPU time is that of the whole process.
+ * The clock of comparisons: CPU time of the main thread, which other programs on the machine do not lengthen, beside
+ * wall time. Linux only; elsewhere the CPU time is that of the whole process.
  */
 import { existsSync, openSync, readSync } from 'node:fs'
 

@@ -1,9 +1,9 @@
 /**
- * Paired measurement. In every round each subject takes one sample, right after the others, so that whatever disturbs the
- * machine disturbs all of them; a ratio is the median of the rounds' own ratios.
+ * Paired measurement. In every round each subject takes one sample, right after the others, so that whatever disturbs
+ * the machine disturbs all of them; a ratio is the median of the rounds' own ratios.
  *
- * What is measured is CPU time of a process that runs V8 in one thread, garbage collection included: on an idle machine that
- * is the wall-clock time, and on a busy one it still is the work done.
+ * What is measured is CPU time of a process that runs V8 in one thread, garbage collection included: on an idle machine
+ * that is the wall-clock time, and on a busy one it still is the work done.
  */
 
 import { summarize } from './statistics.mjs'

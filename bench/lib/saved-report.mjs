@@ -1,4 +1,7 @@
-/** Suites that save what they measured with `--save`: the figures as JSON and a page for readers, both in `bench/results`. */
+/**
+ * Suites that save what they measured with `--save`: the figures as JSON and a page for readers, both in
+ * `bench/results`.
+ */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { cpus, totalmem } from 'node:os'
 import { fileURLToPath } from 'node:url'

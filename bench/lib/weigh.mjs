@@ -25,7 +25,9 @@ async function bundled(contents, resolveDir) {
 }
 
 /**
- * @param source the importing module. @param wasm files that it loads, below `node_modules`. @param home where it resolves packages.
+ * @param source the importing module.
+ * @param wasm files that it loads, below `node_modules`.
+ * @param home where it resolves packages.
  * @returns bytes as they are, and compressed.
  */
 export async function weigh(source, { wasm = [], home = BENCH } = {}) {

@@ -1,6 +1,6 @@
 /**
- * The suite `lists`: CPU times of the server for lists of documents with fields. Only the document service runs, on a store in memory, so that sockets and disks
- * do not count.
+ * The suite `lists`: CPU times of the server for lists of documents with fields. Only the document service runs, on a
+ * store in memory, so that sockets and disks do not count.
  */
 import { newActor } from '../../packages/core/dist/system.js'
 import { createDocumentService } from '../../packages/server/dist/api/service.js'

@@ -1,6 +1,6 @@
 /**
- * The suite `records`: documents of 1,000 to 100,000 records, as they are opened, edited and shown. Times are CPU times, medians of the
- * rounds. The guide to modelling has the figures.
+ * The suite `records`: documents of 1,000 to 100,000 records, as they are opened, edited and shown. Times are CPU
+ * times, medians of the rounds. The guide to modelling has the figures.
  */
 import { figure, plain } from '../lib/format.mjs'
 import { timed } from '../lib/main-thread.mjs'

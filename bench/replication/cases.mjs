@@ -187,7 +187,10 @@ const digestCase = {
 /** digest, equal, more, frontiers, ranges, want: everything of repair but the changes. */
 const DIGESTS = new Set([3, 4, 5, 6, 7, 13])
 
-/** From the first link that stands again until all nodes have the same, after a minute in which everybody wrote; and what repair sends. */
+/**
+ * From the first link that stands again until all nodes have the same, after a minute in which everybody wrote; and
+ * what repair sends.
+ */
 function heal({ nodes, away, seed }) {
   const cluster = new Cluster({ nodes, seed })
   cluster.run(30_000)

@@ -1,7 +1,7 @@
 /**
- * Nodes of the production engine under virtual time: messages are encoded, counted and decoded for real, writes take some
- * milliseconds, links 20 to 120. From 200 nodes on membership is one view that all share and never changes: probing would be most of
- * what a simulation of thousands does, and it decides only whom to speak to.
+ * Nodes of the production engine under virtual time: messages are encoded, counted and decoded for real, writes take
+ * some milliseconds, links 20 to 120. From 200 nodes on membership is one view that all share and never changes:
+ * probing would be most of what a simulation of thousands does, and it decides only whom to speak to.
  */
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import { actorId, Doc, defineSchema, HybridClock, lww, orSet, pnCounter, replicaId, text } from '@joinery/core'

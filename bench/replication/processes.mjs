@@ -1,7 +1,8 @@
 /**
- * Nodes as processes of their own, over TLS on this machine, each behind a proxy through which all others reach it. What the network of
- * the simulation does to messages the proxies do to bytes: each takes 20 to 120 ms. TCP loses nothing; what is lost on a link is sent
- * again after a while, and everything behind it waits. That is what a loss is here: 200 ms more, the least that Linux waits.
+ * Nodes as processes of their own, over TLS on this machine, each behind a proxy through which all others reach it.
+ * What the network of the simulation does to messages the proxies do to bytes: each takes 20 to 120 ms. TCP loses
+ * nothing; what is lost on a link is sent again after a while, and everything behind it waits. That is what a loss is
+ * here: 200 ms more, the least that Linux waits.
  */
 
 import { spawn } from 'node:child_process'

@@ -1,6 +1,7 @@
 /**
- * The suite `replication`: nodes of the production engine under virtual time. Figures do not depend on the machine; only how long they
- * take does. The cases `processes` alone run in real time, with real processes, and are run where they are named.
+ * The suite `replication`: nodes of the production engine under virtual time. Figures do not depend on the machine;
+ * only how long they take does. The cases `processes` alone run in real time, with real processes, and are run where
+ * they are named.
  */
 import { runAndSave } from '../lib/saved-report.mjs'
 import { cases } from './cases.mjs'

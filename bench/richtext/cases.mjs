@@ -1,6 +1,7 @@
 /**
- * What two people do at the same time, and what the text is if each gets what they meant; any of several, where they contradict each other. With `undo`, the
- * first person acts first, the other then acts on the result, and the first one presses undo. `mark` is one that not every library has.
+ * What two people do at the same time, and what the text is if each gets what they meant; any of several, where they
+ * contradict each other. With `undo`, the first person acts first, the other then acts on the result, and the first one
+ * presses undo. `mark` is one that not every library has.
  */
 
 import { block, list, p, row, table, text } from './content.mjs'

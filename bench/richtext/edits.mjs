@@ -1,4 +1,6 @@
-/** What people do in an editor: each answers a function that does it. Places are named by the text that stands there. */
+/**
+ * What people do in an editor: each answers a function that does it. Places are named by the text that stands there.
+ */
 import { setBlockType, splitBlock, wrapIn } from 'prosemirror-commands'
 import { Fragment, Slice } from 'prosemirror-model'
 import { liftListItem, sinkListItem, splitListItem, wrapInList } from 'prosemirror-schema-list'

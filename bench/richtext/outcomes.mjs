@@ -41,7 +41,10 @@ async function play(peer, { begin, prepare, one, other, undo }, ids) {
   return replicas.map(({ editor }) => show(editor.state.doc))
 }
 
-/** `{ shown, isMeant, isNoisy }`. Errors that a binding throws in a later turn count, too; those that it only prints make the outcome noisy. */
+/**
+ * `{ shown, isMeant, isNoisy }`. Errors that a binding throws in a later turn count, too; those that it only prints
+ * make the outcome noisy.
+ */
 async function outcome(peer, each, ids) {
   const errors = []
   const note = (error) => errors.push(error)

@@ -1,4 +1,7 @@
-/** `speed.mjs LIBRARY PARAGRAPHS`: what a long document costs. Prints each figure as soon as it is known, since the process is ended after a while. */
+/**
+ * `speed.mjs LIBRARY PARAGRAPHS`: what a long document costs. Prints each figure as soon as it is known, since the
+ * process is ended after a while.
+ */
 import { register } from 'node:module'
 import { gzipSync } from 'node:zlib'
 import { timedAsync } from '../lib/main-thread.mjs'

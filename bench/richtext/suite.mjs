@@ -1,4 +1,7 @@
-/** The suite `richtext`: what two people end with who edit a formatted text at the same time, here and elsewhere, and what long documents cost. */
+/**
+ * The suite `richtext`: what two people end with who edit a formatted text at the same time, here and elsewhere, and
+ * what long documents cost.
+ */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { createRequire, register } from 'node:module'
 import { markdown, plain } from '../lib/format.mjs'

@@ -1,4 +1,7 @@
-/** What two people do at the same time, what they mean, and how each engine is told. An engine without an entry cannot do it. */
+/**
+ * What two people do at the same time, what they mean, and how each engine is told. An engine without an entry cannot
+ * do it.
+ */
 import { loro, NOTHING, yjs } from './peers.mjs'
 
 /** `A(C) B(D)`: folders A and B with a page each. */

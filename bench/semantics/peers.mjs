@@ -1,6 +1,7 @@
 /**
- * Two people who begin with the same document, change it at the same time, and then have each other's changes. Each engine offers `merge(begin, one, other,
- * isSwapped)`, which answers what both end with, and its own way to write the edits.
+ * Two people who begin with the same document, change it at the same time, and then have each other's changes. Each
+ * engine offers `merge(begin, one, other, isSwapped)`, which answers what both end with, and its own way to write the
+ * edits.
  */
 import { createRequire } from 'node:module'
 

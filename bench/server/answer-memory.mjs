@@ -1,4 +1,7 @@
-/** Loaded into every server before its own code: says over IPC what the process occupies, after a collection if asked to. */
+/**
+ * Loaded into every server before its own code: says over IPC what the process occupies, after a collection if asked
+ * to.
+ */
 process.on('message', ({ collect }) => {
   if (collect) for (let i = 0; i < 3; i += 1) globalThis.gc()
   const { rss, heapUsed, external } = process.memoryUsage()

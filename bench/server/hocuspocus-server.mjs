@@ -1,4 +1,7 @@
-/** `hocuspocus-server.mjs FOLDER`: the peer as its manual sets it up, with a file per document, written 2 s after the last change. */
+/**
+ * `hocuspocus-server.mjs FOLDER`: the peer as its manual sets it up, with a file per document, written 2 s after the
+ * last change.
+ */
 import { readFile, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Server } from '@hocuspocus/server'

@@ -1,6 +1,6 @@
 /**
- * What is measured: a server process, and the client that its makers ship. Ours is `joinery serve` as users start it, once per
- * kind of store.
+ * What is measured: a server process, and the client that its makers ship. Ours is `joinery serve` as users start it,
+ * once per kind of store.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,7 @@
-/** Two connected servers beside one, with the same people and edits: how soon others see them, and the CPU time of the servers. */
+/**
+ * Two connected servers beside one, with the same people and edits: how soon others see them, and the CPU time of the
+ * servers.
+ */
 import { createClient } from '../../packages/client/dist/index.js'
 import { openSocket } from '../../packages/client/dist/node.js'
 import { defineSchema, lww } from '../../packages/core/dist/index.js'

@@ -1,4 +1,7 @@
-/** Many clients while three connected servers are restarted one after the other, as in an upgrade: the next one when all clients are back. */
+/**
+ * Many clients while three connected servers are restarted one after the other, as in an upgrade: the next one when all
+ * clients are back.
+ */
 import { randomBytes } from 'node:crypto'
 import { openSocket } from '../../packages/client/dist/node.js'
 import { defineSchema, lww } from '../../packages/core/dist/index.js'

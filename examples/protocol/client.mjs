@@ -1,6 +1,7 @@
 /**
- * A client for documents of type "text", implemented from docs/protocol/sync.md and docs/protocol/format.md without any code of Joinery, as a
- * model for clients in other languages. It can edit offline, resumes after an interruption, and loses no edits.
+ * A client for documents of type "text", implemented from docs/protocol/sync.md and docs/protocol/format.md without any
+ * code of Joinery, as a model for clients in other languages. It can edit offline, resumes after an interruption, and
+ * loses no edits.
  */
 import { randomBytes } from 'node:crypto'
 import { WebSocket } from 'ws'
@@ -10,7 +11,10 @@ import { bundleOf, Replica } from './lib/replica.mjs'
 const WINDOW_BYTES = 1_048_576
 const ALPHABET = '-0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz'
 
-/** Creates an actor id: a replica id and 96 random bits. Each start needs a new one, unless all changes of the previous one were kept. */
+/**
+ * Creates an actor id: a replica id and 96 random bits. Each start needs a new one, unless all changes of the previous
+ * one were kept.
+ */
 export function newActor(node) {
   return `${node}~${Array.from(randomBytes(16), (byte) => ALPHABET[byte % 64]).join('')}`
 }
@@ -116,8 +120,8 @@ export class TextClient {
   }
 
   /**
-   * Drops the rejected change and all later ones, which depend on it. Loads the document from the server again, with a new actor. Returns the text
-   * before that.
+   * Drops the rejected change and all later ones, which depend on it. Loads the document from the server again, with a
+   * new actor. Returns the text before that.
    */
   setAside() {
     const { text } = this

@@ -1,6 +1,6 @@
 /**
- * Firefox and WebKit for tests: the system's, each with a profile of its own that is gone with the test. What they can do here is little:
- * one page, which goes to addresses and runs functions.
+ * Firefox and WebKit for tests: the system's, each with a profile of its own that is gone with the test. What they can
+ * do here is little: one page, which goes to addresses and runs functions.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

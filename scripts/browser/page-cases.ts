@@ -19,7 +19,10 @@ export interface CaseRunner {
   }
 }
 
-/** A test runner as suites ask for one, which keeps the cases instead of running them. Call `offer` when all are defined. */
+/**
+ * A test runner as suites ask for one, which keeps the cases instead of running them. Call `offer` when all are
+ * defined.
+ */
 export function collectCases() {
   const cases = new Map<string, Run>()
   const path: string[] = []

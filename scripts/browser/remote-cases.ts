@@ -1,4 +1,6 @@
-/** The side of the tests: the same suite is defined here and in the page, and each case here runs its namesake there. */
+/**
+ * The side of the tests: the same suite is defined here and in the page, and each case here runs its namesake there.
+ */
 import type { Page } from 'playwright-core'
 import type { CaseRunner, PageCases, PageOutcome } from './page-cases.ts'
 import type { PageServer } from './page-server.ts'
@@ -11,7 +13,10 @@ export interface RemoteOptions {
   readonly server: () => PageServer
 }
 
-/** A test runner to define a suite with: its cases run in the page. What a case throws there, it throws here, stack included. */
+/**
+ * A test runner to define a suite with: its cases run in the page. What a case throws there, it throws here, stack
+ * included.
+ */
 export function casesInPage({ runner, page, server }: RemoteOptions): CaseRunner {
   let path: readonly string[] = []
   const test = (name: string) => {

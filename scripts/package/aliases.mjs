@@ -1,6 +1,6 @@
 /**
- * The `@joinery/…` packages as they are published: other names for modules of `joinery`. So there is one copy of each, whichever
- * names an application and what it uses import.
+ * The `@joinery/…` packages as they are published: other names for modules of `joinery`. So there is one copy of each,
+ * whichever names an application and what it uses import.
  */
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -10,7 +10,10 @@ import { commonFields, nameInJoinery, packages, root } from './packages.mjs'
 /** Its command and its modules are `joinery` itself. */
 const WITHOUT_ALIAS = 'cli'
 
-/** Dependencies that are optional peers of `joinery`, but come with the alias that needs them. @type {Record<string, string[]>} */
+/**
+ * Dependencies that are optional peers of `joinery`, but come with the alias that needs them.
+ * @type {Record<string, string[]>}
+ */
 const INSTALLED_WITH = { testing: ['fast-check'] }
 
 /** Writes each into a folder of its own. @param {string} into @returns {string[]} the folders */

@@ -1,6 +1,7 @@
 /**
- * Puts the built packages together in `lib/`, which is what `joinery` consists of: one copy of each, whatever imports it. Each keeps
- * its folders, so that what its modules open beside themselves is there. What they import of each other they import by path.
+ * Puts the built packages together in `lib/`, which is what `joinery` consists of: one copy of each, whatever imports
+ * it. Each keeps its folders, so that what its modules open beside themselves is there. What they import of each other
+ * they import by path.
  */
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
@@ -83,7 +84,8 @@ for (const { name, folder, manifest } of packages()) {
   for (const part of manifest.files.filter((file) => file !== 'src' && !file.startsWith('!'))) {
     putFolder(join(folder, part), join(to, part))
   }
-  // The command reads its version here. Bundlers read `sideEffects` from the nearest manifest, not from that of `joinery`.
+  // The command reads its version here. Bundlers read `sideEffects` from the nearest manifest, not from that of
+  // `joinery`.
   const { version, sideEffects } = manifest
   writeFileSync(join(to, 'package.json'), JSON.stringify({ type: 'module', version, sideEffects }))
 }

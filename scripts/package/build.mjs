@@ -1,6 +1,6 @@
 /**
- * Builds everything: the packages, beside them the applications that the command serves, and then `lib/`, which is made of both.
- * `--no-check` leaves out what only finds mistakes: `npm install` of the repository's address waits for this.
+ * Builds everything: the packages, beside them the applications that the command serves, and then `lib/`, which is made
+ * of both. `--no-check` leaves out what only finds mistakes: `npm install` of the repository's address waits for this.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'

@@ -1,6 +1,7 @@
 /**
- * Bundles the command, which starts in two thirds of the time that its many modules take. What it imports on demand stays in files of its own,
- * and dependencies stay packages. Nothing that an application imports is shared with it: the command loads no modules of users.
+ * Bundles the command, which starts in two thirds of the time that its many modules take. What it imports on demand
+ * stays in files of its own, and dependencies stay packages. Nothing that an application imports is shared with it: the
+ * command loads no modules of users.
  */
 
 import { join } from 'node:path'
@@ -34,7 +35,8 @@ export async function bundleCommand(outdir) {
     target: 'node20.19',
     conditions: ['@joinery/source'],
     plugins: [dependenciesOutside],
-    // With --enable-source-maps, stack traces name the files of the repository. Their text is in the maps of the other packages.
+    // With --enable-source-maps, stack traces name the files of the repository. Their text is in the maps of the other
+    // packages.
     sourcemap: true,
     sourcesContent: false,
     logLevel: 'warning',

@@ -14,7 +14,11 @@ import { packages, placeInJoinery, readManifest, root } from './packages.mjs'
 /** @param {Record<string, unknown>} record */
 const sorted = (record) => Object.fromEntries(Object.entries(record).sort(([a], [b]) => (a < b ? -1 : 1)))
 
-/** What the packages ask for of one kind, each other left out. @param {'dependencies' | 'optionalDependencies' | 'peerDependencies'} kind @returns {Versions} */
+/**
+ * What the packages ask for of one kind, each other left out.
+ * @param {'dependencies' | 'optionalDependencies' | 'peerDependencies'} kind
+ * @returns {Versions}
+ */
 function asked(kind) {
   /** @type {Versions} */
   const all = {}

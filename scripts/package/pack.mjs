@@ -7,7 +7,10 @@ import { writeAliases } from './aliases.mjs'
 import { root } from './packages.mjs'
 import { writeWebPackage } from './web.mjs'
 
-/** @param {(name: string) => boolean} [wanted] which packages beside `joinery` @returns {string[]} the tarballs, that of `joinery` first */
+/**
+ * @param {(name: string) => boolean} [wanted] which packages beside `joinery`
+ * @returns {string[]} the tarballs, that of `joinery` first
+ */
 export function pack(wanted = () => true) {
   const release = join(root, 'release')
   rmSync(release, { recursive: true, force: true })

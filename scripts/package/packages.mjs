@@ -44,7 +44,10 @@ export const packages = () =>
       return { name, folder, manifest: readManifest(folder) }
     })
 
-/** `@joinery/core/system` is `joinery/system`, `@joinery/client/react` is `joinery/client/react`. @param {string} specifier */
+/**
+ * `@joinery/core/system` is `joinery/system`, `@joinery/client/react` is `joinery/client/react`.
+ * @param {string} specifier
+ */
 export const nameInJoinery = (specifier) =>
   specifier.replace(/^@joinery\/(core(?=\/|$)\/?)?/, 'joinery/').replace(/\/$/, '')
 

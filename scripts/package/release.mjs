@@ -1,13 +1,15 @@
 /**
- * `npm run release` publishes the version of the root's `package.json`: it builds, checks and packs everything first. With
- * `-- --dry-run` it stops there, and the tarballs are in `release/`.
+ * `npm run release` publishes the version of the root's `package.json`: it builds, checks and packs everything first.
+ * With `-- --dry-run` it stops there, and the tarballs are in `release/`.
  */
 import { execFileSync } from 'node:child_process'
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { packages, readManifest, root } from './packages.mjs'
 
-/** Checks the types as each way of resolving modules finds them. Not installed with the rest: only a release needs it. */
+/**
+ * Checks the types as each way of resolving modules finds them. Not installed with the rest: only a release needs it.
+ */
 const TYPES_CHECK = '@arethetypeswrong/cli@0.18.5'
 
 const run = (/** @type {string} */ command, /** @type {string[]} */ ...words) =>

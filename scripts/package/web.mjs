@@ -1,6 +1,6 @@
 /**
- * `@joinery/web`: the part of `joinery` that runs in pages, without dependencies. Applications install it under the name
- * `joinery`, so their imports are the same with either package, and a project has only one of the two.
+ * `@joinery/web`: the part of `joinery` that runs in pages, without dependencies. Applications install it under the
+ * name `joinery`, so their imports are the same with either package, and a project has only one of the two.
  */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -70,7 +70,10 @@ function declarationsOf(modules) {
   return [...reached]
 }
 
-/** The modules with their source maps, the declarations, and the manifests. @param {ReturnType<typeof reachedFrom>} reached */
+/**
+ * The modules with their source maps, the declarations, and the manifests.
+ * @param {ReturnType<typeof reachedFrom>} reached
+ */
 function filesOf({ entries, modules }) {
   const maps = modules.filter((path) => !path.includes('/frozen/')).map((path) => `${path}.map`)
   const files = [...modules, ...maps, ...declarationsOf(entries)]

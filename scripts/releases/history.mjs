@@ -6,7 +6,12 @@ import { root } from '../package/packages.mjs'
 /** Their commits, the oldest first. */
 export const RELEASES = ['ab281bc', '6d19412f']
 
-/** Writes the files of a release into a folder. @param {string} commit @param {string} folder @param {string[]} paths */
+/**
+ * Writes the files of a release into a folder.
+ * @param {string} commit
+ * @param {string} folder
+ * @param {string[]} paths
+ */
 export function extractRelease(commit, folder, paths = []) {
   if (spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: root }).status !== 0) {
     throw new Error(`the release ${commit} is not in the history of this clone: run git fetch --unshallow`)

@@ -5,7 +5,9 @@ import { nameInJoinery, readManifest } from '../package/packages.mjs'
 
 const REEXPORT = /^export (?:\{([^}]*)\}|\*) from '(\.[^']+)'/gm
 
-/** @typedef {{ source: string, built: string, specifier: string }} Entry `specifier` imports it from today's `joinery`. */
+/**
+ * @typedef {{ source: string, built: string, specifier: string }} Entry `specifier` imports it from today's `joinery`.
+ */
 
 /** @param {string} folder of the package @returns {Entry[]} */
 export function entriesOf(folder) {
@@ -29,7 +31,11 @@ export function entriesOf(folder) {
 export function reexportsOf(entries) {
   /** @type {Map<string, Map<string, string>>} */
   const modules = new Map()
-  /** @param {string} file @param {string} specifier @param {Map<string, string> | undefined} names public ones by local name; undefined for all */
+  /**
+   * @param {string} file
+   * @param {string} specifier
+   * @param {Map<string, string> | undefined} names public ones by local name; undefined for all
+   */
   function visit(file, specifier, names) {
     const statements = modules.get(file) ?? new Map()
     modules.set(file, statements)

@@ -51,7 +51,12 @@ function outcomesOf(folder, { name, status, message, assertionResults }) {
   return failsItself ? [...tests, { file, test: '', status, message }] : tests
 }
 
-/** Prints what differs from the release. @param {string} release @param {Outcome[]} outcomes @returns whether all of it is intended */
+/**
+ * Prints what differs from the release.
+ * @param {string} release
+ * @param {Outcome[]} outcomes
+ * @returns whether all of it is intended
+ */
 function judge(release, outcomes) {
   const failed = outcomes.filter(({ status }) => status === 'failed')
   const isIntended = (/** @type {Outcome} */ { file, test }) =>

@@ -1,5 +1,7 @@
 // Release test: installs the package.
-/** What somebody gets who installs Joinery: from a tarball and from the address of the repository, into an empty folder. */
+/**
+ * What somebody gets who installs Joinery: from a tarball and from the address of the repository, into an empty folder.
+ */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,7 @@
 // Release test: tests the rules of the linter, not the product.
-/** Every rule of the linter that STYLE names is seen to fire, in a copy of the configuration with files that break it. */
+/**
+ * Every rule of the linter that STYLE names is seen to fire, in a copy of the configuration with files that break it.
+ */
 import { spawnSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

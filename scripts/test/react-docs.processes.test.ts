@@ -1,4 +1,7 @@
-/** TypeScript in the guides to the client, React and permissions compiles as in an application, and what the last one says to print is printed. */
+/**
+ * TypeScript in the guides to the client, React and permissions compiles as in an application, and what the last one
+ * says to print is printed.
+ */
 import { execFile } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

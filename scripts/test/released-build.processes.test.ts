@@ -1,6 +1,7 @@
 /**
- * Clients and servers of the released build (ab281bc) with those of today: on each server, both clients edit one document at once. The released
- * build is made from the history of the repository, or taken from `JOINERY_RELEASED`, a checkout that is built.
+ * Clients and servers of the released build (ab281bc) with those of today: on each server, both clients edit one
+ * document at once. The released build is made from the history of the repository, or taken from `JOINERY_RELEASED`, a
+ * checkout that is built.
  */
 import { execFileSync, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'

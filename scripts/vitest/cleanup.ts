@@ -1,8 +1,8 @@
 import { afterEach } from 'vitest'
 
 /**
- * The test files of a worker share the modules that they import. Such a module is evaluated for the first of them only, so a hook that it
- * registers would not run in the others.
+ * The test files of a worker share the modules that they import. Such a module is evaluated for the first of them only,
+ * so a hook that it registers would not run in the others.
  */
 const cleanups = new Set<() => unknown>()
 

@@ -3,7 +3,9 @@ import dgram from 'node:dgram'
 import { syncBuiltinESMExports } from 'node:module'
 import net from 'node:net'
 
-/** What makes a test slow, or dependent on the machine, is refused where the name of the test file does not announce it. */
+/**
+ * What makes a test slow, or dependent on the machine, is refused where the name of the test file does not announce it.
+ */
 function refuse(what: string, suffix: string): () => never {
   return () => {
     throw new Error(`This test ${what}: name its file *.${suffix}.test.ts.`)

@@ -1,6 +1,6 @@
 /**
- * Vite's module runner exposes every export through a getter, which hot code calls at each use of an import. This plugin
- * replaces the getters of a source module with their values once the module has run.
+ * Vite's module runner exposes every export through a getter, which hot code calls at each use of an import. This
+ * plugin replaces the getters of a source module with their values once the module has run.
  */
 import type { Plugin } from 'vitest/config'
 

@@ -39,7 +39,10 @@ async function request(path: string, init: RequestInit = {}): Promise<Response> 
   return response
 }
 
-/** A proxy between the page and its node may answer in JSON as well, so the type of the problem decides whether the node answered. */
+/**
+ * A proxy between the page and its node may answer in JSON as well, so the type of the problem decides whether the node
+ * answered.
+ */
 async function refusalIn(response: Response): Promise<Refused | KeyNeeded> {
   const body: unknown = await response.json().catch(() => {
     // A body that is not JSON comes from a proxy, which is reported below.

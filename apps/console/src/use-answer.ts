@@ -13,7 +13,10 @@ export interface Answer<T> {
 
 const nothing = { value: undefined, to: undefined, refused: undefined }
 
-/** The pause before the next query, as a multiple of the duration of the last one: a page must not keep a large node busy. */
+/**
+ * The pause before the next query, as a multiple of the duration of the last one: a page must not keep a large node
+ * busy.
+ */
 const REST = 3
 
 /** @param question a path with its parameters; undefined sends no query */

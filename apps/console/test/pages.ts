@@ -1,4 +1,7 @@
-/** A Chromium for page tests, which fails on console errors. `JOINERY_SCREENSHOTS=1` updates the screenshots of the documentation. */
+/**
+ * A Chromium for page tests, which fails on console errors. `JOINERY_SCREENSHOTS=1` updates the screenshots of the
+ * documentation.
+ */
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'

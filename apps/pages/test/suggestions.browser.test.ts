@@ -26,7 +26,10 @@ async function begin(title: string, text: string, options = {}): Promise<readonl
   return [ann, ben]
 }
 
-/** Moves the caret, as others see it. The editor reads that a little after the key, and puts the caret back if it shows something new before. */
+/**
+ * Moves the caret, as others see it. The editor reads that a little after the key, and puts the caret back if it shows
+ * something new before.
+ */
 async function go(page: Page, key: 'Home' | 'End', other: Page): Promise<void> {
   const block = key === 'Home' ? ':first-child' : ':last-child'
   await vi.waitFor(

@@ -1,4 +1,7 @@
-/** Who uses this page, if the server has people (`joinery serve --demo-people`). Each tab can have another person, so that one can try sharing alone. */
+/**
+ * Who uses this page, if the server has people (`joinery serve --demo-people`). Each tab can have another person, so
+ * that one can try sharing alone.
+ */
 import type { Person } from './model/people.ts'
 
 export interface Account extends Person {

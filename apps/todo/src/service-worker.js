@@ -1,6 +1,6 @@
 /**
- * Lets the app start without its server: all files of a version are fetched once and then served from the cache. Documents are in
- * IndexedDB and do not pass through here. The build inserts the names of the files.
+ * Lets the app start without its server: all files of a version are fetched once and then served from the cache.
+ * Documents are in IndexedDB and do not pass through here. The build inserts the names of the files.
  */
 const CACHE = `app-${'PAGE'}-${'BUILD'}`
 /** @type {readonly string[]} */

@@ -1,5 +1,6 @@
 /**
- * B1 of crdt-benchmarks, N = 6,000: one replica edits, a transaction per edit, and each update is applied on another at once.
+ * B1 of crdt-benchmarks, N = 6,000: one replica edits, a transaction per edit, and each update is applied on another at
+ * once.
  *   time   all of it, with both results read; the replicas are new and empty
  *   parse  the stored document decoded and read
  */

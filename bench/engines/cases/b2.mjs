@@ -1,7 +1,7 @@
 /**
- * B2 of crdt-benchmarks, N = 6,000: two replicas that have the same 100 characters edit at the same time, without hearing of
- * each other, a transaction per edit; then each applies the updates of the other as one batch. (In the original the second
- * replica knows the first one's edits before it makes its own.)
+ * B2 of crdt-benchmarks, N = 6,000: two replicas that have the same 100 characters edit at the same time, without
+ * hearing of each other, a transaction per edit; then each applies the updates of the other as one batch. (In the
+ * original the second replica knows the first one's edits before it makes its own.)
  *   time   editing and merging, with both results read
  *   merge  the merging alone
  */

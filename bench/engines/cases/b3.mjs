@@ -1,6 +1,6 @@
 /**
- * B3 of crdt-benchmarks: 1,540 replicas (20 times the root of 6,000) write once each, without hearing of each other; another
- * replica applies all their updates.
+ * B3 of crdt-benchmarks: 1,540 replicas (20 times the root of 6,000) write once each, without hearing of each other;
+ * another replica applies all their updates.
  *   batch   as one batch, which is put together first
  *   stream  one by one
  * Making the updates is not timed.

@@ -1,19 +1,23 @@
 /**
- * Authors who write into one text at the same time, as recorded: each has a replica, makes a transaction at the version at which it was
- * made, and receives the updates of the others when the recording says so.
+ * Authors who write into one text at the same time, as recorded: each has a replica, makes a transaction at the version
+ * at which it was made, and receives the updates of the others when the recording says so.
  *   stream  all of this, with the texts read at the end
- * Engines may order concurrent insertions in different ways: only ours must end as the recording does, the others must converge,
- * and their text must be about as long.
+ * Engines may order concurrent insertions in different ways: only ours must end as the recording does, the others must
+ * converge, and their text must be about as long.
  */
 import { expectEqual } from '../bench.mjs'
 import { concurrentTrace, isRecorded } from '../traces.mjs'
 
 const NAMES = ['clownschool', 'friendsforever']
-/** Positions of later edits fall elsewhere when insertions are ordered otherwise; a deletion then takes another character. */
+/**
+ * Positions of later edits fall elsewhere when insertions are ordered otherwise; a deletion then takes another
+ * character.
+ */
 const LENGTH_TOLERANCE = 0.01
 
 /**
- * What each author receives before each transaction, as indices of transactions in causal order, and after the last one.
+ * What each author receives before each transaction, as indices of transactions in causal order, and after the last
+ * one.
  * @returns {{ before: number[][], after: number[][] }}
  */
 function deliveriesOf({ txns, numAgents }) {

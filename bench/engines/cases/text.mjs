@@ -2,9 +2,11 @@
  * A recorded writing of a text, by one author:
  *   edits   a transaction per edit, the update of each taken; then the text is read
  *   remote  these updates one by one on an empty replica, then read
- *   session both at once: each update is sent over a connection that keeps the order, received and applied; then both texts are read
+ *   session both at once: each update is sent over a connection that keeps the order, received and applied; then both
+ *   texts are read
  *   load    the stored document decoded and read
- *   resume  decoded, one character inserted in the middle, its update taken, one change from elsewhere applied; then read
+ *   resume  decoded, one character inserted in the middle, its update taken, one change from elsewhere applied; then
+ *   read
  *   update  bytes of the update for one more character where the last one was typed
  *   sent    bytes of what is sent for it over that connection
  *   bytes   of the stored document

@@ -1,6 +1,6 @@
 /**
- * Automerge, compiled to WebAssembly: documents that are immutable values, with their whole history. All replicas begin with
- * one change of a common author, which makes the fields. Sets are keys of an object.
+ * Automerge, compiled to WebAssembly: documents that are immutable values, with their whole history. All replicas begin
+ * with one change of a common author, which makes the fields. Sets are keys of an object.
  */
 import * as A from '@automerge/automerge'
 import { FIELDS } from './fields.mjs'

@@ -1,6 +1,6 @@
 /**
- * delta-crdts: stand-alone types, whose deltas travel in the codec made for them. What it stores is not measured: filling a map of
- * many keys takes minutes.
+ * delta-crdts: stand-alone types, whose deltas travel in the codec made for them. What it stores is not measured:
+ * filling a map of many keys takes minutes.
  */
 import { createRequire } from 'node:module'
 import { versionOf } from './version.mjs'

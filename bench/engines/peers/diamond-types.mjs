@@ -21,7 +21,10 @@ class Replica {
     this.#doc.mergeBytes(update)
   }
 
-  /** Gathers the updates in a log before the text is touched: one by one, concurrent ones would each be transformed anew. */
+  /**
+   * Gathers the updates in a log before the text is touched: one by one, concurrent ones would each be transformed
+   * anew.
+   */
   applyAll(updates) {
     const log = OpLog.fromBytes(this.#doc.toBytes())
     for (const update of updates) log.addFromBytes(update)

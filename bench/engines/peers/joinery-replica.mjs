@@ -1,4 +1,7 @@
-/** Replicas of ours, with the names that applications have: a UUID for the document, and a random device id for each replica. */
+/**
+ * Replicas of ours, with the names that applications have: a UUID for the document, and a random device id for each
+ * replica.
+ */
 import { randomBytes, randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'

@@ -1,6 +1,6 @@
 /**
- * json-joy: models whose updates are patches. A patch is what travels; there is no merge of states. Sets and counters are keys
- * of an object, a register is a value node.
+ * json-joy: models whose updates are patches. A patch is what travels; there is no merge of states. Sets and counters
+ * are keys of an object, a register is a value node.
  */
 import { Model } from 'json-joy/lib/json-crdt/index.js'
 import { Patch, s } from 'json-joy/lib/json-crdt-patch/index.js'

@@ -1,6 +1,6 @@
 /**
- * list-positions: text whose characters have positions in a common order. It has no messages of its own; ours are JSON, as its
- * documentation does it: what was set with the new bunch of positions, or which positions were deleted.
+ * list-positions: text whose characters have positions in a common order. It has no messages of its own; ours are JSON,
+ * as its documentation does it: what was set with the new bunch of positions, or which positions were deleted.
  */
 import { createRequire } from 'node:module'
 import { versionOf } from './version.mjs'

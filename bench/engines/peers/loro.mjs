@@ -1,6 +1,6 @@
 /**
- * Loro, compiled to WebAssembly. Stored as a shallow snapshot, which has no history before it. Updates come from its own hook
- * for local updates. Sets are keys of a map.
+ * Loro, compiled to WebAssembly. Stored as a shallow snapshot, which has no history before it. Updates come from its
+ * own hook for local updates. Sets are keys of a map.
  */
 import { createRequire } from 'node:module'
 import { FIELDS } from './fields.mjs'

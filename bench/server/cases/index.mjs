@@ -1,7 +1,7 @@
 /**
  * Cases. `metrics`: unit, and whether more is better. `measure` answers figures by metric for one round of one subject.
- * `together`: subjects may run at the same time, since nothing is timed. `only`, `rounds`: of which subjects, and how many, where it
- * is not all and the usual number.
+ * `together`: subjects may run at the same time, since nothing is timed. `only`, `rounds`: of which subjects, and how
+ * many, where it is not all and the usual number.
  */
 import { join } from './join.mjs'
 import { fanout, spread, steadyLoads } from './loads.mjs'

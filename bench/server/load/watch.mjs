@@ -1,6 +1,6 @@
 /**
- * Who has seen what. Each edit writes the time at which it was due under a key of its own, so that neither servers nor clients can leave
- * it out because it was overwritten meanwhile.
+ * Who has seen what. Each edit writes the time at which it was due under a key of its own, so that neither servers nor
+ * clients can leave it out because it was overwritten meanwhile.
  */
 const PREFIX = 'edit-'
 
@@ -13,7 +13,10 @@ export class Watch {
   #since = 0
   #latencies = []
 
-  /** @param keysEach after so many edits a client begins to overwrite its first ones: for loads so long that documents may not grow. */
+  /**
+   * @param keysEach after so many edits a client begins to overwrite its first ones: for loads so long that documents
+   *   may not grow.
+   */
   constructor(groups, { keysEach = Number.POSITIVE_INFINITY } = {}) {
     this.#groups = groups.map(({ live }) => live)
     this.#keysEach = keysEach

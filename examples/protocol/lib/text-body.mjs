@@ -1,4 +1,6 @@
-/** The encoding of a text in changes and snapshots: docs/protocol/format.md, section 3, "runs", "sequence" and "Text". */
+/**
+ * The encoding of a text in changes and snapshots: docs/protocol/format.md, section 3, "runs", "sequence" and "Text".
+ */
 import { Writer } from './bytes.mjs'
 
 /** Decodes WTF-8 into UTF-16 units. An edit may have left half of a surrogate pair, which UTF-8 cannot represent. */
@@ -51,7 +53,10 @@ function readSequence(reader, actors) {
   return count === 0 ? { runs: [], content: [] } : { content: units(reader.block()), runs: readRuns(reader, actors) }
 }
 
-/** Applies the body of a Text. The content of a change is in the order of its runs, that of a state in the order of the document. */
+/**
+ * Applies the body of a Text. The content of a change is in the order of its runs, that of a state in the order of the
+ * document.
+ */
 export function applyBody(reader, { actors, sequence, isState }) {
   const { runs, content } = readSequence(reader, actors)
   const unit = content.values()

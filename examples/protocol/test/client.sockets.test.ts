@@ -1,4 +1,7 @@
-/** Tests the example client against a real server, together with clients of Joinery: the protocol documentation is sufficient to lose no edits. */
+/**
+ * Tests the example client against a real server, together with clients of Joinery: the protocol documentation is
+ * sufficient to lose no edits.
+ */
 import { defineSchema, text } from '@joinery/core'
 import { expect, test } from 'vitest'
 import { connectClient, startServer, type TestServer } from '../../../packages/server/test/live/harness.ts'

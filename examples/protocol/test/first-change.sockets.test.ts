@@ -1,4 +1,6 @@
-/** The example change in docs/protocol/format.md is a change that a server accepts. `JOINERY_UPDATE_DOCS=1` updates it. */
+/**
+ * The example change in docs/protocol/format.md is a change that a server accepts. `JOINERY_UPDATE_DOCS=1` updates it.
+ */
 import { expect, test } from 'vitest'
 import { section } from '../../../packages/core/test/source-tables.ts'
 import { startServer } from '../../../packages/server/test/live/harness.ts'

@@ -1,4 +1,7 @@
-/** The example of both pages: a phone writes the first word of a list. Names and times are fixed, so that the bytes are always the same. */
+/**
+ * The example of both pages: a phone writes the first word of a list. Names and times are fixed, so that the bytes are
+ * always the same.
+ */
 import type { TestServer } from '../../../packages/server/test/live/harness.ts'
 import { TextClient } from '../client.mjs'
 

@@ -1,4 +1,5 @@
-// The demonstration: two devices go offline and edit the same list, one of them restarts, both reconnect and have equal lists.
+// The demonstration: two devices go offline and edit the same list, one of them restarts, both reconnect and have equal
+// lists.
 import { randomBytes } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,7 +1,8 @@
 // A to-do list as a document of type "ormap": item id -> { title, done }.
 //
-// Each item is a map of its own. So if one device renames an item and another one checks it, they change different fields, and both
-// changes survive. A removal only removes what the device has seen: a concurrent edit on another device restores the item.
+// Each item is a map of its own. So if one device renames an item and another one checks it, they change different
+// fields, and both changes survive. A removal only removes what the device has seen: a concurrent edit on another
+// device restores the item.
 import { randomBytes } from 'node:crypto'
 
 /** @typedef {{ id: string, title: string, done: boolean }} Item */

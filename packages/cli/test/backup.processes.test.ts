@@ -209,7 +209,8 @@ describe('a running server', () => {
     for (const [writer, ms] of acknowledged.entries()) {
       const read = await fetch(`${again.url}/v1/docs/live-${writer}`, { headers })
       const { value, version } = (await read.json()) as { value: number[]; version: number }
-      // The backup has all writes acknowledged before its start, none from after its end, and a consistent state of each document.
+      // The backup has all writes acknowledged before its start, none from after its end, and a consistent state of
+      // each document.
       expect(value.toSorted((a, b) => a - b)).toEqual(Array.from({ length: version }, (_, i) => i))
       expect(version).toBeGreaterThanOrEqual(ms.filter((at) => at < beganMs).length)
       expect(version).toBeLessThanOrEqual(ms.filter((at) => at <= endedMs).length + 1)

@@ -1,9 +1,10 @@
 // Release test: needs Serf.
 /**
- * "Beside Serf" and "Beside libp2p" of docs/guides/catalog.md, with real agents and peers: runs the commands in order and compares the
- * output. Then one node receives many writes, which all nodes must get.
+ * "Beside Serf" and "Beside libp2p" of docs/guides/catalog.md, with real agents and peers: runs the commands in order
+ * and compares the output. Then one node receives many writes, which all nodes must get.
  *
- * `JOINERY_SOAK=1 npx vitest run packages/cli/test/catalog-gossips.processes.test.ts --reporter verbose` uses more writes and reports the time.
+ * `JOINERY_SOAK=1 npx vitest run packages/cli/test/catalog-gossips.processes.test.ts --reporter verbose` uses more
+ * writes and reports the time.
  */
 import type { ChildProcess } from 'node:child_process'
 import { readFileSync } from 'node:fs'

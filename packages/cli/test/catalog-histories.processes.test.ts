@@ -1,10 +1,11 @@
 // Release test: a long history of faults among several processes.
 /**
- * Three catalog nodes in separate processes, connected by proxies that delay messages, block one direction and reset connections. Nodes are
- * killed and restarted while entries are added, updated and removed on all of them. In the end, all nodes are identical and have every
- * acknowledged write.
+ * Three catalog nodes in separate processes, connected by proxies that delay messages, block one direction and reset
+ * connections. Nodes are killed and restarted while entries are added, updated and removed on all of them. In the end,
+ * all nodes are identical and have every acknowledged write.
  *
- * `JOINERY_SEED=7 npx vitest run packages/cli/test/catalog-histories.processes.test.ts` runs one history; `JOINERY_SOAK=1` twenty.
+ * `JOINERY_SEED=7 npx vitest run
+ * packages/cli/test/catalog-histories.processes.test.ts` runs one history; `JOINERY_SOAK=1` twenty.
  */
 
 import { join } from 'node:path'

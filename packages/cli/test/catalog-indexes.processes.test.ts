@@ -9,7 +9,10 @@ import { type Serving, serve, temporaryDirectory } from './joinery.ts'
 const ROUNDS = 3
 const WRITES = 40
 const ENTRIES = 60
-/** Longer than the indexes wait for further changes, so that some kills hit between a write and its index, and others while it is stored. */
+/**
+ * Longer than the indexes wait for further changes, so that some kills hit between a write and its index, and others
+ * while it is stored.
+ */
 const LIFE_MS_MAX = 1_800
 
 interface Item {

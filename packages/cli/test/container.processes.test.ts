@@ -1,7 +1,7 @@
 // Release test: starts every service of deploy/, one after another.
 /**
- * The image and the services of `deploy/server/`. Their commands run as real processes, with folders and ports of the test in place of those
- * of the containers.
+ * The image and the services of `deploy/server/`. Their commands run as real processes, with folders and ports of the
+ * test in place of those of the containers.
  */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir, userInfo } from 'node:os'

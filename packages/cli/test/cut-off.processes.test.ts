@@ -1,5 +1,7 @@
 // Release test: starts many processes.
-/** A server that has lost its database misses a sign-out. It must not serve that person, through its peer or afterwards. */
+/**
+ * A server that has lost its database misses a sign-out. It must not serve that person, through its peer or afterwards.
+ */
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'

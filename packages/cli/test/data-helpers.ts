@@ -27,8 +27,8 @@ export function isUnfinished(url: string): Promise<boolean> {
 }
 
 /**
- * Writes documents of two tenants: sets, texts, counters and JSON; some edited, compacted, deleted or created again; with receipts and an API
- * key. Returns the key.
+ * Writes documents of two tenants: sets, texts, counters and JSON; some edited, compacted, deleted or created again;
+ * with receipts and an API key. Returns the key.
  */
 export async function fill(url: string, documents: number): Promise<string> {
   return withStore(url, async (store) => {

@@ -1,4 +1,7 @@
-/** `joinery init`: which folders it accepts, and the dependencies of the application. `templates.browser.test.ts` tests the templates. */
+/**
+ * `joinery init`: which folders it accepts, and the dependencies of the application. `templates.browser.test.ts` tests
+ * the templates.
+ */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'

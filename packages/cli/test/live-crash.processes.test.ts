@@ -1,7 +1,7 @@
 // Release test: a long history of faults among several processes.
 /**
- * The server is killed at random moments while clients write over WebSocket and HTTP. No acknowledged change is lost, all replicas become
- * equal, and the versions have no gaps and no duplicates.
+ * The server is killed at random moments while clients write over WebSocket and HTTP. No acknowledged change is lost,
+ * all replicas become equal, and the versions have no gaps and no duplicates.
  */
 import { freePort, type PostgresServer, startPostgres } from '@joinery/test-servers'
 import { afterAll, describe, expect, test } from 'vitest'

@@ -242,7 +242,8 @@ it('the scripts of deploy/nats succeed', async () => {
   const names = ['HUB_PORT', 'HUB_MONITOR', 'HUB_LEAFS', 'A_PORT', 'A_MONITOR', 'B_PORT', 'B_MONITOR']
   const ports = await freePorts(names.length)
   const variables = Object.fromEntries(names.map((name, i) => [name, `${ports[i]}`]))
-  // Only some scripts, since each of their commands is a process. Other tests cover the rest with agents in this process.
+  // Only some scripts, since each of their commands is a process. Other tests cover the rest with agents in this
+  // process.
   const some = ['00_up', '01_run_agents', '02_test_leaf_basic', '04_test_js_replay']
   const scripts = isSoak ? [...some, '03_test_partition_hub', '05_test_hybrid_reconcile'].sort() : some
   const place = { ...variables, RUN: temporaryDirectory(), COUNT: '1000' }

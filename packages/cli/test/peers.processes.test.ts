@@ -1,5 +1,8 @@
 // Release test: a long history of faults among several processes.
-/** `joinery serve --peer-addr`: several servers on one PostgreSQL that store each other's writes, and what happens when one is killed. */
+/**
+ * `joinery serve --peer-addr`: several servers on one PostgreSQL that store each other's writes, and what happens when
+ * one is killed.
+ */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'

@@ -1,4 +1,7 @@
-/** Files of records as saved by editors, shells and spreadsheets: they have the same records, or an error with line and cause. */
+/**
+ * Files of records as saved by editors, shells and spreadsheets: they have the same records, or an error with line and
+ * cause.
+ */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'

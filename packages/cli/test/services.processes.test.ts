@@ -13,7 +13,9 @@ const COMMON = join(UNITS, 'joinery-.service.d/common.conf')
 const ADDR = '127.0.0.1:0'
 const LISTEN = `tcp://${ADDR}`
 
-/** Runs the service with environment variables until its output matches, and stops it like systemd. Returns its files. */
+/**
+ * Runs the service with environment variables until its output matches, and stops it like systemd. Returns its files.
+ */
 async function run(unit: string, variables: Readonly<Record<string, string>>, says: RegExp): Promise<string[]> {
   const lines = [COMMON, join(UNITS, `${unit}.service`)].flatMap((file) => readFileSync(file, 'utf8').split('\n'))
   const values = (key: string) =>

@@ -1,7 +1,7 @@
 // Release test: installs and builds every template.
 /**
- * Creates applications with `joinery init`, installs, checks and builds them, and uses them as two people, also offline. Tests only the default
- * template, unless `JOINERY_SOAK` is set.
+ * Creates applications with `joinery init`, installs, checks and builds them, and uses them as two people, also
+ * offline. Tests only the default template, unless `JOINERY_SOAK` is set.
  */
 import { freePort } from '@joinery/test-servers'
 import type { BrowserContext, Page } from 'playwright-core'

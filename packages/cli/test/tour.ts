@@ -48,7 +48,8 @@ function clean(): NodeJS.ProcessEnv {
 }
 
 /**
- * Runs a script. Lines with only a joinery command run in this process, since starting a process for each of them would take long.
+ * Runs a script. Lines with only a joinery command run in this process, since starting a process for each of them would
+ * take long.
  */
 export async function shell(script: string): Promise<Finished> {
   const lines = script.replaceAll('\\\n', ' ').trim().split('\n')
@@ -88,8 +89,8 @@ async function afterOthers(script: string): Promise<string> {
 }
 
 /**
- * Runs the commands of a page in a temporary folder, which it returns. A block with `background` starts a node, `kill=NAME` kills one first, and
- * a JSON block has the expected output of the previous one.
+ * Runs the commands of a page in a temporary folder, which it returns. A block with `background` starts a node,
+ * `kill=NAME` kills one first, and a JSON block has the expected output of the previous one.
  *
  * @param ports the ports that the page uses, which are replaced by free ones
  */

@@ -1,4 +1,7 @@
-/** A gateway that redirects a write has not made it: `fetch` would follow with a GET, whose answer looks like that to the write. */
+/**
+ * A gateway that redirects a write has not made it: `fetch` would follow with a GET, whose answer looks like that to
+ * the write.
+ */
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'

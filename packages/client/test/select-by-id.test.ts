@@ -1,4 +1,6 @@
-/** Selectors in lists, trees, maps and their combinations: they miss no change, and run only for what they have read. */
+/**
+ * Selectors in lists, trees, maps and their combinations: they miss no change, and run only for what they have read.
+ */
 import {
   defineSchema,
   graph,

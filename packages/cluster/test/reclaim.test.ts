@@ -1,4 +1,7 @@
-/** The credits of a copied, moved or restored store belong to the earlier store, until an operator confirms that it is gone. */
+/**
+ * The credits of a copied, moved or restored store belong to the earlier store, until an operator confirms that it is
+ * gone.
+ */
 import { randomBytes } from 'node:crypto'
 import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,6 +1,6 @@
 /**
- * The engine with its short cuts and the engine without them: given the same histories, both write the same changes, answer the same
- * and hold the same bytes.
+ * The engine with its short cuts and the engine without them: given the same histories, both write the same changes,
+ * answer the same and hold the same bytes.
  */
 import { historyRuns, historySeed, type SeededRandom, seededRandom } from '@joinery/testing'
 import { expect, test, vi } from 'vitest'

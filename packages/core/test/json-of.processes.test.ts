@@ -1,5 +1,7 @@
 // Release test: takes over ten seconds.
-/** Types of plain data and of mistakes: `typing/` compiles, in projects with and without `exactOptionalPropertyTypes`. */
+/**
+ * Types of plain data and of mistakes: `typing/` compiles, in projects with and without `exactOptionalPropertyTypes`.
+ */
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'

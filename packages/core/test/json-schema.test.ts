@@ -1,4 +1,7 @@
-/** Schemas from JSON Schema and back: types that store what the JSON Schema describes, and a description that documents satisfy. */
+/**
+ * Schemas from JSON Schema and back: types that store what the JSON Schema describes, and a description that documents
+ * satisfy.
+ */
 import { expect, test } from 'vitest'
 import {
   Doc,

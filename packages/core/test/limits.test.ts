@@ -235,7 +235,8 @@ const cases: Readonly<Record<keyof typeof limits, () => void>> = {
     const part = limits.recentLogBytesMax / 4
     // Memory for a change besides its bytes.
     const entry = 20
-    // Whatever a change adds to its text, one of these makes the log exactly as long as it may be, and one a byte longer.
+    // Whatever a change adds to its text, one of these makes the log exactly as long as it may be, and one a byte
+    // longer.
     const seen = new Set<number>()
     for (let last = part - 480; last < part - 330; last += 1) {
       const writer = openDoc(LATEST)

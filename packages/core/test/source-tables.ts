@@ -39,7 +39,10 @@ function cell(comment: string): string {
 const LIMIT = /^ {2}(\w+): ([^;\n]+),$/gm
 const LIMIT_ALONE = /^export const (\w+) = (\d[\w ]*)$/gm
 
-/** Names with their reasons from doc comments, and values from wherever `name: value` or `export const name = value` stands. */
+/**
+ * Names with their reasons from doc comments, and values from wherever `name: value` or `export const name = value`
+ * stands.
+ */
 export function limitRows(source: string): string[] {
   const values = new Map<string, string>()
   for (const pattern of [LIMIT, LIMIT_ALONE]) {
@@ -126,7 +129,10 @@ export function adviceRows(source: string): string[] {
   return [...source.matchAll(entry)].map(([, code, advice]) => `| \`${code}\` | ${cell(advice!)} |`)
 }
 
-/** The codes that a union or table of this source lists, however they are described. Throws where there are none: the source has another form then. */
+/**
+ * The codes that a union or table of this source lists, however they are described. Throws where there are none: the
+ * source has another form then.
+ */
 export function codesOf(source: string): string[] {
   const unions = [...source.matchAll(/export type \w+ErrorCode =([\s\S]*?)\n\n/g)].map(([, union]) => union).join('\n')
   const table = /export type \w+ErrorCode = .*keyof typeof \w+\n/.test(source) ? source : ''
@@ -163,7 +169,10 @@ export function section(page: string, source: string, lines: readonly string[]):
 /** Separates the introduction of a reference page from what the tests write. */
 const GENERATED = '<!-- The tests write everything below: JOINERY_UPDATE_DOCS=1. -->\n'
 
-/** A page of `docs/reference` with a section for each source, in this order. `JOINERY_UPDATE_DOCS=1` writes the sections. */
+/**
+ * A page of `docs/reference` with a section for each source, in this order. `JOINERY_UPDATE_DOCS=1` writes the
+ * sections.
+ */
 export function referencePage(
   page: string,
   tables: readonly (readonly [source: string, lines: readonly string[]])[],

@@ -1,5 +1,7 @@
 // Release test: a long history of faults among several processes.
-/** A process that is killed while it pushes and sends: nothing acknowledged is missing, out of order, or numbered twice. */
+/**
+ * A process that is killed while it pushes and sends: nothing acknowledged is missing, out of order, or numbered twice.
+ */
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -30,7 +32,8 @@ function lifeOf(args: readonly string[], lifeMs: number): Promise<string[]> {
       if (!isTimed) setTimeout(() => worker.kill('SIGKILL'), lifeMs)
       isTimed = true
     })
-    // Not at `exit`: what it said last may still be on its way then, and what was said to be pushed must not be pushed again.
+    // Not at `exit`: what it said last may still be on its way then, and what was said to be pushed must not be pushed
+    // again.
     worker.once('close', (code) => {
       if (code !== null) reject(new Error(`the child ended by itself with ${code}`))
       else

@@ -30,8 +30,8 @@ function statusOf(site: TestSite) {
 }
 
 /**
- * Recreates the bucket while an agent reads it. nats-server 2.9 sometimes stops responding to JetStream requests when a stream is created
- * while the previous one is being deleted: then it is restarted.
+ * Recreates the bucket while an agent reads it. nats-server 2.9 sometimes stops responding to JetStream requests when a
+ * stream is created while the previous one is being deleted: then it is restarted.
  */
 async function remake(site: TestSite): Promise<void> {
   const make = async () => {

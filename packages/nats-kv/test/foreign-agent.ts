@@ -1,6 +1,7 @@
 /**
- * A small independent implementation of the public protocol: operations as JSON on one subject, stamps next to the bucket, a durable consumer,
- * and periodic publication of the whole state. It uses no headers and ignores the messages of other agents.
+ * A small independent implementation of the public protocol: operations as JSON on one subject, stamps next to the
+ * bucket, a durable consumer, and periodic publication of the whole state. It uses no headers and ignores the messages
+ * of other agents.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import {

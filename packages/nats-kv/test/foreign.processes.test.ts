@@ -1,5 +1,7 @@
 // Release test: waits for many outages of NATS.
-/** Agents of this package together with an independent implementation of the protocol: buckets and stamps become equal. */
+/**
+ * Agents of this package together with an independent implementation of the protocol: buckets and stamps become equal.
+ */
 import { setTimeout as delay } from 'node:timers/promises'
 import { type NatsSite, type NatsSites, startNatsSites } from '@joinery/test-servers'
 import { type KV, Kvm } from '@nats-io/kv'

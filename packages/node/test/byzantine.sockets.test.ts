@@ -1,6 +1,6 @@
 /**
- * The malicious member of the simulator, over real sockets and with real keys: it is on the list, answers as a node does, and beside
- * that sends whatever might do harm. What it sends is refused, and the others have what they wrote.
+ * The malicious member of the simulator, over real sockets and with real keys: it is on the list, answers as a node
+ * does, and beside that sends whatever might do harm. What it sends is refused, and the others have what they wrote.
  */
 import { randomBytes } from 'node:crypto'
 import { replicaOf } from '@joinery/core'

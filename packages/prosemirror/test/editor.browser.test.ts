@@ -43,7 +43,10 @@ const text = (page: Page): Promise<string> =>
   })
 const shows = (page: Page, wanted: string) => expect.poll(() => text(page)).toBe(wanted)
 
-/** ProseMirror takes a caret that reaches the start just after the focus for one that the browser put there, and puts it back. */
+/**
+ * ProseMirror takes a caret that reaches the start just after the focus for one that the browser put there, and puts it
+ * back.
+ */
 async function click(page: Page, at: 'start' | 'end'): Promise<void> {
   await page.bringToFront()
   await page.locator('.ProseMirror').focus()

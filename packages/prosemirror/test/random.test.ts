@@ -1,4 +1,7 @@
-/** Random commands of real editor packages on several editors: all show the same, as does a fresh one, and the schema holds. */
+/**
+ * Random commands of real editor packages on several editors: all show the same, as does a fresh one, and the schema
+ * holds.
+ */
 import { historyRuns, historySeed } from '@joinery/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'

@@ -1,5 +1,7 @@
 // Release test: random histories take long.
-/** Pastes and replacements of the whole content, among many equal and empty blocks, which are the hardest to tell apart. */
+/**
+ * Pastes and replacements of the whole content, among many equal and empty blocks, which are the hardest to tell apart.
+ */
 import { historyRuns, historySeed } from '@joinery/testing'
 import fc from 'fast-check'
 import { Fragment, type Node, Slice } from 'prosemirror-model'

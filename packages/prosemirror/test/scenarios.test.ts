@@ -1,4 +1,7 @@
-/** Two people in two editors at the same time, with the commands that editors have. Blocks are written `type(text)`, marks `<bold|text>`. */
+/**
+ * Two people in two editors at the same time, with the commands that editors have. Blocks are written `type(text)`,
+ * marks `<bold|text>`.
+ */
 import type { RichNode } from '@joinery/core'
 import { setBlockType, splitBlock, wrapIn } from 'prosemirror-commands'
 import type { Mark, MarkType, Node, NodeType } from 'prosemirror-model'

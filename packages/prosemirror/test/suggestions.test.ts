@@ -1,4 +1,7 @@
-/** Edits of an editor as suggestions. Insertions show as `+text+`, deletions as `-text-`, formatting as `*text*`; `|` is the caret. */
+/**
+ * Edits of an editor as suggestions. Insertions show as `+text+`, deletions as `-text-`, formatting as `*text*`; `|` is
+ * the caret.
+ */
 import type { RichText } from '@joinery/core'
 import { type SuggestedPart, suggest, suggestions } from '@joinery/core/suggestions'
 import { joinBackward, liftEmptyBlock, splitBlock, toggleMark, wrapIn } from 'prosemirror-commands'

@@ -28,7 +28,10 @@ const nodeOf = (json: RichNode): Node => schema.nodeFromJSON(json)
 const shown = ({ state }: Editor): string[] =>
   (state.doc.firstChild as Node).children.map((each) => each.children.map((one) => one.textContent).join('|'))
 
-/** Two editors with a table of two rows, whose last cells are reached from the end of the document. @param names of their replicas. */
+/**
+ * Two editors with a table of two rows, whose last cells are reached from the end of the document.
+ * @param names of their replicas.
+ */
 async function open(names: readonly [string, string] = ['a', 'b']): Promise<[Editor, Editor]> {
   const [a, b] = names.map(makeDoc) as [ReturnType<typeof makeDoc>, ReturnType<typeof makeDoc>]
   setContent(a, [{ type: 'table', content: [row('a', 'b'), row('c', 'd')] }])

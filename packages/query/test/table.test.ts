@@ -1,4 +1,7 @@
-/** The public table: conditions as plain objects, pages and refusals. The catalog's tests compare the language with an oracle. */
+/**
+ * The public table: conditions as plain objects, pages and refusals. The catalog's tests compare the language with an
+ * oracle.
+ */
 import { expect, test } from 'vitest'
 import { createTable, type TableQuery, type Where } from '../src/index.ts'
 

@@ -1,6 +1,7 @@
 /**
- * Damage to the files of embedded stores, done to a store as a kill leaves it: each file missing, emptied, cut and changed. Whatever it is,
- * a store either has all that was acknowledged, or says that it has not, and never begins anew.
+ * Damage to the files of embedded stores, done to a store as a kill leaves it: each file missing, emptied, cut and
+ * changed. Whatever it is, a store either has all that was acknowledged, or says that it has not, and never begins
+ * anew.
  */
 import { cpSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

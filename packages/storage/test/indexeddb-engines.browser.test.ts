@@ -1,5 +1,8 @@
 // Release test: needs Firefox and WebKit.
-/** The store in Firefox and WebKit: what depends on how a browser orders and keeps keys. Chromium runs the whole contract. */
+/**
+ * The store in Firefox and WebKit: what depends on how a browser orders and keeps keys. Chromium runs the whole
+ * contract.
+ */
 import { readFileSync } from 'node:fs'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'

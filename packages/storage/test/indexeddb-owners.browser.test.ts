@@ -118,7 +118,9 @@ describe('two pages of an origin, without Web Locks', () => {
     return pages
   }
 
-  /** Pages for which time passes only with `pass`. A busy machine can make a page stand still for longer than a lease. */
+  /**
+   * Pages for which time passes only with `pass`. A busy machine can make a page stand still for longer than a lease.
+   */
   async function withClock(): Promise<{ pages: [Page, Page]; pass: (ms: number) => Promise<void> }> {
     const context = await browser().newContext()
     onTestFinished(() => context.close())

@@ -35,7 +35,9 @@ async function terminate(where: string): Promise<number> {
   return (await sql(url, text)).length
 }
 
-/** A proxy before the server that breaks all connections when a COMMIT passes, before or after it reaches the server. */
+/**
+ * A proxy before the server that breaks all connections when a COMMIT passes, before or after it reaches the server.
+ */
 async function commitCutter() {
   const target = new URL(url)
   const sockets = new Set<Socket>()

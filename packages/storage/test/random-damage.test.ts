@@ -44,7 +44,9 @@ function changeFile(dice: Dice, path: string): string {
   return what
 }
 
-/** Changes a table in place, as a disk would. Every second change is in its last part, which has its filter and index. */
+/**
+ * Changes a table in place, as a disk would. Every second change is in its last part, which has its filter and index.
+ */
 function changeTable(dice: Dice, path: string): string {
   const bytes = readFileSync(path)
   const at = bytes.length - 1 - dice(dice(2) === 0 ? bytes.length : Math.min(bytes.length, 400))

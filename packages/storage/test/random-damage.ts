@@ -1,4 +1,6 @@
-/** Damages stored bytes at random, one place at a time. Every read afterwards is right, or fails with a `StoreError`. */
+/**
+ * Damages stored bytes at random, one place at a time. Every read afterwards is right, or fails with a `StoreError`.
+ */
 import { isDeepStrictEqual } from 'node:util'
 import type { DocumentHead, LogEntry, Store } from '@joinery/sync'
 import { expect } from 'vitest'
@@ -104,7 +106,9 @@ function isPartOfFeed(name: string, found: unknown, expected: unknown): boolean 
   return isDeepStrictEqual((expected as unknown[]).filter(isFound), found)
 }
 
-/** An outdated page of the log may have entries that were cut since. They are what `fill` wrote, so they are not wrong. */
+/**
+ * An outdated page of the log may have entries that were cut since. They are what `fill` wrote, so they are not wrong.
+ */
 function withoutCutEntries(name: string, found: unknown, expected: Reads): unknown {
   if (!/^(log|feed) /.test(name)) return found
   const isCut = ({ key, version, change }: LogEntry) =>

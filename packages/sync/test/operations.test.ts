@@ -23,7 +23,10 @@ function document(): Doc {
   return new Doc({ actor, incarnation: 'incarnation' })
 }
 
-/** The value after some operations, each a change of its own; or the code of the refusal, which must have changed nothing. */
+/**
+ * The value after some operations, each a change of its own; or the code of the refusal, which must have changed
+ * nothing.
+ */
 function after(type: DocumentType, ops: readonly Operation[], using: OperationContext = context): JsonValue {
   const doc = document()
   for (const op of ops) {

@@ -17,7 +17,8 @@ describe.each(['safety', 'liveness'] as const)('simulated histories, %s', (mode)
       const failures: string[] = []
       for (let seed = 1; seed <= seeds && failures.length < 10; seed += 1) {
         const scenario = names[seed % names.length] as string
-        // Every other history folds its logs after each write, so that snapshots travel, too, and every third has no room in memory.
+        // Every other history folds its logs after each write, so that snapshots travel, too, and every third has no
+        // room in memory.
         const limits = { ...(seed % 2 === 1 && folds), ...(seed % 3 === 0 && { documentsLoadedMax: 1 }) }
         const report = simulate({ seed, scenario, mode, nodes: 3 + (seed % 4), regions: 1 + (seed % 3), limits })
         if (report.failures.length > 0) failures.push(`${report.replay}\n  ${report.failures.join('\n  ')}`)

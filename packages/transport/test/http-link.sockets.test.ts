@@ -1,4 +1,7 @@
-/** Both ends of connections over requests, without a server between: what they promise a session, and what becomes of clients that go. */
+/**
+ * Both ends of connections over requests, without a server between: what they promise a session, and what becomes of
+ * clients that go.
+ */
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { ClientSession, type Link } from '@joinery/sync'

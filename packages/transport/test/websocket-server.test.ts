@@ -1,4 +1,6 @@
-/** What a server writes to clients that read slowly: connections over a stream whose writes end when the test says so. */
+/**
+ * What a server writes to clients that read slowly: connections over a stream whose writes end when the test says so.
+ */
 import type { IncomingMessage } from 'node:http'
 import { Duplex } from 'node:stream'
 import type { Link } from '@joinery/sync'

@@ -10,8 +10,8 @@ interface Seen {
 }
 
 /**
- * Existing columns keep their position while any entry has the field, so that a click on a column does not move it. The most frequent
- * other fields fill the remaining columns, in the order in which they appear in the entries.
+ * Existing columns keep their position while any entry has the field, so that a click on a column does not move it. The
+ * most frequent other fields fill the remaining columns, in the order in which they appear in the entries.
  * @param sorted the field that the entries are sorted by, which always has a column
  */
 export function columnsOf(items: readonly Item[], before: readonly string[], sorted: string): readonly string[] {

@@ -1,6 +1,6 @@
 /**
- * The position in the catalog: search, sorting, page and open entry. It is part of the address, so that it can be shared and reloaded, and
- * the back button works. The API key is never part of it.
+ * The position in the catalog: search, sorting, page and open entry. It is part of the address, so that it can be
+ * shared and reloaded, and the back button works. The API key is never part of it.
  */
 import { useCallback, useEffect, useState } from 'react'
 
@@ -16,7 +16,10 @@ export interface Place {
 }
 
 interface Steps {
-  /** The cursors of the previous pages. They are not in the address: from a page opened by its address, "previous" leads to the first one. */
+  /**
+   * The cursors of the previous pages. They are not in the address: from a page opened by its address, "previous" leads
+   * to the first one.
+   */
   readonly earlier: readonly string[]
   /** Whether the page itself added this history entry, so that going back stays on the page. */
   readonly isStep: boolean

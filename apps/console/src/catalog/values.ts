@@ -1,6 +1,9 @@
 /** Converts between metadata values and typed text: JSON if the text is valid JSON, otherwise the text itself. */
 
-/** Only a number in its shortest form becomes a number: the version 1.10 stays text, and so does a number that would lose digits. */
+/**
+ * Only a number in its shortest form becomes a number: the version 1.10 stays text, and so does a number that would
+ * lose digits.
+ */
 export function valueIn(text: string): unknown {
   try {
     const value: unknown = JSON.parse(text)

@@ -1,4 +1,6 @@
-/** API keys: what they allow, and whether they are valid. Their secrets are not stored, so nobody can see them again. */
+/**
+ * API keys: what they allow, and whether they are valid. Their secrets are not stored, so nobody can see them again.
+ */
 import type { KeyPage, KeyRecord } from '@joinery/server'
 import { type ReactElement, useState } from 'react'
 import { send, withQuery } from '../api.ts'

@@ -91,7 +91,9 @@ export function Limits({ tenant, isOperator, version }: LimitsProps): ReactEleme
 
 const defaults: LimitChange = Object.fromEntries(amounts.map(({ name }) => [name, 'default']))
 
-/** What was typed, as a request. An empty field removes the limit. The form is not sent with a text that is no amount. */
+/**
+ * What was typed, as a request. An empty field removes the limit. The form is not sent with a text that is no amount.
+ */
 function changeOf(draft: Draft): LimitChange {
   const typed = amounts.filter(({ name }) => draft[name] !== undefined)
   return Object.fromEntries(

@@ -1,4 +1,7 @@
-/** What the page shows, as parameters of its address: it can be shared and reloaded, and the back button works. The API key is never part of it. */
+/**
+ * What the page shows, as parameters of its address: it can be shared and reloaded, and the back button works. The API
+ * key is never part of it.
+ */
 import { useCallback, useEffect, useState } from 'react'
 
 const names = ['tenant', 'q', 'cursor', 'document', 'version', 'steps', 'type', 'server'] as const

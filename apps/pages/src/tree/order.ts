@@ -4,7 +4,9 @@ const DIGITS = '0123456789abcdefghijklmnopqrstuvwxyz'
 /** Random digits at the end keep apart what people add to the same place at the same time. */
 const APART = 3
 
-/** A text that sorts behind `low` and before `high`. Without `high`, or where there is no room, it is only behind `low`. */
+/**
+ * A text that sorts behind `low` and before `high`. Without `high`, or where there is no room, it is only behind `low`.
+ */
 export function orderBetween(low = '', high?: string, random: () => number = Math.random): string {
   const isBounded = high !== undefined && low < high
   let order = ''

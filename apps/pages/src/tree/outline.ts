@@ -1,6 +1,6 @@
 /**
- * The tree of pages, as one person sees it. Each page names the one above it, in its own document: who may edit a page may move it, and who may not read it
- * does not see it.
+ * The tree of pages, as one person sees it. Each page names the one above it, in its own document: who may edit a page
+ * may move it, and who may not read it does not see it.
  */
 
 /** What the list of pages has of each. */
@@ -100,7 +100,10 @@ export class Outline {
     return this.#pages.get(this.#pages.get(id)?.parent ?? '')
   }
 
-  /** People who move pages into each other at the same time make a loop. All of them see the same one of these pages at the top. */
+  /**
+   * People who move pages into each other at the same time make a loop. All of them see the same one of these pages at
+   * the top.
+   */
   #isTopOfLoop(id: string): boolean {
     const passed = new Set<string>()
     let first = id

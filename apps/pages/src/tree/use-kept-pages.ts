@@ -1,4 +1,7 @@
-/** Keeps the pages themselves on this device, so that they also open without a connection when nobody has opened them here before. */
+/**
+ * Keeps the pages themselves on this device, so that they also open without a connection when nobody has opened them
+ * here before.
+ */
 import { useCollection } from '@joinery/client/react/collection'
 import { PREFIX } from '../model.ts'
 import { shown } from './use-outline.ts'

@@ -1,4 +1,7 @@
-/** The tree of the pages that the user may read, kept up to date by the server; without a connection, as this device knows it. */
+/**
+ * The tree of the pages that the user may read, kept up to date by the server; without a connection, as this device
+ * knows it.
+ */
 import { useCollection } from '@joinery/client/react/collection'
 import { useMemo } from 'react'
 import { firstPages } from '../first-pages.ts'

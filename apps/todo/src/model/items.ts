@@ -103,7 +103,9 @@ export function renameItem(root: ListRoot, id: string, title: string): void {
   edit(root, id).setLww('title', title)
 }
 
-/** An item is done with everything below it, and open with everything above it. Returns how many others have changed. */
+/**
+ * An item is done with everything below it, and open with everything above it. Returns how many others have changed.
+ */
 export function checkItem(root: ListRoot, id: string, done: boolean): number {
   edit(root, id).setLww('done', done)
   const places = placesOf(root)

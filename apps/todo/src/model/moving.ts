@@ -54,8 +54,8 @@ function confirmTops(root: ListRoot): void {
 }
 
 /**
- * The items of a branch stay together in `order`, for applications that show a flat list. Only the order among siblings matters for the
- * outline.
+ * The items of a branch stay together in `order`, for applications that show a flat list. Only the order among siblings
+ * matters for the outline.
  */
 function reorder(root: ListRoot, places: readonly Place[], branch: readonly Place[], { parent, after }: Spot): void {
   const { order } = root
@@ -75,7 +75,10 @@ function reorder(root: ListRoot, places: readonly Place[], branch: readonly Plac
   }
 }
 
-/** Gives each item exactly one position in `order`, and returns the order. Several people may have given one to the same item. */
+/**
+ * Gives each item exactly one position in `order`, and returns the order. Several people may have given one to the same
+ * item.
+ */
 function placeEach({ order }: ListRoot, places: readonly Place[]): string[] {
   const placed = new Set<string>()
   for (const id of order.toJSON()) {

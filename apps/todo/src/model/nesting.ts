@@ -9,7 +9,10 @@ export interface Place {
   readonly level: number
 }
 
-/** Where to put an item: directly after one of the sub-items of `parent`, or first. Without a parent, the same at the top. */
+/**
+ * Where to put an item: directly after one of the sub-items of `parent`, or first. Without a parent, the same at the
+ * top.
+ */
 export interface Spot {
   readonly parent: string | undefined
   readonly after: string | undefined
@@ -21,8 +24,8 @@ export type Step = 'up' | 'down' | 'in' | 'out'
 export const LEVELS_MAX = 3
 
 /**
- * Whether an item shows: it is in the list, or it was removed only with an item above it, which somebody else has kept by editing it at
- * the same time.
+ * Whether an item shows: it is in the list, or it was removed only with an item above it, which somebody else has kept
+ * by editing it at the same time.
  */
 export function isKept(id: string, isListed: (id: string) => boolean, removedWith: (id: string) => unknown): boolean {
   const passed = new Set<string>()
@@ -36,8 +39,8 @@ export function isKept(id: string, isListed: (id: string) => boolean, removedWit
 }
 
 /**
- * The item above each item. `storedParent` also knows removed items: what is left below them belongs to the next item above. If people
- * have put items into each other at the same time, the first of these is at the top.
+ * The item above each item. `storedParent` also knows removed items: what is left below them belongs to the next item
+ * above. If people have put items into each other at the same time, the first of these is at the top.
  */
 export function parentsOf(
   ids: readonly string[],

@@ -1,6 +1,6 @@
 /**
- * Parses text that is typed or pasted to add items: each line is an item, indented lines are sub-items, and words that start with # are
- * tags.
+ * Parses text that is typed or pasted to add items: each line is an item, indented lines are sub-items, and words that
+ * start with # are tags.
  */
 
 import type { Item } from './items.ts'

@@ -1,15 +1,17 @@
 /**
- * The schemas of the documents. Each list is a document that everyone with the link shares. Each device has a `home` document with its
- * lists. The details of an item are in maps, so that the HTTP API can write them as well.
+ * The schemas of the documents. Each list is a document that everyone with the link shares. Each device has a `home`
+ * document with its lists. The details of an item are in maps, so that the HTTP API can write them as well.
  */
 import { defineSchema, defineSeed, list, lww, orMap, orSet } from '@joinery/core'
 import type { Comment } from './comments.ts'
 
 /**
- * - `items`: the ids of the items in the list. Adding wins over concurrent removing, and every edit adds the item again. So an item
+ * - `items`: the ids of the items in the list. Adding wins over concurrent removing, and every edit adds the item
+ *   again. So an item
  *   stays complete if one user edits it while another removes it.
  * - `order`: the ids in their order, including those of removed items, so that a restored item returns to its position.
- * - `details`: for each id `title`, `done` (last write wins), `tags` (a set), `notes` (a text), `pictures` (a list of files), `parent` (the id of
+ * - `details`: for each id `title`, `done` (last write wins), `tags` (a set), `notes` (a text), `pictures` (a list of
+ *   files), `parent` (the id of
  *   the item that this one is a sub-item of) and `removedWithParent`. They stay when an item is removed.
  * - `members`: the ids of the devices that joined; `people`: their names and colours.
  * - `comments`: what people say about the list.

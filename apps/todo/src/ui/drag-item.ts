@@ -1,4 +1,6 @@
-/** Dragging an item with its sub-items: up and down among the others, which make room, and to the side to another level. */
+/**
+ * Dragging an item with its sub-items: up and down among the others, which make room, and to the side to another level.
+ */
 import { branchOf, levelAt, type Place, type Spot, spotAt } from '../model/nesting.ts'
 
 export interface DragOptions {

@@ -126,7 +126,9 @@ export const ItemList = memo(function ItemList(props: ItemListProps): ReactEleme
   )
 })
 
-/** An item is in the second part when it is done with all its sub-items. Until then, done sub-items stay where they are. */
+/**
+ * An item is in the second part when it is done with all its sub-items. Until then, done sub-items stay where they are.
+ */
 function splitDone(items: readonly Item[]): readonly [todo: readonly Item[], done: readonly Item[]] {
   const finished = new Set(finishedIn(items))
   const [todo, done]: [Item[], Item[]] = [[], []]

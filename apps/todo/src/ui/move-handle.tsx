@@ -9,8 +9,8 @@ interface MoveHandleProps {
 }
 
 /**
- * The handle of an item. A click or Enter picks the item up, so that Tab and Shift+Tab change its level. Otherwise Tab moves the focus, as
- * it does everywhere.
+ * The handle of an item. A click or Enter picks the item up, so that Tab and Shift+Tab change its level. Otherwise Tab
+ * moves the focus, as it does everywhere.
  */
 export function MoveHandle({ id, name, reorder }: MoveHandleProps): ReactElement {
   const [isPickedUp, setPickedUp] = useState(false)

@@ -1,4 +1,7 @@
-/** Short messages at the bottom of the page about the last action, with a button to undo it. Screen readers read them out. */
+/**
+ * Short messages at the bottom of the page about the last action, with a button to undo it. Screen readers read them
+ * out.
+ */
 import { createContext, type ReactElement, type ReactNode, useCallback, useContext, useEffect, useState } from 'react'
 
 export interface Toast {

@@ -16,7 +16,8 @@ export function UpdateNotice({ worker }: { readonly worker: string }): null {
       say({ text: 'A new version is available.', action: { label: 'Reload', run } })
     }
     const watch = (registration: ServiceWorkerRegistration) => {
-      // In WebKit, the first worker is already active when it reports that it is installed. Only a new version is waiting.
+      // In WebKit, the first worker is already active when it reports that it is installed. Only a new version is
+      // waiting.
       const look = (next: ServiceWorker | null) => {
         const { active, waiting } = registration
         if (next && next === waiting && active && active !== next) offer(next)

@@ -9,8 +9,8 @@ import { useToast } from './toast.tsx'
 export type Act = (change: (root: ListRoot) => void, how?: 'typing') => void
 
 /**
- * Changes the list as one step that can be undone, or as part of the current typing. The first change makes the user a member. Shows a
- * message if the change fails.
+ * Changes the list as one step that can be undone, or as part of the current typing. The first change makes the user a
+ * member. Shows a message if the change fails.
  */
 export function useAct(doc: LiveDoc<ListFields>, me: Person): Act {
   const say = useToast()

@@ -7,7 +7,10 @@ interface Shortcuts {
   readonly add: () => void
 }
 
-/** Keyboard shortcuts. Undo and redo work everywhere except in fields with unsaved text, single letters only outside of fields. */
+/**
+ * Keyboard shortcuts. Undo and redo work everywhere except in fields with unsaved text, single letters only outside of
+ * fields.
+ */
 export function useShortcuts(shortcuts: Shortcuts): void {
   const latest = useRef(shortcuts)
   useEffect(() => {

@@ -1,4 +1,5 @@
-// A client of one version in a process of its own, which the test tells what to do. Its edits are those of the tests of the client.
+// A client of one version in a process of its own, which the test tells what to do. Its edits are those of the tests of
+// the client.
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'

@@ -1,8 +1,8 @@
 // Release test: starts several browsers.
 /**
- * Two browsers with two tabs each, and a client in Node, edit at random while their lines are cut, tabs are closed, crash and are opened
- * again, and the server is killed and started again. In the end all have the same bytes, everything that was acknowledged is there, and
- * nothing twice.
+ * Two browsers with two tabs each, and a client in Node, edit at random while their lines are cut, tabs are closed,
+ * crash and are opened again, and the server is killed and started again. In the end all have the same bytes,
+ * everything that was acknowledged is there, and nothing twice.
  */
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'

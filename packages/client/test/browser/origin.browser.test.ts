@@ -1,5 +1,7 @@
 // Release test: opens many pages.
-/** A page of an origin that the server does not list: browsers say nothing about why it is refused, so the server does. */
+/**
+ * A page of an origin that the server does not list: browsers say nothing about why it is refused, so the server does.
+ */
 import { afterEach, expect, it } from 'vitest'
 import { type ServerProcess, startServer } from '../support/server-process.ts'
 import { sdkPages } from './pages.ts'

@@ -1,5 +1,8 @@
 // Release test: starts many processes.
-/** A client and a server that are killed while a file is on its way: it arrives whole, and hardly anything is sent twice. */
+/**
+ * A client and a server that are killed while a file is on its way: it arrives whole, and hardly anything is sent
+ * twice.
+ */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'

@@ -2,7 +2,8 @@
 /**
  * Random histories of two devices and a real server. After each step:
  *
- * 1. a file is served only by the incarnation to which it was added, and never to an outsider if it was added in private;
+ * 1. a file is served only by the incarnation to which it was added, and never to an outsider if it was added in
+ *    private;
  * 2. `read` returns the right bytes or fails.
  *
  * At the end, each file is at the server or in `uploads.list`, unless it has ended with its document, or the server had

@@ -1,7 +1,8 @@
 // Release test: a long history of faults among several processes.
 /**
- * Two clients that edit at random while connections are cut, one of them is killed and started again on its storage, and the server is
- * killed and started again: in the end all have the same bytes, everything that was acknowledged is there, and nothing twice.
+ * Two clients that edit at random while connections are cut, one of them is killed and started again on its storage,
+ * and the server is killed and started again: in the end all have the same bytes, everything that was acknowledged is
+ * there, and nothing twice.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'

@@ -1,4 +1,5 @@
-// A client in a process of its own, which edits at random until it is told to stop, or is killed. Runs the built packages.
+// A client in a process of its own, which edits at random until it is told to stop, or is killed. Runs the built
+// packages.
 import { createHash } from 'node:crypto'
 import { writeSync } from 'node:fs'
 import { createInterface } from 'node:readline'

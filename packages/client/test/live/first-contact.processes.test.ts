@@ -1,4 +1,7 @@
-/** Devices whose clock is wrong, and that were never connected: what they write counts from the time at which it was written. */
+/**
+ * Devices whose clock is wrong, and that were never connected: what they write counts from the time at which it was
+ * written.
+ */
 import { defineSchema, lww } from '@joinery/core'
 import { systemHost } from '@joinery/http-client/common'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'

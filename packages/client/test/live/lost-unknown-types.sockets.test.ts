@@ -10,7 +10,9 @@ import { client, until } from './support.ts'
 const older = defineSchema({ items: list<string>() })
 const newer = defineSchema({ items: list<string>(), likes: pnCounter() })
 
-/** Anna's application is older than Ben's. Her device is offline, and has his change, which the server has lost since. */
+/**
+ * Anna's application is older than Ben's. Her device is offline, and has his change, which the server has lost since.
+ */
 async function afterLoss(hasStorage: boolean, policy?: Policy) {
   const { server } = await startServer()
   const line = await startProxy(server.port)

@@ -1,5 +1,8 @@
 // Release test: needs nginx and Caddy.
-/** Behind nginx and Caddy as `deploy/server/` configures them: everything that a server does, and that a proxy could break. */
+/**
+ * Behind nginx and Caddy as `deploy/server/` configures them: everything that a server does, and that a proxy could
+ * break.
+ */
 import { setTimeout as delay } from 'node:timers/promises'
 import { type ReverseProxy, startReverseProxy } from '@joinery/test-servers'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'

@@ -1,4 +1,7 @@
-/** A phone and the tabs of a browser that begin one document with the same seed, come, go, restart and lose their connection at any moment. */
+/**
+ * A phone and the tabs of a browser that begin one document with the same seed, come, go, restart and lose their
+ * connection at any moment.
+ */
 import { isDeepStrictEqual } from 'node:util'
 import { defineSchema, defineSeed, list, lww, type Seed, struct } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'

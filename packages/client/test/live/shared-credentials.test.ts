@@ -1,4 +1,7 @@
-/** Long tokens over the connection that tabs share: that of the first tab greets the server, and each tab renews its own. */
+/**
+ * Long tokens over the connection that tabs share: that of the first tab greets the server, and each tab renews its
+ * own.
+ */
 import { encodeFrame, features, type Hello, kinds } from '@joinery/sync'
 import type { WebSocketLike } from '@joinery/transport/websocket'
 import { expect, it } from 'vitest'

@@ -1,4 +1,6 @@
-/** Edits of one tab that reach the document leader before the changes that they depend on. All must reach the server. */
+/**
+ * Edits of one tab that reach the document leader before the changes that they depend on. All must reach the server.
+ */
 import { defineSchema, defineSeed, orSet } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'

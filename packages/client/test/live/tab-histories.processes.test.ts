@@ -1,10 +1,12 @@
 // Release test: random histories take long.
 /**
- * Tabs of one browser at random. Whatever was durable is there in the end, once, and in the order in which its tab wrote it; also where the
- * line to the server breaks, and where somebody else deletes the document and begins it anew: then it is in the new one, or set aside, or was
- * deleted by who had seen it.
+ * Tabs of one browser at random. Whatever was durable is there in the end, once, and in the order in which its tab
+ * wrote it; also where the line to the server breaks, and where somebody else deletes the document and begins it anew:
+ * then it is in the new one, or set aside, or was deleted by who had seen it.
  *
- * `JOINERY_SEED=7 npx vitest run packages/client/test/live/tab-histories.processes.test.ts` runs one history of each kind; `JOINERY_SOAK=1` a thousand.
+ * `JOINERY_SEED=7 npx vitest run
+ * packages/client/test/live/tab-histories.processes.test.ts` runs one history of each kind; `JOINERY_SOAK=1` a
+ * thousand.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
@@ -58,7 +60,9 @@ describe('with a server', () => {
     return (await answer.json()) as Answered
   }
 
-  /** Deletes a document; answers what it held. The server may still be storing what it was sent before the line was cut. */
+  /**
+   * Deletes a document; answers what it held. The server may still be storing what it was sent before the line was cut.
+   */
   async function remove(id: string): Promise<readonly string[]> {
     for (;;) {
       const found = await request('GET', id)

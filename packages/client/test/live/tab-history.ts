@@ -1,4 +1,7 @@
-/** What users of a browser do with one document: tabs are opened, edited in and closed, over a storage that is slow and fails now and then. */
+/**
+ * What users of a browser do with one document: tabs are opened, edited in and closed, over a storage that is slow and
+ * fails now and then.
+ */
 import { setTimeout as delay } from 'node:timers/promises'
 import { defineSchema, list } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'

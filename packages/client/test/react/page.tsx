@@ -1,4 +1,7 @@
-/** Components of the tests, in a real page: StrictMode on, two clients of a real server, one of which knows nothing of React. */
+/**
+ * Components of the tests, in a real page: StrictMode on, two clients of a real server, one of which knows nothing of
+ * React.
+ */
 import { defineSchema, list, lww, orMap, orSet, struct, text } from '@joinery/core'
 import { memo, type ReactElement, StrictMode, Suspense, useEffect, useState } from 'react'
 import { createRoot, hydrateRoot, type Root } from 'react-dom/client'

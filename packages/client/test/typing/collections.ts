@@ -1,4 +1,7 @@
-/** Lists of documents have the types of their schema, and mistakes do not compile. Compiled by `typing.processes.test.ts`, never run. */
+/**
+ * Lists of documents have the types of their schema, and mistakes do not compile. Compiled by
+ * `typing.processes.test.ts`, never run.
+ */
 import { type Client, collection, type ListItem } from '@joinery/client'
 import { useCollection } from '@joinery/client/react/collection'
 import { defineSchema, ewFlag, list, lww, orSet, pnCounter, text } from '@joinery/core'

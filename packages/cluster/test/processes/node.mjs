@@ -1,4 +1,7 @@
-/** A node of a cluster as a process of its own, with a clock that is off by as much as its options say. Runs what was built. */
+/**
+ * A node of a cluster as a process of its own, with a clock that is off by as much as its options say. Runs what was
+ * built.
+ */
 import { randomBytes } from 'node:crypto'
 import { createCluster, serveCluster } from '@joinery/cluster'
 import { allowListFile, clusterKeys, readIdentityFile } from '@joinery/node'

@@ -1,10 +1,12 @@
 // Release test: a long history of faults among several processes.
 /**
- * Five nodes in three regions, in separate processes connected with TLS, whose clocks differ by up to a second. The regions are disconnected
- * and keep writing. Nodes are killed and restarted. One node is away until the others have compacted their logs, and one loses its disk and
- * returns with its old name. In the end, all nodes are equal, no acknowledged write is lost, and no credit was spent twice.
+ * Five nodes in three regions, in separate processes connected with TLS, whose clocks differ by up to a second. The
+ * regions are disconnected and keep writing. Nodes are killed and restarted. One node is away until the others have
+ * compacted their logs, and one loses its disk and returns with its old name. In the end, all nodes are equal, no
+ * acknowledged write is lost, and no credit was spent twice.
  *
- * `JOINERY_SEED=7 npx vitest run packages/cluster/test/processes` runs one history; `JOINERY_SOAK=1` ten, with cuts of a minute.
+ * `JOINERY_SEED=7 npx vitest run packages/cluster/test/processes` runs one history; `JOINERY_SOAK=1` ten, with cuts of
+ * a minute.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,7 @@
-/** What bytes are handed in is the caller's: a `Buffer`, which copies nothing when it is sliced, may be used again for the next message. */
+/**
+ * What bytes are handed in is the caller's: a `Buffer`, which copies nothing when it is sliced, may be used again for
+ * the next message.
+ */
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { expect, test } from 'vitest'

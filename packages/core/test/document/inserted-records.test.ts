@@ -1,4 +1,7 @@
-/** `push` and `insert` in a list of records make records. Released versions stored plain values there, which stay as they are. */
+/**
+ * `push` and `insert` in a list of records make records. Released versions stored plain values there, which stay as
+ * they are.
+ */
 import { testActor } from '@joinery/testing'
 import { describe, expect, it } from 'vitest'
 import { Doc, defineSchema, list, lww, orSet, Rga, struct, text } from '../../src/index.ts'

@@ -1,6 +1,6 @@
 /**
- * Feeds damaged bytes to a decoder and checks its promise: refused with a code, quickly, and nothing has changed; or taken,
- * and everything still holds together.
+ * Feeds damaged bytes to a decoder and checks its promise: refused with a code, quickly, and nothing has changed; or
+ * taken, and everything still holds together.
  */
 import { CoreError } from '../../src/index.ts'
 import { mutate } from './mutate.ts'

@@ -1,4 +1,7 @@
-/** Plain values of maps, made by hand to hurt: every column in another form than its canonical one, and very many writes of one key. */
+/**
+ * Plain values of maps, made by hand to hurt: every column in another form than its canonical one, and very many writes
+ * of one key.
+ */
 import { describe, expect, it } from 'vitest'
 import { limits, OrMap, Writer } from '../../src/index.ts'
 import { testActor } from './actors.ts'

@@ -1,7 +1,7 @@
 /**
- * What the golden files hold: for each type a state in which two actors met, and the last delta that led there; changes, a
- * bundle and a snapshot of a document with every type; JSON values. Actors, epochs and clocks are fixed, so the same code
- * always builds the same bytes.
+ * What the golden files hold: for each type a state in which two actors met, and the last delta that led there;
+ * changes, a bundle and a snapshot of a document with every type; JSON values. Actors, epochs and clocks are fixed, so
+ * the same code always builds the same bytes.
  */
 import {
   type Actor,

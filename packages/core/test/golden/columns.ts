@@ -1,4 +1,7 @@
-/** Golden values for what only shows where there is more than one of something: columns of a map's plain values, and moves in a document. */
+/**
+ * Golden values for what only shows where there is more than one of something: columns of a map's plain values, and
+ * moves in a document.
+ */
 import { allTypes, Doc, type JsonValue, OrMap } from '../../src/index.ts'
 import { INCARNATION, schema } from '../fuzz/documents.ts'
 import { type Golden, goldenActor, toHex } from './build.ts'

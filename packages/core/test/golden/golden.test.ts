@@ -1,6 +1,6 @@
 /**
- * Every encoding of format 1, as it was when format 1 was settled. A difference means that replicas of different versions no
- * longer agree on bytes: that is a new format, with a reason, not an update of these files.
+ * Every encoding of format 1, as it was when format 1 was settled. A difference means that replicas of different
+ * versions no longer agree on bytes: that is a new format, with a reason, not an update of these files.
  * `JOINERY_UPDATE_GOLDEN=1` writes them anew.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'

@@ -1,4 +1,7 @@
-/** Random histories of rich text: replicas agree with each other and with a fresh one, nothing that was typed is lost, and what was set is there. */
+/**
+ * Random histories of rich text: replicas agree with each other and with a fresh one, nothing that was typed is lost,
+ * and what was set is there.
+ */
 
 import { historyRuns, historySeed } from '@joinery/testing'
 import fc from 'fast-check'

@@ -1,4 +1,7 @@
-/** What two people end with who edit one rich text at the same time. Blocks are written `type(text)`, marks `<bold|text>`. */
+/**
+ * What two people end with who edit one rich text at the same time. Blocks are written `type(text)`, marks
+ * `<bold|text>`.
+ */
 import { describe, expect, test } from 'vitest'
 import { Doc, defineSchema, defineSeed, type RichText, richText } from '../../src/index.ts'
 import type { RichNode } from '../../src/rich/tree.ts'
@@ -92,7 +95,10 @@ interface Case {
   readonly want: string | readonly string[]
 }
 
-/** Both replicas, whichever of them wins ties. With `undo` the first one takes its edit back after the second has edited, too. */
+/**
+ * Both replicas, whichever of them wins ties. With `undo` the first one takes its edit back after the second has
+ * edited, too.
+ */
 function outcomes({ begin, one, other, undo }: Case): string[] {
   return [
     ['b1', 'b2'],

@@ -1,4 +1,7 @@
-/** Random histories of rich text in which people suggest changes, accept and reject them, and others write at the same time. */
+/**
+ * Random histories of rich text in which people suggest changes, accept and reject them, and others write at the same
+ * time.
+ */
 
 import { historyRuns, historySeed } from '@joinery/testing'
 import fc from 'fast-check'

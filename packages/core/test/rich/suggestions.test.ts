@@ -1,4 +1,7 @@
-/** What people end with who suggest changes of one text, and accept or reject them, at the same time. Insertions are written `+text+`, deletions `-text-`. */
+/**
+ * What people end with who suggest changes of one text, and accept or reject them, at the same time. Insertions are
+ * written `+text+`, deletions `-text-`.
+ */
 import { describe, expect, test } from 'vitest'
 import { Doc, defineSchema, type RichNode, type RichText, richText } from '../../src/index.ts'
 import { suggest, suggestions } from '../../src/suggestions.ts'

@@ -18,7 +18,9 @@ const list = (items: readonly string[]): RichNode =>
 
 type Content = readonly RichNode[]
 
-/** Two people make something else of a text at the same time. Answers what both have then, in both orders of their ids. */
+/**
+ * Two people make something else of a text at the same time. Answers what both have then, in both orders of their ids.
+ */
 function meet(begin: Content, one: Content, other: Content): Content[] {
   return [
     ['b1', 'b2'],

@@ -13,8 +13,8 @@ export function checkSequence(sequence: Sequence): void {
 }
 
 /**
- * Throws unless the list and the index fit the tree. The traversal has a stack of its own, since trees get as deep as documents
- * are long: a span on it stands for its whole subtree, the complement of a span for that span alone.
+ * Throws unless the list and the index fit the tree. The traversal has a stack of its own, since trees get as deep as
+ * documents are long: a span on it stands for its whole subtree, the complement of a span for that span alone.
  */
 function checkOrder(sequence: Sequence): void {
   const { tree, idCount } = sequence.inspect()

@@ -1,6 +1,6 @@
 /**
- * What Fugue is for: what one replica writes at a place, forwards or backwards, is not mixed with what others write there
- * at the same time.
+ * What Fugue is for: what one replica writes at a place, forwards or backwards, is not mixed with what others write
+ * there at the same time.
  */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'

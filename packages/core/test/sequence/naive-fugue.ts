@@ -1,7 +1,7 @@
 /**
  * Fugue as the paper defines it (Weidner & Kleppmann, "The Art of the Fugue", 2023, algorithm 1): a tree of single
- * elements with left and right children, read by a recursive traversal. Slow and plain on purpose, and it shares nothing
- * with the engine, so that it can judge it.
+ * elements with left and right children, read by a recursive traversal. Slow and plain on purpose, and it shares
+ * nothing with the engine, so that it can judge it.
  */
 
 export interface Node {

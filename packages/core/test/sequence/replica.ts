@@ -1,7 +1,7 @@
 /**
- * A replica for tests: the engine and the oracle side by side, plus a mirror of the content kept only from the positions
- * that the engine reports. Actors are numbered in the order in which this replica meets them, so the numbers differ from
- * replica to replica.
+ * A replica for tests: the engine and the oracle side by side, plus a mirror of the content kept only from the
+ * positions that the engine reports. Actors are numbered in the order in which this replica meets them, so the numbers
+ * differ from replica to replica.
  */
 import { expect } from 'vitest'
 import { RunColumns } from '../../src/sequence/run-columns.ts'

@@ -1,6 +1,6 @@
 /**
- * Recorded editing, replayed. The recordings are not part of the project: JOINERY_TRACES names a folder with files of the
- * public collection editing-traces, `*.json.gz`. Without it, typing of the same shape is made up.
+ * Recorded editing, replayed. The recordings are not part of the project: JOINERY_TRACES names a folder with files of
+ * the public collection editing-traces, `*.json.gz`. Without it, typing of the same shape is made up.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,7 @@
-/** What two people mean who change one tree at the same time. Each case is tried with either of them as the one whose writes win ties. */
+/**
+ * What two people mean who change one tree at the same time. Each case is tried with either of them as the one whose
+ * writes win ties.
+ */
 import { describe, expect, test } from 'vitest'
 import { Doc, defineSchema, lww, orMap, struct, tree } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'

@@ -1,4 +1,6 @@
-/** Every type that undo supports, with random edits and a reading of all that it shows. The types nest in each other. */
+/**
+ * Every type that undo supports, with random edits and a reading of all that it shows. The types nest in each other.
+ */
 import type { SeededRandom } from '@joinery/testing'
 import {
   boundedCounter,

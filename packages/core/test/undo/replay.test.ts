@@ -1,4 +1,7 @@
-/** A change does not carry its edits of an element that it deletes, so a replayed log has that element in an older state. */
+/**
+ * A change does not carry its edits of an element that it deletes, so a replayed log has that element in an older
+ * state.
+ */
 import { describe, expect, test } from 'vitest'
 import { Doc, defineSchema, list, lww, orMap, pnCounter, struct } from '../../src/index.ts'
 import { partsAt } from '../../src/internal.ts'

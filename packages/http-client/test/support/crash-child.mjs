@@ -4,7 +4,10 @@ import { createHttpClient } from '@joinery/http-client'
 import { fileQueue } from '@joinery/http-client/file-queue'
 import { sqliteQueue } from '@joinery/http-client/sqlite-queue'
 
-/** Waits until it is in the pipe: what a stream keeps back would be lost with the process, and the parent would not know of it. */
+/**
+ * Waits until it is in the pipe: what a stream keeps back would be lost with the process, and the parent would not know
+ * of it.
+ */
 function say(line) {
   writeSync(1, line)
 }

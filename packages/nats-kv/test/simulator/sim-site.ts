@@ -111,7 +111,8 @@ export class SimSite {
 
   #make(): Replica {
     const { steps, random } = this.#world
-    // A request takes effect in one step and is answered in a later one. A replica that stops in between receives no response.
+    // A request takes effect in one step and is answered in a later one. A replica that stops in between receives no
+    // response.
     const request = async <Answer>(effect: () => Answer): Promise<Answer> => {
       await steps.next()
       if (this.#replica !== replica && random.below(2) === 0) return await new Promise<Answer>(() => {})

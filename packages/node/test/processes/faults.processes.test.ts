@@ -1,8 +1,8 @@
 // Release test: a long history of faults among several processes.
 /**
- * Five nodes in three regions, processes of their own over TLS, behind proxies that delay, hold back one direction and reset; nodes are
- * killed and started again, and their clocks are up to a second off. Meanwhile a thousand updates are made. In the end all have the
- * same, byte for byte, and everything that was acknowledged is in it, once.
+ * Five nodes in three regions, processes of their own over TLS, behind proxies that delay, hold back one direction and
+ * reset; nodes are killed and started again, and their clocks are up to a second off. Meanwhile a thousand updates are
+ * made. In the end all have the same, byte for byte, and everything that was acknowledged is in it, once.
  *
  * `JOINERY_SEED=7 npx vitest run packages/node/test/processes` runs one history; `JOINERY_SOAK=1` ten.
  */
@@ -64,7 +64,10 @@ interface Written {
   readonly acknowledged: Set<string>
 }
 
-/** Makes updates on one node until each was acknowledged. A node that was killed in the middle may have made the one it was asked for. */
+/**
+ * Makes updates on one node until each was acknowledged. A node that was killed in the middle may have made the one it
+ * was asked for.
+ */
 async function write(member: Member, numbers: readonly number[], { attempted, acknowledged }: Written): Promise<void> {
   for (const number of numbers) {
     for (let attempt = 0; ; attempt += 1) {

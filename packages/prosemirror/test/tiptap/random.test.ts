@@ -1,6 +1,9 @@
 // Release test: its random histories are slow.
 // @vitest-environment jsdom
-/** Random commands in TipTap editors with different extensions. Each typed character is unique, so none is lost unnoticed. */
+/**
+ * Random commands in TipTap editors with different extensions. Each typed character is unique, so none is lost
+ * unnoticed.
+ */
 import { suggestions } from '@joinery/core/suggestions'
 import { historyRuns, historySeed } from '@joinery/testing'
 import type { ChainedCommands } from '@tiptap/core'

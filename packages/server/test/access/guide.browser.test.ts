@@ -1,5 +1,8 @@
 // Release test: opens many pages.
-/** The example of docs/guides/sign-in.md in a real browser, with a real OpenID provider: two people sign in, and one invites the other. */
+/**
+ * The example of docs/guides/sign-in.md in a real browser, with a real OpenID provider: two people sign in, and one
+ * invites the other.
+ */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'

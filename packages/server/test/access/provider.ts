@@ -8,7 +8,10 @@ import { onTestFinished, vi } from 'vitest'
 const RESOURCE = 'https://sync.example/'
 const TOKEN_S = 3_600
 
-/** Issues access tokens for the audience `joinery`, which name the tenant `acme`. Resolves to its address, which is the issuer. */
+/**
+ * Issues access tokens for the audience `joinery`, which name the tenant `acme`. Resolves to its address, which is the
+ * issuer.
+ */
 export async function startProvider(redirectUri: string): Promise<string> {
   // It warns of each default that is not for production.
   for (const level of ['info', 'warn'] as const) vi.spyOn(console, level).mockImplementation(() => {})

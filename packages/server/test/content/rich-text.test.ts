@@ -1,4 +1,6 @@
-/** Markdown, HTML and ProseMirror JSON that are written over a rich text: what they change, and what they leave alone. */
+/**
+ * Markdown, HTML and ProseMirror JSON that are written over a rich text: what they change, and what they leave alone.
+ */
 import {
   actorId,
   Doc,

@@ -1,4 +1,6 @@
-/** Embedded servers: authentication, origins, coexistence with the application's own routes and sockets, and shutdown. */
+/**
+ * Embedded servers: authentication, origins, coexistence with the application's own routes and sockets, and shutdown.
+ */
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { createServer, type Server, ServerResponse } from 'node:http'

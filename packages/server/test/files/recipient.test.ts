@@ -1,4 +1,6 @@
-/** The pieces of an unfinished upload count only for the document that they were sent to, with or without a clean-up. */
+/**
+ * The pieces of an unfinished upload count only for the document that they were sent to, with or without a clean-up.
+ */
 import { migrate } from '@joinery/storage/archive'
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, test } from 'vitest'

@@ -1,4 +1,6 @@
-/** An upload leaves alone what it has no right to replace: a held file, and everything in the place of another store. */
+/**
+ * An upload leaves alone what it has no right to replace: a held file, and everything in the place of another store.
+ */
 import { migrate } from '@joinery/storage/archive'
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, test } from 'vitest'

@@ -1,4 +1,6 @@
-/** Conditional requests (RFC 9110): a write happens only where its conditions hold, and never as if there had been none. */
+/**
+ * Conditional requests (RFC 9110): a write happens only where its conditions hold, and never as if there had been none.
+ */
 import { beforeEach, describe, expect, test } from 'vitest'
 import { type Answer, type TestApp, testApp } from './harness.ts'
 

@@ -1,4 +1,6 @@
-/** Every type over HTTP: its operations go in, what is none of them does not, and answers are what `/openapi.json` says. */
+/**
+ * Every type over HTTP: its operations go in, what is none of them does not, and answers are what `/openapi.json` says.
+ */
 
 import type { z } from '@hono/zod-openapi'
 import { health } from '@joinery/http'

@@ -1,4 +1,6 @@
-/** Rules of a tenant: who may do what in documents that match a pattern, down to fields, and what `explain` says of it. */
+/**
+ * Rules of a tenant: who may do what in documents that match a pattern, down to fields, and what `explain` says of it.
+ */
 import { defineSchema, lww } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { describe, expect, test } from 'vitest'

@@ -1,4 +1,6 @@
-/** The server on real sockets: where it listens, how long it waits, what it says to what is no request, how it stops. */
+/**
+ * The server on real sockets: where it listens, how long it waits, what it says to what is no request, how it stops.
+ */
 import { once } from 'node:events'
 import { request as httpRequest } from 'node:http'
 import { request as httpsRequest } from 'node:https'

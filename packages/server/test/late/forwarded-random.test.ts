@@ -1,5 +1,7 @@
 // Release test: random histories take long.
-/** Deleting a record and undoing that changes nothing for a colleague who edits it meanwhile, in any order of arrival. */
+/**
+ * Deleting a record and undoing that changes nothing for a colleague who edits it meanwhile, in any order of arrival.
+ */
 import { defineSchema, type FieldSpecs, list, orMap, struct } from '@joinery/core'
 import { historyRuns, seededRandom } from '@joinery/testing'
 import { expect, test } from 'vitest'

@@ -1,4 +1,6 @@
-/** Devices with undo, and the part of a server that forwards edits. Tests decide which changes are committed together. */
+/**
+ * Devices with undo, and the part of a server that forwards edits. Tests decide which changes are committed together.
+ */
 import { Doc, type FieldSpecs, openChange, type Schema } from '@joinery/core'
 import type { DocumentHead, LogEntry } from '@joinery/sync'
 import { expect } from 'vitest'

@@ -1,6 +1,6 @@
 /**
- * Races between edits and the end of a permission: nothing is stored after the answer to whoever took it away, and what is refused is never lost
- * silently. `JOINERY_SOAK=1` runs a thousand.
+ * Races between edits and the end of a permission: nothing is stored after the answer to whoever took it away, and what
+ * is refused is never lost silently. `JOINERY_SOAK=1` runs a thousand.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import { defineSchema, gSet } from '@joinery/core'

@@ -1,4 +1,6 @@
-/** A client that was away for longer than the log reaches: it is brought up to date, and what it wrote meanwhile counts. */
+/**
+ * A client that was away for longer than the log reaches: it is brought up to date, and what it wrote meanwhile counts.
+ */
 import { defineSchema, list, lww, orSet, pnCounter, text } from '@joinery/core'
 import { migrate } from '@joinery/storage/archive'
 import { memoryStore } from '@joinery/storage/memory'

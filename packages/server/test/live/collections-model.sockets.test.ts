@@ -1,5 +1,7 @@
 // Release test: random histories take long.
-/** After any edits, grants and lost connections, lists have exactly the documents that a filter over all of them finds. */
+/**
+ * After any edits, grants and lost connections, lists have exactly the documents that a filter over all of them finds.
+ */
 import { type Collection, collection, type DocumentList } from '@joinery/client'
 import { defineSchema, lww } from '@joinery/core'
 import fc from 'fast-check'

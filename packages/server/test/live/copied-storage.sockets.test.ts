@@ -1,6 +1,7 @@
 /**
- * A storage that was copied, and both copies write under one actor: the server has the changes of the first that came. The second
- * is told so whatever it asks from, be the document in memory or served as it is stored, with a snapshot or without.
+ * A storage that was copied, and both copies write under one actor: the server has the changes of the first that came.
+ * The second is told so whatever it asks from, be the document in memory or served as it is stored, with a snapshot or
+ * without.
  */
 import { Doc, defineSchema, list } from '@joinery/core'
 import { newActor } from '@joinery/core/system'

@@ -1,4 +1,7 @@
-/** Several people use one device with one storage, one after the other. Nobody's edits are lost, or sent in the name of somebody else. */
+/**
+ * Several people use one device with one storage, one after the other. Nobody's edits are lost, or sent in the name of
+ * somebody else.
+ */
 import { type Client, type ClientOptions, defaultLiveLimits, type OpenDoc, systemHost } from '@joinery/client'
 import { defineSchema, list } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'

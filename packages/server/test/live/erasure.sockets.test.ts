@@ -16,7 +16,10 @@ interface Started extends PeopleServer {
   readonly store: Store
 }
 
-/** Ann owns `plan`, `notes` and `other`. Ben writes in the first over a session and in the second over HTTP, and has no role in the third. */
+/**
+ * Ann owns `plan`, `notes` and `other`. Ben writes in the first over a session and in the second over HTTP, and has no
+ * role in the third.
+ */
 async function started(options: SyncServerOptions = {}): Promise<Started> {
   const store = memoryStore()
   const at = await startPeople({ store, ...options })

@@ -1,4 +1,7 @@
-/** Sessions as they are, with bytes changed on the way: the server refuses or ends them, stays whole, and others notice nothing. */
+/**
+ * Sessions as they are, with bytes changed on the way: the server refuses or ends them, stays whole, and others notice
+ * nothing.
+ */
 import { Doc, defineSchema, encodeBundle, lww, orSet, text } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { memoryStore } from '@joinery/storage/memory'

@@ -1,4 +1,7 @@
-/** Keys that are created and revoked while clients are there: over every door that stays open, here and in other processes. */
+/**
+ * Keys that are created and revoked while clients are there: over every door that stays open, here and in other
+ * processes.
+ */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -95,7 +95,9 @@ const step = fc.oneof(
 
 type Step = typeof step extends fc.Arbitrary<infer S> ? S : never
 
-/** What exists, and lists that have to show it. Others write only while the device is online, so it can know everything. */
+/**
+ * What exists, and lists that have to show it. Others write only while the device is online, so it can know everything.
+ */
 class Model {
   readonly #at: PeopleServer
   readonly #device: Device

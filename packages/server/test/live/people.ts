@@ -25,7 +25,9 @@ export interface PeopleServer {
   client(who: string, options?: Partial<ClientOptions>): Client
 }
 
-/** `TENANT:USER`, or just the user for the tenant `acme`; `backend` is nobody in particular. Groups follow after `+`. */
+/**
+ * `TENANT:USER`, or just the user for the tenant `acme`; `backend` is nobody in particular. Groups follow after `+`.
+ */
 export function identityOf(credential: string): Identity {
   const [name = '', ...groups] = credential.split('+')
   const [user = '', tenant = 'acme'] = name.split(':').reverse()

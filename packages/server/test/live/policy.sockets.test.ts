@@ -1,4 +1,6 @@
-/** The policy of a host is asked at every door, before anything is shown or done; what it refuses has changed nothing. */
+/**
+ * The policy of a host is asked at every door, before anything is shown or done; what it refuses has changed nothing.
+ */
 import { Doc, defineSchema, encodeBundle, lww, pnCounter } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { describe, expect, it } from 'vitest'

@@ -1,4 +1,7 @@
-/** What docs/protocol/sync.md promises to a client that comes back: whatever it names as here, it is sent all that it lacks, or told. */
+/**
+ * What docs/protocol/sync.md promises to a client that comes back: whatever it names as here, it is sent all that it
+ * lacks, or told.
+ */
 import { Doc, defineSchema, encodeBundle, readBundle, text } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import type { ClientFrame, From } from '@joinery/sync'

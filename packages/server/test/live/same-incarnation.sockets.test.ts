@@ -1,4 +1,7 @@
-/** Clients choose the names of lives, so two documents may have the same one: what is kept ready for who joins the one is not for the other. */
+/**
+ * Clients choose the names of lives, so two documents may have the same one: what is kept ready for who joins the one
+ * is not for the other.
+ */
 import { defineSchema, list } from '@joinery/core'
 import { expect, test } from 'vitest'
 import { connectClient, startServer } from './harness.ts'

@@ -1,4 +1,7 @@
-/** Two servers on one PostgreSQL: what is shared, and who is signed out, through one of them is known to clients of the other. */
+/**
+ * Two servers on one PostgreSQL: what is shared, and who is signed out, through one of them is known to clients of the
+ * other.
+ */
 import { type SharedDocuments, sharedDocuments } from '@joinery/client'
 import { postgresStore } from '@joinery/storage/postgres'
 import { type PostgresServer, startPostgres } from '@joinery/test-servers'

@@ -1,4 +1,6 @@
-/** What one tenant may take of a server, over every door: at its share, and one past it. Others are served meanwhile. */
+/**
+ * What one tenant may take of a server, over every door: at its share, and one past it. Others are served meanwhile.
+ */
 import { defineSchema, lww, text } from '@joinery/core'
 import { encodeFrame } from '@joinery/sync'
 import { describe, expect, it } from 'vitest'

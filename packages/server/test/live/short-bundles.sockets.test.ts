@@ -1,4 +1,6 @@
-/** What one typed character takes on the wire, to the server and on to others, and that documents stay equal with it. */
+/**
+ * What one typed character takes on the wire, to the server and on to others, and that documents stay equal with it.
+ */
 import { defineSchema, lww, pnCounter, type SchemaDoc, text } from '@joinery/core'
 import type { WebSocketLike } from '@joinery/transport/websocket'
 import { expect, it } from 'vitest'

@@ -1,6 +1,6 @@
 /**
- * Two tenants use one server, with the same ids of documents. No answer, frame, metric or log line of one contains anything of the other. The routes
- * come from `/openapi.json`, so new ones are walked as well.
+ * Two tenants use one server, with the same ids of documents. No answer, frame, metric or log line of one contains
+ * anything of the other. The routes come from `/openapi.json`, so new ones are walked as well.
  */
 import { createHash } from 'node:crypto'
 import { Doc, defineSchema, encodeBundle, lww } from '@joinery/core'

@@ -1,4 +1,6 @@
-/** An actor belongs to whoever made its first change: in memory, as it is stored, and after its history was compacted. */
+/**
+ * An actor belongs to whoever made its first change: in memory, as it is stored, and after its history was compacted.
+ */
 import { type ActorId, Doc, defineSchema, encodeBundle, list } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { memoryStore } from '@joinery/storage/memory'

@@ -31,7 +31,10 @@ function serviceOn(store: Store): DocumentService {
   return createDocumentService({ store, actor: newActor('server'), newIncarnation, nowMs: () => Date.now() })
 }
 
-/** The store, where something happens before each of its next commits, and which counts the documents that are loaded from it. */
+/**
+ * The store, where something happens before each of its next commits, and which counts the documents that are loaded
+ * from it.
+ */
 function watched(store: Store): { store: Store; before: (() => Promise<unknown>)[]; loaded: () => number } {
   const before: (() => Promise<unknown>)[] = []
   let loaded = 0
@@ -138,7 +141,8 @@ test('who needs long for a step gets its turn beside one who writes without a pa
   const relentless = (async () => {
     for (; !isDone; theirs += 1) await count(there)
   })()
-  // Between reading the document and storing it somebody else is quick enough to store something, unless it is not their turn.
+  // Between reading the document and storing it somebody else is quick enough to store something, unless it is not
+  // their turn.
   const others = async (): Promise<void> => {
     const before = theirs
     for (let look = 0; look < 20 && theirs === before; look += 1) await postgresAnswers()

@@ -1,4 +1,6 @@
-/** Who joins a document that is not in memory, or comes back to it, is served from the store: nothing is loaded for it. */
+/**
+ * Who joins a document that is not in memory, or comes back to it, is served from the store: nothing is loaded for it.
+ */
 import { type Actor, Doc, defineSchema, encodeBundle, orMap, readBundle } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { memoryStore } from '@joinery/storage/memory'

@@ -1,4 +1,7 @@
-/** Servers on one store write under actors of their own, also in the eyes of the others: no client can write as one of them. */
+/**
+ * Servers on one store write under actors of their own, also in the eyes of the others: no client can write as one of
+ * them.
+ */
 import { randomBytes } from 'node:crypto'
 import { Doc, defineSchema, encodeBundle, HybridClock, openChange, orSet } from '@joinery/core'
 import { newActor } from '@joinery/core/system'

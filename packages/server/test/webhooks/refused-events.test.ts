@@ -1,4 +1,6 @@
-/** What becomes of events that a receiver refuses: a sender with a receiver that does as it likes, without connections. */
+/**
+ * What becomes of events that a receiver refuses: a sender with a receiver that does as it likes, without connections.
+ */
 import { memoryStore } from '@joinery/storage/memory'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'

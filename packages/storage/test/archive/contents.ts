@@ -14,7 +14,10 @@ interface Step {
   readonly changes?: readonly string[]
 }
 
-/** A store with a document of every kind in two tenants, receipts with and without an end, and values. The same each time. */
+/**
+ * A store with a document of every kind in two tenants, receipts with and without an end, and values. The same each
+ * time.
+ */
 export async function fillContents(store: Store): Promise<void> {
   for (const tenant of ['acme', 'b\u00e9ta']) {
     const step = ({ id, kind, on, life = 'life-1', changes = ['one'] }: Step) => {

@@ -32,7 +32,8 @@ describe('documents of an archive', () => {
     expect(told).toContain(`plain ${(await hashesOf(from, 'acme')).plain}`)
     const arrived = await to.tenantLog('acme', { after: 20, limit: 100 })
     expect(arrived.length).toBe((await from.tenantLog('acme', { after: 0, limit: 100 })).length)
-    // An import is of documents: requests that were answered elsewhere were not answered here, and keys are the store's.
+    // An import is of documents: requests that were answered elsewhere were not answered here, and keys are the
+    // store's.
     expect(await to.receipt('acme', 'scope', 'for ever')).toBeUndefined()
     expect(await to.values('')).toEqual([])
   })

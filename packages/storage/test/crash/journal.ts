@@ -70,8 +70,8 @@ export class Journal {
   }
 
   /**
-   * Nothing acknowledged is missing, and nothing is there that nobody wrote: each kill since the last check may have left one
-   * step per document stored and not reported.
+   * Nothing acknowledged is missing, and nothing is there that nobody wrote: each kill since the last check may have
+   * left one step per document stored and not reported.
    */
   async expectKept(store: Store, killsSinceCheck: number): Promise<void> {
     for (const [id, acknowledged] of this.last) {

@@ -1,8 +1,8 @@
 /**
- * One of two processes that append to the same documents of one PostgreSQL store, each commit tried until it wins. It says
- * `ready` when it has read all of them, and makes its first commit when a line comes back: where both have read before either
- * commits, they have met, however slow the machine is. Reports what was acknowledged and what it was told of the other, as one
- * line of JSON, when both are through. It runs the built package.
+ * One of two processes that append to the same documents of one PostgreSQL store, each commit tried until it wins. It
+ * says `ready` when it has read all of them, and makes its first commit when a line comes back: where both have read
+ * before either commits, they have met, however slow the machine is. Reports what was acknowledged and what it was told
+ * of the other, as one line of JSON, when both are through. It runs the built package.
  *
  *     node racer.mjs OPTIONS NAME COMMITS
  */

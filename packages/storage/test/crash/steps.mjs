@@ -1,9 +1,9 @@
 /**
- * What is written until the kill: commits, compactions, imports and values, each reported when it was acknowledged. It runs in
- * processes and in pages, so it needs nothing of either.
+ * What is written until the kill: commits, compactions, imports and values, each reported when it was acknowledged. It
+ * runs in processes and in pages, so it needs nothing of either.
  *
- * `report` is told each acknowledged step and waited for, `sumOf` answers with the SHA-256 of bytes, and `name` is another one
- * for each writer of a store.
+ * `report` is told each acknowledged step and waited for, `sumOf` answers with the SHA-256 of bytes, and `name` is
+ * another one for each writer of a store.
  */
 export async function writeForever(store, { seed, name, report, sumOf }) {
   let state = seed >>> 0

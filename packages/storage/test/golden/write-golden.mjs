@@ -1,6 +1,6 @@
 /**
- * Writes the golden files of the newest formats, with the package built: `node write-golden.mjs sqlite|leveldb`. Those of older
- * formats were written by it as well, when they were the newest, and are never written again.
+ * Writes the golden files of the newest formats, with the package built: `node write-golden.mjs sqlite|leveldb`. Those
+ * of older formats were written by it as well, when they were the newest, and are never written again.
  */
 import { rmSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'

@@ -1,6 +1,6 @@
 /**
- * A page with stores that the tests call from outside, and with what is needed to spoil them. Started as a worker it offers the
- * same by messages.
+ * A page with stores that the tests call from outside, and with what is needed to spoil them. Started as a worker it
+ * offers the same by messages.
  */
 import type { Store, StoreIdentity } from '@joinery/sync'
 import { openDatabase } from '../../src/indexeddb/database.ts'

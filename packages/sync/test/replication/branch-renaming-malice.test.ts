@@ -1,4 +1,6 @@
-/** What a member that is up to no good can do with histories that there never were: cost something, and lose nothing. */
+/**
+ * What a member that is up to no good can do with histories that there never were: cost something, and lose nothing.
+ */
 import { type ActorId, readChange } from '@joinery/core'
 import { isRenamedFrom, type Message, MessageCodec } from '@joinery/sync/replication'
 import { Author } from '@joinery/testing'
@@ -23,7 +25,9 @@ function chainOf(actor: ActorId, more: Partial<ChainMessage> = {}): ChainMessage
 
 const codes = (nodes: Nodes, node: string): string[] => nodes.outputs('peer-refused', node).map(({ code }) => code)
 
-/** So many changes of one author, and what a liar says of the one at an index: another one, which would keep the name. */
+/**
+ * So many changes of one author, and what a liar says of the one at an index: another one, which would keep the name.
+ */
 function written(count: number) {
   const tags = Array.from({ length: count }, (_, i) => `${i}`)
   const { changes, actor } = add(authorOf(undefined, { node: 'x' }), ...tags)

@@ -1,7 +1,7 @@
 // Release test: takes over ten seconds.
 /**
- * Two histories under one actor, where changes are not signed: a node whose disk was put back or copied writes under dots that it used
- * before. Each of these was a counter-example to a simpler rule.
+ * Two histories under one actor, where changes are not signed: a node whose disk was put back or copied writes under
+ * dots that it used before. Each of these was a counter-example to a simpler rule.
  */
 import type { NodeOptions } from '@joinery/sync/replication'
 import { describe, expect, test } from 'vitest'
@@ -93,7 +93,8 @@ describe.each([
     editAll(nodes, 'b', 'after since')
     copied(nodes, copy, ['mine 1', 'mine 2'], ['c'])
     editAll(nodes, 'c', 'after mine')
-    // It names what it removes by the dot of the branch, and says nothing of what it follows but its author's last change.
+    // It names what it removes by the dot of the branch, and says nothing of what it follows but its author's last
+    // change.
     nodes.write('c', (document) => document.change((root) => (root as never as Root).tags.remove('mine 1')))
     nodes.run(2_000)
     expect(agreed(nodes)).toEqual([

@@ -1,4 +1,7 @@
-/** A life that somebody ends while others write to it: a document that was changed meanwhile is kept, and goes on as the next life. */
+/**
+ * A life that somebody ends while others write to it: a document that was changed meanwhile is kept, and goes on as the
+ * next life.
+ */
 import type { ActorId } from '@joinery/core'
 import type { IncarnationKey, NodeOptions } from '@joinery/sync/replication'
 import fc from 'fast-check'

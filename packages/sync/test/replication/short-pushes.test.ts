@@ -8,7 +8,10 @@ import { Signers } from './signers.ts'
 
 const codec = new MessageCodec()
 
-/** Watches messages, and makes some nodes like those without the short form: they announce nothing, hear no announcement, and refuse such messages. */
+/**
+ * Watches messages, and makes some nodes like those without the short form: they announce nothing, hear no
+ * announcement, and refuse such messages.
+ */
 class Traffic {
   readonly sent: { readonly from: string; readonly to: string; readonly message: EngineMessage }[] = []
   readonly older: Set<string>

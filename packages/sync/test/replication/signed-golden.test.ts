@@ -1,4 +1,7 @@
-/** Two signed changes, a proof and an end as bytes: for whoever writes a node in another language. The key is that of RFC 8032, 7.1. */
+/**
+ * Two signed changes, a proof and an end as bytes: for whoever writes a node in another language. The key is that of
+ * RFC 8032, 7.1.
+ */
 import { createHash, createPrivateKey, createPublicKey, sign, verify } from 'node:crypto'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { type ActorId, actorId, Doc, HybridClock, openChange, orSet, replicaId } from '@joinery/core'

@@ -1,4 +1,7 @@
-/** Signed changes: what is not signed by its author is taken by nobody, and who signs two histories is found by everybody. */
+/**
+ * Signed changes: what is not signed by its author is taken by nobody, and who signs two histories is found by
+ * everybody.
+ */
 import { Doc, openChange, orSet } from '@joinery/core'
 import {
   decodeProof,
@@ -164,7 +167,10 @@ describe('signed changes', () => {
   })
 })
 
-/** Two changes, of which the second is the next one for whoever looks at chain checks, and says that it follows something else. */
+/**
+ * Two changes, of which the second is the next one for whoever looks at chain checks, and says that it follows
+ * something else.
+ */
 function wrongDigest(signing: Signing): readonly [Uint8Array, Uint8Array] {
   const doc = new Doc({ actor: newActor('m'), incarnation: incarnation.incarnation })
   return [chained(signing, '1', undefined, doc), chained(signing, '2', new Uint8Array(32).fill(5), doc)]

@@ -1,6 +1,6 @@
 /**
- * Two sessions under one actor, as when a device is put back or a profile is copied: equal counters, other changes. What the server says
- * it has of the actor is not what is here, and nothing of it may count as stored.
+ * Two sessions under one actor, as when a device is put back or a profile is copied: equal counters, other changes.
+ * What the server says it has of the actor is not what is here, and nothing of it may count as stored.
  */
 import { Doc, defineSchema, openChange, orSet } from '@joinery/core'
 import { testActor } from '@joinery/testing'

@@ -1,4 +1,7 @@
-/** A server that was put back to an earlier state, as a client's session sees it: what was lost goes before everything else. */
+/**
+ * A server that was put back to an earlier state, as a client's session sees it: what was lost goes before everything
+ * else.
+ */
 import { Doc, defineSchema, isSnapshot, openChange, orSet } from '@joinery/core'
 import { testActor } from '@joinery/testing'
 import { describe, expect, it, test } from 'vitest'

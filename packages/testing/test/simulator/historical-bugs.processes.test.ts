@@ -1,12 +1,18 @@
 // Release test: runs the simulator once for each former bug.
-/** Bugs of other systems, built in again: each is found by the seed that docs/simulator.md names, and not without the bug. */
+/**
+ * Bugs of other systems, built in again: each is found by the seed that docs/simulator.md names, and not without the
+ * bug.
+ */
 import { type SimulationOptions, simulate } from '@joinery/testing'
 import { describe, expect, test } from 'vitest'
 import { section } from '../../../core/test/source-tables.ts'
 import { simulatorWith } from './bundle.ts'
 import { historicalBugs } from './historical-bugs.ts'
 
-/** A livelock shows as an error, as time no longer moves on. Any other says that the bug does not fit the source any more. */
+/**
+ * A livelock shows as an error, as time no longer moves on. Any other says that the bug does not fit the source any
+ * more.
+ */
 function failuresOf(run: typeof simulate, history: SimulationOptions): readonly string[] {
   try {
     return run(history).failures

@@ -1,4 +1,7 @@
-/** Bugs that other systems had, built in again one at a time: a replacement in one source, and the history that finds it. */
+/**
+ * Bugs that other systems had, built in again one at a time: a replacement in one source, and the history that finds
+ * it.
+ */
 import type { SimulationOptions } from '@joinery/testing'
 
 export interface HistoricalBug {

@@ -1,4 +1,7 @@
-/** Nodes beside a network of libp2p: who finds whom, and who hears the doorbell. Real peers, and one pubsub that says anything. */
+/**
+ * Nodes beside a network of libp2p: who finds whom, and who hears the doorbell. Real peers, and one pubsub that says
+ * anything.
+ */
 import type { Scheduler } from '@joinery/sync'
 import { freePorts } from '@joinery/test-servers'
 import fc from 'fast-check'

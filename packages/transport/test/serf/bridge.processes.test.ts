@@ -75,7 +75,8 @@ test('nodes find each other, hear of news, and miss who goes; agents come and go
   first.bridge.ring()
   await agents.restart(0)
   await until(() => first.told.at(-1) === '+', 'it is found again')
-  // An agent that starts again counts its events anew until it has met the others: they may take its first for one that they had.
+  // An agent that starts again counts its events anew until it has met the others: they may take its first for one that
+  // they had.
   await until(() => {
     first.bridge.ring()
     return second.rung.length > 2

@@ -1,6 +1,6 @@
 /**
- * A chart over time. Its legend has the values at the chosen time, or the latest ones. The time is chosen with the pointer, or with the arrow keys, and several
- * charts can share it.
+ * A chart over time. Its legend has the values at the chosen time, or the latest ones. The time is chosen with the
+ * pointer, or with the arrow keys, and several charts can share it.
  */
 import type { PointerEvent, ReactElement } from 'react'
 import { LEFT, type Line, Plot, type PlotProps } from './plot.tsx'

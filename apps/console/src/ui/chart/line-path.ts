@@ -1,4 +1,6 @@
-/** Turns values into the lines of a chart. A line is interrupted where there is no value, and where points are missing. */
+/**
+ * Turns values into the lines of a chart. A line is interrupted where there is no value, and where points are missing.
+ */
 
 export interface Spot {
   readonly x: number
