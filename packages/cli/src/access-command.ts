@@ -58,7 +58,7 @@ export function addAccess(program: Command, environment: Environment): void {
     })
   command('sign-out', 'revoke the tokens of a person and end open sessions; revoke refresh tokens at the service first')
     .argument('<who>', 'user:ID')
-    .option('--token <id>', 'take back only the token with this id (its "jti")')
+    .option('--token <id>', 'revoke only the token with this id (its "jti")')
     .action(async (who: string, flags: Flags & { readonly token?: string }) =>
       (await loadPerson()).signOutPerson({ who, token: flags.token }, optionsOf(flags), environment),
     )

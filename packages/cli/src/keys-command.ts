@@ -31,7 +31,7 @@ export function addKeys(program: Command, environment: Environment): void {
       choice('--role', role, ROLES),
     )
     .option('--documents <pattern>', "only documents that match, such as 'plans/*'; can be repeated", collect)
-    .option('--expires <time>', 'when the key ends, such as 90d, 12h or 30m from now', (time) =>
+    .option('--expires <time>', 'when the key expires, such as 90d, 12h or 30m from now', (time) =>
       durationMs('--expires', time),
     )
     .option('--node <name>', 'the only device that may use the key; no other can write as this device')
@@ -62,7 +62,10 @@ type CreateFlags = Omit<CreateKeyOptions, 'tenant' | 'isOperator'> & {
 
 function tenantIn({ tenant }: CreateFlags): string {
   if (tenant !== undefined) return tenant
-  throw new UsageError('whose key it is was not said', 'Use --tenant with the tenant, or --operator for the console.')
+  throw new UsageError(
+    'either --tenant or --operator is required',
+    'Use --tenant with the tenant, or --operator for the console.',
+  )
 }
 
 /** Returns the empty tenant used by operator keys. Throws if a tenant-specific option was given. */

@@ -101,5 +101,5 @@ export function durationMs(option: string, text: string): number {
 export function truth(name: string, value: string | undefined): boolean {
   if (value === undefined || value === '' || value === '0' || value === 'false') return false
   if (value === '1' || value === 'true') return true
-  throw new UsageError(`${name} is ${JSON.stringify(value)}`, 'Set it to true or false.')
+  throw new UsageError(`${name} is ${JSON.stringify(value)}, which is not a boolean`, 'Set it to true or false.')
 }

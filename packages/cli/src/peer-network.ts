@@ -37,7 +37,10 @@ export async function peerNetwork(
 
 function addressOf(peerAddr: string): string {
   if (!HOST_PORT.test(peerAddr)) {
-    throw new UsageError(`--peer-addr is ${JSON.stringify(peerAddr)}`, 'Use HOST:PORT, or :PORT for this machine only.')
+    throw new UsageError(
+      `--peer-addr is ${JSON.stringify(peerAddr)}, which is not a valid address`,
+      'Use HOST:PORT, or :PORT for this machine only.',
+    )
   }
   if (EVERYWHERE.test(peerAddr)) {
     throw new UsageError(
@@ -49,7 +52,7 @@ function addressOf(peerAddr: string): string {
 }
 
 function readSecret(path: string): Uint8Array {
-  const advice = 'Make one with: (umask 077; openssl rand -hex 32 > FILE). All servers need the same.'
+  const advice = 'Make one with: (umask 077; openssl rand -hex 32 > FILE). All servers need the same secret.'
   try {
     const secret = readSecretFile(path)
     if (secret.length >= SECRET_BYTES_MIN) return secret

@@ -22,7 +22,7 @@ export function addServe(program: Command, environment: Environment, done: (stat
       `sqlite:PATH, leveldb:DIR, postgres://USER@HOST/DATABASE or memory: (env STORE, default ${defaultStoreUrl})`,
     )
     .option('--policy <file>', 'a JavaScript module whose function "policy" decides who may do what (env POLICY)')
-    .option('--audit <file>', 'write down there who gives whom which permission (env AUDIT)')
+    .option('--audit <file>', 'log all permission changes to this file (env AUDIT)')
     .option('--private-webhooks', 'let webhooks call this machine and private networks (env PRIVATE_WEBHOOKS=true)')
     .option('--demo', 'serve the sample application at / and create its first list (env DEMO=true)')
     .option(

@@ -140,7 +140,7 @@ export async function serve(options: ServeOptions, environment: Environment): Pr
 
 function demoPeopleOf(options: ServeOptions, { random, nowMs }: Environment): DemoPeople | undefined {
   if (!options.demoPeople) return undefined
-  if (!options.demo) throw new UsageError('--demo-people needs --demo', 'Say --demo as well.')
+  if (!options.demo) throw new UsageError('--demo-people needs --demo', 'Add --demo.')
   if (options.insecure || options.jwks !== undefined || options.jwtSecretFile !== undefined) {
     throw new UsageError(
       '--demo-people lets everybody be anybody',
@@ -154,7 +154,7 @@ async function openAudit(path: string, nowMs: () => number): Promise<AuditFile> 
   try {
     return await openAuditFile({ path, nowMs })
   } catch (error) {
-    throw new UsageError(`no audit log: ${(error as Error).message}`, 'Give the path of another file.')
+    throw new UsageError(`cannot open the audit log: ${(error as Error).message}`, 'Give the path of another file.')
   }
 }
 

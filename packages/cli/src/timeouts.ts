@@ -30,6 +30,6 @@ function milliseconds(option: string): (text: string) => number {
   return (text) => {
     const seconds = wholeNumber(option, text)
     if (seconds >= 1 && seconds <= SECONDS_MAX) return seconds * 1000
-    throw new UsageError(`${option} is ${seconds}`, `Use 1 to ${SECONDS_MAX} seconds.`)
+    throw new UsageError(`${option} is ${seconds}, which is out of range`, `Use 1 to ${SECONDS_MAX} seconds.`)
   }
 }

@@ -96,7 +96,7 @@ function refusalOf(endpoint: string): UsageError | undefined {
   }
   if (protocol === 'http:' || protocol === 'https:') return undefined
   return new UsageError(
-    `--otlp-endpoint is ${JSON.stringify(endpoint)}`,
+    `--otlp-endpoint is ${JSON.stringify(endpoint)}, which is not an HTTP URL`,
     'Use an address such as http://localhost:4318.',
   )
 }

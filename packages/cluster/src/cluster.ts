@@ -255,7 +255,8 @@ export class Cluster {
    */
   async reclaimCredits(): Promise<readonly Credits[]> {
     const { nodes, credits } = this.#usable
-    if (this.status().isSigned) fail('CLUSTER_CREDITS_SIGNED', 'only the previous store could sign their transfer')
+    if (this.status().isSigned)
+      fail('CLUSTER_CREDITS_SIGNED', 'only the previous store can sign a transfer of its credits')
     const behind = nodes.neverInSync().filter((id) => id !== this.#options.nodeId)
     if (behind.length > 0) {
       fail('CLUSTER_NODES_UNMET', `since its start, this node has not been in sync with ${behind.join(', ')}`)

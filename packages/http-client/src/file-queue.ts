@@ -52,7 +52,7 @@ export async function fileQueue(options: FileQueueOptions): Promise<Queue> {
 function requireJournal(directory: string): void {
   const path = journalOf(directory)
   if (!existsSync(path) && wasLocked(directory)) {
-    refuse('CLIENT_QUEUE_CORRUPT', `${path} is missing: put it back, or remove ${directory} to begin anew`)
+    refuse('CLIENT_QUEUE_CORRUPT', `${path} is missing: restore it, or remove ${directory} to start over`)
   }
   closeSync(openSync(path, 'a', 0o600))
 }

@@ -30,7 +30,7 @@ type BodyLimits = Pick<HttpLimits, 'bodyBytesMax' | 'bodiesBufferedBytesMax' | '
 export function bodyReader(limits: BodyLimits): BodyReader {
   const buffered = new Budget(limits.bodiesBufferedBytesMax, limits.bodiesBufferedTenantBytesMax)
   const tooLarge = (bodyBytesMax: number): HttpError =>
-    new HttpError('BODY_TOO_LARGE', `a body has at most ${bodyBytesMax} bytes`, { extra: { bodyBytesMax } })
+    new HttpError('BODY_TOO_LARGE', `the body must be at most ${bodyBytesMax} bytes`, { extra: { bodyBytesMax } })
   return {
     async read(source, { tenant, contentLength, bytesMax = limits.bodyBytesMax }) {
       if (source === null) return new Uint8Array()
@@ -134,7 +134,7 @@ async function* brokenOff(chunks: AsyncIterable<Uint8Array>): AsyncIterable<Uint
   try {
     yield* chunks
   } catch (cause) {
-    throw new HttpError('BODY_INVALID', 'the body broke off', { cause })
+    throw new HttpError('BODY_INVALID', 'the connection closed before the body was complete', { cause })
   }
 }
 

@@ -31,7 +31,7 @@ function tagsOf(name: string, header: ReadHeader): Tags | undefined {
   const sent = header(name)?.trim()
   if (sent === undefined || sent === '*') return sent
   if (TAGS.test(sent)) return sent.match(new RegExp(TAG, 'g')) ?? []
-  throw new HttpError('BODY_INVALID', `${name} is "*" or a list of entity tags in double quotes, as ETag gives them`)
+  throw new HttpError('BODY_INVALID', `${name} must be "*" or a list of double-quoted entity tags, as returned in ETag`)
 }
 
 /**

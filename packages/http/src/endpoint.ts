@@ -74,7 +74,7 @@ export function addEndpoint<Query, Body = undefined, Code extends string = never
   app.openAPIRegistry.registerPath(describeEndpoint(endpoint, { ...(params && { params }), refusals, table }))
   app.on([endpoint.method.toUpperCase()], [endpoint.path.replaceAll(/\{(\w+)\}/g, ':$1')], async (c) => {
     if (keys.required() && !keys.isValid(c.req.header('x-api-key'))) {
-      throw new HttpError('UNAUTHENTICATED', 'X-API-Key is missing, or is no valid key')
+      throw new HttpError('UNAUTHENTICATED', 'X-API-Key is missing or invalid')
     }
     const visit = load.enter(EVERYBODY)
     try {

@@ -10,7 +10,7 @@ export function headersGuard({ headersMax }: Pick<HttpLimits, 'headersMax'>): Mi
   return async (c, next) => {
     const count = (c.env?.incoming?.rawHeaders.length ?? 0) / 2
     if (count > headersMax) {
-      throw new HttpError('HEADERS_TOO_LARGE', `a request has at most ${headersMax} headers`)
+      throw new HttpError('HEADERS_TOO_LARGE', `a request may have at most ${headersMax} headers`)
     }
     await next()
   }

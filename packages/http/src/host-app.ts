@@ -123,7 +123,7 @@ function refuseOtherMethods(app: OpenAPIHono<HttpEnv>): void {
     app.all(path, (c) => {
       c.header('Allow', allow)
       if (c.req.method === 'OPTIONS') return c.body(null, 204)
-      throw new HttpError('METHOD_NOT_ALLOWED', `${c.req.method} is none of ${allow}`)
+      throw new HttpError('METHOD_NOT_ALLOWED', `${c.req.method} is not allowed; use one of ${allow}`)
     })
   }
 }

@@ -69,5 +69,5 @@ function socketsOf(listener: Listener): OpenSockets {
 function warn({ address, tls, keysRequired, logger }: HostOptions): void {
   if (address.loopbackOnly) return
   if (tls === undefined) logger.warn('others can read along without TLS: use --tls-cert or a proxy that has it')
-  if (!keysRequired()) logger.warn('whoever reaches this address can read and write: there are no API keys')
+  if (!keysRequired()) logger.warn('anyone who can reach this address can read and write: there are no API keys')
 }

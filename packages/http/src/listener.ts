@@ -130,7 +130,7 @@ function refusalOf(error: NodeJS.ErrnoException, headersBytesMax: number): HttpE
   if (error.code === 'ERR_HTTP_REQUEST_TIMEOUT') {
     return new HttpError('REQUEST_TIMEOUT', 'the request did not arrive in time', { cause: error })
   }
-  return new HttpError('BODY_INVALID', 'this is not HTTP/1.1', { cause: error })
+  return new HttpError('BODY_INVALID', 'the request is not valid HTTP/1.1', { cause: error })
 }
 
 function problemResponse(error: HttpError, requestId: string): Response {

@@ -27,8 +27,8 @@ export function loadGate(limits: LoadLimits): LoadGate {
     if (active === 0) for (const resolve of waiting.splice(0)) resolve()
   }
   const visit = (tenant: string): Visit => {
-    const release = take(requests, tenant, 'requests are being answered')
-    const stay = (): (() => void) => take(streams, tenant, 'callers wait for news')
+    const release = take(requests, tenant, 'requests in progress')
+    const stay = (): (() => void) => take(streams, tenant, 'open streams and long polls')
     const apart = async <A>(task: () => Promise<A>): Promise<A> => {
       release()
       leave()
@@ -73,7 +73,7 @@ export function loadGate(limits: LoadLimits): LoadGate {
   const middleware: MiddlewareHandler<HttpEnv> = async (_, next) => {
     if (draining) throw new HttpError('SHUTTING_DOWN', 'the server finishes what it began and takes nothing new')
     if (active >= limits.requestsConcurrentMax) {
-      throw new HttpError('OVERLOADED', `${active} requests are being answered already`)
+      throw new HttpError('OVERLOADED', `the server already has ${active} requests in progress`)
     }
     active += 1
     try {
@@ -89,6 +89,6 @@ export function loadGate(limits: LoadLimits): LoadGate {
 function take(budget: Budget, tenant: string, what: string): () => void {
   const release = budget.take(tenant, 1)
   if (release !== undefined) return release
-  if (budget.isFull(1)) throw new HttpError('OVERLOADED', `${budget.used} ${what} already`)
+  if (budget.isFull(1)) throw new HttpError('OVERLOADED', `the server already has ${budget.used} ${what}`)
   throw new HttpError('RATE_LIMITED', `${budget.heldBy(tenant)} ${what} of this tenant already`)
 }

@@ -46,7 +46,8 @@ export async function shutDown(options: ShutDownOptions): Promise<boolean> {
   })
   await within(LINGER_MS, () => closed)
   clearInterval(sweep)
-  if (!clean) logger.warn({ active: load.active, graceMs }, 'the grace period is over: cutting off what is left')
+  if (!clean)
+    logger.warn({ active: load.active, graceMs }, 'the grace period is over: closing the remaining connections')
   terminate?.()
   sockets.cutOff()
   return clean

@@ -30,7 +30,7 @@ export function chooseAddress({ address: text, keysRequired, insecure }: Address
     throw new StartError(
       'START_ADDRESS_EXPOSED',
       `others can reach ${text}, and there are no API keys yet`,
-      'Create a key first (joinery keys create), listen on 127.0.0.1, or say --insecure.',
+      'Create a key first (joinery keys create), listen on 127.0.0.1, or pass --insecure.',
     )
   }
   return { ...address, loopbackOnly }
@@ -64,7 +64,7 @@ export function checkOrigin(text: string): string {
     throw new StartError(
       'START_ORIGIN_INVALID',
       `${JSON.stringify(text)} is not an origin`,
-      'List origins one by one as a browser sends them, such as https://app.example: scheme, host, port if unusual, no path.',
+      'List origins one by one as a browser sends them, such as https://app.example: scheme, host, any non-default port, no path.',
     )
   }
   return origin

@@ -44,7 +44,7 @@ function described(error: unknown): object {
 function sayOutput(output: Output, say: (level: Level, members: object, message: string) => void): void {
   switch (output.type) {
     case 'member':
-      say('info', { peer: output.node, state: output.state, address: output.address }, 'news of a member')
+      say('info', { peer: output.node, state: output.state, address: output.address }, 'member updated')
       break
     case 'forked':
       say(
@@ -72,14 +72,14 @@ function sayOutput(output: Output, say: (level: Level, members: object, message:
       say(
         'error',
         { document: output.life.document, bytes: output.bytes },
-        'a document is too large for peers that do not have it',
+        'a document is too large to send to peers that do not have it',
       )
       break
     case 'repaired':
       say('info', { document: output.life.document }, 'a damaged document was fetched from peers')
       break
     case 'peer-refused':
-      say('warn', { peer: output.from, code: output.code }, 'a peer sent what cannot be taken')
+      say('warn', { peer: output.from, code: output.code }, 'refused a message from a peer')
       break
     default:
   }

@@ -221,7 +221,10 @@ class RunningNode implements JoineryNode {
 
   setPresence(state: Uint8Array): void {
     if (state.length > presenceBytesMax) {
-      throw new NodeError('NODE_PRESENCE_TOO_LARGE', `${state.length} bytes; it may be ${presenceBytesMax}`)
+      throw new NodeError(
+        'NODE_PRESENCE_TOO_LARGE',
+        `presence has ${state.length} bytes; the limit is ${presenceBytesMax}`,
+      )
     }
     this.#require().loop.take({ type: 'presence', state })
   }
@@ -259,7 +262,7 @@ class RunningNode implements JoineryNode {
     await this.#inTime(loop.idle())
     if (engine.status().lives === 0) return
     const handOver = this.#handOver ?? this.#beginHandOver()
-    const giveUp = (): void => handOver.stop(new NodeError('NODE_NOT_HANDED_OVER', 'it was cancelled'))
+    const giveUp = (): void => handOver.stop(new NodeError('NODE_NOT_HANDED_OVER', 'the handover was cancelled'))
     signal?.addEventListener('abort', giveUp)
     if (signal?.aborted) giveUp()
     try {

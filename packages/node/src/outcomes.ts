@@ -69,7 +69,7 @@ export class Outcomes {
     return new Promise<void>((resolve, reject) => {
       const cancel = this.#scheduler.after(this.#limits.replicationMsMax, () => {
         this.#replications.delete(waiter)
-        reject(new NodeError('NODE_NOT_REPLICATED', 'no other node has confirmed it yet'))
+        reject(new NodeError('NODE_NOT_REPLICATED', 'no other node has confirmed the change yet'))
       })
       const waiter: ReplicationWaiter = { incarnation, header, resolve, reject, cancel }
       this.#replications.add(waiter)

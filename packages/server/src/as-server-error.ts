@@ -56,7 +56,7 @@ export function asServerError(error: unknown): Refusal {
       })
     }
     if (unreachable.has(error.code)) {
-      return new ServerError('STORE_UNAVAILABLE', 'the store failed, and whether it has this is not certain', {
+      return new ServerError('STORE_UNAVAILABLE', 'the store failed; the request may or may not have been applied', {
         cause: error,
       })
     }
@@ -64,5 +64,5 @@ export function asServerError(error: unknown): Refusal {
       return new ServerError('SHUTTING_DOWN', 'the store is closed; nothing of this request was done', { cause: error })
     }
   }
-  return new ServerError('INTERNAL', 'an unexpected failure; the log has it under this requestId', { cause: error })
+  return new ServerError('INTERNAL', 'unexpected error; search the server log for this requestId', { cause: error })
 }

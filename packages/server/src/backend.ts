@@ -161,8 +161,8 @@ function refreshShared(
 
 function purgeReceipts({ store, nowMs, logger }: BackendOptions): void {
   store.purgeReceipts(nowMs()).then(
-    (purged) => logger.debug({ purged }, 'forgot old receipts'),
-    (error: unknown) => logger.warn({ failure: shownFailure(error) }, 'could not forget old receipts'),
+    (purged) => logger.debug({ purged }, 'purged expired receipts'),
+    (error: unknown) => logger.warn({ failure: shownFailure(error) }, 'could not purge expired receipts'),
   )
 }
 

@@ -73,22 +73,22 @@ const ownErrors = {
   STORE_MISMATCH: {
     status: 409,
     title: 'The version comes from another store',
-    advice: 'Start over from the snapshot in this answer.',
+    advice: 'Start over from the snapshot in this response.',
   },
   INCARNATION_MISMATCH: {
     status: 409,
     title: 'The version comes from another incarnation of the document',
-    advice: 'Start over from the snapshot in this answer.',
+    advice: 'Start over from the snapshot in this response.',
   },
   SINCE_COMPACTED: {
     status: 409,
     title: 'The history no longer reaches back so far',
-    advice: 'Start over from the snapshot in this answer, or name elements by id.',
+    advice: 'Start over from the snapshot in this response, or name elements by id.',
   },
   SINCE_UNKNOWN: {
     status: 409,
     title: 'The document has not reached this version',
-    advice: 'Start over from the snapshot in this answer.',
+    advice: 'Start over from the snapshot in this response.',
   },
   IDEMPOTENCY_STALE: {
     status: 409,

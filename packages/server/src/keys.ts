@@ -194,7 +194,8 @@ class Ring implements KeyRing {
   ): Promise<NewKey> {
     const { random, now } = this.#options
     // Operator keys use the empty tenant, which no client can claim, so older releases give them no access.
-    if ((isOperator === true) !== (tenant === '')) throw new RangeError('a key belongs to a tenant, or to an operator')
+    if ((isOperator === true) !== (tenant === ''))
+      throw new RangeError('a key must belong to either a tenant or an operator')
     if (expiresAt !== undefined && !(Date.parse(expiresAt) > now())) {
       throw new RangeError(`a key cannot expire at ${JSON.stringify(expiresAt)}: that is no time to come`)
     }

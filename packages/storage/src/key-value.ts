@@ -50,7 +50,7 @@ export async function keyValueStore(values: KeyValues, options: KeyValueStoreOpt
   const limits = { ...defaultKeyValueLimits, ...options.limits }
   checkArguments(values, options)
   const names = open.get(values) ?? new Set()
-  if (names.has(name)) throw new StoreError('STORE_LOCKED', `"${name}" is open already`)
+  if (names.has(name)) throw new StoreError('STORE_LOCKED', `"${name}" is already open`)
   open.set(values, names.add(name))
   try {
     const medium = new Medium()

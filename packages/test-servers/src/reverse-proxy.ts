@@ -61,7 +61,7 @@ function shipped(name: string, changes: Readonly<Record<string, string>>): strin
   const path = fileURLToPath(new URL(`../../../deploy/server/${name}`, import.meta.url))
   return Object.entries(changes).reduce(
     (text, [from, to]) => {
-      if (!text.includes(from)) throw new Error(`${path} does not say ${JSON.stringify(from)}`)
+      if (!text.includes(from)) throw new Error(`${path} does not contain ${JSON.stringify(from)}`)
       return text.replaceAll(from, to)
     },
     readFileSync(path, 'utf8'),

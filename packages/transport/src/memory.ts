@@ -51,8 +51,8 @@ class MemoryTransport implements NodeTransport {
   async open(events: NodeTransportEvents): Promise<string> {
     const { open } = this.#context
     const { address } = this.#self
-    if (this.#wasOpened) throw new TransportError('TRANSPORT_CLOSED', 'a transport is opened once')
-    if (open.has(address)) throw new TransportError('TRANSPORT_UNAVAILABLE', `${address} is taken`)
+    if (this.#wasOpened) throw new TransportError('TRANSPORT_CLOSED', 'a transport can only be opened once')
+    if (open.has(address)) throw new TransportError('TRANSPORT_UNAVAILABLE', `${address} is already in use`)
     this.#wasOpened = true
     this.#events = events
     open.set(address, this)
@@ -89,7 +89,7 @@ class MemoryTransport implements NodeTransport {
   send(to: NodeId, bytes: Uint8Array): boolean {
     const { messageBytesMax } = this.#context.limits
     if (bytes.length > messageBytesMax) {
-      throw new TransportError('TRANSPORT_TOO_LARGE', `at most ${messageBytesMax} bytes, not ${bytes.length}`)
+      throw new TransportError('TRANSPORT_TOO_LARGE', `expected at most ${messageBytesMax} bytes, got ${bytes.length}`)
     }
     const address = this.#located.get(to)
     if (address !== undefined) this.#connect(address)

@@ -177,5 +177,5 @@ function mismatch(): never {
 }
 
 function ahead(): never {
-  refuse('AHEAD', `a time is more than ${coreLimits.clockDriftMsMax} ms ahead of this node`)
+  refuse('AHEAD', `a timestamp is more than ${coreLimits.clockDriftMsMax} ms ahead of this node's clock`)
 }

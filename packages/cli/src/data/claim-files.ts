@@ -24,7 +24,7 @@ export async function claimFilesFor(
   try {
     const { known, owner, expected } = await filesKnownTo(opened)
     if (owner === undefined) throw new UsageError('the running server did not name its store', 'Stop or upgrade it.')
-    const advice = 'Give their place with --files.'
+    const advice = 'Specify the file location with --files.'
     const filesUrl = placeOfFiles(url, options.files ?? known, advice)
     const files = await openPlace(filesUrl, variables, { advice })
     const claim = async () => ({

@@ -34,7 +34,7 @@ interface End {
   }
 }
 
-const ADVICE = 'Give the place of the files with --from.'
+const ADVICE = 'Specify the file location with --from.'
 
 export async function copyFilesBetween({ from, to, json }: CopyFilesOptions, environment: Environment): Promise<void> {
   const { stdout, stderr, variables } = environment

@@ -8,7 +8,7 @@ const ADVICE =
   'All other data is written. Add the files to their documents again, or restore them from an earlier backup.'
 
 export const MISSING_ADVICE =
-  'If files are missing, check that the server and this command use the right --files. joinery claim-files gives up those that are lost.'
+  'If files are missing, check that the server and this command use the right --files. If they are lost for good, run joinery claim-files to stop reporting them.'
 
 export const nameOfFile = ({ tenant, document, hash }: DamagedFile): string =>
   `${hash} of ${JSON.stringify(document)} of ${JSON.stringify(tenant)}`

@@ -63,7 +63,7 @@ interface Work {
   readonly signal: AbortSignal
 }
 
-const ADVICE = 'Give their place with --files, or leave them out with --no-files.'
+const ADVICE = 'Specify the file location with --files, or skip files with --no-files.'
 
 export class DocumentFiles {
   readonly #work: Work

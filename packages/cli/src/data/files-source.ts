@@ -59,7 +59,7 @@ async function listOf<Item>(items: AsyncIterable<Item>): Promise<readonly Item[]
 export function lastingFiles(text: string): FilesUrl {
   const url = parseFilesUrl(text)
   if (url.kind !== 'memory') return url
-  throw new UsageError('files in memory end with their process', 'Name a folder, a database or a bucket.')
+  throw new UsageError('files in memory are lost when the process exits', 'Use a folder, a database or a bucket.')
 }
 
 /** Resolves a store's file location. Throws `UsageError` if only the server process can access it. */
@@ -118,7 +118,7 @@ export async function requireFilesOf(
   if (standing === 'missing') {
     throw new MissingFilesError(
       `the files that this store has written are missing from ${place}`,
-      `Check that the place is right and mounted. If they are lost, run joinery claim-files. ${advice}`,
+      `Check that the location is correct and mounted. If the files are lost, run joinery claim-files. ${advice}`,
     )
   }
   if (standing === 'foreign' && owner !== undefined) stderr.write(`Another store has marked ${place} as its own.\n`)

@@ -72,7 +72,7 @@ const KINDS = {
     'Servers treat a damaged setting as one that lets nobody in. Replace it with --repair, then set it again. If it stays damaged, make a backup and restore it into a new store.',
   ],
   missing: [
-    'it was uploaded, and is missing from its place',
+    'it was uploaded, but is missing from the file storage',
     `If an import was interrupted, run it again with --existing skip. Otherwise add a missing file again, or import it from a backup. ${MISSING_ADVICE}`,
   ],
   file: [
@@ -254,7 +254,7 @@ async function filesUnlessDamaged(opened: Opened, { stderr }: Environment): Prom
     return await filesKnownTo(opened)
   } catch (error) {
     if (!(error instanceof DamagedRecordError)) throw error
-    stderr.write('Warning: files are not verified, because the record of their place is damaged.\n')
+    stderr.write('Warning: files are not verified, because the record of their location is damaged.\n')
     return undefined
   }
 }
@@ -267,7 +267,10 @@ async function verifyRecords(
   if ('running' in opened) {
     const verified = await opened.running.verify?.({ ...options, repairs })
     if (verified !== undefined) return verified
-    throw new UsageError('the running server is of a release without checksums', 'Upgrade or stop it, then try again.')
+    throw new UsageError(
+      'the running server is an older release without checksums',
+      'Upgrade or stop it, then try again.',
+    )
   }
   const { store } = opened
   await requireFinished(store)

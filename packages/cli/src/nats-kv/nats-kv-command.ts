@@ -73,7 +73,7 @@ function syncOptions(flags: SyncFlags): Omit<SyncOptions, 'connection'> {
   if (node === undefined) throw new UsageError('--node-id is missing', 'Give each site its own name, such as site-a.')
   const fetchBatch = wholeNumber('--fetch-batch', flags.fetchBatch)
   if (fetchBatch < 1 || fetchBatch > FETCH_BATCH_MAX) {
-    throw new UsageError(`--fetch-batch is ${fetchBatch}`, `Use 1 to ${FETCH_BATCH_MAX}.`)
+    throw new UsageError(`--fetch-batch is ${fetchBatch}, which is out of range`, `Use 1 to ${FETCH_BATCH_MAX}.`)
   }
   return {
     bucket: name('--bucket', flags.bucket),

@@ -25,7 +25,7 @@ export function controlPathOf({ store, control }: NodeTarget): string {
   const file = storePath(parseStoreUrl(store))
   const path = file === undefined ? undefined : controlSocketPath(file)
   if (path === undefined) {
-    throw new UsageError('the control socket cannot be next to this store', 'Give a short path with --control.')
+    throw new UsageError('the control socket cannot be placed next to this store', 'Give a short path with --control.')
   }
   return path
 }

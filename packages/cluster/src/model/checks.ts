@@ -27,7 +27,7 @@ export function vmFields(fields: VmFields & { readonly createdAt?: string }, lim
     if (name === 'metadata') addMetadata(checked, value as Record<string, JsonValue>, limits)
     else checked.set(name, checkField(name, value as JsonValue, limits))
   }
-  if (checked.size > limits.fieldsMax) invalid(`a virtual machine has at most ${limits.fieldsMax} fields`)
+  if (checked.size > limits.fieldsMax) invalid(`a virtual machine can have at most ${limits.fieldsMax} fields`)
   return checked
 }
 
@@ -63,7 +63,7 @@ function addMetadata(checked: Fields, metadata: JsonValue, limits: ClusterLimits
 export function resourceFields(fields: Readonly<Record<string, JsonValue>>, limits: ClusterLimits): Fields {
   const checked: Fields = new Map()
   addMetadata(checked, fields, limits)
-  if (checked.size > limits.fieldsMax) invalid(`a resource has at most ${limits.fieldsMax} fields`)
+  if (checked.size > limits.fieldsMax) invalid(`a resource can have at most ${limits.fieldsMax} fields`)
   return checked
 }
 

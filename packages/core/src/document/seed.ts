@@ -41,7 +41,7 @@ export function defineSeed<S extends FieldSpecs, R>(
   if (isTooLong(change)) refuse('CORE_LIMIT_EXCEEDED', 'above limits.seedBytesMax')
   const actor = contentActor(change)
   if (contentActor(openChange(makeUnnamed(schema, fill))) !== actor) {
-    refuse('CORE_PRECONDITION_FAILED', 'a seed must be the same each time: it has random ids, or the time')
+    refuse('CORE_PRECONDITION_FAILED', 'a seed must be the same each time: avoid random ids and the clock')
   }
   const seed = { schema, actor, change: (incarnation: string) => changeBy(actor, change, incarnation) }
   return Object.assign(seed, { [SEPARATE]: separateSeed })

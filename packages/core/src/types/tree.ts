@@ -140,7 +140,7 @@ export class Tree<N = Struct> extends TreeState {
   /** Throws if the parent is too deep or is inside the subtree being moved. */
   #checkAbove(parent: TreeNode, moved?: TreeNode): void {
     for (let at: TreeNode | undefined = parent; at !== undefined; at = at.parent) {
-      if (at === moved) refuse('CORE_POSITION_INVALID', 'a node cannot stand below itself')
+      if (at === moved) refuse('CORE_POSITION_INVALID', 'cannot move a node below itself')
     }
     if (depthOf(parent) >= limits.treeDepthMax) refuse('CORE_LIMIT_EXCEEDED', 'above limits.treeDepthMax')
   }

@@ -148,7 +148,7 @@ export class Publisher {
 
   #receive(message: Msg): void {
     if (message.headers?.code === NO_RESPONDERS) {
-      this.#take(message.subject)?.reject(new Error('no stream responds'))
+      this.#take(message.subject)?.reject(new Error('no JetStream stream responded to the message'))
       return
     }
     const answer = JSON.parse(message.string())

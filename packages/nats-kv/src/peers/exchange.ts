@@ -55,7 +55,7 @@ export class AgentRequests {
       if (answer !== undefined) message.respond(answer)
     } catch (error) {
       // No response is sent, so the request times out.
-      this.#site.logger.warn({ err: error, subject: message.subject }, 'a request of another agent failed')
+      this.#site.logger.warn({ err: error, subject: message.subject }, 'a request from another agent failed')
     }
   }
 

@@ -96,7 +96,7 @@ async function write(
   isReplicated: boolean,
   { node, wallMs }: NodeControlOptions,
 ): Promise<{ readonly changes: number }> {
-  if (!Array.isArray(operations)) throw new NodeError('NODE_REQUEST_INVALID', 'operations come as an array')
+  if (!Array.isArray(operations)) throw new NodeError('NODE_REQUEST_INVALID', 'expected an array of operations')
   const driftMsMax = coreLimits.clockDriftMsMax
   const context = { node: node.status().node, nowMicros: wallMs() * 1000, driftMsMax }
   const headers = await node.edit(

@@ -28,7 +28,7 @@ export function formattingName({ block, inside, mark, value }: ShownPart): strin
 }
 
 export function describe(name: string, part: ShownPart): string {
-  if (part.kind === 'insertion') return `${name} suggests to insert this`
+  if (part.kind === 'insertion') return `${name} suggests inserting this`
   if (part.kind === 'deletion') return `${name} suggests to delete this`
   return `${name} suggests: ${formattingName(part)}`
 }

@@ -127,5 +127,5 @@ function requireUsable(
     throw new ServerError('ID_INVALID', `authenticate must return at most ${GROUPS_MAX} groups, each of 1 to 128 bytes`)
   }
   if (!roles.includes(role))
-    throw new ServerError('ID_INVALID', `authenticate must return a role of ${roles.join(', ')}`)
+    throw new ServerError('ID_INVALID', `authenticate must return a role that is one of ${roles.join(', ')}`)
 }

@@ -52,7 +52,7 @@ export function accessByToken(
           })
         }
         if (claim.tenant !== undefined && claim.tenant !== person.tenant) {
-          throw new ServerError('FORBIDDEN', `the token is not one of tenant ${JSON.stringify(claim.tenant)}`, {
+          throw new ServerError('FORBIDDEN', `the token does not belong to tenant ${JSON.stringify(claim.tenant)}`, {
             words: OTHER_TENANT,
           })
         }

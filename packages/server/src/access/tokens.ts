@@ -142,7 +142,7 @@ class VerifiedTokens implements Tokens {
 function secretOf({ secret }: TokenOptions): Uint8Array | undefined {
   const bytes = typeof secret === 'string' ? new TextEncoder().encode(secret) : secret
   if (bytes === undefined || bytes.length >= SECRET_BYTES_MIN) return bytes
-  return refuseStart(`the secret for tokens has less than ${SECRET_BYTES_MIN} bytes`)
+  return refuseStart(`the secret for tokens is shorter than ${SECRET_BYTES_MIN} bytes`)
 }
 
 async function requireKeyFile(path: string): Promise<void> {

@@ -48,12 +48,18 @@ export async function documentAt(
 export function checkVersion(head: DocumentHead, version: number): void {
   const { base } = documentAttributes(head)
   if (version > head.version || version === 0) {
-    throw new VersionError('VERSION_UNKNOWN', `the document has versions ${base + 1} to ${head.version}`)
+    throw new VersionError(
+      'VERSION_UNKNOWN',
+      `version ${version} does not exist: the document has versions ${base + 1} to ${head.version}`,
+    )
   }
   if (version <= base) {
     throw new VersionError('VERSION_GONE', `version ${version} belongs to a document of this name that was deleted`)
   }
   if (version < head.compactedVersion) {
-    throw new VersionError('VERSION_GONE', `the history begins with version ${head.compactedVersion}`)
+    throw new VersionError(
+      'VERSION_GONE',
+      `version ${version} was compacted: the history begins with version ${head.compactedVersion}`,
+    )
   }
 }

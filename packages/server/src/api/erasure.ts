@@ -77,7 +77,9 @@ export async function erasePerson(
   const { permissions, gate, audit, nowMs } = options
   const { tenant } = caller
   requirePerson(who)
-  requireNone(permissions.administers(caller) ? undefined : 'only owners of all documents of the tenant erase people')
+  requireNone(
+    permissions.administers(caller) ? undefined : 'only owners of all documents of the tenant may erase people',
+  )
   await gate.require(ruling(caller, { documents: EVERYTHING, who, role: 'none' }))
   await requireOtherOwners(options, tenant, who)
   requireAdmitted(caller)

@@ -146,7 +146,7 @@ export function withGrant(before: Grants | undefined, { who, role }: Grant, call
 
 function checked(grants: Grants): Grants {
   if (Object.keys(grants).length <= GRANTS_MAX) return grants
-  throw new ServerError('LIMIT_EXCEEDED', `a document grants at most ${GRANTS_MAX} roles; grant one to a group`)
+  throw new ServerError('LIMIT_EXCEEDED', `a document can grant at most ${GRANTS_MAX} roles; use a group instead`)
 }
 
 const hasOwner = (grants: Grants): boolean => Object.values<Role>(grants).includes('owner')

@@ -216,7 +216,7 @@ const EXPIRED = { title: 'The invitation cannot be used', advice: 'Ask for a new
 
 /** Throws the same error for a bad token and a missing document, so that callers cannot probe for documents. */
 function invalid(): never {
-  throw new ServerError('PERMISSION_DENIED', 'there is no such invitation, or it has ended or was used', {
+  throw new ServerError('PERMISSION_DENIED', 'there is no such invitation, or it has expired or been used', {
     words: EXPIRED,
   })
 }

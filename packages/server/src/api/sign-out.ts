@@ -27,16 +27,16 @@ export async function signOutPerson(
 ): Promise<SignedOut> {
   const { tenant } = caller
   if (!who.startsWith('user:')) {
-    const detail = `${JSON.stringify(who)} is not user:ID: devices and programs have keys, which joinery keys revoke takes back`
+    const detail = `${JSON.stringify(who)} is not user:ID: for a device or program, use joinery keys revoke`
     throw new ServerError('ID_INVALID', detail)
   }
   if (who !== ownNameOf(caller)) {
     const isAllowed = permissions.administers(caller)
-    requireNone(isAllowed ? undefined : 'only owners of all documents of the tenant sign others out')
+    requireNone(isAllowed ? undefined : 'only owners of all documents of the tenant may sign others out')
     await gate.require(ruling(caller, { documents: '*', who, role: 'none' }))
   }
   if (signOuts === undefined)
-    onWarning?.('the sign-out has revoked no token: that needs createSyncServer or joinery serve', { who })
+    onWarning?.('the sign-out revoked no token: revocation requires createSyncServer or joinery serve', { who })
   const what = { who, ...(token !== undefined && { token }) }
   const entry = entryBy(caller, { event: 'signed out', ...what })
   const atMs = await auditedRevocation(audit, entry, async () => signOuts?.add({ tenant, who, token }))

@@ -113,7 +113,7 @@ export class Writer {
     if (request.ops.length > this.#options.limits.requestOpsMax) {
       throw new ServerError(
         'TOO_MANY_OPS',
-        `${request.ops.length} operations, ${this.#options.limits.requestOpsMax} allowed`,
+        `the request has ${request.ops.length} operations, but the limit is ${this.#options.limits.requestOpsMax}`,
       )
     }
     const { type, since, idempotency } = request

@@ -11,7 +11,7 @@ const query = z.strictObject({ tenant: z.string().optional() })
 
 function requireOperator({ tenant }: Viewer): void {
   if (tenant === undefined) return
-  throw new ServerError('PERMISSION_DENIED', 'only operators set limits', {
+  throw new ServerError('PERMISSION_DENIED', 'only operators may set limits', {
     words: { title: 'This is for operators', advice: 'Ask whoever runs the server.' },
   })
 }

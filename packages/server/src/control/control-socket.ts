@@ -82,7 +82,10 @@ async function answer(output: Output, asked: Promise<ControlRequest>, context: C
     const request = await asked
     output.setTimeout(limits.streamMsMax, () => output.destroy())
     const { command } = request
-    logger.info({ command, ...('tenant' in request && { tenant: request.tenant }) }, 'asked on the control socket')
+    logger.info(
+      { command, ...('tenant' in request && { tenant: request.tenant }) },
+      'received a command on the control socket',
+    )
     await carryOut(request, output, context)
     output.end()
   } catch (error) {

@@ -27,7 +27,8 @@ export function incoming(answer: Readable): Incoming {
       let bytes = 0
       for (;;) {
         const chunk = await next()
-        if (chunk === undefined) throw new Error('the line has no end')
+        if (chunk === undefined)
+          throw new Error('the control connection closed before a complete response line arrived')
         const end = chunk.indexOf(NEWLINE)
         const part = end < 0 ? chunk : chunk.subarray(0, end)
         bytes += part.byteLength

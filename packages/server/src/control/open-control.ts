@@ -16,7 +16,7 @@ export async function openControl(
   try {
     return path === undefined ? undefined : await serveControl(path, options)
   } catch (error) {
-    const message = 'no control socket: stop the server for joinery keys, backup and the like'
+    const message = 'no control socket: stop the server before running commands such as joinery keys or joinery backup'
     options.logger.warn({ failure: shownFailure(error), path }, message)
     return undefined
   }

@@ -283,7 +283,10 @@ function checkFields(change: Change, type: DocumentType): void {
   const { tag } = specOf(type)
   for (const field of changedFields(change)) {
     if (field.name !== ROOT_FIELD || field.tag !== tag) {
-      throw new SessionRefusal('schema_mismatch', `a document of type "${type}" has one root field of that type`)
+      throw new SessionRefusal(
+        'schema_mismatch',
+        `a document of type "${type}" must have a single root field of that type`,
+      )
     }
   }
 }

@@ -80,7 +80,7 @@ export class Collection {
     const { collectionFieldsMax } = this.#options.limits
     const all = new Set([...this.#fields, ...fields])
     if (all.size > collectionFieldsMax) {
-      const message = `lists of "${this.prefix}" show at most ${collectionFieldsMax} different fields`
+      const message = `lists of "${this.prefix}" can show at most ${collectionFieldsMax} different fields`
       throw new SessionRefusal('payload_too_large', message)
     }
     if (all.size === this.#fields.size) return

@@ -291,7 +291,7 @@ export class Inbox {
 
   #warnOfClosing(): void {
     const { tenant, id } = this.#document.key
-    const message = `the document ${JSON.stringify(id)} of tenant ${JSON.stringify(tenant)} came back closed to people`
+    const message = `the document ${JSON.stringify(id)} of tenant ${JSON.stringify(tenant)} was recovered with its roles suspended`
     this.#options.onWarning?.(message, new Error('a restore may have rolled back its roles: see joinery access closed'))
   }
 
@@ -324,7 +324,9 @@ function decode({ payload, mayRecover }: Submission): readonly Uint8Array[] | Se
       return mayRecover ? [payload] : new SessionRefusal('malformed', 'this server did not ask for a snapshot')
     }
     const changes = readBundle(payload)
-    return changes.some(isSnapshot) ? new SessionRefusal('malformed', 'a bundle contains only changes') : changes
+    return changes.some(isSnapshot)
+      ? new SessionRefusal('malformed', 'expected only changes in the bundle, found a snapshot')
+      : changes
   } catch (error) {
     if (error instanceof CoreError) return new SessionRefusal('malformed', error.message, { cause: error })
     throw error

@@ -214,7 +214,9 @@ export class LiveDocuments implements SessionDocuments {
     }
     if ((await found?.isBehind()) || (mayRecover && !document.recovery.begin(this.scheduler.nowMs()))) {
       const { retryAfterMs } = this.limits
-      throw new SessionRefusal('rate_limited', 'another client is bringing back what was lost here', { retryAfterMs })
+      throw new SessionRefusal('rate_limited', 'another client is restoring changes that the server lost', {
+        retryAfterMs,
+      })
     }
     document.migrations.add(from)
     if (!mayRecover) this.#losses.report(document.key, { what: 'changes', principal, owns: from.owns })

@@ -158,7 +158,7 @@ export class LiveList implements HostedDocument, QueryListener {
   #requireRoom(size: number): void {
     const { listedDocumentsMax } = this.#options.limits
     if (size <= listedDocumentsMax) return
-    const message = `the list has more than ${listedDocumentsMax} documents: ask for fewer with a limit`
+    const message = `the list has more than ${listedDocumentsMax} documents: set a limit to request fewer`
     throw new SessionRefusal('payload_too_large', message)
   }
 

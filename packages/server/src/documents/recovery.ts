@@ -92,7 +92,10 @@ export function recover(doc: Doc, snapshot: Uint8Array, { type, timeMaxMicros }:
     throw new SessionRefusal('incarnation_mismatch', 'the snapshot belongs to another incarnation of the document')
   }
   if (type !== 'doc' && !fields.every(({ name, tag }) => name === ROOT_FIELD && tag === specOf(type).tag)) {
-    throw new SessionRefusal('schema_mismatch', `a document of type "${type}" has one root field of that type`)
+    throw new SessionRefusal(
+      'schema_mismatch',
+      `a document of type "${type}" must have a single root field of that type`,
+    )
   }
   const arrived: Arrived[] = []
   for (const [actor, last] of version.entries()) {

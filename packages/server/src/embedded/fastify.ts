@@ -49,7 +49,7 @@ export function fastifyPlugin({ mountPath, handler, upgrade, close }: FastifyPlu
     const instance = given as FastifyInstance
     const { prefix, server } = instance
     if (!mountPath.startsWith(prefix)) {
-      throw new Error(`createSyncServer({ path: '${prefix}' }) is needed here: that is the prefix of the plugin`)
+      throw new Error(`the path must start with the plugin's prefix: use createSyncServer({ path: '${prefix}' })`)
     }
     // The sync server reads bodies itself. Parsers are scoped to the plugin, so other routes keep theirs.
     instance.removeAllContentTypeParsers()

@@ -48,7 +48,7 @@ export async function createSyncServer(options: SyncServerOptions = {}): Promise
   const allowOrigins = (options.allowOrigins ?? []).map(checkOrigin)
   const logger = options.logger ?? pino({ level: 'warn', base: null }, destination(2))
   if (options.tokens !== undefined && options.authenticate !== undefined) {
-    throw new TypeError('pass either `tokens` or `authenticate`: the callback decides about every client')
+    throw new TypeError('pass either `tokens` or `authenticate`, not both')
   }
   const tokens = options.tokens && (await loadTokens(options.tokens, { logger, nowMs: Date.now }))
   const { store, url, release } = await givenStore(options.store ?? defaultStoreUrl)

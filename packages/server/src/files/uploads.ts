@@ -133,9 +133,13 @@ export class Upload {
   #requireAllowedSize(): void {
     const { fileBytesMax } = this.#context.fileLimits
     if (this.#file.size <= fileBytesMax) return
-    throw new ServerError('LIMIT_EXCEEDED', `a file has at most ${fileBytesMax} bytes, not ${this.#file.size}`, {
-      extra: { fileBytesMax },
-    })
+    throw new ServerError(
+      'LIMIT_EXCEEDED',
+      `expected a file of at most ${fileBytesMax} bytes, got ${this.#file.size}`,
+      {
+        extra: { fileBytesMax },
+      },
+    )
   }
 
   async #reserve(bytes: number): Promise<Reservation> {
@@ -272,7 +276,7 @@ export class Upload {
       this.#listed = listed
       if (pieces.length <= size / fileLimits.filePieceBytesMax + BREAKS_MAX) return { received, complete: false }
       await this.#discard(listed, renew)
-      throw new ServerError('LIMIT_EXCEEDED', 'the file came in too many parts: send it again, in larger ones')
+      throw new ServerError('LIMIT_EXCEEDED', 'the file was sent in too many parts: upload it again in larger parts')
     }
     const found = await examine(files, this.#target, pieces, renew)
     if (found?.hash !== hash) {
@@ -331,5 +335,5 @@ export class Upload {
 }
 
 function elsewhere(received: number, why: string): FileError {
-  return new FileError('UPLOAD_ELSEWHERE', `${received} bytes have arrived, and ${why}`, { extra: { received } })
+  return new FileError('UPLOAD_ELSEWHERE', `${received} bytes have arrived, but ${why}`, { extra: { received } })
 }

@@ -226,7 +226,7 @@ function checkBeforehand(sent: JsonValue, opsMax: number): void {
   }
   for (const [i, op] of (Array.isArray(ops) ? ops : []).entries()) {
     if (typeof op === 'object' && op !== null && Object.keys(op).length > OP_MEMBERS_MAX) {
-      throw new ServerError('OP_INVALID', `ops[${i}] has more members than any operation`)
+      throw new ServerError('OP_INVALID', `ops[${i}] has more than ${OP_MEMBERS_MAX} members`)
     }
   }
 }

@@ -190,7 +190,7 @@ function slotOf(host: Omit<SessionHost, 'admit' | 'renew'>, options: SlotOptions
         if (hasLeft) return principal
         const release = slots.take(principal.tenant, 1)
         if (release === undefined) {
-          throw new SessionRefusal('rate_limited', 'too many connections of this tenant', { retryAfterMs: FULL_MS })
+          throw new SessionRefusal('rate_limited', 'too many connections for this tenant', { retryAfterMs: FULL_MS })
         }
         releases.push(release)
         const disconnect = await connect(principal.tenant)
@@ -235,7 +235,10 @@ function sessionHost({ service, limits }: SessionsOptions): Omit<SessionHost, 'a
     async open(principal, request) {
       if (request.query !== undefined) return openList(service, principal, request)
       if (!isUsableText(request.id, limits.documentIdBytesMax) || isDotSegment(request.id)) {
-        throw new SessionRefusal('malformed', `a document id is 1 to ${limits.documentIdBytesMax} bytes of usable text`)
+        throw new SessionRefusal(
+          'malformed',
+          `a document id must be 1 to ${limits.documentIdBytesMax} bytes of printable text, and not "." or ".."`,
+        )
       }
       return service.live.open(principal, request)
     },
@@ -258,7 +261,10 @@ async function principalOf(
 ): Promise<Principal> {
   if (load.draining) throw new SessionRefusal('shutting_down', 'the server stops', { retryAfterMs: 1000 })
   if (!isUsableText(tenant, limits.tenantIdBytesMax) || !isUsableText(node, limits.nodeIdBytesMax)) {
-    throw new SessionRefusal('malformed', 'tenant and node are usable text of at most 128 bytes')
+    throw new SessionRefusal(
+      'malformed',
+      `tenant and node must be printable text of at most ${limits.tenantIdBytesMax} and ${limits.nodeIdBytesMax} bytes`,
+    )
   }
   try {
     const admitted = await access.admit({ tenant, node, key: credential === '' ? undefined : credential }, sender)

@@ -62,7 +62,7 @@ function write(target: RichText, merged: Identified, blocks: readonly MergedBloc
   const after = new Identified(target)
   const isMisplaced = ({ sources: [line], runs }: MergedBlock, index: number): boolean =>
     runs.length > 0 && runs === line?.block.runs && after.lineWith(merged, line.start + 1)?.index !== index
-  if (blocks.some(isMisplaced)) throw new Error('blocks could not be moved to their places')
+  if (blocks.some(isMisplaced)) throw new Error('rich text blocks could not be reordered')
 }
 
 /**

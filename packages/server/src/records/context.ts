@@ -22,7 +22,7 @@ export interface Past {
 }
 
 export function convertersOf({ converters }: WriteContext): Converters {
-  if (converters === undefined) throw new Error('the converters of rich text were not loaded for this request')
+  if (converters === undefined) throw new Error('the rich text converters were not loaded for this request')
   return converters
 }
 

@@ -93,7 +93,10 @@ function idsIn(past: Doc | undefined, copy: OfflineCopy | undefined): (sequence:
 
 function pastDocument(past: Doc | undefined): Doc {
   if (past !== undefined) return past
-  throw new ServerError('SINCE_COMPACTED', 'this operation needs the document as of "since"')
+  throw new ServerError(
+    'SINCE_COMPACTED',
+    'this operation needs the document as of "since", but that version has been compacted',
+  )
 }
 
 function isSequence(container: Container | undefined): container is Rga | Text {

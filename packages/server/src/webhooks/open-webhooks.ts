@@ -113,7 +113,7 @@ class ServerWebhooks implements Webhooks {
         await this.#beats.read()
       }
     } catch (error) {
-      onWarning('this server could not find out whether it sends the webhooks', error)
+      onWarning('could not determine which server delivers webhooks', error)
     }
     this.#sendFor(this.#isSending() && this.#closing === undefined ? this.#book.all : [])
   }

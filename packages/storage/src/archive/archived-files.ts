@@ -60,7 +60,7 @@ export async function readPieces(next: () => Promise<Fields>, onPiece: PieceList
   for (;;) {
     const fields = await next()
     if (fields.kind === 'files') return requireSame(fields, hash.totals())
-    if (fields.kind !== 'piece') throw fields.damaged('a line of kind "piece" belongs here')
+    if (fields.kind !== 'piece') throw fields.damaged('expected a line of kind "piece"')
     const piece = { name: fields.text('name'), bytes: fields.bytes('bytes') }
     fields.end()
     if (!NAME.test(piece.name)) throw fields.damaged(`${JSON.stringify(piece.name)} is no name of a piece`)
@@ -78,7 +78,9 @@ function requireSame(fields: Fields, found: PieceTotals): void {
   const said = { pieces: fields.whole('pieces'), hash: fields.text('hash') }
   fields.end()
   if (said.pieces === found.pieces && said.hash === found.hash) return
-  throw fields.damaged(`the files before it have the hash ${found.hash}`)
+  throw fields.damaged(
+    `expected ${said.pieces} file pieces with the recorded hash, found ${found.pieces} with the hash ${found.hash}`,
+  )
 }
 
 class PiecesHash {

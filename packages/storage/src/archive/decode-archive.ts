@@ -73,7 +73,7 @@ class Lines {
       const text = fields.text('text')
       fields.end()
       bytes += text.length + PART_BYTES
-      if (bytes > this.documentBytesMax) throw fields.damaged('these pieces are longer than a document may be')
+      if (bytes > this.documentBytesMax) throw fields.damaged('the "part" lines exceed the document size limit')
       pieces.push(text)
     }
   }
@@ -107,7 +107,8 @@ function headerOf(fields: Fields): ArchiveHeader & { readonly format: number } {
     )
   }
   const content = fields.text('content')
-  if (content !== 'documents' && content !== 'everything') throw fields.damaged('"content" is documents or everything')
+  if (content !== 'documents' && content !== 'everything')
+    throw fields.damaged('"content" must be "documents" or "everything"')
   const tenant = fields.has('tenant') ? { tenant: fields.text('tenant') } : {}
   const scope = fields.has('id') ? { ...tenant, id: fields.text('id') } : tenant
   const header = { format, content, scope, storeId: fields.text('storeId'), madeAt: fields.text('madeAt') } as const
@@ -130,7 +131,7 @@ async function* itemsOf(
       return totals
     }
     const item = await itemOf(fields, lines)
-    if (!order.take(item)) throw fields.damaged('it is out of order')
+    if (!order.take(item)) throw fields.damaged('the item is out of order')
     hash.add(item)
     yield item
   }
@@ -219,7 +220,7 @@ class DocumentLines {
 
   async #next(kind: string): Promise<Fields> {
     const fields = await this.#lines.next()
-    if (fields.kind !== kind) throw fields.damaged(`a line of kind "${kind}" belongs here`)
+    if (fields.kind !== kind) throw fields.damaged(`expected a line of kind "${kind}"`)
     return fields
   }
 
@@ -227,7 +228,7 @@ class DocumentLines {
     this.#bytes += PART_BYTES
     for (const part of parts) this.#bytes += part.length
     if (this.#bytes <= this.#lines.documentBytesMax) return
-    throw fields.damaged(`the document that begins in line ${this.#first.number} is larger than one may be`)
+    throw fields.damaged(`the document that begins in line ${this.#first.number} exceeds the size limit`)
   }
 
   async entry(kind: 'entry' | 'tombstone'): Promise<LogEntry> {

@@ -36,25 +36,26 @@ export class Fields {
     if (typeof value !== 'string' && count === undefined) throw this.damaged(`"${name}" is a text`)
     const text = count === undefined ? (value as string) : this.#join(count)
     // Reject lone surrogates, which a store would replace with U+FFFD.
-    if (/\p{Surrogate}/u.test(text)) throw this.damaged(`"${name}" is well-formed text`)
+    if (/\p{Surrogate}/u.test(text)) throw this.damaged(`"${name}" must be well-formed text`)
     return text
   }
 
   bytes(name: string): Uint8Array {
     const bytes = fromBase64(this.text(name))
-    if (!bytes) throw this.damaged(`"${name}" is base64`)
+    if (!bytes) throw this.damaged(`"${name}" must be base64`)
     return bytes
   }
 
   whole(name: string): number {
     const value = this.#take(name)
-    if (typeof value !== 'number' || !Number.isSafeInteger(value)) throw this.damaged(`"${name}" is a whole number`)
+    if (typeof value !== 'number' || !Number.isSafeInteger(value))
+      throw this.damaged(`"${name}" must be a whole number`)
     return value
   }
 
   flag(name: string): boolean {
     const value = this.#take(name)
-    if (typeof value !== 'boolean') throw this.damaged(`"${name}" is true or false`)
+    if (typeof value !== 'boolean') throw this.damaged(`"${name}" must be true or false`)
     return value
   }
 
@@ -72,7 +73,7 @@ export class Fields {
   end(): void {
     const [name] = this.#left
     if (name !== undefined) throw this.damaged(`there is no member ${JSON.stringify(name)} in such a line`)
-    if (this.#used !== this.#pieces.length) throw this.damaged('the pieces before it are not its own')
+    if (this.#used !== this.#pieces.length) throw this.damaged('the preceding "part" lines do not belong to this line')
   }
 
   damaged(rule: string, options: ErrorOptions = {}): DataError {

@@ -27,10 +27,7 @@ export async function beginFilling(target: Store, source: string): Promise<{ rea
   const begun = await target.value(unfinishedValue)
   if (begun === source) return { isResumed: true }
   if (begun !== undefined) {
-    throw new DataError(
-      'DATA_TARGET_NOT_EMPTY',
-      'the target was being filled from another source, which was interrupted',
-    )
+    throw new DataError('DATA_TARGET_NOT_EMPTY', 'the target holds an interrupted copy from another source')
   }
   if (!(await isEmpty(target))) throw new DataError('DATA_TARGET_NOT_EMPTY', 'the target holds other data')
   await target.setValue(unfinishedValue, source)

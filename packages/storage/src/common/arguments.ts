@@ -34,23 +34,23 @@ function namesIn(text: string): ReceiptPlace | undefined {
 export function checkCommitArguments(commit: Commit): void {
   checkVersion(commit.expectedVersion, 'expectedVersion')
   const isDescription = commit.kind === 'append' && commit.attributes !== undefined
-  if (commit.entries.length === 0 && !isDescription) throw refusal('a commit has at least one entry')
+  if (commit.entries.length === 0 && !isDescription) throw refusal('a commit must have at least one entry')
   if (commit.kind === 'end' && commit.entries.length !== 1) {
-    throw refusal('the commit that ends an incarnation has exactly one entry')
+    throw refusal('a commit of kind "end" must have exactly one entry')
   }
   if (commit.receipt) checkReceiptArguments(commit.receipt)
 }
 
 export function checkReceiptArguments({ expiresAtMs }: Receipt): void {
   if (expiresAtMs === undefined || Number.isSafeInteger(expiresAtMs)) return
-  throw refusal(`expiresAtMs is a whole number of milliseconds, not ${expiresAtMs}`)
+  throw refusal(`expiresAtMs must be a whole number of milliseconds, not ${expiresAtMs}`)
 }
 
 export function checkCompactionArguments(snapshot: StoredSnapshot, keepAfter: number): void {
   checkVersion(snapshot.version, 'the snapshot version')
-  if (snapshot.version === 0) throw refusal('a snapshot covers at least one change')
+  if (snapshot.version === 0) throw refusal('a snapshot must cover at least one change')
   checkVersion(keepAfter, 'keepAfter')
-  if (keepAfter > snapshot.version) throw refusal('the log is cut only where the snapshot covers it')
+  if (keepAfter > snapshot.version) throw refusal('keepAfter must not exceed the snapshot version')
 }
 
 export function checkLogArguments({ after, limit }: LogOptions): void {
@@ -68,8 +68,8 @@ function checkVersion(value: number, name: string): void {
 }
 
 export function checkLimit(limit: number): void {
-  if (!Number.isSafeInteger(limit)) throw refusal(`limit is a whole number, not ${limit}`)
-  if (limit < 1) throw refusal(`limit is at least 1, not ${limit}`)
+  if (!Number.isSafeInteger(limit)) throw refusal(`limit must be a whole number, not ${limit}`)
+  if (limit < 1) throw refusal(`limit must be at least 1, not ${limit}`)
 }
 
 function refusal(message: string): StoreError {

@@ -30,9 +30,9 @@ export function checkCommit(head: HeadState | undefined, commit: Commit): void {
 export function checkCompaction(head: HeadState | undefined, snapshot: StoredSnapshot): void {
   if (!head || head.deleted) throw conflict('there is no document to compact')
   if (head.incarnation !== snapshot.incarnation) throw conflict('the document is in another incarnation')
-  if (snapshot.version < head.snapshotVersion) throw conflict('a newer snapshot is there')
+  if (snapshot.version < head.snapshotVersion) throw conflict('a newer snapshot exists')
   if (snapshot.version > head.version) throw conflict('the snapshot is ahead of the document')
-  if (snapshot.version < head.compactedVersion) throw conflict('the snapshot lies before the log')
+  if (snapshot.version < head.compactedVersion) throw conflict('the snapshot predates the start of the log')
 }
 
 /** Throws `STORE_CONFLICT` if the document exists or was deleted, unless `replaces` is set. */

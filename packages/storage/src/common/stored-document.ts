@@ -37,9 +37,9 @@ export function documentBytes(document: StoredDocument): number {
 function* headRules({ head }: StoredDocument): Iterable<Rule> {
   const { version, snapshotVersion, compactedVersion } = head
   for (const number of [version, snapshotVersion, compactedVersion]) {
-    yield [Number.isSafeInteger(number) && number >= 0, 'versions are whole numbers']
+    yield [Number.isSafeInteger(number) && number >= 0, 'versions must be whole numbers']
   }
-  yield [version >= 1, 'a document has at least one version']
+  yield [version >= 1, 'the version must be at least 1']
   yield [compactedVersion <= version && snapshotVersion <= version, 'nothing is ahead of the last version']
 }
 
@@ -49,7 +49,7 @@ function* tombstoneRules({ head, tombstone }: StoredDocument): Iterable<Rule> {
   yield [Number.isSafeInteger(tombstone.version) && tombstone.version >= 2, 'an incarnation has changes before it ends']
   yield [
     (tombstone.incarnation === head.incarnation) === head.deleted,
-    'the tombstone is not of the current incarnation',
+    'the tombstone must have the current incarnation if and only if the document is deleted',
   ]
 }
 
@@ -59,7 +59,7 @@ function* deletedRules({ head, tombstone, snapshot, log }: StoredDocument): Iter
     head.snapshotVersion === 0 && head.compactedVersion === head.version,
     'a deleted document has no other versions',
   ]
-  yield [snapshot === undefined && log.length === 0, 'a deleted document has neither snapshot nor log']
+  yield [snapshot === undefined && log.length === 0, 'a deleted document must not have a snapshot or log']
 }
 
 function* livingRules({ head, tombstone, snapshot, log }: StoredDocument): Iterable<Rule> {
@@ -70,7 +70,7 @@ function* livingRules({ head, tombstone, snapshot, log }: StoredDocument): Itera
   for (const [i, entry] of log.entries()) {
     yield isOf(head, entry)
     yield [entry.version === compactedVersion + i + 1, 'the log has every version after the cut']
-    yield [entry.incarnation === incarnation, 'the log is of the current incarnation']
+    yield [entry.incarnation === incarnation, 'the log must belong to the current incarnation']
   }
   yield [(snapshot?.version ?? 0) === snapshotVersion, 'the snapshot is the one that the head names']
   yield [snapshot === undefined || snapshot.incarnation === incarnation, 'the snapshot is of the current incarnation']
@@ -88,7 +88,7 @@ const POSITION_MAX = 2 ** 52
 function* positionRules(document: StoredDocument): Iterable<Rule> {
   let last = 0
   for (const { position } of entriesOf(document)) {
-    yield [Number.isInteger(position) && position > last, 'positions are whole numbers that rise']
+    yield [Number.isInteger(position) && position > last, 'positions must be increasing whole numbers']
     yield [position <= POSITION_MAX, 'there is room for positions behind them']
     last = position
   }

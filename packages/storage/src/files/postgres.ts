@@ -57,7 +57,7 @@ export async function postgresFiles({ url, schema = 'joinery' }: PostgresFilesOp
         return ask()
       })
     } catch (error) {
-      throw storeFailure(error, 'the files in PostgreSQL')
+      throw storeFailure(error, 'cannot access the files in PostgreSQL')
     }
   }
   /** Like `run`, but treats a missing table as empty. Used for reads and deletes. */

@@ -56,6 +56,6 @@ export function s3Files({ prefix, ...access }: S3FilesOptions): FileStore {
         token = next
       } while (token !== undefined)
     },
-    close: async () => closing.abort(new Error('the connection to it was closed')),
+    close: async () => closing.abort(new Error('the file store was closed')),
   }
 }

@@ -46,7 +46,7 @@ export class Connection {
     this.#stopWatchingExit = abortOnPageExit(() => this.#running)
     // A page that deletes the database, or upgrades its format, must not wait for this one.
     database.onversionchange = () => this.lose('STORE_GONE', 'the database was deleted or replaced by another page')
-    database.onclose = () => this.lose('STORE_GONE', 'the browser took the database away')
+    database.onclose = () => this.lose('STORE_GONE', 'the browser closed the database')
   }
 
   /** Closes the connection and fails all later calls. Running transactions complete or fail on their own. */
@@ -86,7 +86,7 @@ export class Connection {
   async ownMark(transaction: IDBTransaction): Promise<MarkRecord> {
     const mark = await readMark(transaction)
     if (mark?.owner === this.#owner) return mark
-    if (mark) this.lose('STORE_LOCKED', 'another page has taken the store')
+    if (mark) this.lose('STORE_LOCKED', 'another page took over the store')
     else this.lose('STORE_GONE', 'the data was removed from the database')
     throw this.lost
   }

@@ -55,7 +55,7 @@ async function inspectLogs({ log, lastSequence }: Manifest, { path, names }: Fil
   if (log > 0 && numbered[0]?.number !== log) throw damaged(`${String(log).padStart(6, '0')}.log`, 'is missing')
   const logs = await Promise.all(numbered.map(async ({ name }) => ({ name, bytes: await readFile(join(path, name)) })))
   const found = damagedLog(logs, lastSequence)
-  if (found !== undefined) throw damaged(found, 'lacks writes that were acknowledged')
+  if (found !== undefined) throw damaged(found, 'is missing acknowledged writes')
 }
 
 /** Verifies tables, newest first, up to `checkedBytesMax` so that large stores still open quickly. */

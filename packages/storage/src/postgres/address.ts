@@ -8,7 +8,10 @@ const schemas = /^[a-z_][a-z0-9_]{0,49}$/
 /** Validates the URL and schema. Parser errors are not passed on, because they may quote the password. */
 export function addressOf(given: string, to: Pick<Address, 'driver' | 'schema' | 'limits'>): Address {
   if (!schemas.test(to.schema)) {
-    throw new StoreError('STORE_ARGUMENT', 'the schema is up to 50 small letters, digits and underscores')
+    throw new StoreError(
+      'STORE_ARGUMENT',
+      'the schema name must be 1 to 50 lowercase letters, digits or underscores, and not start with a digit',
+    )
   }
   const { url, encryptions } = splitTls(given)
   try {

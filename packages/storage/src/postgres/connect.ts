@@ -108,9 +108,9 @@ export async function prepare(client: Client, { schema, limits }: Address): Prom
   )
   const { version, durable, isReplica } = rows[0]!
   if (Number(version) < serverVersionMin) throw new StoreError('STORE_IO', 'PostgreSQL 13 or later is needed')
-  if (isReplica) throw new StoreError('STORE_IO', 'this PostgreSQL is a replica, which cannot be written to')
+  if (isReplica) throw new StoreError('STORE_IO', 'the PostgreSQL server is a replica and cannot be written to')
   if (durable === 'off') {
-    throw new StoreError('STORE_IO', 'synchronous_commit is off: what is acknowledged could be lost')
+    throw new StoreError('STORE_IO', 'synchronous_commit is off: acknowledged writes could be lost')
   }
 }
 

@@ -81,7 +81,8 @@ const INCOMPLETE = ['42P01', '42703', '42P10', '42P07']
 
 function refusalOf(cause: unknown, schema: string): unknown {
   const state = stateOf(cause) ?? ''
-  if (state === '42501') return new StoreError('STORE_IO', `the user may not work in schema ${schema}`, { cause })
+  if (state === '42501')
+    return new StoreError('STORE_IO', `the database user has insufficient privileges on schema ${schema}`, { cause })
   if (!INCOMPLETE.includes(state)) return cause
   const message = `schema ${schema} is incomplete, as after loading a part of a dump: ${(cause as Error).message}`
   const advice = 'Drop the schema and load a complete dump, or restore a backup into a new store.'

@@ -41,10 +41,10 @@ function encryptionsOf(given: Variables, variables: Variables, home: string): re
   if (named === 'no-verify') return [{ rejectUnauthorized: false }]
   const root = given.sslrootcert || variables.PGSSLROOTCERT || existing(home, 'root.crt')
   const mode = named ?? (root === 'system' ? 'verify-full' : 'prefer')
-  if (!isMode(mode)) throw new StoreError('STORE_ARGUMENT', `sslmode is one of ${modes.join(', ')}`)
+  if (!isMode(mode)) throw new StoreError('STORE_ARGUMENT', `sslmode must be one of ${modes.join(', ')}`)
   if (mode === 'disable') return [false]
   if (root === 'system' && mode !== 'verify-full') {
-    throw new StoreError('STORE_ARGUMENT', 'sslrootcert=system goes with sslmode=verify-full')
+    throw new StoreError('STORE_ARGUMENT', 'sslrootcert=system requires sslmode=verify-full')
   }
   const encrypted = { ...verification(mode, root), ...identity(given, variables, home) }
   if (mode === 'allow') return [false, encrypted]
@@ -86,6 +86,6 @@ function read(parameter: string, path: string): string {
   try {
     return readFileSync(path, 'utf8')
   } catch (cause) {
-    throw new StoreError('STORE_ARGUMENT', `the file of ${parameter} cannot be read: ${path}`, { cause })
+    throw new StoreError('STORE_ARGUMENT', `the ${parameter} file cannot be read: ${path}`, { cause })
   }
 }

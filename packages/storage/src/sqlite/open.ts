@@ -121,7 +121,7 @@ function requireNotGone(path: string): void {
   if (left === '') return
   const log = `${file}-wal`
   const caution = existsSync(log)
-    ? `; if the file was moved, move ${log} with it, because that has its last writes`
+    ? `; if the file was moved, move ${log} with it, because it holds the latest writes`
     : ''
   throw damaged(`its file ${isThere ? 'is empty' : 'is missing'}; to begin anew, remove ${left} as well${caution}`)
 }
@@ -145,7 +145,7 @@ function damaged(what: string): DamagedStoreError {
 /** Converts SQLITE_NOTADB to a damage error. Used when a fence file shows that this was once a store. */
 function damagedIfUnreadable(error: unknown): unknown {
   if (!isNoDatabase(error)) return error
-  return new DamagedStoreError('STORE_FORMAT', 'the store is damaged: its file is no database any more', {
+  return new DamagedStoreError('STORE_FORMAT', 'the store is damaged: its file is no longer a SQLite database', {
     cause: error,
   })
 }
@@ -164,7 +164,7 @@ function takeOwnership(database: SqliteDatabase, peek: Peek, isSmall: boolean): 
   if (version > format) {
     throw new StoreError('STORE_FORMAT', `the store has format ${version}, this version reads up to ${format}`)
   }
-  if (version < 1) throw new StoreError('STORE_FORMAT', `the store has format ${version}, which never was`)
+  if (version < 1) throw new StoreError('STORE_FORMAT', `the store has format ${version}, which is invalid`)
   if (version < format) upgrade(database, version, isSmall && version < CHECKSUMS_FORMAT)
 }
 
@@ -177,7 +177,7 @@ function upgrade(database: SqliteDatabase, version: number, addsChecksums: boole
     bringUpToDate(database, version, addsChecksums ? checksumStatements(database) : '')
   } catch (error) {
     if (!isWrongSchema(error)) throw error
-    throw new StoreError('STORE_FORMAT', `its tables are not those of format ${version}`, { cause: error })
+    throw new StoreError('STORE_FORMAT', `the database tables do not match format ${version}`, { cause: error })
   }
 }
 
@@ -209,8 +209,8 @@ function configure(database: SqliteDatabase, limits: SqliteLimits): void {
     PRAGMA trusted_schema = OFF;`)
   const { journal_mode: journal } = database.prepare('PRAGMA journal_mode').get() as { journal_mode: string }
   const { synchronous } = database.prepare('PRAGMA synchronous').get() as { synchronous: number }
-  if (journal !== 'wal') throw new StoreError('STORE_IO', `SQLite journals with "${journal}" here, not with a WAL`)
-  if (synchronous !== 2) throw new StoreError('STORE_IO', 'SQLite does not flush each transaction here')
+  if (journal !== 'wal') throw new StoreError('STORE_IO', `expected SQLite journal_mode "wal", got "${journal}"`)
+  if (synchronous !== 2) throw new StoreError('STORE_IO', 'SQLite did not apply PRAGMA synchronous = FULL')
 }
 
 /**
@@ -220,7 +220,7 @@ function configure(database: SqliteDatabase, limits: SqliteLimits): void {
 function takeOverFlushes(database: SqliteDatabase, openLog: () => LogFile): LogFile {
   database.exec('PRAGMA synchronous = NORMAL')
   const { synchronous } = database.prepare('PRAGMA synchronous').get() as { synchronous: number }
-  if (synchronous !== 1) throw new StoreError('STORE_IO', 'SQLite does not flush around checkpoints here')
+  if (synchronous !== 1) throw new StoreError('STORE_IO', 'SQLite did not apply PRAGMA synchronous = NORMAL')
   return openLog()
 }
 

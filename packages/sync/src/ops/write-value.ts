@@ -108,7 +108,7 @@ function countTo(counter: GCounter | PnCounter | BoundedCounter, value: number):
   if (!Number.isSafeInteger(by)) unreachable('too far away for one step')
   if (by > 0) counter.increment(by)
   else if (by < 0) {
-    if (counter instanceof GCounter) unreachable('a G-Counter never goes down')
+    if (counter instanceof GCounter) unreachable('a G-Counter cannot decrease')
     if (counter instanceof BoundedCounter && -by > counter.rights()) unreachable('not enough rights to go down so far')
     counter.decrement(-by)
   }

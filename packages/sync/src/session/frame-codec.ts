@@ -166,7 +166,7 @@ const resume: Layouts['subscribe']['resume'] = {
 /** An enum field, encoded as one byte holding the value's index. */
 function oneOf<T>(values: readonly (T | undefined)[], name: string): Field<T> {
   return {
-    read: (reader) => values[reader.byte()] ?? reader.invalid(`no such ${name}`),
+    read: (reader) => values[reader.byte()] ?? reader.invalid(`unknown ${name}`),
     write: (writer, value) => writer.byte(values.indexOf(value)),
   }
 }

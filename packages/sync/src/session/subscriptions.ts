@@ -150,7 +150,7 @@ export class Subscriptions implements ChannelOwner {
     }
     const waitMs = this.#requests.take(scheduler.nowMs())
     if (waitMs > 0) {
-      return new SessionRefusal('rate_limited', 'too many documents are asked for', { retryAfterMs: waitMs })
+      return new SessionRefusal('rate_limited', 'too many subscribe requests', { retryAfterMs: waitMs })
     }
     const release = following.take(tenant, 1)
     return release ?? new SessionRefusal('rate_limited', 'too many documents are followed here', { retryAfterMs })

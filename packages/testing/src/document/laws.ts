@@ -28,7 +28,7 @@ export function checkConvergence(play: DocumentPlay, random: SeededRandom): void
 /** Applies the changes that a document reports as missing until none are left. */
 function supplyMissing(doc: Doc, changes: readonly MadeChange[]): void {
   for (let round = 0; doc.missing().length > 0; round += 1) {
-    assert(round <= changes.length, 'a document goes on asking')
+    assert(round <= changes.length, 'the document still reports missing changes after receiving them')
     for (const { actor, from, to } of doc.missing()) {
       const wanted = changes.filter((change) => {
         return change.header.actor === actor && change.header.first <= to && lastOf(change) >= from
@@ -133,7 +133,7 @@ export function checkBranches({ replicas, changes, schema }: DocumentPlay, rando
   const renamed = rename(one)
   assertEqual(renamed.toJSON(), one.toJSON(), 'the value of a document with a renamed branch')
   assertEqual(renamed.known(branch.actor), branch.after, 'what stays of a renamed branch')
-  assertEqual(renamed.known(branch.heir), one.known(branch.actor), 'what its heir has')
+  assertEqual(renamed.known(branch.heir), one.known(branch.actor), 'last counter of the new actor after renaming')
   renamed.apply(rename(other).snapshot())
   one.apply(other.snapshot())
   assertSame(renamed, fingerprint(rename(one)), 'branches renamed before and after joining')

@@ -156,7 +156,7 @@ export class DocumentPlay {
     const { doc, actor } = replica
     const parts = [doc.snapshot()]
     replica.doc = Doc.load(parts, { schema: this.schema, actor })
-    assertBytes(replica.doc.snapshot(), parts[0] as Uint8Array, 'loaded and saved again')
+    assertBytes(replica.doc.snapshot(), parts[0] as Uint8Array, 'the snapshot differs after reloading')
     assertEqual(replica.doc.versionHash(), doc.versionHash(), 'version hash of what was loaded')
     this.#watch(
       replica,
@@ -203,7 +203,7 @@ export function playDocument(model: AnyModel, scenario: DocumentScenario<unknown
     }
   }
   for (const replica of play.replicas) {
-    play.compare(replica.doc, 'with what it has received')
+    play.compare(replica.doc, 'before the final sync')
     play.compareMirror(replica)
   }
   return play

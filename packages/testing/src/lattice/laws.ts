@@ -25,9 +25,9 @@ export function checkLaws(subject: AnySubject, run: LatticeRun, order: number): 
   checkAlgebra(subject, parts as [Uint8Array, Uint8Array, Uint8Array])
   for (const state of [states[0] as Uint8Array, final]) {
     const value = subject.decode(state, testActor('observer', 7))
-    assertBytes(value.encode(), state, 'decoded and encoded again')
-    assertBytes(join(state), state, 'joined to the bottom')
-    assertBytes(join(state, state), state, 'joined to itself')
+    assertBytes(value.encode(), state, 'the state does not round-trip through decode and encode')
+    assertBytes(join(state), state, 'joining a state into an empty value changed it')
+    assertBytes(join(state, state), state, 'joining a state with itself changed it')
   }
 }
 
@@ -36,15 +36,15 @@ function checkAlgebra(subject: AnySubject, [a, b, c]: readonly [Uint8Array, Uint
   const join = (...all: readonly Uint8Array[]): Uint8Array => joined(subject, all)
   const bottom = subject.create(testActor('nobody', 7)).encode()
   const alone = join(a)
-  assertBytes(join(bottom, a), alone, 'the bottom, then a part')
-  assertBytes(join(a, bottom), alone, 'a part, then the bottom')
-  assertBytes(join(a, a), alone, 'a part twice')
+  assertBytes(join(bottom, a), alone, 'the empty state is not a left identity of join')
+  assertBytes(join(a, bottom), alone, 'the empty state is not a right identity of join')
+  assertBytes(join(a, a), alone, 'joining the same input twice changed the result')
   const both = join(a, b)
-  assertBytes(join(b, a), both, 'commutative')
-  assertBytes(join(a, b, a, b), both, 'idempotent')
+  assertBytes(join(b, a), both, 'join is not commutative')
+  assertBytes(join(a, b, a, b), both, 'join is not idempotent')
   const all = join(both, c)
-  assertBytes(join(a, join(b, c)), all, 'associative')
-  assertBytes(join(c, join(b, a)), all, 'associative and commutative')
+  assertBytes(join(a, join(b, c)), all, 'join is not associative')
+  assertBytes(join(c, join(b, a)), all, 'join is not associative and commutative')
 }
 
 /** Checks that a replica restarted without its state detects this when it receives its own earlier writes. */

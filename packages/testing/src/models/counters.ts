@@ -101,7 +101,7 @@ export const boundedCounterModel: Model<BoundedCounter, Credit> = {
       if (op.type === 'gain') counter.increment(op.by)
       else if (op.type === 'spend') counter.decrement(op.by)
       else counter.transfer(receivers[op.to] as Parameters<BoundedCounter['transfer']>[0], op.by)
-      if (before < 0 || counter.rights() < 0) throw new Error('rights below zero')
+      if (before < 0 || counter.rights() < 0) throw new Error('the bounded counter has negative rights')
       return op
     }),
   evaluate: ({ ops }) => {

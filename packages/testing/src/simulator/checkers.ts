@@ -96,7 +96,7 @@ export class Checkers {
   traffic(messages: number, nodes: number, ms: number): void {
     const perSecond = messages / nodes / (ms / 1000)
     if (perSecond > MESSAGES_PER_SECOND_MAX)
-      this.#fail(`a storm: ${Math.round(perSecond)} messages a second from each node`)
+      this.#fail(`message storm: ${Math.round(perSecond)} messages a second from each node`)
   }
 
   /** Checks that a deleted document has the same tombstone everywhere, and that concurrent changes survive. */
@@ -109,7 +109,7 @@ export class Checkers {
     for (const node of nodes) {
       if (isPromised && !node.hasEnded(shortLived)) this.#fail(`resurrected: ${shortLived.document} at ${node.name}`)
       if (!sameBytes(nodes[0]?.disk.parts(shortLived)[0], node.disk.parts(shortLived)[0]) && isPromised)
-        this.#fail(`${node.name} and ${nodes[0]?.name} do not agree how ${shortLived.document} ended`)
+        this.#fail(`${node.name} and ${nodes[0]?.name} have different tombstones for ${shortLived.document}`)
     }
     if (isPromised && !this.isSigned) this.#goesOn(nodes, names, workload)
   }

@@ -27,15 +27,15 @@ export interface Scenario {
 
 export const scenarios: Readonly<Record<string, Scenario>> = {
   calm: { about: 'nothing goes wrong', faults: [] },
-  loss: { about: 'messages are lost, each by itself', faults: [losses(0.3)] },
+  loss: { about: 'messages are lost independently', faults: [losses(0.3)] },
   bursts: { about: 'messages are lost in bursts', faults: [bursts] },
   disorder: { about: 'messages are doubled and overtake each other by seconds', faults: [disorder] },
-  partition: { about: 'the nodes fall into two groups', faults: [partitions, losses(0.05)] },
-  'one-way': { about: 'links carry in one direction only', faults: [oneWayCuts, losses(0.05)] },
+  partition: { about: 'the nodes are partitioned into two groups', faults: [partitions, losses(0.05)] },
+  'one-way': { about: 'links work in one direction only', faults: [oneWayCuts, losses(0.05)] },
   flapping: { about: 'one node is there and not there by turns', faults: [flapping] },
-  crashes: { about: 'nodes lose what was not durable, and come back', faults: [crashes, losses(0.05)] },
+  crashes: { about: 'nodes crash, lose pending writes and restart', faults: [crashes, losses(0.05)] },
   restarts: {
-    about: 'nodes crash often, and messages of before come late',
+    about: 'nodes crash often, and old messages arrive late',
     faults: [crashes, crashes, crashes, disorder],
   },
   clocks: { about: 'wall clocks are off, and jump', faults: [clocks, losses(0.05)] },

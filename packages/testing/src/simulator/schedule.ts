@@ -38,7 +38,7 @@ export class Schedule {
     for (let first = this.#heap[0]; first !== undefined && first.atMs <= endMs; first = this.#heap[0]) {
       this.#removeFirst()
       this.#standing = first.atMs > this.nowMs ? 0 : this.#standing + 1
-      if (this.#standing > AT_ONCE_MAX) throw new Error(`time stands still at ${this.nowMs} ms`)
+      if (this.#standing > AT_ONCE_MAX) throw new Error(`infinite loop: virtual time stands still at ${this.nowMs} ms`)
       this.nowMs = first.atMs
       first.run()
       count += 1

@@ -173,7 +173,7 @@ export function brokenPromises(
       complain(`lost: ${value}, which ${node} added and acknowledged`)
     }
     if (kind === 'add' && present.has(value) && removed.get(value) === 'acknowledged') complain(`resurrected: ${value}`)
-    if (kind === 'add' && present.has(value) && state === 'refused') complain(`refused, and there: ${value}`)
+    if (kind === 'add' && present.has(value) && state === 'refused') complain(`refused but present: ${value}`)
     if (kind === 'note' && state === 'acknowledged' && !notes.includes(value)) complain(`lost: the note ${value}`)
   }
   const sum = (states: readonly string[], sign: number): number =>

@@ -55,7 +55,7 @@ export function keyAuthentication({ identity, allow }: KeyAuthenticationOptions)
 /** @param secret at least 32 bytes that cannot be guessed. Throws `TRANSPORT_IDENTITY`. */
 export function secretAuthentication(secret: Uint8Array): Authentication {
   if (secret.length < secretBytesMin) {
-    throw new TransportError('TRANSPORT_IDENTITY', `a secret has at least ${secretBytesMin} bytes`)
+    throw new TransportError('TRANSPORT_IDENTITY', `a secret must have at least ${secretBytesMin} bytes`)
   }
   const { privateKey } = generateIdentity()
   return {

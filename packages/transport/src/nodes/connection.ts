@@ -225,7 +225,7 @@ export class NodeConnection {
     this.#reader.bytesMax = this.#context.limits.messageBytesMax
     if (refusal === undefined) this.#context.opened(this)
     else if (refusal === 'TRANSPORT_DUPLICATE' && this.role === 'dialled') this.retire({ code: refusal, detail: '' })
-    else this.close({ code: refusal, detail: 'it has proved who it is' })
+    else this.close({ code: refusal, detail: 'refused after authentication' })
   }
 
   #message(body: Uint8Array): void {

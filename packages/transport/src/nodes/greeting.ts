@@ -62,7 +62,7 @@ export class Greeting {
   take(kind: number, body: Uint8Array): Greeted | undefined {
     if (kind === frameKind.hello && this.#peer === undefined) return this.#takeHello(body)
     if (kind === frameKind.proof && this.#peer !== undefined) return this.#takeProof(this.#peer, body)
-    throw new TransportError('TRANSPORT_MALFORMED', 'this is not how one introduces oneself')
+    throw new TransportError('TRANSPORT_MALFORMED', 'unexpected frame during the handshake')
   }
 
   /** Rechecks a connected peer. Returns a refusal code if it is no longer allowed. */
@@ -76,7 +76,7 @@ export class Greeting {
     const peer = decodeHello(body)
     if (peer.cluster !== hello.cluster) refuse('TRANSPORT_CLUSTER_MISMATCH', 'it belongs to another cluster')
     const wrong = authentication.checkHello(this.#key as NodePublicKey, peer)
-    if (wrong !== undefined) refuse(wrong, `it calls itself ${peer.node}`)
+    if (wrong !== undefined) refuse(wrong, `the peer claims to be ${peer.node}`)
     this.#peer = peer
     this.#otherHello = body.slice()
     if (authentication.prove === undefined) return this.#admit(peer, frameKind.hello, () => this.#hello)
@@ -90,7 +90,7 @@ export class Greeting {
     if (authentication.prove === undefined) refuse('TRANSPORT_MALFORMED', 'it proves what nobody asked for')
     const other: Role = role === 'dialled' ? 'accepted' : 'dialled'
     if (!sameProof(this.#proof(other, this.#otherHello, this.#hello), body)) {
-      refuse('TRANSPORT_SECRET_WRONG', `it calls itself ${peer.node}`)
+      refuse('TRANSPORT_SECRET_WRONG', `the peer claims to be ${peer.node}`)
     }
     return this.#admit(peer, frameKind.proof, () => this.#proof(role, this.#hello, this.#otherHello))
   }

@@ -35,7 +35,8 @@ export function encodeHello({ cluster, node, region, address, instance, messageB
 export function decodeHello(bytes: Uint8Array): Hello {
   return decoding(bytes, (reader) => {
     const version = reader.byte()
-    if (version !== LINK_VERSION) throw new TransportError('TRANSPORT_VERSION', `it speaks version ${version}`)
+    if (version !== LINK_VERSION)
+      throw new TransportError('TRANSPORT_VERSION', `the peer uses unsupported version ${version}`)
     return {
       cluster: reader.string(clusterNameBytesMax),
       node: nonEmpty(reader, reader.string(nodeNameBytesMax)),

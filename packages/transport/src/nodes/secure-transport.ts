@@ -85,7 +85,7 @@ class SecureTransport implements NodeTransport, ConnectionContext {
   }
 
   async open(events: NodeTransportEvents): Promise<string> {
-    if (this.#state !== 'new') throw new TransportError('TRANSPORT_CLOSED', 'a transport is opened once')
+    if (this.#state !== 'new') throw new TransportError('TRANSPORT_CLOSED', 'a transport can only be opened once')
     this.#state = 'open'
     this.#events = events
     const address = await this.#wire.listen(
@@ -116,7 +116,7 @@ class SecureTransport implements NodeTransport, ConnectionContext {
     if (bytes.length > this.limits.messageBytesMax) {
       throw new TransportError(
         'TRANSPORT_TOO_LARGE',
-        `at most ${this.limits.messageBytesMax} bytes, not ${bytes.length}`,
+        `expected at most ${this.limits.messageBytesMax} bytes, got ${bytes.length}`,
       )
     }
     const sent = this.#state === 'open' && this.#send(to, bytes)
@@ -184,7 +184,10 @@ class SecureTransport implements NodeTransport, ConnectionContext {
         // The connection is refused anyway, which is reported below.
       })
       stream.destroy()
-      this.#events?.refused('TRANSPORT_FULL', { remote, detail: 'too many connections are being opened from there' })
+      this.#events?.refused('TRANSPORT_FULL', {
+        remote,
+        detail: 'too many connections are being opened from this address',
+      })
       return
     }
     this.#handshakes.add(new NodeConnection(this, stream, 'accepted', remote))

@@ -88,7 +88,7 @@ export class SerfConnection {
     this.#socket.on('error', (cause: NodeJS.ErrnoException) =>
       this.#fail(unreachable(dialFailure(cause) ?? cause.message, cause)),
     )
-    this.#socket.on('close', () => this.#fail(unreachable('the agent has gone')))
+    this.#socket.on('close', () => this.#fail(unreachable('the agent closed the connection')))
   }
 
   /** Performs the handshake. Rejects with `TRANSPORT_UNREACHABLE`, `TRANSPORT_SERF_REFUSED` or the `ended` error. */
@@ -101,7 +101,7 @@ export class SerfConnection {
   async members({ status = '', tags = {} }: SerfMemberFilter = {}): Promise<readonly SerfMember[]> {
     const body = await this.command('members-filtered', { Status: status, Tags: tags, Name: '' }, true)
     const members = body.get('Members')
-    if (!Array.isArray(members)) throw malformed('members are a list')
+    if (!Array.isArray(members)) throw malformed('expected a list of members')
     return members.map(memberOf)
   }
 
@@ -207,7 +207,7 @@ export class SerfConnection {
 }
 
 function unreachable(why: string, cause?: Error): TransportError {
-  return new TransportError('TRANSPORT_UNREACHABLE', `no agent of Serf: ${why}`, { cause })
+  return new TransportError('TRANSPORT_UNREACHABLE', `cannot reach the Serf agent: ${why}`, { cause })
 }
 
 function malformed(rule: string): TransportError {
@@ -216,7 +216,7 @@ function malformed(rule: string): TransportError {
 
 function mapOf(value: Packed | undefined): Body {
   if (value instanceof Map) return value
-  throw malformed('answers are maps')
+  throw malformed('expected a map')
 }
 
 /** Reads a string field. Returns `''` if it is absent, since agents omit empty strings. */

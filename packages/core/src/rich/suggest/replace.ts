@@ -69,7 +69,7 @@ export function suggestBlocks(
   if (first === end || wanted.length === 0) return besideOther(writers, [first, end], wanted, options)
   const present = text.slice(first, end)
   const isInOrder = present.every((block, i) => i === 0 || block.from === (present[i - 1] as PlacedBlock).to + 1)
-  if (!isInOrder) return refusal('Changes of blocks that were moved cannot be suggested together.')
+  if (!isInOrder) return refusal('A suggestion cannot span blocks that were moved.')
   const change = compare(present, wanted, options, replaced)
   const better = replaced ? undefined : rangeToReplace(writers, change, wanted, options)
   if (better) {

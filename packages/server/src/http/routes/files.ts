@@ -157,5 +157,5 @@ function rangeAsked(header: Input<unknown, unknown>['header'], size: number, eta
   const from = first === '' ? Math.max(0, size - Number(last)) : Number(first)
   const to = first === '' || last === '' ? size : Math.min(size, Number(last) + 1)
   if (from < to) return { from, to }
-  throw new FileError('RANGE_INVALID', `the file has ${size} bytes`, { extra: { size } })
+  throw new FileError('RANGE_INVALID', `the range cannot be satisfied: the file has ${size} bytes`, { extra: { size } })
 }

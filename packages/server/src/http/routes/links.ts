@@ -25,7 +25,7 @@ export function addLinkRoutes({ app, load, bodies, options }: Endpoints, links: 
     await next()
   })
   app.post(LINK_PATH, async (c) => {
-    if (c.req.header('content-type') !== FRAMES) throw new ServerError('MEDIA_TYPE', `frames travel as ${FRAMES}`)
+    if (c.req.header('content-type') !== FRAMES) throw new ServerError('MEDIA_TYPE', `expected Content-Type ${FRAMES}`)
     const known = c.req.header(LINK_HEADER) === undefined ? undefined : nextOf(c, links, 'brought')
     const tenant = known?.events.tenant ?? NOBODY
     const visit = load.enter(tenant)

@@ -66,7 +66,7 @@ function listOf<T>(item: z.ZodType<T>, { min = 0, max = Number.MAX_SAFE_INTEGER 
   const check = (value: unknown, context: z.core.$RefinementCtx<unknown>): void => {
     if (!Array.isArray(value)) context.addIssue('is not an array')
     else if (value.length < min || value.length > max)
-      context.addIssue(`has less than ${min} or more than ${max} elements`)
+      context.addIssue(`has fewer than ${min} or more than ${max} elements`)
     else if (!any) {
       const bad = value.findIndex((element) => !item.safeParse(element).success)
       if (bad >= 0) forwardIssues(context, item.safeParse(value[bad]), [bad])

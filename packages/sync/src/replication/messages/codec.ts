@@ -37,7 +37,7 @@ export class MessageCodec {
     const plain = writer.length - 2
     const bytes = plain < deflateMessageBytesMin ? writer.finish() : this.#deflated(writer, plain)
     if (bytes.length > replicationLimits.messageBytesMax || plain > replicationLimits.inflatedBytesMax)
-      throw new ReplicationError('REPLICATION_TOO_LARGE', `a message of ${plain} bytes`)
+      throw new ReplicationError('REPLICATION_TOO_LARGE', `a message of ${plain} bytes is too large`)
     return bytes
   }
 
@@ -66,7 +66,7 @@ export class MessageCodec {
 /** Like `MessageCodec.decode`, but also accepts engine-only message kinds. */
 export function decodeMessage(bytes: Uint8Array, compression?: Compression): EngineMessage {
   if (bytes.length > replicationLimits.messageBytesMax)
-    throw new ReplicationError('REPLICATION_TOO_LARGE', `a message of ${bytes.length} bytes`)
+    throw new ReplicationError('REPLICATION_TOO_LARGE', `a message of ${bytes.length} bytes is too large`)
   if (bytes.length > 0 && bytes[0] !== MESSAGE_VERSION)
     throw new ReplicationError('REPLICATION_VERSION', `version ${bytes[0]} of the protocol of nodes`)
   try {

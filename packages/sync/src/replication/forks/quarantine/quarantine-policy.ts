@@ -33,7 +33,7 @@ const REFUSING: ChangeSeal = {
   sign() {
     throw new ReplicationError(
       'REPLICATION_UNSIGNED',
-      'it was begun before changes were signed: delete it, and begin it anew',
+      'the document was created before changes were signed: delete and recreate it',
     )
   },
 }
