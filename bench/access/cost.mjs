@@ -4,7 +4,7 @@
  */
 import { Doc, defineSchema, encodeBundle, pnCounter } from '../../packages/core/dist/index.js'
 import { newActor } from '../../packages/core/dist/system.js'
-import { createDocumentService } from '../../packages/server/dist/api/service.js'
+import { createDocumentService } from '../../packages/server/dist/document-service.js'
 import { openRuleBook } from '../../packages/server/dist/permissions/rule-book.js'
 import { memoryStore } from '../../packages/storage/dist/memory.js'
 import { percentile } from '../lib/statistics.mjs'

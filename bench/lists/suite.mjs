@@ -3,7 +3,7 @@
  * store in memory, so that sockets and disks do not count.
  */
 import { newActor } from '../../packages/core/dist/system.js'
-import { createDocumentService } from '../../packages/server/dist/api/service.js'
+import { createDocumentService } from '../../packages/server/dist/document-service.js'
 import { memoryStore } from '../../packages/storage/dist/memory.js'
 import { runRows } from '../lib/rows.mjs'
 import { percentile } from '../lib/statistics.mjs'

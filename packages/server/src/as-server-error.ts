@@ -1,13 +1,9 @@
 /** Converts any error to an error that the server can send to a client. */
 import { CoreError, type CoreErrorCode } from '@joinery/core'
-import { ConditionError, HttpError, type Refusal } from '@joinery/http'
+import { HttpError, Refusal } from '@joinery/http'
 import { DamagedRecordError, StoreError } from '@joinery/sync'
 import { DamageError } from './damage/errors.ts'
 import { ServerError, type ServerErrorCode } from './errors.ts'
-import { FileError, isDamagedFile } from './files/errors.ts'
-import { QuotaError } from './quotas/errors.ts'
-import { VersionError } from './version-errors.ts'
-import { WebhookError } from './webhooks/errors.ts'
 
 /** Core errors that a request can cause. Any other core error is an internal failure. */
 const coreCodes: Partial<Record<CoreErrorCode, ServerErrorCode>> = {
@@ -33,15 +29,11 @@ const unreachable: ReadonlySet<string> = new Set([
   'STORE_UNFINISHED',
 ])
 
-/** Error classes that are sent to clients unchanged. */
-const own = [ServerError, ConditionError, DamageError, FileError, QuotaError, VersionError, WebhookError]
-
 /** An unexpected error becomes `INTERNAL`; its cause is only logged. */
 export function asServerError(error: unknown): Refusal {
-  if (own.some((kind) => error instanceof kind)) return error as Refusal
   // Rewrap the error so that it gets this server's titles and advice.
   if (error instanceof HttpError) return new ServerError(error.code, error.message, error)
-  if (isDamagedFile(error)) return new FileError('FILE_DAMAGED', 'the stored file is damaged', { cause: error })
+  if (error instanceof Refusal) return error
   if (error instanceof CoreError) {
     const code = coreCodes[error.code]
     if (code !== undefined) return new ServerError(code, error.message, { cause: error })

@@ -1,12 +1,13 @@
 /** Compacts the history in a store that no server has open. */
 import { requireFinished, type Store } from '@joinery/sync'
-import type { Folded, FoldOptions } from './document-service.ts'
+import type { Folded, FoldOptions } from './base-service.ts'
 import { Compactor } from './documents/compactor.ts'
 import { foldAll } from './documents/fold-all.ts'
 import { serviceLimits } from './documents/limits.ts'
 import { Keeper } from './features/history/keeper.ts'
 import { historyLimits } from './features/history/limits.ts'
 import { Slots } from './features/history/slots.ts'
+import { tenantsWithWebhooks } from './features/webhooks/webhook-book.ts'
 
 /** Compacts the documents one at a time. Store errors are propagated. */
 export async function foldStore(
@@ -35,5 +36,6 @@ export async function foldStore(
     onFailed: () => {},
     onWarning: undefined,
   })
-  return foldAll({ store, compactor, keptVersions }, options).finally(() => compactor.finish())
+  const hooks = { keptVersions, followedLogs: () => tenantsWithWebhooks(store) }
+  return foldAll({ store, compactor, hooks }, options).finally(() => compactor.finish())
 }

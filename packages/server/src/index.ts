@@ -4,8 +4,8 @@ export type { Access, Claim } from './access/access.ts'
 export type { Authenticate, Identity } from './access/authenticate.ts'
 export type { TokenOptions } from './access/token-options.ts'
 export { documentShown } from './api/document-shown.ts'
-export { createDocumentService } from './api/service.ts'
-export type { DocumentServiceOptions } from './api/service-options.ts'
+export type { AppOptions } from './app.ts'
+export { createApp } from './app.ts'
 export type { AuditEntry, AuditedCaller, AuditLog, PermissionEvent } from './audit/audit.ts'
 export { type AuditCheck, checkAuditFile } from './audit/audit-chain.ts'
 export {
@@ -14,6 +14,7 @@ export {
   openAuditFile,
 } from './audit/audit-file.ts'
 export { type Backend, type BackendOptions, openBackend } from './backend.ts'
+export type { Folded, FoldOptions } from './base-service.ts'
 export type {
   ConnectionPage,
   ConnectionRow,
@@ -31,14 +32,15 @@ export type {
   WebhookRow,
   WebhooksAnswer,
 } from './console/answers.ts'
-export type { ServerConsole } from './console/console.ts'
+export type { ServerConsole } from './console/endpoint.ts'
 export { LoadRecorder, type LoadRecorderOptions } from './console/load-recorder.ts'
 export { type ControlClient, connectControl } from './control/control-client.ts'
 export { type ControlOptions, serveControl } from './control/control-socket.ts'
 export { type KeyAdmin, keyAdmin } from './control/key-admin.ts'
 export { type ControlLimits, controlLimits } from './control/limits.ts'
 export { openControl } from './control/open-control.ts'
-export type { DocumentService, Folded, FoldOptions } from './document-service.ts'
+export type { DocumentService, DocumentServiceOptions } from './document-service.ts'
+export { createDocumentService } from './document-service.ts'
 export { type ServiceLimits, serviceLimits } from './documents/limits.ts'
 export { type ServerActorOptions, serverActor } from './documents/server-actor.ts'
 export type { FastifyPlugin } from './embedded/fastify.ts'
@@ -46,10 +48,9 @@ export type { FetchHandler, NodeHandler, UpgradeHandler } from './embedded/handl
 export type { SyncServer, SyncServerOptions } from './embedded/options.ts'
 export { createSyncServer } from './embedded/sync-server.ts'
 export { errorTable, ServerError, type ServerErrorCode } from './errors.ts'
-export type { HistoryLimits } from './features/history/limits.ts'
-export { type FileLimits, fileLimits } from './files/limits.ts'
-export { claimFiles } from './files/marks.ts'
-export { filesPlace, setFilesPlace, UNKNOWN_FILES_PLACE } from './files/place.ts'
+export { type FileLimits, fileLimits } from './features/files/limits.ts'
+export { claimFiles } from './features/files/marks.ts'
+export { filesPlace, setFilesPlace, UNKNOWN_FILES_PLACE } from './features/files/place.ts'
 export {
   type CopiedFiles,
   copyFiles,
@@ -60,12 +61,39 @@ export {
   hasFiles,
   isEndOfFile,
   readFiles,
-} from './files/saved-files.ts'
-export type { Collected, DocumentFiles, FileState, FileUpload, OpenFile } from './files.ts'
+} from './features/files/saved-files.ts'
+export type { Collected, DocumentFiles, FileState, FileUpload, OpenFile } from './features/files/types.ts'
+export type { HistoryLimits } from './features/history/limits.ts'
+export type { HistoryAnswer, HistoryEntry } from './features/history/types.ts'
+export type { DocumentVersions, KeptVersion, VersionsAnswer } from './features/history/version-types.ts'
+export { openLimitAdmin } from './features/quotas/open-quotas.ts'
+export {
+  type LimitAdmin,
+  type LimitChange,
+  type LimitName,
+  type LimitSettings,
+  limitNames,
+  type TenantChange,
+  type TenantLimits,
+  type TenantQuota,
+  type TenantSettings,
+  type TenantUse,
+} from './features/quotas/types.ts'
+export type { TraceOptions } from './features/tracing/edit-tracer.ts'
+export { type WebhookLimits, webhookLimits } from './features/webhooks/limits.ts'
+export type {
+  NewWebhook,
+  RefusedDelivery,
+  ReplayOptions,
+  TenantWebhooks,
+  Webhook,
+  WebhookFailure,
+  WebhookLoad,
+  WebhookOptions,
+  WebhookTrial,
+} from './features/webhooks/types.ts'
 export { foldStore } from './fold-store.ts'
-export type { HistoryAnswer, HistoryEntry } from './history.ts'
-export { type App, createApp } from './http/app.ts'
-export type { AppOptions } from './http/context.ts'
+export { type App } from './http/app.ts'
 export {
   type KeyOptions,
   type KeyRecord,
@@ -90,22 +118,8 @@ export type {
   PreviewingPolicy,
   WritePreview,
 } from './policy/policy.ts'
-export { openLimitAdmin } from './quotas/open-quotas.ts'
-export {
-  type LimitAdmin,
-  type LimitChange,
-  type LimitName,
-  type LimitSettings,
-  limitNames,
-  type TenantChange,
-  type TenantLimits,
-  type TenantQuota,
-  type TenantSettings,
-  type TenantUse,
-} from './quotas.ts'
 export { createServer, type JoineryServer, type ServerOptions } from './server.ts'
 export { ServerStartError, type ServerStartErrorCode } from './start-error.ts'
-export type { TraceOptions } from './tracing/edit-tracer.ts'
 export type {
   Caller,
   DocumentState,
@@ -122,16 +136,3 @@ export type {
   Since,
   TenantOperation,
 } from './types.ts'
-export type { DocumentVersions, KeptVersion, VersionsAnswer } from './versions.ts'
-export { type WebhookLimits, webhookLimits } from './webhooks/limits.ts'
-export type {
-  NewWebhook,
-  RefusedDelivery,
-  ReplayOptions,
-  TenantWebhooks,
-  Webhook,
-  WebhookFailure,
-  WebhookLoad,
-  WebhookOptions,
-  WebhookTrial,
-} from './webhooks.ts'

@@ -6,8 +6,7 @@ export { withMissingSettings } from './damage/missing-settings.ts'
 export { carryMissingWrites, missingWritesNote } from './damage/missing-writes.ts'
 export { forgetUnnamed, isUnnamedMark, markUnnamed, unnamedMarksOf } from './damage/unnamed-documents.ts'
 export { acceptLoss, type Finding, type Verified, type VerifyOptions, verifyStore } from './damage/verify.ts'
-export { restoredInvitations } from './documents/restored-invitations.ts'
-export { type DocumentDeletion, documentDeletions } from './files/deletions.ts'
+export { type DocumentDeletion, documentDeletions } from './features/files/deletions.ts'
 export {
   adoptEntries,
   announceFiles,
@@ -21,9 +20,10 @@ export {
   listServedFiles,
   missingFiles,
   withdrawAnnouncedFiles,
-} from './files/expected-files.ts'
-export { openServedFiles } from './files/open-served.ts'
-export { type FilesOwner, filesOwner, markFiles, standingOf } from './files/ownership.ts'
-export { writePiece } from './files/saved-files.ts'
-export { endServicePeriod } from './files/service-period.ts'
-export { countWebhooks } from './webhooks/webhook-book.ts'
+} from './features/files/expected-files.ts'
+export { openServedFiles } from './features/files/open-served.ts'
+export { type FilesOwner, filesOwner, markFiles, standingOf } from './features/files/ownership.ts'
+export { writePiece } from './features/files/saved-files.ts'
+export { endServicePeriod } from './features/files/service-period.ts'
+export { restoredInvitations } from './features/sharing/restored-invitations.ts'
+export { countWebhooks } from './features/webhooks/webhook-book.ts'

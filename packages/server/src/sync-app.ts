@@ -4,10 +4,10 @@ import { type Connections, within } from '@joinery/http'
 import type { WebSocketUpgrades } from '@joinery/transport/websocket-server'
 import type { Logger } from 'pino'
 import { accessByKey } from './access/by-key.ts'
+import type { AppOptions } from './app.ts'
+import { createApp } from './app.ts'
 import type { DocumentService } from './document-service.ts'
-import { addVersionRoutes } from './features/history/routes.ts'
-import { type App, createAppWith } from './http/app.ts'
-import type { AppOptions } from './http/context.ts'
+import type { App } from './http/app.ts'
 import { syncEndpoint } from './http/sync-endpoint.ts'
 import { refreshKeys } from './keys-refresh.ts'
 import type { CurrentFigures } from './metrics/metrics.ts'
@@ -37,7 +37,7 @@ export interface SyncAppOptions extends AppOptions {
 export function createSyncApp({ version, logger, ...given }: SyncAppOptions): SyncApp {
   const options = { ...given, access: given.access ?? accessByKey(given.keys) }
   const { service, keys, limits, metrics } = options
-  const app = createAppWith(options, { version, features: [addVersionRoutes] })
+  const app = createApp(options, { version })
   const sockets = syncEndpoint({ ...options, load: app.load, sessions: app.sessions })
   const stopRefresh = refreshKeys({ keys, everyMs: limits.keysRefreshMs, logger })
   return {

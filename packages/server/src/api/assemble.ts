@@ -1,20 +1,17 @@
 /** Creates the parts of the document service, and connects them. */
 
 import { Doc } from '@joinery/core'
-import { Budget, type Scheduler, type SessionLimits, sessionLimits } from '@joinery/sync'
+import { Budget, type Scheduler, type SessionLimits, type Store, sessionLimits } from '@joinery/sync'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { nodeScheduler } from '@joinery/transport/scheduler'
-import { DAMAGE } from '../damage/control.ts'
 import { DamagedDocuments } from '../damage/damaged-documents.ts'
 import { isLeftOut } from '../damage/unnamed-documents.ts'
 import { watchedStore } from '../damage/watched-store.ts'
-import type { DocumentService } from '../document-service.ts'
-import { Collections, type CollectionsOptions } from '../documents/collections.ts'
 import { Committer } from '../documents/commit.ts'
 import { commitPaces } from '../documents/commit-pace.ts'
-import { Compactor, type CompactorOptions } from '../documents/compactor.ts'
+import { Compactor } from '../documents/compactor.ts'
 import type { ServiceContext } from '../documents/context.ts'
-import { Directories, type DirectoriesOptions } from '../documents/directories.ts'
+import { Hooks } from '../documents/hooks.ts'
 import { type ServiceLimits, serviceLimits } from '../documents/limits.ts'
 import { DocumentLoader, type LoadedDocument, RESIDENT } from '../documents/loaded-document.ts'
 import { followOtherServers } from '../documents/other-servers.ts'
@@ -25,29 +22,15 @@ import { DocumentRegistry } from '../documents/registry.ts'
 import { ReleasedLiveDocuments } from '../documents/released-live.ts'
 import { TransferCache } from '../documents/transfer-cache.ts'
 import { Turns } from '../documents/turns.ts'
-import { type FileService, fileService } from '../files/service.ts'
-import type { DocumentHistory } from '../history.ts'
 import { ForwardedEdits } from '../late/forwarded-edits.ts'
 import { LateChanges } from '../late/late-changes.ts'
 import { observedStore } from '../metrics/observed-store.ts'
 import { DocumentPeers } from '../peers/document-peers.ts'
 import { forwarded } from '../peers/forwarded-writes.ts'
-import type { People } from '../people.ts'
 import { Permissions } from '../permissions/permissions.ts'
 import { Gate } from '../policy/gate.ts'
-import { erasePerson } from './erasure.ts'
-import { GrantEditor, type GrantEditorOptions } from './grants.ts'
-import { documentHistory } from './history.ts'
-import type { HistoryFeature } from './history-feature.ts'
-import { InvitationEditor } from './invitations.ts'
-import { executingOnce } from './once.ts'
-import { findPerson } from './person-search.ts'
-import { tenantQuotas } from './quotas.ts'
 import { Reader } from './reader.ts'
-import { RuleEditor } from './rules.ts'
-import type { DocumentServiceOptions } from './service-options.ts'
-import { signOutPerson } from './sign-out.ts'
-import { tenantWebhooks } from './webhooks.ts'
+import type { BaseServiceOptions } from './service-options.ts'
 import { Writer } from './writer.ts'
 
 /** The number of sweeps for idle documents per `residentIdleMsMax`. */
@@ -55,35 +38,33 @@ const SWEEPS = 3
 
 type Writes = Pick<Writer, 'put' | 'ops' | 'remove'>
 
-type Editors = Pick<DocumentService, 'access' | 'invitations' | 'rules' | 'people'>
-
-/** The members of the service other than document reads and writes. */
-type Offered = Editors & Pick<DocumentService, 'lists' | 'collections' | 'quotas' | 'webhooks' | 'once' | typeof DAMAGE>
-
-interface Lists {
-  readonly directories: Directories
-  readonly collections: Collections
-}
-
-interface Parts {
-  readonly mutex: KeyedMutex
+/** The parts of the centre that features build on. */
+export interface ServiceParts extends ServiceContext {
+  /** The same store, but its reads are not counted in the metrics. */
+  readonly unobservedStore: Store
+  readonly scheduler: Scheduler
+  readonly sessionLimits: SessionLimits
+  readonly presence: Budget
+  readonly gate: Gate
+  readonly loader: DocumentLoader
+  readonly previews: Previews
   readonly registry: DocumentRegistry
   readonly compactor: Compactor
   readonly committer: Committer
-  readonly live: ReleasedLiveDocuments
   readonly reader: Reader
+}
+
+interface Parts extends ServiceParts {
+  readonly live: ReleasedLiveDocuments
   readonly writer: Writes
   readonly peers: DocumentPeers | undefined
-  readonly offered: Offered
-  readonly history: DocumentHistory
-  readonly kept: HistoryFeature | undefined
-  readonly files: FileService | undefined
   readonly damage: DamagedDocuments
+  /** Ends background work. */
   readonly stop: () => void
 }
 
-export function assemble(options: DocumentServiceOptions): Parts {
-  const { actor, nowMs, observer, onWarning, quotas, webhooks, tracer, audit, lease } = options
+export function assemble(options: BaseServiceOptions): Parts {
+  const { actor, nowMs, observer, onWarning, audit, lease } = options
   const { scheduler = nodeScheduler(nowMs) } = options
   const limits = { ...serviceLimits, ...options.limits }
   const sessions = { ...sessionLimits, ...options.sessionLimits }
@@ -91,9 +72,9 @@ export function assemble(options: DocumentServiceOptions): Parts {
   const store = observer === undefined ? watched : observedStore(watched, { observer, nowMs })
   const mutex = new KeyedMutex()
   const permissions = new Permissions(options.rules)
-  const peers = peersOf(options, () => ({ registry, writer, live }))
-  const reporting = { observer, tracer, audit, onWarning }
-  const context = { store, mutex, limits, nowMs, permissions, quotas, webhooks, peers, ...reporting }
+  const hooks = new Hooks(onWarning)
+  const peers = peersOf(options, hooks, () => ({ registry, writer, live }))
+  const context = { store, mutex, limits, nowMs, permissions, hooks, peers, observer, audit, onWarning }
   const gate = gateOf(options, { scheduler, ...limits, ...sessions })
   const loader = new DocumentLoader(store, actor, options.servers)
   const { pastBytesMax: bytesMax, residentIdleMsMax: idleMsMax } = limits
@@ -121,17 +102,15 @@ export function assemble(options: DocumentServiceOptions): Parts {
       commit: (key, write) => committer.commit(key, write),
       paceOfDocument: commitPaces(store),
       isDraining: () => live.draining,
-      remainsOf: async (key, copy) => ((await isLeftOut(store, key, copy)) ? () => true : keptVersions?.heldFor(key)),
+      remainsOf: async (key, copy) =>
+        (await isLeftOut(store, key, copy)) ? () => true : hooks.keptVersions?.heldFor(key),
     },
   })
-  const kept = options.openHistory?.({ ...context, loader, gate, previews, scheduler })
-  const keptVersions: ServiceContext['keptVersions'] = kept?.keptVersions
-  const compactor = compactorOf(options, { ...context, registry, keptVersions })
+  const compactor = compactorOf(context, registry)
   const turns = new Turns({ store, nowMs })
-  const lists = listsOf({ ...shared, ...context, onWarning, store: watched, registry, loader, sessionLimits: sessions })
-  const committer = new Committer({ ...context, ...lists, registry, turns, compactor })
+  const committer = new Committer({ ...context, registry, turns, compactor })
   const examined = { ...context, store: options.store, sessionLimits: sessions }
-  const damage: DamagedDocuments = new DamagedDocuments({ ...examined, ...lists, registry, gate, scheduler })
+  const damage: DamagedDocuments = new DamagedDocuments({ ...examined, registry, gate, scheduler })
   const live = new ReleasedLiveDocuments({
     ...shared,
     registry,
@@ -140,41 +119,55 @@ export function assemble(options: DocumentServiceOptions): Parts {
     onWarning,
     storeId: store.identity.storeId,
   })
-  const reader = new Reader({ ...context, registry, loader, pasts, scheduler, gate, keptVersions })
-  const writer = new Writer({ ...options, ...context, gate, pasts, previews, committer, keptVersions })
-  const editors = editorsOf(options, { ...context, gate, committer, compactor, registry, reader, keptVersions })
+  const reader = new Reader({ ...context, registry, loader, pasts, scheduler, gate })
+  const writer = new Writer({
+    ...context,
+    actor,
+    newIncarnation: options.newIncarnation,
+    gate,
+    pasts,
+    previews,
+    committer,
+  })
   const endSweeps = sweepEach([registry, pastStates, transfers, compactor, damage], scheduler, idleMsMax / SWEEPS)
-  const unwatch = followOtherServers({ store: watched, registry, turns, peers, tracer, onWarning })
+  const unwatch = followOtherServers({ store: watched, registry, turns, peers, hooks, onWarning })
   const ends = [endSweeps, unwatch, permissions.rules.watch((tenant) => registry.reviewAccess(tenant)), damage.watch()]
   const stop = (): void => {
     for (const end of ends) end()
-    for (const each of [...Object.values(lists), kept]) each?.stop()
+    hooks.stop()
   }
-  const history = documentHistory({ store, loader, gate, permissions })
-  const files =
-    options.files && fileService(options.files, { ...context, registry, loader, gate, previews, keptVersions })
-  const parts = { mutex, registry, compactor, committer, live, reader, writer: writesOf(writer, peers), peers, stop }
-  const offered = { ...editors, lists: lists.directories, collections: lists.collections, [DAMAGE]: damage }
-  const ofTenants = forTenants(options, { permissions, gate })
-  return { ...parts, offered: { ...offered, ...ofTenants, once: executingOnce(context) }, history, kept, files, damage }
+  return {
+    ...context,
+    unobservedStore: watched,
+    scheduler,
+    sessionLimits: sessions,
+    presence,
+    gate,
+    loader,
+    previews,
+    registry,
+    compactor,
+    committer,
+    reader,
+    live,
+    writer: writesOf(writer, peers),
+    peers,
+    damage,
+    stop,
+  }
 }
 
-function compactorOf(
-  { observer, quotas, webhooks, onWarning }: DocumentServiceOptions,
-  parts: Pick<CompactorOptions, 'store' | 'limits' | 'nowMs' | 'keptVersions'> & {
-    readonly registry: DocumentRegistry
-  },
-): Compactor {
-  const { store, limits, nowMs, keptVersions, registry } = parts
+function compactorOf(context: ServiceContext, registry: DocumentRegistry): Compactor {
+  const { store, limits, nowMs, hooks, observer, onWarning } = context
   return new Compactor({
     store,
     limits,
     nowMs,
-    keptVersions,
-    hasLogReaders: webhooks && ((tenant) => webhooks.has(tenant)),
+    keptVersions: { beforeCut: async (cut) => hooks.keptVersions?.beforeCut(cut) },
+    hasLogReaders: (tenant) => hooks.followsLog(tenant),
     onDone(key, snapshot, keepAfter) {
       observer?.compacted()
-      quotas?.compacted(key.tenant)
+      hooks.notify('afterCompaction', key.tenant)
       void registry.locked(key, async () => registry.compacted(key, snapshot, keepAfter))
     },
     onFailed: () => observer?.compactionFailed(),
@@ -184,7 +177,8 @@ function compactorOf(
 
 /** Creates the link to other servers, if there is a network. `parts` is lazy because they are created later. */
 function peersOf(
-  { network, store, lease, newIncarnation, observer, tracer, onWarning }: DocumentServiceOptions,
+  { network, store, lease, newIncarnation, observer, onWarning }: BaseServiceOptions,
+  hooks: Hooks,
   parts: () => Pick<Parts, 'registry' | 'writer' | 'live'>,
 ): DocumentPeers | undefined {
   if (network === undefined) return undefined
@@ -193,7 +187,7 @@ function peersOf(
     store,
     lease,
     observer,
-    tracer,
+    hooks,
     onWarning,
     newKey: newIncarnation,
     registry: () => parts().registry,
@@ -213,20 +207,9 @@ function writesOf(writer: Writer, peers: DocumentPeers | undefined): Writes {
   }
 }
 
-/** Creates the quota and webhook APIs for tenant owners. */
-function forTenants(
-  { quotas, webhooks, audit }: DocumentServiceOptions,
-  rights: { readonly permissions: Permissions; readonly gate: Gate },
-): Pick<Offered, 'quotas' | 'webhooks'> {
-  return {
-    quotas: quotas && tenantQuotas(quotas, rights),
-    webhooks: webhooks && tenantWebhooks(webhooks, { ...rights, audit }),
-  }
-}
-
 /** Creates the gate that evaluates the application's policy. */
 function gateOf(
-  { policy, onWarning }: DocumentServiceOptions,
+  { policy, onWarning }: BaseServiceOptions,
   { scheduler, policyMsMax, retryAfterMs }: { readonly scheduler: Scheduler } & ServiceLimits & SessionLimits,
 ): Gate {
   const onFailure = (error: unknown): void => onWarning?.('the policy failed', error)
@@ -244,37 +227,4 @@ function sweepEach(idle: readonly { sweep(): void }[], scheduler: Scheduler, eve
   }
   later()
   return () => cancel()
-}
-
-/** Creates the live document lists and collections that clients subscribe to. */
-function listsOf(parts: Omit<CollectionsOptions, 'directories' | 'newHandle'> & DirectoriesOptions): Lists {
-  const directories = new Directories(parts)
-  const newHandle = (): number => parts.registry.newHandle()
-  return { directories, collections: new Collections({ ...parts, directories, newHandle }) }
-}
-
-interface EditorParts extends ServiceContext {
-  readonly gate: Gate
-  readonly committer: Committer
-  readonly compactor: Compactor
-  readonly registry: DocumentRegistry
-  readonly reader: Reader
-}
-
-/** Creates the APIs that change permissions: grants, invitations, rules and people. */
-function editorsOf(
-  { keys, signOuts, rules: book, newIncarnation }: DocumentServiceOptions,
-  parts: EditorParts,
-): Editors {
-  const shared = { ...parts, keys }
-  const granting: GrantEditorOptions = { ...shared, read: (...asked) => parts.reader.read(...asked) }
-  const invitations = new InvitationEditor({ ...granting, newSecret: newIncarnation })
-  const rules = book && new RuleEditor({ ...shared, rules: book, invitations })
-  const about = { ...shared, signOuts, invitations, rules, ruleBook: book }
-  const people: People = {
-    find: (caller, who, query) => findPerson(about, caller, who, query),
-    erase: (caller, who, cursor) => erasePerson(about, caller, who, cursor),
-    signOut: (caller, who, token) => signOutPerson(about, caller, who, token),
-  }
-  return { access: new GrantEditor(granting), invitations, rules, people }
 }

@@ -15,14 +15,14 @@ export interface VersionOptions extends GetOptions {
 
 /** Throws `VERSION_UNKNOWN`, `VERSION_GONE` and the errors of `readStored`. */
 export function readVersion(
-  options: StoredReading & Pick<ServiceContext, 'keptVersions'>,
+  options: StoredReading & Pick<ServiceContext, 'hooks'>,
   caller: Caller,
   id: string,
   { version, ...shown }: VersionOptions,
 ): Promise<DocumentValue> {
-  const { loader, keptVersions, store } = options
+  const { loader, hooks, store } = options
   return readStored(options, caller, id, async (head) => {
-    const doc = await documentAt({ log: loader, keptVersions }, head, version)
+    const doc = await documentAt({ log: loader, hooks }, head, version)
     return doc && showAsked({ head: { ...head, version }, doc }, store.identity.storeId, shown)
   })
 }
@@ -32,16 +32,16 @@ export function readVersion(
  * concurrently. Throws `VERSION_UNKNOWN` or `VERSION_GONE`.
  */
 export async function documentAt(
-  { log, keptVersions }: { readonly log: Pick<DocumentLoader, 'at'> } & Pick<ServiceContext, 'keptVersions'>,
+  { log, hooks }: { readonly log: Pick<DocumentLoader, 'at'> } & Pick<ServiceContext, 'hooks'>,
   head: DocumentHead,
   version: number,
 ): Promise<Doc | undefined> {
   const isInLog = version > head.compactedVersion && version <= head.version
-  const kept = isInLog ? undefined : await keptVersions?.at(head, version)
+  const kept = isInLog ? undefined : await hooks.keptVersions?.at(head, version)
   if (kept !== undefined) return kept
   checkVersion(head, version)
   // Another server may have compacted the log since the head was read.
-  return (await log.at(head, version))?.doc ?? keptVersions?.at(head, version)
+  return (await log.at(head, version))?.doc ?? hooks.keptVersions?.at(head, version)
 }
 
 /** Throws `VERSION_UNKNOWN`, and `VERSION_GONE` for a version that is not in the log. */

@@ -2,8 +2,8 @@
 import { type Change, CoreError, encodeBundle, isMigration, openChange } from '@joinery/core'
 import { storedMigration } from '@joinery/core/internal'
 import { quotaExceeded, SessionRefusal } from '@joinery/sync'
-import { ServerError, type ServerErrorCode } from '../errors.ts'
-import { QuotaError } from '../quotas/errors.ts'
+import { ServerError } from '../errors.ts'
+import { type RefusalCode, refusalOf } from '../refusals.ts'
 import type { SessionDocuments } from '../session-documents.ts'
 import type { Caller } from '../types.ts'
 
@@ -36,12 +36,11 @@ export async function migrateDocument(
     if (error.code === 'forked') return false
     const { code, message, retryAfterMs } = error
     const extra = { ...(retryAfterMs > 0 && { retryAfterSeconds: Math.ceil(retryAfterMs / 1000) }) }
-    if (code === quotaExceeded) throw new QuotaError('QUOTA_EXCEEDED', message, { cause: error, extra })
-    throw new ServerError(codes[code] ?? 'OVERLOADED', message, { cause: error, extra })
+    throw refusalOf(codes[code] ?? 'OVERLOADED', message, { cause: error, extra })
   }
 }
 
-const codes: Readonly<Partial<Record<string, ServerErrorCode>>> = {
+const codes: Readonly<Partial<Record<string, RefusalCode>>> = {
   permission_denied: 'PERMISSION_DENIED',
   malformed: 'BODY_INVALID',
   schema_mismatch: 'TYPE_MISMATCH',
@@ -49,6 +48,7 @@ const codes: Readonly<Partial<Record<string, ServerErrorCode>>> = {
   deleted: 'GONE',
   incarnation_mismatch: 'PRECONDITION_FAILED',
   missing_dependencies: 'PRECONDITION_FAILED',
+  [quotaExceeded]: 'QUOTA_EXCEEDED',
   rate_limited: 'RATE_LIMITED',
   shutting_down: 'SHUTTING_DOWN',
 }

@@ -18,7 +18,7 @@ export interface Prepared extends AuthorView {
   readonly earlier: Doc | undefined
 }
 
-interface Sources extends Pick<ServiceContext, 'keptVersions'> {
+interface Sources extends Pick<ServiceContext, 'hooks'> {
   readonly pasts: PastStates
 }
 
@@ -39,12 +39,12 @@ export async function convertersFor(value: JsonValue): Promise<Converters | unde
 
 /** Loads the version to restore, if the request consists of a single `revert` operation. */
 async function restoredVersion(
-  { pasts, keptVersions }: Sources,
+  { pasts, hooks }: Sources,
   { head }: ExistingDocument,
   { ops: [op, another], since }: OpsRequest,
 ): Promise<Doc | undefined> {
   if (op?.type !== 'revert' || !Number.isSafeInteger(op.version) || another || since.version > 0) return undefined
-  const doc = await documentAt({ log: pasts, keptVersions }, head, op.version as number)
+  const doc = await documentAt({ log: pasts, hooks }, head, op.version as number)
   if (doc === undefined) throw new VersionError('VERSION_GONE', `version ${op.version} is no longer kept`)
   return doc
 }

@@ -5,18 +5,12 @@ import type { AccessLease } from '../access/lease.ts'
 import type { SignOuts } from '../access/sign-outs.ts'
 import type { AuditLog } from '../audit/audit.ts'
 import type { ServiceLimits } from '../documents/limits.ts'
-import type { FileOptions } from '../files/service.ts'
-import type { KeyRing } from '../keys.ts'
 import type { ServiceObserver } from '../metrics/observer.ts'
 import type { PeerNetwork } from '../peers/network.ts'
 import type { RuleBook } from '../permissions/rule-book.ts'
 import type { PreviewingPolicy } from '../policy/policy.ts'
-import type { Quotas } from '../quotas/open-quotas.ts'
-import type { EditTracer } from '../tracing/edit-tracer.ts'
-import type { Webhooks } from '../webhooks/open-webhooks.ts'
-import type { HistoryFeature, HistoryParts } from './history-feature.ts'
 
-export interface DocumentServiceOptions {
+export interface BaseServiceOptions {
   readonly store: Store
   /** Author of the changes that HTTP requests make; see `serverActor`. */
   readonly actor: Actor
@@ -34,22 +28,10 @@ export interface DocumentServiceOptions {
   readonly policy?: PreviewingPolicy
   /** The tenants' access rules. Defaults to none. */
   readonly rules?: RuleBook
-  /** The tenants' API keys, used to find and erase references to a person. */
-  readonly keys?: KeyRing
   /** Revoked tokens. */
   readonly signOuts?: SignOuts
   /** @internal Set when other servers share the store and can change keys, rules and sign-outs. */
   readonly lease?: AccessLease | undefined
-  /** Limits of the tenants. By default, there are none. */
-  readonly quotas?: Quotas
-  /** Sends events about changes of documents. */
-  readonly webhooks?: Webhooks
-  /** Records traces of edits. */
-  readonly tracer?: EditTracer | undefined
-  /** Storage for files attached to documents. If omitted, files are disabled. */
-  readonly files?: FileOptions | undefined
-  /** Creates the feature that keeps versions after log compaction. If omitted, none are kept. */
-  readonly openHistory?: (parts: HistoryParts) => HistoryFeature
   /** Connections to the other servers on the store. Without them, each server works alone. */
   readonly network?: PeerNetwork | undefined
   /** Records changes of grants and rules. */

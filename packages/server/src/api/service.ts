@@ -3,27 +3,41 @@
  * serially. Responses contain only durable data, and a rejected request changes nothing.
  */
 
-import { within } from '@joinery/http'
 import type { StoreError } from '@joinery/sync'
 import { auditUnavailable } from '../audit/audit.ts'
-import type { DocumentService } from '../document-service.ts'
+import type { BaseService } from '../base-service.ts'
+import { DAMAGE } from '../damage/control.ts'
 import { foldAll } from '../documents/fold-all.ts'
 import type { ReleasedLiveDocuments } from '../documents/released-live.ts'
+import type { Feature } from '../feature.ts'
 import { measure } from '../metrics/measure.ts'
 import type { OperationName } from '../metrics/observer.ts'
-import { assemble } from './assemble.ts'
-import type { DocumentServiceOptions } from './service-options.ts'
+import { assemble, type ServiceParts } from './assemble.ts'
+import { executingOnce } from './once.ts'
+import type { BaseServiceOptions } from './service-options.ts'
 
-/** How long shutdown waits for background file cleanup. The next scan picks up any unfinished work. */
-const LAST_FILES_MS = 5_000
+/** Returns the members that the features add to the service. */
+function attachAll<Options, Api>(
+  features: readonly Feature<Options, Api>[],
+  parts: ServiceParts,
+  options: Options,
+): Partial<Api> {
+  const members: Partial<Api> = {}
+  for (const feature of features) {
+    const attached = feature.attach(parts, options)
+    if (attached !== undefined) parts.hooks.add(attached)
+    Object.assign(members, attached?.api)
+  }
+  return members
+}
 
-export function createDocumentService(
-  options: DocumentServiceOptions,
-): DocumentService & { readonly live: ReleasedLiveDocuments } {
+export function createService<Options extends BaseServiceOptions, Api>(
+  options: Options,
+  features: readonly Feature<NoInfer<Options>, Api>[],
+): Partial<Api> & BaseService & { readonly live: ReleasedLiveDocuments } {
   const { store, nowMs, observer } = options
   const parts = assemble(options)
-  const { mutex, registry, compactor, committer, live, reader, writer, offered, history, files, peers, stop } = parts
-  const { keptVersions, versions } = parts.kept ?? {}
+  const { mutex, registry, compactor, committer, live, reader, writer, hooks, damage, peers, stop } = parts
   let storeLost: StoreError | undefined
   void store.lost?.then((reason) => {
     storeLost = reason
@@ -37,14 +51,13 @@ export function createDocumentService(
     await mutex.idle()
   }
   return {
+    ...attachAll(features, parts, options),
     storeId: store.identity.storeId,
     live,
-    ...offered,
+    once: executingOnce(parts),
+    [DAMAGE]: damage,
     signOuts: options.signOuts,
     lease: options.lease,
-    files,
-    versions,
-    history: { read: (caller, id, query) => measured('log', () => history.read(caller, id, query)) },
     get storeLost() {
       return storeLost
     },
@@ -67,8 +80,8 @@ export function createDocumentService(
     put: (caller, id, request) => measured('put', () => writer.put(caller, id, request)),
     async remove(caller, id, idempotency, { precondition } = {}) {
       const state = await measured('delete', () => writer.remove(caller, id, { idempotency, precondition }))
-      files?.removed({ tenant: caller.tenant, id })
-      await keptVersions?.removed({ tenant: caller.tenant, id })
+      hooks.notify('afterRemove', { tenant: caller.tenant, id })
+      await hooks.keptVersions?.removed({ tenant: caller.tenant, id })
       return state
     },
     ops: (caller, id, request) => measured('apply', () => writer.ops(caller, id, request)),
@@ -77,17 +90,16 @@ export function createDocumentService(
     log: (caller, id, asked) => measured(asked.waitMs ? 'poll' : 'log', () => reader.log(caller, id, asked)),
     watch: (caller, id, asked) => measured('stream', () => reader.watch(caller, id, asked)),
     tenantLog: (caller, asked) => measured('tenant_log', () => reader.tenantLog(caller, asked)),
-    compact: (asked) => foldAll({ store, compactor, keptVersions }, asked),
+    compact: (asked) => foldAll({ store, compactor, hooks }, asked),
     drainLive,
     async drain() {
       committer.draining = true
       stop()
       await drainLive()
       await compactor.finish()
-      await keptVersions?.close()
-      await parts.damage.sweep()
-      await within(LAST_FILES_MS, async () => files?.close())
-      await Promise.all([options.quotas?.close(), options.webhooks?.close(), options.tracer?.close()])
+      await hooks.keptVersions?.close()
+      await damage.sweep()
+      await hooks.close()
     },
   }
 }

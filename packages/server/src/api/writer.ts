@@ -5,6 +5,7 @@ import { Arrivals } from '../documents/arrivals.ts'
 import { documentAttributes, grantsOf, loggedOperation, stateOf } from '../documents/attributes.ts'
 import type { Committer } from '../documents/commit.ts'
 import type { ServiceContext } from '../documents/context.ts'
+import { excessError } from '../documents/excess.ts'
 import { idsOf, withLazyIds } from '../documents/ids.ts'
 import { type ExistingDocument, type LoadedDocument, RESIDENT } from '../documents/loaded-document.ts'
 import { newHead } from '../documents/outcome.ts'
@@ -19,7 +20,6 @@ import { Rights } from '../permissions/rights.ts'
 import type { Gate } from '../policy/gate.ts'
 import type { WritePreview } from '../policy/policy.ts'
 import { fieldsOf, operating, putting, reading } from '../policy/requests.ts'
-import { quotaErrorOf } from '../quotas/refusals.ts'
 import { put } from '../records/operations.ts'
 import type { Caller, DocumentState, Operation, OpsAnswer, OpsRequest, PutAnswer, PutRequest } from '../types.ts'
 import { entriesOf, entryAttributes, entryOf, type Moment } from './entries.ts'
@@ -217,8 +217,11 @@ export class Writer {
    */
   async #requireRoom({ tenant }: Caller, isNew: boolean, entries: readonly NewEntry[] = []): Promise<void> {
     const bytes = entries.reduce((sum, { change }) => sum + change.length, 0)
-    const excess = await this.#options.quotas?.excess(tenant, { documents: isNew ? 1 : 0, bytes: Math.max(1, bytes) })
-    if (excess !== undefined) throw quotaErrorOf(excess)
+    const excess = await this.#options.hooks.beforeCommit(tenant, {
+      documents: isNew ? 1 : 0,
+      bytes: Math.max(1, bytes),
+    })
+    if (excess !== undefined) throw excessError(excess)
   }
 
   #state(head: DocumentHead): DocumentState {

@@ -2,10 +2,9 @@
 import type { Role } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
 import type { KeyRecord } from '../keys.ts'
-import type { Erased } from '../people.ts'
+import type { Invitation } from '../permissions/grant.ts'
 import type { Grants } from '../permissions/permissions.ts'
 import type { TenantRule } from '../permissions/tenant-rules.ts'
-import type { Invitation } from '../sharing.ts'
 import type { Caller } from '../types.ts'
 
 /** The fields common to grant and invitation events. */
@@ -134,4 +133,16 @@ async function carryOut<A>(
     })
     throw error
   }
+}
+
+/** Counts of the items that an erasure removed. */
+export interface Erased {
+  readonly roles: number
+  readonly invitations: number
+  readonly rules: number
+  readonly keys: number
+  /** Documents whose history was compacted because it mentioned the person. */
+  readonly histories: number
+  /** Stored responses to the person's idempotent requests. */
+  readonly answers: number
 }

@@ -3,8 +3,8 @@ import { HybridClock } from '@joinery/core'
 import type { DocumentHead, Store, StoredSnapshot } from '@joinery/sync'
 import { compactionPageEntriesMax } from '../documents/limits.ts'
 import { PastLoader } from '../documents/loaded-document.ts'
-import { othersTurn } from '../documents/others-turn.ts'
 import { writeSnapshotAttributes } from '../documents/snapshot-attributes.ts'
+import { yieldToEventLoop } from '../documents/yield-to-event-loop.ts'
 
 export interface SnapshotJob {
   readonly head: DocumentHead
@@ -25,10 +25,10 @@ export async function snapshotAt(job: SnapshotJob, log: Store['log']): Promise<S
   if (past?.doc === undefined) return undefined
   if (erased !== undefined) past.arrivals.forget(erased)
   // Yield to the event loop between steps, because each takes milliseconds for a large document.
-  await othersTurn()
+  await yieldToEventLoop()
   const attributes = writeSnapshotAttributes(past.doc, past.arrivals)
-  await othersTurn()
+  await yieldToEventLoop()
   const bytes = past.doc.snapshot()
-  await othersTurn()
+  await yieldToEventLoop()
   return { version, incarnation: head.incarnation, bytes, attributes }
 }

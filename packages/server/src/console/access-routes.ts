@@ -2,17 +2,18 @@
 import { isUsableText } from '@joinery/http'
 import { roles } from '@joinery/sync'
 import { z } from 'zod'
+import { callerFor, tenantFor, type Viewer } from '../access/viewer.ts'
 import { callerOfEntry } from '../audit/audit.ts'
 import { ServerError } from '../errors.ts'
-import { pattern, rule, who } from '../http/schemas/rules.ts'
+import { rule, who } from '../features/sharing/rule-schemas.ts'
+import type { TenantAccess } from '../features/sharing/types.ts'
+import { pattern } from '../http/schemas/requests.ts'
 import type { KeyOptions, KeyRecord, NewKey } from '../keys.ts'
-import type { TenantAccess } from '../sharing.ts'
 import type { KeyPage, TenantsAnswer } from './answers.ts'
 import type { ConnectionList } from './connections.ts'
 import { addConsoleEndpoint, type ConsoleEndpoints } from './endpoint.ts'
 import { findTenants } from './find-tenants.ts'
 import { consoleLimits } from './limits.ts'
-import { callerFor, tenantFor, type Viewer } from './viewer.ts'
 
 const tenant = z.string().optional()
 

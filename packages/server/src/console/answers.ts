@@ -1,7 +1,7 @@
 /** Response types of the console API. Not public, because the page and the server are released together. */
 import type { DocumentType } from '@joinery/sync'
+import type { RefusedDelivery, Webhook } from '../features/webhooks/types.ts'
 import type { KeyRecord } from '../keys.ts'
-import type { RefusedDelivery, Webhook } from '../webhooks.ts'
 
 /** Duration quantiles in seconds. */
 export interface Quantiles {

@@ -1,8 +1,8 @@
 /** Console routes that list and close connections. */
 import { z } from 'zod'
+import { tenantFor, type Viewer } from '../access/viewer.ts'
 import { addConsoleEndpoint, type ConsoleEndpoints } from './endpoint.ts'
 import type { ServerGroup } from './server-group.ts'
-import { tenantFor, type Viewer } from './viewer.ts'
 
 const text = z.string().optional()
 

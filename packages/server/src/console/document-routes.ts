@@ -1,5 +1,6 @@
 /** Documents of a tenant: search, values at any version, and history. */
 import { z } from 'zod'
+import { callerFor, tenantFor } from '../access/viewer.ts'
 import { stateOf } from '../documents/attributes.ts'
 import { ServerError } from '../errors.ts'
 import type { DocumentPage, DocumentRow } from './answers.ts'
@@ -9,7 +10,6 @@ import { findDocuments } from './find-documents.ts'
 import { consoleLimits } from './limits.ts'
 import { MeasuredDocuments } from './measured-documents.ts'
 import { wholeNumber } from './parameters.ts'
-import { callerFor, tenantFor } from './viewer.ts'
 
 const tenant = z.string().optional()
 

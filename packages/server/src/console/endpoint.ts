@@ -1,31 +1,31 @@
 /** Defines console endpoints, which accept query parameters and a JSON body, and return JSON. */
-import {
-  type BodyReader,
-  checkMediaType,
-  checkQuery,
-  checkValue,
-  type HttpEnv,
-  type Load,
-  parseJson,
-} from '@joinery/http'
-import type { Context, Hono } from 'hono'
+import { checkMediaType, checkQuery, checkValue, type HttpEnv, parseJson } from '@joinery/http'
+import type { Store } from '@joinery/sync'
+import type { Context } from 'hono'
 import type { z } from 'zod'
+import { type Viewer, viewerOf } from '../access/viewer.ts'
+import type { DocumentService } from '../document-service.ts'
 import type { ResolvedOptions } from '../http/context.ts'
-import type { Grants } from '../http/grants.ts'
-import type { Sessions } from '../http/sessions.ts'
-import type { ServerConsole } from './console.ts'
-import { type Viewer, viewerOf } from './viewer.ts'
+import type { Endpoints } from '../http/endpoint.ts'
+import type { PeerNetwork } from '../peers/network.ts'
+import type { LoadRecorder } from './load-recorder.ts'
 
 export const CONSOLE_PATH = '/console'
 
-export interface ConsoleEndpoints {
-  readonly app: Hono<HttpEnv>
-  readonly options: ResolvedOptions
+/** The console's dependencies. A server without them has no console. */
+export interface ServerConsole {
+  /** The folder of the built pages. */
+  readonly folder: string
+  /** The store of the service. */
+  readonly store: Store
+  readonly load: LoadRecorder
+  /** Connections to other servers on the store, which the console shows as well. */
+  readonly network?: PeerNetwork | undefined
+}
+
+export interface ConsoleEndpoints extends Endpoints {
+  readonly options: ResolvedOptions & { readonly service: DocumentService }
   readonly console: ServerConsole
-  readonly load: Load
-  readonly bodies: BodyReader
-  readonly grants: Grants
-  readonly sessions: Sessions
   readonly version: string
 }
 

@@ -1,11 +1,11 @@
 /** Console routes that show and set a tenant's limits, and block tenants. */
 import { z } from 'zod'
+import { callerFor, tenantFor, type Viewer } from '../access/viewer.ts'
 import { ServerError } from '../errors.ts'
-import { limitSettings } from '../http/schemas/quotas.ts'
-import type { TenantQuotas } from '../quotas.ts'
+import { limitSettings } from '../features/quotas/schemas.ts'
+import type { TenantQuotas } from '../features/quotas/types.ts'
 import { addConsoleEndpoint, type ConsoleEndpoints } from './endpoint.ts'
 import type { ServerGroup } from './server-group.ts'
-import { callerFor, tenantFor, type Viewer } from './viewer.ts'
 
 const query = z.strictObject({ tenant: z.string().optional() })
 

@@ -1,9 +1,9 @@
 /** Console routes that list a tenant's webhooks and rejected deliveries, and replay those deliveries. */
 import { z } from 'zod'
-import type { TenantWebhooks } from '../webhooks.ts'
+import { callerFor, tenantFor, type Viewer } from '../access/viewer.ts'
+import type { TenantWebhooks } from '../features/webhooks/types.ts'
 import type { WebhooksAnswer } from './answers.ts'
 import { addConsoleEndpoint, type ConsoleEndpoints } from './endpoint.ts'
-import { callerFor, tenantFor, type Viewer } from './viewer.ts'
 
 const tenant = z.string().optional()
 

@@ -1,5 +1,5 @@
 import type { Store } from '@joinery/sync'
-import { othersTurn } from '../documents/others-turn.ts'
+import { yieldToEventLoop } from '../documents/yield-to-event-loop.ts'
 
 /**
  * Wraps a store so that calls yield to the event loop every `turnMsMax` ms. An embedded store resolves immediately, so
@@ -9,7 +9,7 @@ export function patient(store: Store, now: () => number, turnMsMax: number): Sto
   let begunMs = now()
   const turn = async (): Promise<void> => {
     if (now() - begunMs < turnMsMax) return
-    await othersTurn()
+    await yieldToEventLoop()
     begunMs = now()
   }
   return new Proxy(store, {

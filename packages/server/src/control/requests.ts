@@ -1,9 +1,9 @@
 /** The requests that CLI commands send to a running server over its control socket. */
 import { roles } from '@joinery/sync'
 import { z } from 'zod'
-import { limitSettings } from '../http/schemas/quotas.ts'
+import { limitSettings } from '../features/quotas/schemas.ts'
+import type { TenantChange } from '../features/quotas/types.ts'
 import type { KeyOptions } from '../keys.ts'
-import type { TenantChange } from '../quotas.ts'
 
 export type KeysRequest =
   | (KeyOptions & { readonly command: 'keys.create' })

@@ -20,7 +20,6 @@ import { isCompanionTenant, ownerOf } from '@joinery/sync/internal'
 import { documentAttributes, grantsOf } from '../documents/attributes.ts'
 import { UNKNOWN } from '../documents/catch-up.ts'
 import type { ServiceContext } from '../documents/context.ts'
-import type { Directories } from '../documents/directories.ts'
 import { nameOf } from '../documents/document-name.ts'
 import { RecoveryTurn } from '../documents/recovery.ts'
 import type { DocumentRegistry } from '../documents/registry.ts'
@@ -38,14 +37,13 @@ import { DAMAGED, standIn } from './stand-in.ts'
 import { unlessDamaged } from './watched-store.ts'
 
 export interface DamagedDocumentsOptions
-  extends Pick<ServiceContext, 'limits' | 'nowMs' | 'observer' | 'permissions' | 'webhooks' | 'quotas'> {
+  extends Pick<ServiceContext, 'limits' | 'nowMs' | 'observer' | 'permissions' | 'hooks'> {
   /** The store without damage reporting, because the documents read here are already known to be damaged. */
   readonly store: Store
   readonly registry: DocumentRegistry
   readonly gate: Gate
   readonly sessionLimits: SessionLimits
   readonly scheduler: Scheduler
-  readonly directories: Pick<Directories, 'note'>
   readonly onWarning: ((message: string, cause: unknown) => void) | undefined
 }
 
@@ -210,7 +208,7 @@ export class DamagedDocuments {
   }
 
   async #repair(remains: Remains, how: Omit<Repair, 'nowMs'>): Promise<boolean> {
-    const { store, registry, nowMs, observer, directories, webhooks, quotas, onWarning } = this.#options
+    const { store, registry, nowMs, observer, hooks, onWarning } = this.#options
     const { key } = remains
     const head = await repair(store, remains, { ...how, nowMs: nowMs() })
     if (head === undefined) return false
@@ -221,9 +219,7 @@ export class DamagedDocuments {
     this.#damaged.delete(nameOf(key))
     observer?.repaired?.()
     registry.live(key)?.jump(head)
-    directories.note(head)
-    webhooks?.stored(key.tenant)
-    quotas?.compacted(key.tenant)
+    hooks.notify('afterRepair', head)
     return true
   }
 

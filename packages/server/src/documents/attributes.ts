@@ -1,8 +1,8 @@
 /** Attributes of documents and log entries in the store, as JSON. Only this file reads and writes them. */
 import type { ActorId } from '@joinery/core'
 import type { DocumentHead, LogEntry, PlainValue } from '@joinery/sync'
+import type { Invitation } from '../permissions/grant.ts'
 import type { Grants } from '../permissions/permissions.ts'
-import type { Invitation } from '../sharing.ts'
 import type { DocumentState, DocumentType, LoggedOperation, Operation } from '../types.ts'
 
 /** Root fields of a document with plain values, by name. */

@@ -18,11 +18,9 @@ import { ServerError } from '../errors.ts'
 import type { Caller, DocumentState, Idempotency } from '../types.ts'
 import { Arrivals } from './arrivals.ts'
 import { documentAttributes, grantsOf } from './attributes.ts'
-import type { Collections } from './collections.ts'
 import type { Compactor } from './compactor.ts'
 import type { ServiceContext } from './context.ts'
 import { unlist } from './describe.ts'
-import type { Directories } from './directories.ts'
 import { type LoadedDocument, noteArrival } from './loaded-document.ts'
 import { canFollow, isConflict, takeIn } from './other-servers.ts'
 import { headAfter, type Outcome, type WriteTask } from './outcome.ts'
@@ -37,8 +35,6 @@ export interface CommitterOptions extends ServiceContext {
   readonly registry: DocumentRegistry
   readonly turns: Turns
   readonly compactor: Pick<Compactor, 'consider'>
-  readonly directories: Pick<Directories, 'note'>
-  readonly collections: Pick<Collections, 'wantedOf'>
 }
 
 /** An attempt conflicts only when another server's commit succeeded, so some writer always makes progress. */
@@ -169,7 +165,7 @@ export class Committer {
   }
 
   async #attempt<A>(key: DocumentKey, write: WriteTask<A>, request: Repeatable<A> | undefined): Promise<A> {
-    const { store, registry, audit } = this.#options
+    const { store, registry, audit, hooks } = this.#options
     const loaded = await registry.load(key)
     // Another server may have stored this request. If it did so before the document was loaded, its receipt is found
     // here; if later, this commit fails.
@@ -180,7 +176,8 @@ export class Committer {
     const revision = revisionOf(loaded?.doc)
     try {
       const outcome = await write(loaded)
-      const next = headAfter(loaded, key, outcome, this.#options.collections.wantedOf(key))
+      const wanted = { fields: hooks.listedFields(key), isShared: store.watch !== undefined }
+      const next = headAfter(loaded, key, outcome, wanted)
       const answer = outcome.answer(next.head)
       if (outcome.entries.length === 0) {
         await this.#requireCurrent(key, loaded)
@@ -235,23 +232,21 @@ export class Committer {
     { doc, sources, headers }: Outcome<unknown>,
     stored: readonly LogEntry[],
   ): void {
-    const { registry, compactor, directories, peers, quotas, webhooks, tracer } = this.#options
+    const { registry, compactor, peers, hooks } = this.#options
     registry.live(head.key)?.publish(head, stored, sources)
     peers?.stored(head, stored, sources)
-    directories.note(head)
+    hooks.notify('afterCommit', head, stored, sources === undefined ? 'http' : 'session')
     const { tenant } = head.key
-    webhooks?.stored(tenant)
     if (doc === undefined) {
-      quotas?.stored(tenant, { documents: -1, bytes: -(loaded?.bytes ?? 0) })
+      hooks.notify('afterResize', tenant, { documents: -1, bytes: -(loaded?.bytes ?? 0) })
       registry.drop(head.key)
       return
     }
-    if (sources === undefined) tracer?.written(head.key, stored)
     const before = loaded?.doc === undefined ? undefined : loaded
     const arrivals = before?.arrivals ?? new Arrivals()
     for (const [i, entry] of stored.entries()) noteArrival(arrivals, entry, headers?.[i])
     const added = stored.reduce((sum, { change }) => sum + change.length, 0)
-    quotas?.stored(tenant, { documents: before === undefined ? 1 : 0, bytes: added })
+    hooks.notify('afterResize', tenant, { documents: before === undefined ? 1 : 0, bytes: added })
     registry.keep({ head, doc, arrivals, bytes: added + (before?.bytes ?? 0) })
     compactor.consider(head)
   }

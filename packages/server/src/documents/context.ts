@@ -4,10 +4,7 @@ import type { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import type { AuditLog } from '../audit/audit.ts'
 import type { ServiceObserver } from '../metrics/observer.ts'
 import type { Permissions } from '../permissions/permissions.ts'
-import type { Quotas } from '../quotas/open-quotas.ts'
-import type { EditTracer } from '../tracing/edit-tracer.ts'
-import type { Webhooks } from '../webhooks/open-webhooks.ts'
-import type { KeptVersions } from './kept-versions.ts'
+import type { Hooks } from './hooks.ts'
 import type { ServiceLimits } from './limits.ts'
 import type { Peers } from './peers.ts'
 
@@ -23,12 +20,7 @@ export interface ServiceContext {
   readonly permissions: Permissions
   /** The other servers that share the store, if this server is connected to them. */
   readonly peers?: Peers | undefined
-  /** Absent if no versions are kept after log compaction. */
-  readonly keptVersions?: KeptVersions | undefined
-  /** Tenant quotas, or undefined if none are enforced. */
-  readonly quotas: Quotas | undefined
-  readonly webhooks: Pick<Webhooks, 'stored'> | undefined
-  readonly tracer: EditTracer | undefined
+  readonly hooks: Hooks
   readonly audit: AuditLog | undefined
   /** Receives warnings for the operator that are not reported in any response. */
   readonly onWarning: ((message: string, cause: unknown) => void) | undefined

@@ -16,12 +16,11 @@ import type { ServiceObserver } from '../metrics/observer.ts'
 import type { Permissions } from '../permissions/permissions.ts'
 import type { Gate, Preview } from '../policy/gate.ts'
 import { judge } from '../policy/judge.ts'
-import type { Quotas } from '../quotas/open-quotas.ts'
-import { type Excess, sessionRefusalOf } from '../quotas/refusals.ts'
-import type { EditTracer } from '../tracing/edit-tracer.ts'
 import type { DocumentType } from '../types.ts'
 import { type AdmitOptions, admitAll, type Batch, type Decision } from './admit.ts'
 import type { CommitPace } from './commit-pace.ts'
+import { type Excess, sessionRefusalOf } from './excess.ts'
+import type { Hooks } from './hooks.ts'
 import type { LoadedDocument } from './loaded-document.ts'
 import type { Commit, Outcome, WriteTask } from './outcome.ts'
 import type { Previews } from './previews.ts'
@@ -42,8 +41,7 @@ export interface InboxOptions {
   readonly driftMsMax: number
   readonly newDocument: (incarnation: string) => Doc
   readonly permissions: Permissions
-  readonly quotas: Quotas | undefined
-  readonly tracer: EditTracer | undefined
+  readonly hooks: Hooks
   readonly commit: Commit
   readonly paceOfDocument: () => CommitPace
   readonly previews: Previews
@@ -117,8 +115,8 @@ export class Inbox {
     // Accept as many changes as fit. Otherwise a batch larger than the inbox could never be stored.
     const taken = changes.slice(0, room)
     // Charge only for the accepted changes. The rest are charged when the client resends them.
-    const { waitMs = 0 } = this.#options.quotas?.spend(this.#document.key.tenant, taken.length) ?? {}
-    if (waitMs > 0) return Promise.resolve(refused(tooFast(waitMs)))
+    const refusal = this.#options.hooks.beforeQueue(this.#document.key, taken.length)
+    if (refusal !== undefined) return Promise.resolve(refused(refusal))
     const entered = this.#enter(submission, taken)
     if (taken.length === changes.length) return entered
     return entered.then((verdict) => ({ ...verdict, refusal: verdict.refusal ?? this.#full() }))
@@ -273,7 +271,7 @@ export class Inbox {
       }
       const merge = (excess: Excess | undefined) => late.admit(loaded, () => admit(excess))
       const more = { documents: loaded?.doc === undefined ? 1 : 0, bytes: bytesOf(batches) }
-      const excess = this.#options.quotas?.excess(key.tenant, more)
+      const excess = this.#options.hooks.beforeCommit(key.tenant, more)
       const held = loaded === undefined ? this.#options.remainsOf?.(key, recovery.hasCopy || hasSnapshot) : undefined
       if (held !== undefined) return Promise.all([excess, held]).then((found) => admit(...found))
       return excess instanceof Promise ? excess.then(merge) : merge(excess)
@@ -296,21 +294,17 @@ export class Inbox {
   }
 
   #answer({ submission, changes, resolve, receivedMs }: WaitingBatch, verdict: Verdict): void {
-    const { observer, scheduler, tracer } = this.#options
+    const { observer, scheduler, hooks } = this.#options
     resolve(verdict)
     const seconds = (scheduler.nowMs() - receivedMs) / 1000
     observer?.operation('change', outcomeOfFailure(verdict.refusal), seconds)
     if (verdict.accepted > 0) {
       observer?.sent(seconds, this.#type)
-      const stored = { startMs: receivedMs, version: verdict.version }
-      tracer?.stored(this.#document.key, changes.slice(0, verdict.accepted), stored)
+      hooks.notify('afterBatch', this.#document.key, changes, verdict, receivedMs)
     }
     this.#finish(submission)
   }
 }
-
-const tooFast = (retryAfterMs: number): SessionRefusal =>
-  new SessionRefusal('rate_limited', 'the tenant makes too many operations per second', { retryAfterMs })
 
 function bytesOf(batches: readonly Batch[]): number {
   return batches.reduce((sum, { submission }) => sum + submission.payload.length, 0)

@@ -21,9 +21,9 @@ import {
 } from '@joinery/sync'
 import { Arrivals, SERVER } from './arrivals.ts'
 import { arrivedWith, documentAttributes, isOfServer, subjectOf } from './attributes.ts'
-import { othersTurn } from './others-turn.ts'
 import { RunActors } from './run-actor.ts'
 import { readSnapshotAttributes } from './snapshot-attributes.ts'
+import { yieldToEventLoop } from './yield-to-event-loop.ts'
 
 export interface LoadedDocument {
   readonly head: DocumentHead
@@ -109,7 +109,7 @@ export class PastLoader {
         doc?.apply(entry.change)
         noteArrival(arrivals, entry)
         size += entry.change.length
-        if (i % TURN === TURN - 1) await othersTurn()
+        if (i % TURN === TURN - 1) await yieldToEventLoop()
       }
     }
     return { head: { ...head, version }, doc, arrivals, bytes: size }

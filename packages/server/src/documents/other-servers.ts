@@ -1,9 +1,9 @@
 /** Keeps the documents in use up to date with commits from other servers that share the store. */
 import { isSnapshot, openChange } from '@joinery/core'
 import { type DocumentHead, type DocumentKey, type LogEntry, readLog, type Store, StoreError } from '@joinery/sync'
-import type { EditTracer } from '../tracing/edit-tracer.ts'
 import { documentAttributes } from './attributes.ts'
 import { labelOf } from './document-name.ts'
+import type { Hooks } from './hooks.ts'
 import { type ExistingDocument, type LoadedDocument, noteArrival } from './loaded-document.ts'
 import type { Outcome } from './outcome.ts'
 import type { Peers } from './peers.ts'
@@ -13,7 +13,7 @@ import type { Turns } from './turns.ts'
 export interface TakeInOptions {
   readonly store: Store
   readonly registry: DocumentRegistry
-  readonly tracer?: Pick<EditTracer, 'relayed' | 'relayedSince'> | undefined
+  readonly hooks: Hooks
 }
 
 export interface OtherServersOptions extends TakeInOptions {
@@ -83,7 +83,7 @@ export function takeNews({ head, entries, sources }: StoredNews, options: TakeIn
     }
     if (loaded?.doc !== undefined) apply({ ...loaded, doc: loaded.doc }, head, { registry, entries })
     live?.publish(head, entries, sources)
-    if (live !== undefined) options.tracer?.relayed(key, entries)
+    if (live !== undefined) options.hooks.notify('afterRelay', key, before, entries)
   })
 }
 
@@ -93,7 +93,7 @@ export function takeNews({ head, entries, sources }: StoredNews, options: TakeIn
  */
 export async function takeIn(
   key: DocumentKey,
-  { store, registry, tracer }: TakeInOptions,
+  { store, registry, hooks }: TakeInOptions,
 ): Promise<readonly LogEntry[] | undefined> {
   const loaded = registry.peek(key)
   const live = registry.live(key)
@@ -106,7 +106,7 @@ export async function takeIn(
     return []
   }
   const entries = loaded && (await applyMissed(loaded, head, { store, registry }))
-  if (before !== undefined && before < head.version) tracer?.relayedSince(store, key, before)
+  if (before !== undefined && before < head.version) hooks.notify('afterRelay', key, before)
   if (entries === undefined) {
     registry.drop(key)
     live?.jump(head)
@@ -120,7 +120,7 @@ export async function takeIn(
 async function applyMissed(
   loaded: LoadedDocument,
   head: DocumentHead,
-  { store, registry }: TakeInOptions,
+  { store, registry }: Omit<TakeInOptions, 'hooks'>,
 ): Promise<readonly LogEntry[] | undefined> {
   const { doc } = loaded
   if (doc === undefined || head.incarnation !== loaded.head.incarnation || head.deleted) return undefined

@@ -2,8 +2,8 @@
 import { filesBeside, formatFilesUrl, parseFilesUrl } from '@joinery/storage/files'
 import { openStore, parseStoreUrl, type StoreUrl } from '@joinery/storage/url'
 import type { FileStore, Store } from '@joinery/sync'
-import { openServedFiles } from '../files/open-served.ts'
-import { UNKNOWN_FILES_PLACE } from '../files/place.ts'
+import { openServedFiles } from '../features/files/open-served.ts'
+import { UNKNOWN_FILES_PLACE } from '../features/files/place.ts'
 
 export interface GivenStore {
   readonly store: Store

@@ -13,36 +13,25 @@ import {
 import { HttpLinks } from '@joinery/transport/http-link-server'
 import { accessByKey } from '../access/by-key.ts'
 import { asServerError } from '../as-server-error.ts'
-import { addConsole } from '../console/console.ts'
-import { CONSOLE_PATH } from '../console/endpoint.ts'
 import { isTagged } from '../entity-tag.ts'
-import type { AppOptions, ResolvedOptions } from './context.ts'
-import type { Endpoints } from './endpoint.ts'
-import { Grants } from './grants.ts'
-import { addAccessRoutes } from './routes/access.ts'
+import type { HttpOptions, ResolvedOptions } from './context.ts'
+import { CredentialWatch } from './credential-watch.ts'
+import type { HttpHooks } from './endpoint.ts'
 import { addDocumentRoutes } from './routes/documents.ts'
 import { addEventRoutes } from './routes/events.ts'
-import { addFileRoutes } from './routes/files.ts'
-import { addHistoryRoute } from './routes/history.ts'
-import { addInvitationRoutes } from './routes/invitations.ts'
 import { addLinkRoutes, LINK_PATH } from './routes/links.ts'
-import { addListRoute } from './routes/lists.ts'
 import { addMigrationRoute } from './routes/migrations.ts'
 import { addOperationRoutes } from './routes/operations.ts'
-import { addPeopleRoutes } from './routes/people.ts'
-import { addLimitsRoutes } from './routes/quotas.ts'
 import { addRestoreRoute } from './routes/restore.ts'
 import { addRichTextRoute } from './routes/rich-text.ts'
-import { routeOf } from './routes/route-of.ts'
-import { addRuleRoutes } from './routes/rules.ts'
-import { addWebhookRoutes } from './routes/webhooks.ts'
+import { routeNames } from './routes/route-of.ts'
 import { liveSessions, type SessionEvents, type Sessions } from './sessions.ts'
 import { Streams } from './streams.ts'
 
 export interface App {
   readonly fetch: OpenAPIHono<HttpEnv>['fetch']
   readonly load: Load
-  readonly grants: Grants
+  readonly grants: CredentialWatch
   readonly streams: Streams
   readonly sessions: Sessions
   /** Sync sessions carried over plain HTTP requests instead of WebSockets. */
@@ -63,14 +52,9 @@ const HEADERS = [
   'Range',
 ]
 
-export function createApp(given: AppOptions, { version }: { readonly version: string }): App {
-  return createAppWith(given, { version, features: [] })
-}
-
-/** @param features functions that register routes defined outside `http/`. */
 export function createAppWith(
-  given: AppOptions,
-  { version, features }: { readonly version: string; readonly features: readonly ((to: Endpoints) => void)[] },
+  given: HttpOptions,
+  { version, hooks }: { readonly version: string; readonly hooks: readonly HttpHooks[] },
 ): App {
   const { limits, keys, metrics, access = accessByKey(keys), mountPath } = given
   const options: ResolvedOptions = { ...given, access }
@@ -80,42 +64,30 @@ export function createAppWith(
     keys: { required },
     cookies: access.cookies,
     headers: HEADERS,
-    gated: ['/v1/*', `${CONSOLE_PATH}/api/*`],
+    gated: ['/v1/*', ...hooks.flatMap(({ gated = [] }) => gated)],
     isTagged,
     explainsOrigin: (path) => path === LINK_PATH,
-    routeOf,
+    routeOf: (path) => ({ route: nameOf(path), isNoted: path.startsWith('/v1/') }),
     onAnswer({ code, ...measure }) {
       metrics?.request(measure)
       if (code !== undefined) metrics?.refused('http', code)
     },
-    asRefusal: asServerError,
+    asRefusal: (error) => hooks.map((each) => each.asRefusal?.(error)).find(Boolean) ?? asServerError(error),
   })
   const { live, signOuts } = options.service
-  const grants = new Grants({ access, signOuts, nowMs: () => live.scheduler.nowMs() })
+  const grants = new CredentialWatch({ access, signOuts, nowMs: () => live.scheduler.nowMs() })
   const streams = new Streams()
-  const endpoints = { app, options, load, grants, streams, bodies: bodyReader(limits) }
+  const sessions = liveSessions({ ...options, load, grants, hooks })
+  const endpoints = { app, options, hooks, sessions, errors: {}, load, grants, streams, bodies: bodyReader(limits) }
   addDocumentRoutes(endpoints)
   addOperationRoutes(endpoints)
   addRichTextRoute(endpoints)
   addRestoreRoute(endpoints)
   addMigrationRoute(endpoints)
   addEventRoutes(endpoints)
-  if (options.service.collections !== undefined) addListRoute(endpoints, options.service.collections)
-  if (options.service.access !== undefined) addAccessRoutes(endpoints, options.service.access)
-  if (options.service.invitations !== undefined) addInvitationRoutes(endpoints, options.service.invitations)
-  if (options.service.rules !== undefined) addRuleRoutes(endpoints, options.service.rules)
-  if (options.service.history !== undefined) addHistoryRoute(endpoints, options.service.history)
-  if (options.service.files !== undefined) addFileRoutes(endpoints, options.service.files)
-  if (options.service.webhooks !== undefined) addWebhookRoutes(endpoints, options.service.webhooks)
-  if (options.service.quotas !== undefined) addLimitsRoutes(endpoints, options.service.quotas)
-  if (options.service.people !== undefined) addPeopleRoutes(endpoints, options.service.people)
-  for (const addRoutes of features) addRoutes(endpoints)
-  const sessions = liveSessions({ ...options, load, grants })
+  for (const each of hooks) each.routes?.(endpoints)
   const links = httpLinks(options, sessions)
   addLinkRoutes(endpoints, links)
-  if (options.console !== undefined) {
-    addConsole({ ...endpoints, options, console: options.console, sessions, version })
-  }
   addHealthRoutes(
     app,
     load,
@@ -134,12 +106,13 @@ export function createAppWith(
     if (metrics !== undefined) addMetricsRoute(app, { required, isValid: (key) => keys.isValid(key) }, metrics)
     if (!options.site?.files.has('/')) addFrontPage(app, info)
   }
+  const nameOf: (path: string) => string = routeNames(app.routes)
   seal()
   return { fetch: app.fetch, load, grants, streams, sessions, links }
 }
 
 function httpLinks(
-  { random, service, limits: { linksMax } }: AppOptions,
+  { random, service, limits: { linksMax } }: HttpOptions,
   sessions: Sessions,
 ): HttpLinks<SessionEvents> {
   const { scheduler, limits } = service.live

@@ -3,11 +3,11 @@ import { createHash } from 'node:crypto'
 import { type HttpEnv, headerText, singleHeader, type TextRule } from '@joinery/http'
 import type { Context } from 'hono'
 import type { Sender } from '../access/access.ts'
-import { viewerOf } from '../console/viewer.ts'
+import { viewerOf } from '../access/viewer.ts'
 import { ServerError } from '../errors.ts'
 import type { Caller, Idempotency } from '../types.ts'
 import { requireSender } from './accepted.ts'
-import type { AppOptions, ResolvedOptions } from './context.ts'
+import type { HttpOptions, ResolvedOptions } from './context.ts'
 
 type HttpContext = Context<HttpEnv>
 
@@ -56,7 +56,7 @@ function sent(c: HttpContext, rule: TextRule): string | undefined {
 }
 
 /** Returns the request's idempotency key, if any, with a hash of its method, target, conditions and body. */
-export function idempotencyOf(c: HttpContext, body: Uint8Array, { limits }: AppOptions): Idempotency | undefined {
+export function idempotencyOf(c: HttpContext, body: Uint8Array, { limits }: HttpOptions): Idempotency | undefined {
   const raw = singleHeader(c, 'Idempotency-Key')
   if (raw === undefined) return undefined
   const key = headerText(raw, { name: 'Idempotency-Key', bytesMax: limits.idempotencyKeyBytesMax })

@@ -1,14 +1,13 @@
 /** The options of the HTTP application. */
 import type { BoundedLog, Site } from '@joinery/http'
 import type { Access } from '../access/access.ts'
-import type { ServerConsole } from '../console/console.ts'
-import type { DocumentService } from '../document-service.ts'
+import type { BaseService } from '../base-service.ts'
 import type { KeyRing } from '../keys.ts'
 import type { ServerLimits } from '../limits.ts'
 import type { ServerMetrics } from '../metrics/metrics.ts'
 
-export interface AppOptions {
-  readonly service: DocumentService
+export interface HttpOptions {
+  readonly service: BaseService
   readonly keys: KeyRing
   readonly limits: ServerLimits
   readonly log: BoundedLog
@@ -23,14 +22,12 @@ export interface AppOptions {
   readonly metrics?: ServerMetrics | undefined
   /** An application's static pages, served alongside the API. */
   readonly site?: Site | undefined
-  /** Enables the web console. */
-  readonly console?: ServerConsole | undefined
   /** Authenticates clients. The default uses API keys, and requires none until the first is created. */
   readonly access?: Access
   /** The mount path when embedded in an application, or empty for the root. Disables pages and `/metrics`. */
   readonly mountPath?: string | undefined
 }
 
-export interface ResolvedOptions extends AppOptions {
+export interface ResolvedOptions extends HttpOptions {
   readonly access: Access
 }

@@ -1,16 +1,15 @@
 /** Defines `/v1` endpoints, and handles their authentication, validation and idempotency keys. */
 import { type OpenAPIHono, z } from '@hono/zod-openapi'
 import type { JsonValue } from '@joinery/core'
+import type { ErrorEntry, Refusal } from '@joinery/http'
 import {
   type BodyReader,
   type BodySource,
   bodyChunks,
-  type ConditionErrorCode,
   type Conditions,
   checkMediaType,
   checkQuery,
   checkValue,
-  conditionErrors,
   conditionsOf,
   describeEndpoint,
   discard,
@@ -24,20 +23,16 @@ import {
 } from '@joinery/http'
 import type { Context } from 'hono'
 import { keepUnderReview, requireAdmitted, whileAdmitted } from '../access/admission.ts'
-import { type DamageErrorCode, damageErrors } from '../damage/errors.ts'
-import { errorTable, ServerError, type ServerErrorCode } from '../errors.ts'
-import { type FileErrorCode, fileErrors } from '../files/errors.ts'
-import { type QuotaErrorCode, quotaErrors } from '../quotas/errors.ts'
+import { ServerError, type ServerErrorCode } from '../errors.ts'
+import { type RefusalCode, refusalTable } from '../refusals.ts'
 import type { Caller, Idempotency } from '../types.ts'
-import { type VersionErrorCode, versionErrors } from '../version-errors.ts'
-import { type WebhookErrorCode, webhookErrors } from '../webhooks/errors.ts'
 import { type Accepted, acceptedBy, withEachId } from './accepted.ts'
 import { callerOf, idempotencyOf, operatorOf } from './caller.ts'
-import type { AppOptions, ResolvedOptions } from './context.ts'
-import type { Grants } from './grants.ts'
+import type { HttpOptions, ResolvedOptions } from './context.ts'
+import type { CredentialWatch } from './credential-watch.ts'
 import { documentOf, hashOf, pathMeanings, whoOf } from './path-values.ts'
-import { countOperations, countRequest } from './rate-limit.ts'
 import { documentTypes } from './schemas/operations.ts'
+import type { SessionHooks, Sessions } from './sessions.ts'
 import type { Streams } from './streams.ts'
 
 type HttpContext = Context<HttpEnv>
@@ -76,44 +71,56 @@ export interface Answer {
   readonly headers?: Readonly<Record<string, string>>
 }
 
-export interface Endpoint<Query, Body> extends EndpointDescription<Query, Body> {
+export interface Endpoint<Query, Body, Code extends string = string> extends EndpointDescription<Query, Body> {
   /** Restricts the endpoint to operators, who select the tenant with `X-Tenant-ID`. */
   readonly isForOperators?: boolean
   /** Overrides the server's `bodyBytesMax` limit for this endpoint. */
   readonly bodyBytesMax?: number
   /** The endpoint's error codes, in addition to the common ones. */
-  readonly refusals: readonly (
-    | ServerErrorCode
-    | ConditionErrorCode
-    | DamageErrorCode
-    | FileErrorCode
-    | VersionErrorCode
-    | WebhookErrorCode
-  )[]
+  readonly refusals: readonly (RefusalCode | Code)[]
   readonly handle: (input: Input<Query, Body>) => Promise<Answer>
 }
 
-export interface Endpoints {
+/** The points at which a feature takes part in the HTTP application. */
+export interface HttpHooks extends SessionHooks {
+  routes?(to: Endpoints): void
+  /** Paths outside `/v1` that are refused like the API while the server is overloaded or stopping. */
+  readonly gated?: readonly string[]
+  /** Runs after authentication, except for operators. Throws to refuse the request. */
+  beforeRequest?(c: HttpContext, caller: Caller): void
+  /** Runs once the body is read and validated. */
+  afterBody?(caller: Caller, body: unknown): void
+  /** Converts an error that the centre does not know. */
+  asRefusal?(error: unknown): Refusal | undefined
+}
+
+export interface Endpoints<Code extends string = never> {
+  /** The error table of the feature that adds the endpoints. */
+  readonly errors: Readonly<Record<Code, ErrorEntry>>
+  readonly hooks: readonly HttpHooks[]
+  readonly sessions: Sessions
   readonly app: OpenAPIHono<HttpEnv>
   readonly options: ResolvedOptions
   readonly bodies: BodyReader
   readonly load: Load
-  readonly grants: Grants
+  readonly grants: CredentialWatch
   readonly streams: Streams
 }
 
-export function addEndpoint<Query, Body = undefined>(to: Endpoints, endpoint: Endpoint<Query, Body>): void {
-  const { app, options } = to
-  app.openAPIRegistry.registerPath(describe(endpoint, options))
+export function addEndpoint<Query, Body = undefined, Code extends string = never>(
+  to: Endpoints<Code>,
+  endpoint: Endpoint<Query, Body, NoInfer<Code>>,
+): void {
+  const { app, hooks } = to
+  app.openAPIRegistry.registerPath(describe(endpoint, to))
   app.on([endpoint.method.toUpperCase()], [endpoint.path.replaceAll(/\{(\w+)\}/g, ':$1')], async (c) => {
-    const { quotas } = options.service
     const caller = await admit(c, to, endpoint.isForOperators)
-    if (!endpoint.isForOperators) countRequest(c, quotas, caller.tenant)
+    if (!endpoint.isForOperators) for (const each of hooks) each.beforeRequest?.(c, caller)
     const visit = to.load.enter(caller.tenant)
     try {
       const input = await inputOf(c, to, endpoint, { caller, visit })
       requireAdmitted(caller)
-      countOperations(quotas, caller.tenant, input.body)
+      for (const each of hooks) each.afterBody?.(caller, input.body)
       const { status, body, headers } = await (endpoint.takesBytes
         ? readingAll(c, endpoint.handle(input))
         : endpoint.handle(input))
@@ -190,7 +197,7 @@ async function readBody(
   return await bodies.read(sourceOf(c), { tenant, contentLength: c.req.header('content-length'), bytesMax })
 }
 
-function checkBody<Body>(bytes: Uint8Array, schema: z.ZodType<Body>, { limits }: AppOptions): Body {
+function checkBody<Body>(bytes: Uint8Array, schema: z.ZodType<Body>, { limits }: HttpOptions): Body {
   const sent = parseJson(bytes, limits.bodyDepthMax, isTimeOfWrite)
   checkBeforehand(sent, limits.opsPerRequestMax)
   try {
@@ -248,35 +255,25 @@ const common: readonly ServerErrorCode[] = [
   'SHUTTING_DOWN',
   'INTERNAL',
 ]
-/** Quota errors, which any write can return. */
-const quotaRefusals: readonly QuotaErrorCode[] = ['QUOTA_EXCEEDED']
-const bodyRefusals: readonly ServerErrorCode[] = ['MEDIA_TYPE', 'BODY_TOO_LARGE']
+const bodyRefusals: readonly RefusalCode[] = ['MEDIA_TYPE', 'BODY_TOO_LARGE', 'QUOTA_EXCEEDED']
 
 function describe<Query, Body>(
   endpoint: Endpoint<Query, Body>,
-  options: AppOptions,
+  { options, errors }: Endpoints,
 ): ReturnType<typeof describeEndpoint> {
   const { path, body, refusals } = endpoint
   const params = pathParameters(path, pathMeanings(options))
   return describeEndpoint(endpoint, {
     headers: headersOf(endpoint, options),
     ...(params !== undefined && { params }),
-    refusals: [...refusals, ...common, ...(body === undefined ? [] : [...bodyRefusals, ...quotaRefusals])],
-    table: {
-      ...errorTable(),
-      ...conditionErrors,
-      ...damageErrors,
-      ...fileErrors,
-      ...quotaErrors,
-      ...versionErrors,
-      ...webhookErrors,
-    },
+    refusals: [...refusals, ...common, ...(body === undefined ? [] : bodyRefusals)],
+    table: { ...refusalTable, ...errors } as Record<string, ErrorEntry>,
   })
 }
 
 function headersOf(
   { method, path, takesBytes }: EndpointDescription<unknown, unknown>,
-  { limits }: AppOptions,
+  { limits }: HttpOptions,
 ): z.ZodObject {
   const isWrite = method !== 'get'
   const name = (bytesMax: number, description: string): z.ZodString =>

@@ -2,7 +2,7 @@
 import { type HttpEnv, isDotSegment, rawSegment, segmentText } from '@joinery/http'
 import type { Context } from 'hono'
 import { ServerError } from '../errors.ts'
-import type { AppOptions } from './context.ts'
+import type { HttpOptions } from './context.ts'
 
 /** The index of `{docID}` in `/v1/docs/{docID}`. */
 const DOCUMENT_SEGMENT = 2
@@ -24,7 +24,7 @@ export function hashOf(c: Context<HttpEnv>): string {
   throw new ServerError('ID_INVALID', 'a file is named by its SHA-256: 64 digits, 0 to 9 and a to f')
 }
 
-export function documentOf(c: Context<HttpEnv>, { limits }: AppOptions): string {
+export function documentOf(c: Context<HttpEnv>, { limits }: HttpOptions): string {
   const rule = { name: 'the document id', bytesMax: limits.documentIdBytesMax }
   const id = segmentText(rawSegment(c, DOCUMENT_SEGMENT), rule)
   if (isDotSegment(id)) throw new ServerError('ID_INVALID', `${JSON.stringify(id)} means another place in a URL`)
@@ -39,7 +39,7 @@ const WHO_MEANING =
 const HASH_MEANING = 'SHA-256 of the content, hexadecimal.'
 
 /** Returns the descriptions of the path parameters for `/openapi.json`. */
-export function pathMeanings({ limits }: AppOptions): Readonly<Record<string, string>> {
+export function pathMeanings({ limits }: HttpOptions): Readonly<Record<string, string>> {
   const docID = `Percent-encoded; 1 to ${limits.documentIdBytesMax} bytes of UTF-8, no control characters, not "." or "..".`
   return { docID, who: WHO_MEANING, hash: HASH_MEANING }
 }

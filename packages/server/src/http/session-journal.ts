@@ -1,11 +1,11 @@
 /** Log lines and metrics of live sessions. Frames, changes and presence are never logged. */
 import { loggable } from '@joinery/http'
 import type { Principal, SessionObserver } from '@joinery/sync'
-import type { AppOptions } from './context.ts'
+import type { HttpOptions } from './context.ts'
 
 export function sessionJournal(
   session: string,
-  { log, now, metrics }: Pick<AppOptions, 'log' | 'now' | 'metrics'>,
+  { log, now, metrics }: Pick<HttpOptions, 'log' | 'now' | 'metrics'>,
 ): SessionObserver {
   const startedAt = now()
   let principal: Partial<Principal> = {}

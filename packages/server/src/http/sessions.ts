@@ -21,11 +21,11 @@ import {
 import { nodeCompression } from '@joinery/transport/deflate'
 import type { LinkEvents } from '@joinery/transport/websocket-server'
 import type { Sender } from '../access/access.ts'
-import type { DocumentService } from '../document-service.ts'
+import type { BaseService } from '../base-service.ts'
 import { ServerError } from '../errors.ts'
 import { askAll } from '../policy/ask-all.ts'
 import type { ResolvedOptions } from './context.ts'
-import type { Grants } from './grants.ts'
+import type { CredentialWatch } from './credential-watch.ts'
 import { sessionJournal } from './session-journal.ts'
 import { afterToken } from './token-end.ts'
 
@@ -56,9 +56,15 @@ export interface Sessions {
   drain(): void
 }
 
+export interface SessionHooks {
+  /** Runs after authentication, and returns a function that is called when the session ends. Throws to refuse it. */
+  beforeSession?(tenant: string): Promise<() => void>
+}
+
 export interface SessionsOptions extends ResolvedOptions {
+  readonly hooks: readonly SessionHooks[]
   readonly load: Load
-  readonly grants: Grants
+  readonly grants: CredentialWatch
 }
 
 export function liveSessions(options: SessionsOptions): Sessions {
@@ -82,7 +88,7 @@ export function liveSessions(options: SessionsOptions): Sessions {
           return await grants.identify(() => principalOf(hello, from, options))
         },
         slots,
-        connect: async (tenant) => (await service.quotas?.connect(tenant)) ?? (() => {}),
+        connect: (tenant) => beforeSession(options.hooks, tenant),
         grants,
         onRevoked: ({ code, message }) => session.end(1008, code, message),
         awaitEnd: (principal) =>
@@ -134,7 +140,21 @@ export function liveSessions(options: SessionsOptions): Sessions {
   }
 }
 
-async function reviewSessions(sessions: Iterable<ServerSession>, { live }: DocumentService): Promise<void> {
+async function beforeSession(hooks: readonly SessionHooks[], tenant: string): Promise<() => void> {
+  const ends: (() => void)[] = []
+  const endAll = (): void => {
+    for (const end of ends) end()
+  }
+  try {
+    for (const each of hooks) if (each.beforeSession) ends.push(await each.beforeSession(tenant))
+    return endAll
+  } catch (error) {
+    endAll()
+    throw error
+  }
+}
+
+async function reviewSessions(sessions: Iterable<ServerSession>, { live }: BaseService): Promise<void> {
   const followed = [...sessions].flatMap((session) => {
     const { principal } = session
     if (principal === undefined) return []
@@ -161,7 +181,7 @@ interface SlotOptions {
   readonly slots: Budget
   /** Counts a connection against the tenant's quota and returns a release function. Throws `SessionRefusal`. */
   readonly connect: (tenant: string) => Promise<() => void>
-  readonly grants: Grants
+  readonly grants: CredentialWatch
   readonly onRevoked: (refusal: SessionRefusal) => void
   /** Schedules the session to end when its token expires. Returns a cancel function. */
   readonly awaitEnd: (principal: Principal) => () => void
@@ -246,7 +266,7 @@ function sessionHost({ service, limits }: SessionsOptions): Omit<SessionHost, 'a
 }
 
 async function openList(
-  { collections }: DocumentService,
+  { collections }: BaseService,
   principal: Principal,
   { id, query = '' }: Subscribe,
 ): Promise<Opened> {

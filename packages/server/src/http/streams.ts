@@ -1,6 +1,6 @@
 /** Tracks open event streams, so that the policy can be re-evaluated for them. */
 import type { RefusalCode } from '@joinery/sync'
-import type { DocumentService } from '../document-service.ts'
+import type { BaseService } from '../base-service.ts'
 import { askAll } from '../policy/ask-all.ts'
 import type { Caller } from '../types.ts'
 
@@ -20,7 +20,7 @@ export class Streams {
   }
 
   /** Ends the streams that the policy now denies. A policy failure leaves them open. */
-  async review({ live }: DocumentService): Promise<void> {
+  async review({ live }: BaseService): Promise<void> {
     await askAll([...this.#open], async ({ caller, document, end }) => {
       const refusal = await live.refusal(caller, document, 'stream')
       if (refusal?.code === 'permission_denied') end('permission_denied')

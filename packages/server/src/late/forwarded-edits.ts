@@ -6,8 +6,8 @@ import { documentAttributes } from '../documents/attributes.ts'
 import { labelOf } from '../documents/document-name.ts'
 import type { Repairs } from '../documents/inbox.ts'
 import type { ExistingDocument, LoadedDocument } from '../documents/loaded-document.ts'
-import { othersTurn } from '../documents/others-turn.ts'
 import type { Outcome } from '../documents/outcome.ts'
+import { yieldToEventLoop } from '../documents/yield-to-event-loop.ts'
 import { commonRanges } from '../records/write-text.ts'
 import { CopyWatch } from './copy-watch.ts'
 import { isRepair, withRepairs } from './entries.ts'
@@ -92,7 +92,7 @@ async function inTurns<T>(work: Generator<void, T>, nowMs: () => number): Promis
     const step = work.next()
     if (step.done) return step.value
     if (nowMs() - sinceMs < TURN_MS) continue
-    await othersTurn()
+    await yieldToEventLoop()
     sinceMs = nowMs()
   }
 }

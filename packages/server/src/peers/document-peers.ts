@@ -4,11 +4,11 @@ import { isSnapshot } from '@joinery/core'
 import type { DocumentHead, DocumentKey, LogEntry, Store, Submission, Verdict } from '@joinery/sync'
 import type { AccessLease } from '../access/lease.ts'
 import { labelOf, nameOf } from '../documents/document-name.ts'
+import type { Hooks } from '../documents/hooks.ts'
 import { reach, type StoredNews, takeNews } from '../documents/other-servers.ts'
 import type { FollowedDocument, Peers, Submit } from '../documents/peers.ts'
 import type { DocumentRegistry } from '../documents/registry.ts'
 import type { ServiceObserver } from '../metrics/observer.ts'
-import type { EditTracer } from '../tracing/edit-tracer.ts'
 import { TooLong } from './calls.ts'
 import { Counted } from './counted.ts'
 import { EditRoute } from './edit-route.ts'
@@ -31,7 +31,7 @@ export interface DocumentPeersOptions {
   readonly isDraining: () => boolean
   readonly newKey: () => string
   readonly observer: ServiceObserver | undefined
-  readonly tracer: EditTracer | undefined
+  readonly hooks: Hooks
   readonly onWarning: ((message: string, cause: unknown) => void) | undefined
 }
 
@@ -149,8 +149,8 @@ export class DocumentPeers implements Peers, PeerEvents {
 
   /** Brings the local document up to `version`, so that clients of this server can read their own writes. */
   async #reach(key: DocumentKey, version: number): Promise<void> {
-    const { store, registry, tracer, onWarning } = this.#options
-    await reach(key, version, { store, registry: registry(), tracer }).catch((error: unknown) => {
+    const { store, registry, hooks, onWarning } = this.#options
+    await reach(key, version, { store, registry: registry(), hooks }).catch((error: unknown) => {
       registry().drop(key)
       onWarning?.(`${labelOf(key)} could not be brought up to date`, error)
     })
@@ -246,7 +246,7 @@ export class DocumentPeers implements Peers, PeerEvents {
   }
 
   #take({ head, entries }: Extract<Note, { readonly kind: 'stored' }>, body: Uint8Array): void {
-    const { store, registry, network, onWarning, tracer } = this.#options
+    const { store, registry, network, onWarning, hooks } = this.#options
     let at = 0
     const stored = entries.map(({ version, position, attributes, bytes }): LogEntry => {
       at += bytes
@@ -258,7 +258,7 @@ export class DocumentPeers implements Peers, PeerEvents {
       source?.[0] === network.self ? this.#numbered.get(source[1]) : undefined,
     )
     const news: StoredNews = { head, entries: stored, sources }
-    const into = { store, registry: registry(), tracer }
+    const into = { store, registry: registry(), hooks }
     // If the access lease has expired, read the changes from the store, which renews the lease.
     const taken = this.#options.lease?.isValid === false ? reach(head.key, head.version, into) : takeNews(news, into)
     taken.catch((error: unknown) => onWarning?.(`news of ${labelOf(head.key)} could not be used`, error))

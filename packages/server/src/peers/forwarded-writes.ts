@@ -4,14 +4,12 @@
  * the stored receipt prevents a duplicate.
  */
 import type { JsonValue } from '@joinery/core'
-import { ConditionError, conditionErrors } from '@joinery/http'
 import type { DocumentKey } from '@joinery/sync'
 import { asServerError } from '../as-server-error.ts'
 import { conditionsIn, preconditionOf } from '../entity-tag.ts'
-import { ServerError, type ServerErrorCode } from '../errors.ts'
-import { QuotaError, type QuotaErrorCode, quotaErrors } from '../quotas/errors.ts'
+import { refusalOf } from '../refusals.ts'
 import type { Caller, DocumentState, Idempotency, Precondition } from '../types.ts'
-import type { RefusedWrite, WriteAnswer, WriteCall, WriteName } from './write-call.ts'
+import type { WriteAnswer, WriteCall, WriteName } from './write-call.ts'
 
 /** How long the receipt for a server-generated idempotency key is kept. Longer than any retry takes. */
 const MADE_UP_MS = 60_000
@@ -54,7 +52,10 @@ export function forwarded<Request extends AnyRequest, Answer extends DocumentSta
       // `ask` has logged the failure. The write is stored here, and its idempotency key prevents a second copy.
       return write(caller, id, { ...request, idempotency })
     }
-    if ('refused' in answer) throw refusalOf(answer.refused)
+    if ('refused' in answer) {
+      const { code, message, extra } = answer.refused
+      throw refusalOf(code, message, { extra })
+    }
     const done = answer.done as unknown as Answer
     await reach({ tenant: caller.tenant, id }, done.version)
     return done
@@ -78,10 +79,4 @@ export async function carryOut(
     if (status >= 500) throw error
     return { refused: { code, message, extra } }
   }
-}
-
-function refusalOf({ code, message, extra }: RefusedWrite): Error {
-  if (code in conditionErrors) return new ConditionError(code as keyof typeof conditionErrors, message, { extra })
-  if (code in quotaErrors) return new QuotaError(code as QuotaErrorCode, message, { extra })
-  return new ServerError(code as ServerErrorCode, message, { extra })
 }

@@ -4,7 +4,7 @@
  */
 import type { Principal } from '@joinery/sync'
 import type { KeyRing } from '../keys.ts'
-import type { Grant, Invitation, InvitationMaker } from '../sharing.ts'
+import type { Grant, Invitation, InvitationMaker } from './grant.ts'
 import type { Grants, Permissions } from './permissions.ts'
 import { EVERYBODY, isDescribed, RULES } from './who.ts'
 

@@ -1,8 +1,8 @@
 /** Builds the `PolicyRequest` for each kind of client request. */
 import { type Change, CoreError, changedFields, isSnapshot, openChange } from '@joinery/core'
 import { type Principal, ROOT_FIELD } from '@joinery/sync'
+import type { Grant } from '../permissions/grant.ts'
 import type { TenantRule } from '../permissions/tenant-rules.ts'
-import type { Grant } from '../sharing.ts'
 import type { Caller, DocumentType, OpsRequest, PolicyDoor, PutRequest } from '../types.ts'
 import type { PolicyRequest } from './policy.ts'
 

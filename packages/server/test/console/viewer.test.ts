@@ -1,6 +1,6 @@
 /** Who may use the console while there are no keys. */
 import { expect, test } from 'vitest'
-import { viewerOf } from '../../src/console/viewer.ts'
+import { viewerOf } from '../../src/access/viewer.ts'
 
 const keys = { isValid: () => false, list: () => [] }
 

@@ -4,7 +4,7 @@ import { memoryStore } from '@joinery/storage/memory'
 import type { FileStore, Store } from '@joinery/sync'
 import { beforeEach, expect, test } from 'vitest'
 import { memoryFiles } from '../../../storage/src/files/memory.ts'
-import { claimFiles } from '../../src/files/marks.ts'
+import { claimFiles } from '../../src/features/files/marks.ts'
 import { caller, type FileServer, fileServer, hashOf, namesIn, storeWith } from './file-server.ts'
 
 const [contract, later] = [Buffer.from('contract'), Buffer.from('later')]

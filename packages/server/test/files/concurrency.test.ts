@@ -4,8 +4,8 @@ import { memoryStore } from '@joinery/storage/memory'
 import type { FileStore, Store } from '@joinery/sync'
 import { describe, expect, test } from 'vitest'
 import { memoryFiles } from '../../../storage/src/files/memory.ts'
-import { FileLocks } from '../../src/files/file-locks.ts'
-import type { FileLimits } from '../../src/files/limits.ts'
+import { FileLocks } from '../../src/features/files/file-locks.ts'
+import type { FileLimits } from '../../src/features/files/limits.ts'
 import { caller, DAY_MS, fileServer, hashOf, namesIn, storeWith } from './file-server.ts'
 
 function start(limits: Partial<FileLimits> = {}) {

@@ -3,8 +3,8 @@ import { migrate } from '@joinery/storage/archive'
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, test } from 'vitest'
 import { memoryFiles } from '../../../storage/src/files/memory.ts'
-import { claimFiles } from '../../src/files/marks.ts'
-import { endServicePeriod } from '../../src/files/service-period.ts'
+import { claimFiles } from '../../src/features/files/marks.ts'
+import { endServicePeriod } from '../../src/features/files/service-period.ts'
 import { caller, DAY_MS, fileServer, hashOf, namesIn, storeWith } from './file-server.ts'
 
 const [unused, deleted, abandoned] = [Buffer.from('unused'), Buffer.from('deleted'), Buffer.from('abandoned')]

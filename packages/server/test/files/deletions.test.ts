@@ -3,9 +3,9 @@ import { migrate } from '@joinery/storage/archive'
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, test } from 'vitest'
 import { memoryFiles } from '../../../storage/src/files/memory.ts'
-import { expectedFiles, listServedFiles, missingFiles } from '../../src/files/expected-files.ts'
-import { folderOfFile } from '../../src/files/pieces.ts'
-import { type FileRecord, readRecord, writeRecord } from '../../src/files/record.ts'
+import { expectedFiles, listServedFiles, missingFiles } from '../../src/features/files/expected-files.ts'
+import { folderOfFile } from '../../src/features/files/pieces.ts'
+import { type FileRecord, readRecord, writeRecord } from '../../src/features/files/record.ts'
 import { caller, fileServer, hashOf, namesIn } from './file-server.ts'
 
 const contract = Buffer.from('contract')

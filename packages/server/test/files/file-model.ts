@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { FileStore, Store } from '@joinery/sync'
 import { expect } from 'vitest'
-import { folderOfFile } from '../../src/files/pieces.ts'
+import { folderOfFile } from '../../src/features/files/pieces.ts'
 import { caller, DAY_MS, type FileServer, fileServer, hashOf, namesIn } from './file-server.ts'
 
 export interface Medium {

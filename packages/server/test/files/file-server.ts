@@ -2,9 +2,9 @@
 import { createHash, randomBytes, randomUUID } from 'node:crypto'
 import { actorId, HybridClock, replicaId } from '@joinery/core'
 import type { FileStore, Store } from '@joinery/sync'
-import { createDocumentService } from '../../src/api/service.ts'
+import { createDocumentService } from '../../src/document-service.ts'
+import type { FileLimits } from '../../src/features/files/limits.ts'
 import { openHistory } from '../../src/features/history/open-history.ts'
-import type { FileLimits } from '../../src/files/limits.ts'
 import { serverMetrics } from '../../src/metrics/metrics.ts'
 
 export const DAY_MS = 86_400_000

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, test } from 'vitest'
 import { memoryFiles } from '../../../storage/src/files/memory.ts'
-import { expectedFiles } from '../../src/files/expected-files.ts'
+import { expectedFiles } from '../../src/features/files/expected-files.ts'
 import type { DocumentType, Operation } from '../../src/types.ts'
 import { caller, fileServer, hashOf } from './file-server.ts'
 

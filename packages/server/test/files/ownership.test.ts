@@ -3,8 +3,8 @@ import { memoryStore } from '@joinery/storage/memory'
 import type { FileStore, Store } from '@joinery/sync'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { memoryFiles } from '../../../storage/src/files/memory.ts'
-import { claimFiles } from '../../src/files/marks.ts'
-import { setFilesPlace } from '../../src/files/place.ts'
+import { claimFiles } from '../../src/features/files/marks.ts'
+import { setFilesPlace } from '../../src/features/files/place.ts'
 import { caller, type FileServer, fileServer, hashOf, namesIn, storeWith } from './file-server.ts'
 
 const [used, unused, other] = [Buffer.from('used'), Buffer.from('unused'), Buffer.from('other')]

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { beginningOf, nameOfPiece, type Piece, pieceNamed } from '../../src/files/pieces.ts'
+import { beginningOf, nameOfPiece, type Piece, pieceNamed } from '../../src/features/files/pieces.ts'
 
 const byStart = (a: Piece, b: Piece): number => (nameOfPiece(a) < nameOfPiece(b) ? -1 : 1)
 

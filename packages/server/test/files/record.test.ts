@@ -1,7 +1,7 @@
 import { openFileStore } from '@joinery/storage/files'
 import { expect, test } from 'vitest'
-import { folderOfFile } from '../../src/files/pieces.ts'
-import { DAMAGED, encodeRecord, RECORD, readRecord } from '../../src/files/record.ts'
+import { folderOfFile } from '../../src/features/files/pieces.ts'
+import { DAMAGED, encodeRecord, RECORD, readRecord } from '../../src/features/files/record.ts'
 
 const folder = folderOfFile({ tenant: 'acme', id: 'plän' }, '0'.repeat(64))
 const record = {

@@ -7,7 +7,7 @@ import * as core from '../../../core/src/index.ts'
 import { suggest } from '../../../core/src/suggestions.ts'
 import { testActor } from '../../../core/test/fuzz/actors.ts'
 import { documentOf, listed, type Subject, subjects } from '../../../core/test/members/subjects.ts'
-import { hashRuns, referringText } from '../../src/files/referrer.ts'
+import { hashRuns, referringText } from '../../src/features/files/referrer.ts'
 import { type Random, seeded, seeds } from './file-model.ts'
 import { hashOf } from './file-server.ts'
 

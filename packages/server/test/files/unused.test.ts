@@ -5,7 +5,7 @@ import { memoryStore } from '@joinery/storage/memory'
 import type { FileStore } from '@joinery/sync'
 import { expect, test } from 'vitest'
 import { memoryFiles } from '../../../storage/src/files/memory.ts'
-import { createDocumentService } from '../../src/api/service.ts'
+import { createDocumentService } from '../../src/document-service.ts'
 
 const DAY_MS = 86_400_000
 const caller = { tenant: 'acme', node: 'phone' }

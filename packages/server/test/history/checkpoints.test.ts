@@ -4,8 +4,8 @@ import { memoryStore } from '@joinery/storage/memory'
 import { expect, onTestFinished, test } from 'vitest'
 import { historyLimits } from '../../src/features/history/limits.ts'
 import { type Checkpoint, thin } from '../../src/features/history/thinning.ts'
+import { openQuotas } from '../../src/features/quotas/open-quotas.ts'
 import { foldStore } from '../../src/index.ts'
-import { openQuotas } from '../../src/quotas/open-quotas.ts'
 import { caller, DAY_MS, everythingIn, historyServer, MINUTE_MS } from './history-server.ts'
 
 const person = (name: string) => ({ ...caller, node: name, subject: `user:${name}` })

@@ -6,13 +6,13 @@ import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { expect, onTestFinished } from 'vitest'
 import { until } from '../../../../scripts/vitest/until.ts'
-import { createDocumentService } from '../../src/api/service.ts'
-import type { DocumentServiceOptions } from '../../src/api/service-options.ts'
+import type { DocumentServiceOptions } from '../../src/document-service.ts'
+import { createDocumentService } from '../../src/document-service.ts'
 import type { Keeper } from '../../src/features/history/keeper.ts'
 import type { HistoryLimits } from '../../src/features/history/limits.ts'
 import { openHistory } from '../../src/features/history/open-history.ts'
+import type { DocumentVersions } from '../../src/features/history/version-types.ts'
 import type { Caller } from '../../src/types.ts'
-import type { DocumentVersions } from '../../src/versions.ts'
 
 export const MINUTE_MS = 60_000
 export const DAY_MS = 86_400_000

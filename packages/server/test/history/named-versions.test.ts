@@ -5,9 +5,9 @@ import { openFileStore, parseFilesUrl } from '@joinery/storage/files'
 import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { expect, onTestFinished, test } from 'vitest'
-import { expectedFiles } from '../../src/files/expected-files.ts'
+import { expectedFiles } from '../../src/features/files/expected-files.ts'
+import { openQuotas } from '../../src/features/quotas/open-quotas.ts'
 import { documentShown, foldStore } from '../../src/index.ts'
-import { openQuotas } from '../../src/quotas/open-quotas.ts'
 import { caller, DAY_MS, everythingIn, historyServer } from './history-server.ts'
 
 const GONE = { code: 'VERSION_GONE' }

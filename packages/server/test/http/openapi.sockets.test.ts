@@ -2,12 +2,12 @@
 import { readFileSync } from 'node:fs'
 import { conditionErrors } from '@joinery/http'
 import { beforeAll, describe, expect, test } from 'vitest'
+import { quotaErrors } from '../../src/documents/excess.ts'
 import { errorTable } from '../../src/errors.ts'
-import { fileErrors } from '../../src/files/errors.ts'
+import { fileErrors } from '../../src/features/files/errors.ts'
+import { webhookErrors } from '../../src/features/webhooks/errors.ts'
 import { documentTypes, nestedOperations, operations } from '../../src/http/schemas/operations.ts'
-import { quotaErrors } from '../../src/quotas/errors.ts'
 import { versionErrors } from '../../src/version-errors.ts'
-import { webhookErrors } from '../../src/webhooks/errors.ts'
 import { testApp } from './harness.ts'
 
 const codes = { ...errorTable(), ...conditionErrors, ...fileErrors, ...quotaErrors, ...versionErrors, ...webhookErrors }

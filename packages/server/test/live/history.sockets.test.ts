@@ -2,7 +2,7 @@
 import { createClient } from '@joinery/client'
 import { defineSchema, defineSeed, list, lww, text } from '@joinery/core'
 import { expect, onTestFinished, test } from 'vitest'
-import type { HistoryEntry } from '../../src/history.ts'
+import type { HistoryEntry } from '../../src/features/history/types.ts'
 import { connectClient, openSocket, startServer } from './harness.ts'
 import { type PeopleServer, startPeople } from './people.ts'
 

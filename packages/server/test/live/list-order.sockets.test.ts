@@ -4,7 +4,7 @@ import { defineSchema, lww } from '@joinery/core'
 import { SessionRefusal } from '@joinery/sync'
 import { expect, test, vi } from 'vitest'
 import { writeListQuery } from '../../../sync/src/lists/list-query.ts'
-import { Collections } from '../../src/documents/collections.ts'
+import { Collections } from '../../src/features/lists/collections.ts'
 import { type PeopleServer, startPeople } from './people.ts'
 
 const options = { schema: defineSchema({ name: lww<string>() }), fields: ['name'] } as const

@@ -2,7 +2,7 @@
 import { defineSchema, lww } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { describe, expect, test } from 'vitest'
-import { quotaAnswer } from '../../src/http/schemas/quotas.ts'
+import { quotaAnswer } from '../../src/features/quotas/schemas.ts'
 import { startServer } from './harness.ts'
 import { type PeopleServer, startPeople } from './people.ts'
 import { hello, openRaw } from './raw-client.ts'

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto'
 import { newActor } from '@joinery/core/system'
 import { type PostgresServer, startPostgres } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { createDocumentService } from '../../src/api/service.ts'
+import { createDocumentService } from '../../src/document-service.ts'
 import { preconditionOf } from '../../src/entity-tag.ts'
 import { callers, connectedServers, editor, openStore, patient, SOON, startServer } from './servers.ts'
 
@@ -74,6 +74,21 @@ test('a write over HTTP is carried out once, with its conditions and refusals', 
   expect(here.forwards.stored).toBeGreaterThan(0)
   expect(there.forwards.stored).toBeGreaterThan(0)
   expect(here.forwards.failed + there.forwards.failed).toBe(0)
+}, 60_000)
+
+test('a revert to an unknown version is refused alike by the home and through another server', async () => {
+  const servers = await connectedServers(postgres.url, patient)
+  const [mine] = callers('reverting')
+  await servers[0].service.put(mine, 'plan', { type: 'doc', value: { title: 'Soup' } })
+  for (const { service } of servers) {
+    const reverted = service.ops(mine, 'plan', {
+      type: 'doc',
+      since: { version: 0 },
+      ops: [{ type: 'revert', version: 9 }],
+    })
+    await expect(reverted).rejects.toMatchObject({ code: 'VERSION_UNKNOWN', status: 404 })
+  }
+  expect(servers[0].forwards.stored + servers[1].forwards.stored).toBeGreaterThan(0)
 }, 60_000)
 
 test('large documents are no failure of the other server', async () => {

@@ -6,10 +6,10 @@ import { postgresStore } from '@joinery/storage/postgres'
 import type { HostedDocument, Store, Verdict } from '@joinery/sync'
 import { nodeScheduler } from '@joinery/transport/scheduler'
 import { expect, onTestFinished } from 'vitest'
-import { createDocumentService } from '../../src/api/service.ts'
+import { createDocumentService } from '../../src/document-service.ts'
+import { openQuotas, type Quotas } from '../../src/features/quotas/open-quotas.ts'
 import type { PeerLimits } from '../../src/peers/limits.ts'
 import { PeerNetwork } from '../../src/peers/network.ts'
-import { openQuotas, type Quotas } from '../../src/quotas/open-quotas.ts'
 import type { Caller, DocumentService } from '../../src/types.ts'
 
 export interface Server {

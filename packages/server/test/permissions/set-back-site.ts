@@ -5,7 +5,7 @@ import { migrate } from '@joinery/storage/archive'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { ownValuePrefix, type Store, type StoreEvent } from '@joinery/sync'
 import { foldStore } from '../../src/fold-store.ts'
-import type { Grant } from '../../src/sharing.ts'
+import type { Grant } from '../../src/permissions/grant.ts'
 import { openSocket } from '../live/harness.ts'
 import { startPeople } from '../live/people.ts'
 

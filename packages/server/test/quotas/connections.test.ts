@@ -1,7 +1,7 @@
 /** Connections are counted as long as they are open, whatever happens to the counts of other servers. */
 import { expect, test } from 'vitest'
-import { Connections } from '../../src/quotas/connections.ts'
-import { ServerShares } from '../../src/quotas/server-shares.ts'
+import { Connections } from '../../src/features/quotas/connections.ts'
+import { ServerShares } from '../../src/features/quotas/server-shares.ts'
 
 test('a connection that cannot be compared with other servers is refused, and not counted', async () => {
   let isReachable = false

@@ -4,8 +4,8 @@ import { Doc, defineSchema, encodeBundle, lww } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, onTestFinished, test } from 'vitest'
-import { createDocumentService } from '../../src/api/service.ts'
-import { openQuotas, type Quotas } from '../../src/quotas/open-quotas.ts'
+import { createDocumentService } from '../../src/document-service.ts'
+import { openQuotas, type Quotas } from '../../src/features/quotas/open-quotas.ts'
 
 test('what the server cannot take yet counts when it is sent again', async () => {
   const store = memoryStore()

@@ -1,7 +1,7 @@
 /** The rate of a tenant holds over any time, and nobody who keeps to it is refused. */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { Rates } from '../../src/quotas/rates.ts'
+import { Rates } from '../../src/features/quotas/rates.ts'
 
 const rate = fc.oneof(fc.integer({ min: 1, max: 1_000 }), fc.constantFrom(0.25, 0.5))
 

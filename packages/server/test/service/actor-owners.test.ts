@@ -6,8 +6,8 @@ import { newActor } from '@joinery/core/system'
 import { memoryStore } from '@joinery/storage/memory'
 import type { Principal, SessionRefusal, Store, Verdict } from '@joinery/sync'
 import { describe, expect, test } from 'vitest'
-import { createDocumentService } from '../../src/api/service.ts'
 import type { DocumentService } from '../../src/document-service.ts'
+import { createDocumentService } from '../../src/document-service.ts'
 
 const schema = defineSchema({ items: list<string>() })
 const key = { tenant: 'acme', id: 'plan' }

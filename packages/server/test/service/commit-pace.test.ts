@@ -4,7 +4,7 @@ import { newActor } from '@joinery/core/system'
 import { memoryStore } from '@joinery/storage/memory'
 import { type Store, sessionLimits } from '@joinery/sync'
 import { expect, test, vi } from 'vitest'
-import { othersTurn } from '../../src/documents/others-turn.ts'
+import { yieldToEventLoop } from '../../src/documents/yield-to-event-loop.ts'
 import { NOW_MS, testService } from '../http/harness.ts'
 
 const pauses = vi.hoisted((): (() => void)[] => [])
@@ -38,7 +38,7 @@ test('one writer, and writers who take turns, never wait', async () => {
   const { anna, ben } = await start()
   await Promise.all([anna(), anna(), anna()])
   for (const write of [ben, anna, ben]) {
-    await othersTurn()
+    await yieldToEventLoop()
     await write()
   }
   expect(pauses).toEqual([])
@@ -50,7 +50,7 @@ test('edits during a pause share a commit, and nobody sees them before it', asyn
   const verdicts = []
   for (const write of [anna, ben, anna]) {
     verdicts.push(write())
-    await othersTurn()
+    await yieldToEventLoop()
   }
   expect([await stored(), anna.feed.head]).toEqual([2, 2])
   pauses.pop()?.()
@@ -66,7 +66,7 @@ test('documents share rounds, so two edits of one of them wait for one commit', 
   const verdicts = []
   for (const write of [cleo, anna, cleo]) {
     verdicts.push(write())
-    await othersTurn()
+    await yieldToEventLoop()
   }
   expect(commits).not.toHaveBeenCalled()
   pauses.pop()?.()
@@ -86,7 +86,7 @@ test('pauses end when one writer is left', async () => {
   const { anna, ben } = await start()
   await Promise.all([anna(), ben()])
   for (let i = 0; i < 10; i += 1) {
-    await othersTurn()
+    await yieldToEventLoop()
     pauses.at(-1)?.()
     await anna()
   }
@@ -105,7 +105,7 @@ test('a server that stops during a pause stores the edits that wait', async () =
   await Promise.all([anna(), ben()])
   void anna()
   const atEnd = service.drain().then(stored)
-  for (let i = 0; i < 10; i += 1) await othersTurn()
+  for (let i = 0; i < 10; i += 1) await yieldToEventLoop()
   pauses.pop()?.()
   expect(await atEnd).toBe(3)
 })

@@ -6,8 +6,8 @@ import { postgresStore } from '@joinery/storage/postgres'
 import type { Store, Verdict } from '@joinery/sync'
 import { type PostgresServer, startPostgres } from '@joinery/test-servers'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
-import { createDocumentService } from '../../src/api/service.ts'
 import type { DocumentService } from '../../src/document-service.ts'
+import { createDocumentService } from '../../src/document-service.ts'
 import type { Caller } from '../../src/types.ts'
 
 let postgres: PostgresServer

@@ -4,9 +4,9 @@ import { newActor } from '@joinery/core/system'
 import { memoryStore } from '@joinery/storage/memory'
 import type { Principal, Role, SessionRefusal, Store } from '@joinery/sync'
 import { describe, expect, test } from 'vitest'
-import { createDocumentService } from '../../src/api/service.ts'
 import type { DocumentService } from '../../src/document-service.ts'
-import type { DocumentAccess } from '../../src/sharing.ts'
+import { createDocumentService } from '../../src/document-service.ts'
+import type { DocumentAccess } from '../../src/features/sharing/types.ts'
 
 const schema = defineSchema({ items: list<string>(), title: lww<string>() })
 const tenantKey: Principal = { tenant: 'acme', node: 'backend', key: 'k1' }

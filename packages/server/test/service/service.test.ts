@@ -2,8 +2,8 @@ import { type Actor, actorId, HybridClock, type JsonValue, replicaId } from '@jo
 import { memoryStore } from '@joinery/storage/memory'
 import { type Store, StoreError } from '@joinery/sync'
 import { beforeEach, describe, expect, test } from 'vitest'
-import { createDocumentService } from '../../src/api/service.ts'
 import type { DocumentService } from '../../src/document-service.ts'
+import { createDocumentService } from '../../src/document-service.ts'
 import type { Caller, DocumentType, Operation, OpsRequest } from '../../src/types.ts'
 
 const caller: Caller = { tenant: 't', node: 'phone' }

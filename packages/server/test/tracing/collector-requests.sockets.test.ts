@@ -7,8 +7,8 @@ import { gunzipSync } from 'node:zlib'
 import { shownFailure } from '@joinery/http'
 import { selfSigned } from '@joinery/test-servers'
 import { expect, onTestFinished, test } from 'vitest'
-import { EditTracer, type TraceOptions } from '../../src/tracing/edit-tracer.ts'
-import { decodeResponse, encodeRequest } from '../../src/tracing/otlp-protobuf.ts'
+import { EditTracer, type TraceOptions } from '../../src/features/tracing/edit-tracer.ts'
+import { decodeResponse, encodeRequest } from '../../src/features/tracing/otlp-protobuf.ts'
 import { startCollector } from './collector.ts'
 
 /** Returns the messages of failures, as the log would show them. */

@@ -3,12 +3,12 @@ import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, test } from 'vitest'
-import { lastPosition, positionBefore } from '../../src/webhooks/last-position.ts'
-import { webhookLimits } from '../../src/webhooks/limits.ts'
-import { addressIn, isPublicAddress } from '../../src/webhooks/public-address.ts'
-import { WebhookSender } from '../../src/webhooks/sender.ts'
-import { secretOf, signedHeaders } from '../../src/webhooks/signature.ts'
-import { WebhookBook } from '../../src/webhooks/webhook-book.ts'
+import { lastPosition, positionBefore } from '../../src/features/webhooks/last-position.ts'
+import { webhookLimits } from '../../src/features/webhooks/limits.ts'
+import { addressIn, isPublicAddress } from '../../src/features/webhooks/public-address.ts'
+import { WebhookSender } from '../../src/features/webhooks/sender.ts'
+import { secretOf, signedHeaders } from '../../src/features/webhooks/signature.ts'
+import { WebhookBook } from '../../src/features/webhooks/webhook-book.ts'
 
 test.each([
   ['8.8.8.8', true],

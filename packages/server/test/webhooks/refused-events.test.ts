@@ -4,10 +4,10 @@
 import { memoryStore } from '@joinery/storage/memory'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { Delivery } from '../../src/webhooks/deliver.ts'
-import { webhookLimits } from '../../src/webhooks/limits.ts'
-import { WebhookSender } from '../../src/webhooks/sender.ts'
-import type { StoredWebhook, WebhookPlace } from '../../src/webhooks/webhook-book.ts'
+import type { Delivery } from '../../src/features/webhooks/deliver.ts'
+import { webhookLimits } from '../../src/features/webhooks/limits.ts'
+import { WebhookSender } from '../../src/features/webhooks/sender.ts'
+import type { StoredWebhook, WebhookPlace } from '../../src/features/webhooks/webhook-book.ts'
 
 const webhook: StoredWebhook = { id: 'wh', tenant: 'acme', url: '', createdAt: '', secret: '', after: 0 }
 const DAY_MS = 24 * 3_600_000

@@ -3,13 +3,13 @@ import { type DocumentHead, readLog, type Store, type StoredSnapshot } from '@jo
 import { documentAttributes } from '../../documents/attributes.ts'
 import type { Cut } from '../../documents/kept-versions.ts'
 import { compactionPageEntriesMax } from '../../documents/limits.ts'
-import { othersTurn } from '../../documents/others-turn.ts'
-import type { VersionAuthor } from '../../versions.ts'
+import { yieldToEventLoop } from '../../documents/yield-to-event-loop.ts'
 import type { HistoryLimits } from './limits.ts'
 import { isLost } from './lost-versions.ts'
 import { originOf } from './origin.ts'
 import { isCheckpoint, type Slot, type Slots, slotsOf } from './slots.ts'
 import { type Checkpoint, hasAuthor, isSamePeriod, MINUTE_MS, thin } from './thinning.ts'
+import type { VersionAuthor } from './version-types.ts'
 
 export interface CheckpointOptions {
   readonly store: Store
@@ -72,7 +72,7 @@ async function candidatesOf(cut: Cut, after: number): Promise<Checkpoint[]> {
       if (!hasAuthor(authors, author)) authors.push(author)
       last = { version: entry.version, atMs }
     }
-    await othersTurn()
+    await yieldToEventLoop()
   }
   return candidates
 }

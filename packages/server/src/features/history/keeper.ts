@@ -8,7 +8,7 @@ import { unlessDamaged } from '../../damage/watched-store.ts'
 import { labelOf, nameOf } from '../../documents/document-name.ts'
 import type { Cut, KeptVersions } from '../../documents/kept-versions.ts'
 import { isConflict } from '../../documents/other-servers.ts'
-import { othersTurn } from '../../documents/others-turn.ts'
+import { yieldToEventLoop } from '../../documents/yield-to-event-loop.ts'
 import { type CheckpointOptions, takeCheckpoints, thinStored } from './checkpoints.ts'
 import { readNumbered, renumber } from './lost-versions.ts'
 import { isCheckpoint, isClear, isNamed, type Slot, type Slots, slotsOf } from './slots.ts'
@@ -75,7 +75,7 @@ export class Keeper implements KeptVersions {
         return this.at(head, slot.kept.version)
       })
       if (doc !== undefined) yield doc
-      await othersTurn()
+      await yieldToEventLoop()
     }
   }
 
@@ -184,7 +184,7 @@ export class Keeper implements KeptVersions {
       for await (const owner of ownersIn(store, tenant)) {
         if (this.#isClosed) return
         await this.#pruneOrWarn(owner)
-        await othersTurn()
+        await yieldToEventLoop()
       }
     }
   }

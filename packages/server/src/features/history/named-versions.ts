@@ -4,26 +4,26 @@ import { type DocumentHead, StoreError } from '@joinery/sync'
 import { checkVersion } from '../../api/earlier-version.ts'
 import { readStored, type StoredReading } from '../../api/read-stored.ts'
 import { documentAttributes, grantsOf, stateOf } from '../../documents/attributes.ts'
+import { excessError } from '../../documents/excess.ts'
+import type { Hooks } from '../../documents/hooks.ts'
 import type { Previews } from '../../documents/previews.ts'
 import { ServerError } from '../../errors.ts'
 import { denial } from '../../permissions/permission.ts'
 import { requireNone } from '../../permissions/require.ts'
-import type { Quotas } from '../../quotas/open-quotas.ts'
-import { quotaErrorOf } from '../../quotas/refusals.ts'
 import type { Caller, DocumentState, Operation } from '../../types.ts'
-import type { DocumentVersions, KeptVersion, NameRequest, VersionRequest, VersionsAnswer } from '../../versions.ts'
 import type { Keeper } from './keeper.ts'
 import type { HistoryLimits } from './limits.ts'
 import { isLost, readNumbered, renumber } from './lost-versions.ts'
 import { originOf } from './origin.ts'
 import { isNamed, type Kept, type Named, type Shelf, type Slot, type Slots, slotsOf } from './slots.ts'
 import { bytesOf } from './thinning.ts'
+import type { DocumentVersions, KeptVersion, NameRequest, VersionRequest, VersionsAnswer } from './version-types.ts'
 
 export interface NamedVersionsOptions extends StoredReading {
   readonly slots: Slots
   readonly keeper: Keeper
   readonly previews: Previews
-  readonly quotas: Quotas | undefined
+  readonly hooks: Hooks
   readonly limits: HistoryLimits
   readonly nowMs: () => number
 }
@@ -143,15 +143,15 @@ export class NamedVersions implements DocumentVersions {
   }
 
   async #requireRoom(shelf: Shelf, head: DocumentHead, bytes: number): Promise<void> {
-    const { quotas, limits } = this.#options
+    const { hooks, limits } = this.#options
     const { namedVersionsMax, namedBytesMax } = limits
     const named = slotsOf(shelf, head).filter(isNamed)
     if (named.length >= namedVersionsMax || bytesOf(named.map(({ kept }) => kept)) + bytes > namedBytesMax) {
       const detail = `a document has at most ${namedVersionsMax} named versions, of ${namedBytesMax} bytes in all`
       throw new ServerError('LIMIT_EXCEEDED', detail, { words: FULL })
     }
-    const excess = await quotas?.excess(head.key.tenant, { documents: 0, bytes })
-    if (excess !== undefined) throw quotaErrorOf(excess)
+    const excess = await hooks.beforeCommit(head.key.tenant, { documents: 0, bytes })
+    if (excess !== undefined) throw excessError(excess)
   }
 }
 

@@ -4,7 +4,7 @@ import { preconditionOf } from '../../entity-tag.ts'
 import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
 import { stateShape } from '../../http/schemas/answers.ts'
 import { noQuery } from '../../http/schemas/requests.ts'
-import type { DocumentVersions } from '../../versions.ts'
+import type { DocumentVersions } from './version-types.ts'
 
 const VERSIONS = '/v1/docs/{docID}/versions'
 
@@ -48,9 +48,7 @@ const versionQuery = z.strictObject({
     .openapi({ type: 'integer', minimum: 1 }),
 })
 
-export function addVersionRoutes(to: Endpoints): void {
-  const { versions } = to.options.service
-  if (versions === undefined) return
+export function addVersionRoutes(to: Endpoints, versions: DocumentVersions): void {
   addList(to, versions)
   addName(to, versions)
   addDelete(to, versions)

@@ -18,9 +18,9 @@ import { companionPrefix, companionTenant } from '@joinery/sync/internal'
 import { Arrivals } from '../../documents/arrivals.ts'
 import { documentAttributes, writeEntryAttributes } from '../../documents/attributes.ts'
 import { writeSnapshotAttributes } from '../../documents/snapshot-attributes.ts'
-import type { VersionAuthor } from '../../versions.ts'
 import { keptAfterRepair } from './repaired-slots.ts'
 import type { Checkpoint } from './thinning.ts'
+import type { VersionAuthor } from './version-types.ts'
 
 export interface Named extends Pick<Checkpoint, 'version' | 'atMs' | 'bytes'> {
   readonly name: string

@@ -1,6 +1,7 @@
 /** Decides which checkpoints to keep. Older checkpoints are kept at wider intervals. */
-import type { VersionAuthor } from '../../versions.ts'
+
 import type { HistoryLimits } from './limits.ts'
+import type { VersionAuthor } from './version-types.ts'
 
 export interface Checkpoint {
   readonly version: number

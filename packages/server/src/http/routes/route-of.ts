@@ -1,36 +1,12 @@
-/** Paths of the API, for metrics and log lines. */
+/** Route names for metrics and log lines. They contain no ids, so their number is bounded. */
 
-const routes: ReadonlySet<string> = new Set([
-  '/v1/docs',
-  '/v1/docs/{docID}',
-  '/v1/docs/{docID}/ops',
-  '/v1/docs/{docID}/events',
-  '/v1/docs/{docID}/history',
-  '/v1/docs/{docID}/versions',
-  '/v1/docs/{docID}/restore',
-  '/v1/docs/{docID}/richtext',
-  '/v1/docs/{docID}/files/{hash}',
-  '/v1/docs/{docID}/access',
-  '/v1/docs/{docID}/access/{who}',
-  '/v1/docs/{docID}/invitations',
-  '/v1/access/rules',
-  '/v1/access/explain',
-  '/v1/access/closed',
-  '/v1/people/{who}',
-  '/v1/ops',
-  '/healthz',
-  '/readyz',
-  '/openapi.json',
-  '/metrics',
-  '/console',
-])
-
-/** Maps a path to its route template, without ids. `isNoted` marks API requests, which are always logged. */
-export function routeOf(path: string): { readonly route: string; readonly isNoted: boolean } {
-  const route = path
-    .replace(/^\/v1\/docs\/[^/]+/, '/v1/docs/{docID}')
-    .replace(/^(\/v1\/docs\/\{docID\}\/files\/)[^/]+$/, '$1{hash}')
-    .replace(/^(\/v1\/docs\/\{docID\}\/access\/|\/v1\/people\/)[^/]+$/, '$1{who}')
-    .replace(/^\/console\/.*$/, '/console')
-  return { route: routes.has(route) ? route : 'unknown', isNoted: path.startsWith('/v1/') }
+/** Returns a function that maps a path to its route, such as `/v1/docs/{docID}`, or to `unknown`. */
+export function routeNames(registered: readonly { readonly path: string }[]): (path: string) => string {
+  const paths = new Set(registered.map(({ path }) => path).filter((path) => /^\/[^*]+$/.test(path)))
+  const routes = Array.from(paths, (path) => ({
+    name: path.replaceAll(/:(\w+)/g, '{$1}'),
+    // A top-level route includes the paths below it, such as the files of a page.
+    pattern: new RegExp(`^${path.replaceAll(/:\w+/g, '[^/]+')}${path.includes('/', 1) ? '$' : '(/|$)'}`),
+  }))
+  return (path) => routes.find(({ pattern }) => pattern.test(path))?.name ?? 'unknown'
 }

@@ -1,6 +1,7 @@
 /** Schemas for shared request parameters and for operation request bodies. */
 import { z } from '@hono/zod-openapi'
 import { limits } from '@joinery/core'
+import { isUsableText } from '@joinery/http'
 import type { ServerLimits } from '../../limits.ts'
 import type { DocumentType, Operation } from '../../types.ts'
 import { operations, pathOperation, type ValueType } from './operations.ts'
@@ -112,4 +113,11 @@ export function wait({ waitMsMax }: ServerLimits): z.ZodType<number> {
       default: 0,
       description: 'Seconds to wait for the first operation, if there is none. An empty answer may come earlier.',
     })
+}
+
+export function pattern({ documentIdBytesMax }: Pick<ServerLimits, 'documentIdBytesMax'>): z.ZodType<string> {
+  return z
+    .string()
+    .refine((text) => isUsableText(text, documentIdBytesMax), `is not 1 to ${documentIdBytesMax} bytes of usable text`)
+    .openapi({ description: 'Document ids; `*` stands for any text, also with slashes.' })
 }

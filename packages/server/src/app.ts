@@ -1,0 +1,19 @@
+/** The HTTP application with the routes of all built-in features, and the console. */
+import { consoleHooks } from './console/console.ts'
+import type { ServerConsole } from './console/endpoint.ts'
+import { builtInFeatures, type DocumentService } from './document-service.ts'
+import { type App, createAppWith } from './http/app.ts'
+import type { HttpOptions } from './http/context.ts'
+
+export interface AppOptions extends HttpOptions {
+  readonly service: DocumentService
+  /** Enables the web console. */
+  readonly console?: ServerConsole | undefined
+}
+
+export function createApp(options: AppOptions, { version }: { readonly version: string }): App {
+  const { service, console } = options
+  const hooks = builtInFeatures.flatMap((feature) => feature.http?.(service) ?? [])
+  if (console !== undefined) hooks.push(consoleHooks(console, service, version))
+  return createAppWith(options, { version, hooks })
+}

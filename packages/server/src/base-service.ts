@@ -1,0 +1,114 @@
+/** The service interface behind all of the server's protocols. Rejected requests throw `ServerError`. */
+
+import type { Scope } from '@joinery/storage/archive'
+import type { StoreError } from '@joinery/sync'
+import type { AccessLease } from './access/lease.ts'
+import type { SignOuts } from './access/sign-outs.ts'
+import type { Once } from './api/once.ts'
+import type { DAMAGE, DamageControl } from './damage/control.ts'
+import type { DocumentCollections, DocumentLists, SessionDocuments } from './session-documents.ts'
+import type {
+  Caller,
+  DocumentListAnswer,
+  DocumentListOptions,
+  DocumentState,
+  DocumentType,
+  DocumentValue,
+  GetOptions,
+  Idempotency,
+  LogAnswer,
+  LogOptions,
+  OpsAnswer,
+  OpsRequest,
+  Precondition,
+  PutAnswer,
+  PutRequest,
+  TenantLogAnswer,
+  TenantLogOptions,
+  WatchOptions,
+} from './types.ts'
+
+export interface FoldOptions {
+  /** The documents to compact. An empty scope selects all. */
+  readonly scope: Scope
+  /** The number of versions of each document to keep in the log. */
+  readonly keepVersions: number
+  /** Called after each document. */
+  readonly onProgress?: (progress: Folded) => void
+  /** Stops at the next document. */
+  readonly signal?: AbortSignal
+}
+
+export interface Folded {
+  /** Documents examined. */
+  readonly documents: number
+  /** Documents whose history was compacted. */
+  readonly folded: number
+}
+
+/** Documents in memory. */
+export interface Resident {
+  readonly documents: number
+  readonly bytes: number
+  /** Returns `bytes` broken down by document type. */
+  readonly bytesByType?: () => ReadonlyMap<DocumentType, number>
+}
+
+/** Pending work. */
+export interface Backlog {
+  /** Reads and writes that hold or are waiting for a document lock. */
+  readonly tasks: number
+  /** Queued and running compactions. */
+  readonly compactions: number
+}
+
+export interface BaseService {
+  /** Tokens that were revoked before they expired. */
+  readonly signOuts?: SignOuts | undefined
+  /** @internal Present only if other servers can change keys, rules and sign-outs. */
+  readonly lease?: AccessLease | undefined
+  /** @internal */
+  readonly once?: Once
+  /** Lists the documents that a session may open. Absent if the host does not support this. */
+  readonly lists?: DocumentLists
+  /** Live document lists that include field values. Absent if the host does not support them. */
+  readonly collections?: DocumentCollections
+  readonly resident: Resident
+  readonly backlog: Backlog
+  /** Identifies the store. Version numbers are valid only within it. */
+  readonly storeId: string
+  readonly [DAMAGE]?: DamageControl
+  /** The error that blocks writes until the store is reopened, or undefined if the store is healthy. */
+  readonly storeLost: StoreError | undefined
+  /** The error that blocks writes while the store is full, or undefined if it has space. */
+  readonly storeFull?: StoreError | undefined
+  /** The error that prevents writing the audit log, or undefined if the log is healthy. */
+  readonly auditFailure?: Error | undefined
+  readonly live: SessionDocuments
+  /** Creates or overwrites a document. The result's `created` is true if the document is new. */
+  put(caller: Caller, id: string, request: PutRequest): Promise<PutAnswer>
+  get(caller: Caller, id: string, options?: GetOptions): Promise<DocumentValue>
+  /** Deletes a document, which ends its current incarnation. */
+  remove(
+    caller: Caller,
+    id: string,
+    idempotency?: Idempotency,
+    options?: { readonly precondition?: Precondition | undefined },
+  ): Promise<DocumentState>
+  list(caller: Caller, options: DocumentListOptions): Promise<DocumentListAnswer>
+  ops(caller: Caller, id: string, request: OpsRequest): Promise<OpsAnswer>
+  /** Reads a document's operations. If there are none yet, waits up to `waitMs` for new ones. */
+  log(caller: Caller, id: string, options: LogOptions): Promise<LogAnswer>
+  /**
+   * Reports the current value, or the changes since a version, and then every later change. Returns a function that
+   * unsubscribes. The document must exist.
+   */
+  watch(caller: Caller, id: string, options: WatchOptions): Promise<() => void>
+  tenantLog(caller: Caller, options: TenantLogOptions): Promise<TenantLogAnswer>
+  /** Compacts history on demand, in addition to automatic compaction. Store errors are propagated. */
+  compact(options: FoldOptions): Promise<Folded>
+  /** Rejects further changes from sessions and waits until earlier ones are stored. HTTP requests still work. */
+  drainLive(): Promise<void>
+  /** Refuses writes from now on, and waits for those in progress. The store stays open. */
+  drain(): Promise<void>
+}

@@ -1,0 +1,37 @@
+/** Creates the errors returned when a tenant exceeds a limit. */
+
+import { type RefusalClass, refusalClass } from '@joinery/http'
+import { quotaExceeded, SessionRefusal } from '@joinery/sync'
+
+/** A separate table, because released programs list all codes of `ServerErrorCode`. */
+export const quotaErrors = {
+  QUOTA_EXCEEDED: {
+    status: 429,
+    title: 'The tenant has used up a limit',
+    advice: 'Delete documents, or ask whoever runs the server to raise the limit.',
+  },
+}
+
+export type QuotaErrorCode = keyof typeof quotaErrors
+
+export const QuotaError: RefusalClass<'QuotaError', QuotaErrorCode> = refusalClass('QuotaError', quotaErrors)
+export type QuotaError = InstanceType<typeof QuotaError>
+
+export interface Excess {
+  readonly limit: string
+  readonly max: number
+}
+
+/** A fixed retry delay, since the server cannot predict when space will be freed or the limit raised. */
+const RETRY_MS = 5_000
+
+const messageOf = ({ limit, max }: Excess): string => `the tenant has used up its limit of ${max} ${limit}`
+
+export function sessionRefusalOf(excess: Excess): SessionRefusal {
+  return new SessionRefusal(quotaExceeded, messageOf(excess), { retryAfterMs: RETRY_MS })
+}
+
+export function excessError(excess: Excess): QuotaError {
+  const extra = { 'violated-policies': [excess.limit], retryAfterSeconds: RETRY_MS / 1000 }
+  return new QuotaError('QUOTA_EXCEEDED', messageOf(excess), { extra })
+}

@@ -1,0 +1,108 @@
+/** The points at which features take part in reading and writing documents. */
+import type { DocumentHead, DocumentKey, LogEntry, SessionRefusal, StoredUse, Verdict } from '@joinery/sync'
+import type { Excess } from './excess.ts'
+import type { KeptVersions } from './kept-versions.ts'
+
+type MaybePromise<T> = T | Promise<T>
+
+/** Events that follow a durable write. A hook that throws is reported as a warning, and cannot fail the write. */
+interface Notifications {
+  afterCommit: [head: DocumentHead, entries: readonly LogEntry[], door: 'http' | 'session']
+  /** A batch of a session was acknowledged. Its first `verdict.accepted` changes are stored. */
+  afterBatch: [key: DocumentKey, changes: readonly Uint8Array[], verdict: Verdict, receivedMs: number]
+  /** Clients were sent what other servers stored after a version. `entries` is absent if they were not read. */
+  afterRelay: [key: DocumentKey, after: number, entries?: readonly LogEntry[]]
+  /** The data of a tenant grew, or shrank if the numbers are negative. */
+  afterResize: [tenant: string, change: StoredUse]
+  afterCompaction: [tenant: string]
+  afterRepair: [head: DocumentHead]
+  /** A request to this server deleted a document, whichever server committed it. */
+  afterRemove: [key: DocumentKey]
+}
+
+type Listeners = { readonly [Name in keyof Notifications]?: (...args: Notifications[Name]) => void }
+
+export interface DocumentHooks extends Listeners {
+  /** May refuse a number of changes from a session before they are queued. */
+  beforeQueue?(key: DocumentKey, changes: number): SessionRefusal | undefined
+  /** Returns the limit that storing more data would exceed. */
+  beforeCommit?(tenant: string, more: StoredUse): MaybePromise<Excess | undefined>
+  /** Returns the root fields whose values are stored with the head of a document. */
+  listedFields?(key: DocumentKey): readonly string[]
+  /** Whether the feature follows the log of a tenant. Compaction then keeps the last entry of each document. */
+  followsLog?(tenant: string): boolean
+  /** Reads all such tenants from the store, including those that other servers have just added. */
+  followedLogs?(): Promise<ReadonlySet<string>>
+  readonly keptVersions?: KeptVersions
+  /** Cancels timers when the service begins to drain. */
+  stop?(): void
+  /** Finishes background work after the last commit. May be called again. */
+  close?(): Promise<unknown>
+}
+
+/** Calls the hooks of all features in the order in which they were added. The first refusal wins. */
+export class Hooks {
+  readonly #all: DocumentHooks[] = []
+  readonly #onWarning: ((message: string, cause: unknown) => void) | undefined
+
+  constructor(onWarning: ((message: string, cause: unknown) => void) | undefined) {
+    this.#onWarning = onWarning
+  }
+
+  add(hooks: DocumentHooks): void {
+    this.#all.push(hooks)
+  }
+
+  get keptVersions(): KeptVersions | undefined {
+    return this.#all.find((hooks) => hooks.keptVersions)?.keptVersions
+  }
+
+  notify<Name extends keyof Notifications>(name: Name, ...args: Notifications[Name]): void {
+    for (const listeners of this.#all as readonly Listeners[]) {
+      try {
+        listeners[name]?.(...args)
+      } catch (error) {
+        this.#onWarning?.(`the ${name} hook of a feature failed`, error)
+      }
+    }
+  }
+
+  beforeQueue(key: DocumentKey, changes: number): SessionRefusal | undefined {
+    let refusal: SessionRefusal | undefined
+    for (const hooks of this.#all) refusal ??= hooks.beforeQueue?.(key, changes)
+    return refusal
+  }
+
+  /** Returns a promise only if a hook does, so that most commits do not wait. */
+  beforeCommit(tenant: string, more: StoredUse): MaybePromise<Excess | undefined> {
+    let excess: MaybePromise<Excess | undefined>
+    for (const hooks of this.#all) {
+      if (excess instanceof Promise) excess = excess.then((found) => found ?? hooks.beforeCommit?.(tenant, more))
+      else excess ??= hooks.beforeCommit?.(tenant, more)
+    }
+    return excess
+  }
+
+  listedFields(key: DocumentKey): readonly string[] {
+    const fields: string[] = []
+    for (const hooks of this.#all) if (hooks.listedFields) fields.push(...hooks.listedFields(key))
+    return fields
+  }
+
+  followsLog(tenant: string): boolean {
+    return this.#all.some((hooks) => hooks.followsLog?.(tenant))
+  }
+
+  async followedLogs(): Promise<ReadonlySet<string>> {
+    const followed = await Promise.all(this.#all.map((hooks) => hooks.followedLogs?.() ?? []))
+    return new Set(followed.flatMap((tenants) => [...tenants]))
+  }
+
+  stop(): void {
+    for (const hooks of this.#all) hooks.stop?.()
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#all.map((hooks) => hooks.close?.()))
+  }
+}

@@ -1,2 +1,0 @@
-/** Yields to the event loop, so that long-running work does not block requests. */
-export const othersTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))

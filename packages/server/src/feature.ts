@@ -1,0 +1,18 @@
+/** How a feature attaches to the server. Internal: add a hook only for a feature that needs it. */
+import type { ServiceParts } from './api/assemble.ts'
+import type { DocumentHooks } from './documents/hooks.ts'
+import type { HttpHooks } from './http/endpoint.ts'
+
+export interface Attached<Api> extends DocumentHooks {
+  /** Members that the feature adds to the service. */
+  readonly api?: Api
+}
+
+/**
+ * A service can exist without HTTP, and applications may wrap it before they serve it. So a feature attaches in two
+ * steps, which share only its members of the service. Each returns undefined if the feature is turned off.
+ */
+export interface Feature<Options = unknown, Api = object> {
+  readonly attach: (parts: ServiceParts, options: Options) => Attached<Api> | undefined
+  http?(service: Api): HttpHooks | undefined
+}

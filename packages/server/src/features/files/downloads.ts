@@ -1,0 +1,110 @@
+/** Reads files piece by piece. A download of a whole file fails before its last piece if the hash is wrong. */
+import { createHash, type Hash } from 'node:crypto'
+import type { FileStore } from '@joinery/sync'
+import { damagedFile } from './errors.ts'
+import { nameOfPiece, type Piece } from './pieces.ts'
+import { type FileRecord, piecesOf } from './record.ts'
+import type { Slot } from './transfers.ts'
+import type { OpenFile } from './types.ts'
+
+export interface FileSource {
+  readonly files: FileStore
+  readonly folder: string
+  readonly hash: string
+  readonly record: FileRecord
+  /** Throws if too many transfers are in progress. */
+  readonly takeSlot: () => Slot
+  /** Called on failure. Once the response has begun, the client sees only a broken connection. */
+  readonly onFailure: (error: unknown) => void
+}
+
+/** Pieces are sent as copied chunks of this size, so that a download without a slot retains no whole piece. */
+const CHUNK_BYTES = 65_536
+
+export function openFile(source: FileSource): OpenFile {
+  const { size, imageType } = source.record
+  // `highWaterMark: 0` disables read-ahead.
+  return {
+    size,
+    imageType,
+    read: (from, to) => new ReadableStream(new Download(source, from, to), { highWaterMark: 0 }),
+  }
+}
+
+class Download {
+  readonly #source: FileSource
+  readonly #pieces: Piece[]
+  readonly #to: number
+  readonly #digest: Hash | undefined
+  #at: number
+  #digested = 0
+  #slot: Slot | undefined
+  /** The content of the first of `#pieces`. */
+  #bytes: Uint8Array | undefined
+  #isEnded = false
+
+  constructor(source: FileSource, from: number, to: number) {
+    const all = piecesOf(source.record)
+    this.#source = source
+    this.#pieces = all.filter(({ start, length }) => start < to && start + length > from)
+    this.#digest = this.#pieces.length === all.length ? createHash('sha256') : undefined
+    this.#at = from
+    this.#to = to
+    this.#slot = source.takeSlot()
+    this.#wait()
+  }
+
+  async pull(controller: ReadableStreamDefaultController<Uint8Array>): Promise<void> {
+    const [piece] = this.#pieces
+    try {
+      this.#slot ??= this.#source.takeSlot()
+      this.#slot.working()
+      const chunk = piece && (await this.#nextChunk(piece))
+      if (this.#isEnded) return
+      if (chunk !== undefined) controller.enqueue(chunk)
+    } catch (error) {
+      this.cancel()
+      this.#source.onFailure(error)
+      throw error
+    }
+    if (this.#at < this.#to) return this.#wait()
+    this.cancel()
+    controller.close()
+  }
+
+  cancel(): void {
+    this.#isEnded = true
+    this.#slot?.release()
+  }
+
+  /** Marks the download as waiting for its client. If its slot is reclaimed, the next `pull` acquires another. */
+  #wait(): void {
+    this.#slot?.waiting(() => {
+      this.#slot = undefined
+      this.#bytes = undefined
+    })
+  }
+
+  async #nextChunk(piece: Piece): Promise<Uint8Array> {
+    this.#bytes ??= await this.#read(piece)
+    const end = Math.min(this.#at + CHUNK_BYTES, this.#to, piece.start + piece.length)
+    const chunk = new Uint8Array(this.#bytes.subarray(this.#at - piece.start, end - piece.start))
+    this.#at = end
+    if (end === piece.start + piece.length) {
+      this.#pieces.shift()
+      this.#bytes = undefined
+    }
+    return chunk
+  }
+
+  async #read(piece: Piece): Promise<Uint8Array> {
+    const { files, folder, hash, record } = this.#source
+    const bytes = await files.read(folder + nameOfPiece(piece))
+    if (bytes?.length !== piece.length) throw damagedFile(folder, `the piece ${nameOfPiece(piece)} is missing`)
+    if (this.#digest === undefined || piece.start < this.#digested) return bytes
+    this.#digest.update(bytes)
+    this.#digested += piece.length
+    if (this.#digested < record.size || this.#digest.copy().digest('hex') === hash) return bytes
+    throw damagedFile(folder, 'its content has another SHA-256')
+  }
+}

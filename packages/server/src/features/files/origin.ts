@@ -1,0 +1,52 @@
+/**
+ * Checks the preconditions of an upload: the incarnation that the file was added to, and the changes that the device
+ * has seen, which include grant changes. Changes lost in a restore are recovered in the same commit that closes the
+ * document, so a file is never accepted under permissions that its sender knows to be outdated.
+ */
+import type { ActorId } from '@joinery/core'
+import type { DocumentHead } from '@joinery/sync'
+import type { DocumentLoader, LoadedDocument } from '../../documents/loaded-document.ts'
+import type { DocumentRegistry } from '../../documents/registry.ts'
+import { ServerError } from '../../errors.ts'
+import { FileError } from './errors.ts'
+import type { FileUpload } from './types.ts'
+
+export interface OriginParts {
+  readonly registry: Pick<DocumentRegistry, 'load' | 'locked'>
+  readonly loader: DocumentLoader
+}
+
+/** Throws if the incarnation was deleted or replaced. A missing document passes, as a device may restore it. */
+export function requireIncarnation(incarnation: string | undefined, head: DocumentHead | undefined): void {
+  if (incarnation === undefined || head === undefined) return
+  const message = `the file was added to a document "${head.key.id}" that`
+  if (head.deleted) throw new ServerError('GONE', `${message} has been deleted`)
+  if (head.incarnation === incarnation) return
+  throw new ServerError('INCARNATION_MISMATCH', `${message} has been replaced by another one`)
+}
+
+/** Checks an upload's preconditions. Throws `GONE`, `INCARNATION_MISMATCH` or `DOCUMENT_BEHIND`. */
+export async function requireOrigin(
+  parts: OriginParts,
+  head: DocumentHead | undefined,
+  { incarnation, seen }: FileUpload,
+): Promise<void> {
+  requireIncarnation(incarnation, head)
+  if (seen === undefined || (head?.deleted === false && (await hasChanges(parts, head, seen)))) return
+  throw new FileError('DOCUMENT_BEHIND', 'the server has lost changes of the document, and they have not come back yet')
+}
+
+async function hasChanges(
+  { registry, loader }: OriginParts,
+  { key, version }: DocumentHead,
+  seen: Readonly<Record<string, number>>,
+): Promise<boolean> {
+  const areIn = (loaded: LoadedDocument | undefined): boolean =>
+    Object.entries(seen).every(([actor, last]) => (loaded?.doc?.known(actor as ActorId) ?? 0) >= last)
+  const inMemory = await registry.locked(key, async () => {
+    const loaded = await registry.load(key)
+    return { hasAll: areIn(loaded), version: loaded?.head.version ?? 0 }
+  })
+  // Another server may have written since this one loaded the document.
+  return inMemory.hasAll || (inMemory.version < version && areIn(await loader.load(key)))
+}

@@ -1,0 +1,75 @@
+/** Finds references to files in a document's current state and in its history. */
+import { type Doc, Struct } from '@joinery/core'
+import { type Found, fieldsOf } from '@joinery/core/internal'
+import type { DocumentHead, DocumentKey, Store } from '@joinery/sync'
+import type { KeptVersions } from '../../documents/kept-versions.ts'
+import type { DocumentLoader } from '../../documents/loaded-document.ts'
+import { contentOf } from '../../records/places.ts'
+import { isRichText, richTextOf } from '../../rich-text/stored.ts'
+import { readTombstone } from './deletions.ts'
+import type { Referrer } from './verdict.ts'
+
+/** The number of log entries per read. */
+const PAGE = 250
+
+/** Reads a document's file references. Throws if it is unreadable, which must not count as having none. */
+export async function readReferrer(
+  { store, loader }: { readonly store: Store; readonly loader: Pick<DocumentLoader, 'load'> },
+  key: DocumentKey,
+): Promise<Referrer> {
+  // Read first, so that a deletion is never combined with an older value.
+  const tombstone = await readTombstone(store, key)
+  const loaded = await loader.load(key)
+  if (loaded === undefined) return { head: undefined, tombstone: undefined, text: '' }
+  const { head, doc } = loaded
+  return { head, tombstone, text: doc === undefined ? '' : referringText(doc) }
+}
+
+/**
+ * Returns all text of a document that can refer to a file. Includes the snapshot, which is all that a new replica gets
+ * and holds every string, visible or not, as UTF-8. Throws `CORE_FORMAT_UNSUPPORTED` for unknown types.
+ */
+export function referringText(doc: Doc): string {
+  const { buffer, byteOffset, length } = doc.snapshot()
+  const stored = Buffer.from(buffer, byteOffset, length).toString('latin1')
+  return [JSON.stringify(doc.toJSON()), stored, ...richTextsIn(doc.find([]))].join(' ')
+}
+
+/** Yields each rich text as displayed, because in the stored form a suggested insertion can split a hash. */
+function* richTextsIn(found: Found): Iterable<string> {
+  if (!(found instanceof Struct)) for (const child of contentOf(found)) yield* richTextsIn(child)
+  else if (isRichText(found)) yield richTextOf(found).toString()
+  else for (const [, field] of fieldsOf(found)) yield* richTextsIn(field)
+}
+
+/** Returns every run of hex digits that is long enough to contain a SHA-256 hash. */
+export const hashRuns = (text: string): string[] => text.match(/[0-9a-f]{64,}/g) ?? []
+
+export interface KeptReferences {
+  readonly text: string
+  /** Whether no kept version was added or removed since the read. The document's head does not reflect that. */
+  isCurrent(): Promise<boolean>
+}
+
+/** Collects the file references in a document's kept versions. */
+export async function keptReferences(
+  keptVersions: KeptVersions | undefined,
+  head: DocumentHead,
+): Promise<KeptReferences> {
+  const revision = await keptVersions?.revision(head.key)
+  const runs = new Set<string>()
+  for await (const doc of keptVersions?.all(head) ?? []) {
+    for (const run of hashRuns(referringText(doc))) runs.add(run)
+  }
+  return { text: [...runs].join(' '), isCurrent: async () => revision === (await keptVersions?.revision(head.key)) }
+}
+
+/** Whether any change after `version` contains the hash. Compacted changes are not searched. */
+export async function isInHistory(store: Store, head: DocumentHead, version: number, hash: string): Promise<boolean> {
+  for (let after = version; after < head.version; ) {
+    const entries = await store.log(head.key, { after, limit: PAGE })
+    if (entries.some(({ change }) => Buffer.from(change).includes(hash))) return true
+    after = entries.at(-1)?.version ?? head.version
+  }
+  return false
+}

@@ -1,0 +1,162 @@
+/** The endpoints that add and read the files of a document. */
+import { blob } from 'node:stream/consumers'
+import { z } from '@hono/zod-openapi'
+import { unmetCondition } from '@joinery/http'
+import { ServerError } from '../../errors.ts'
+import { addEndpoint, type Endpoints, type Input } from '../../http/endpoint.ts'
+import type { FileErrorCode } from './errors.ts'
+import { FileError } from './errors.ts'
+import { fileState } from './schemas.ts'
+import type { DocumentFiles, FileUpload, OpenFile } from './types.ts'
+
+const FILE = '/v1/docs/{docID}/files/{hash}'
+
+/**
+ * A part up to this size is read before the response begins, so that damage is reported instead of breaking the
+ * connection. Clients shrink their parts to this size (`partBytesMin`) while requests fail.
+ */
+const READ_AHEAD_BYTES = 65_536
+
+export function addFileRoutes(to: Endpoints<FileErrorCode>, files: DocumentFiles): void {
+  addPut(to, files)
+  addGet(to, files)
+}
+
+function addPut(to: Endpoints<FileErrorCode>, files: DocumentFiles): void {
+  addEndpoint(to, {
+    method: 'put',
+    path: FILE,
+    operationId: 'putFile',
+    summary: 'Add a file to a document',
+    description:
+      'All of it, or a part by `Content-Range: bytes 0-999/5000`. What arrives before a connection breaks is kept: `received` says where to go on. `Content-Range: bytes */5000` without a body only asks for that.',
+    query: z.strictObject({
+      incarnation: z.string().optional().openapi({ description: 'Refuses the file for any other incarnation.' }),
+      seen: z.string().optional().openapi({
+        description: 'Refuses the file until the document has these changes: a JSON object of counters by actor.',
+      }),
+      by: z.string().optional().openapi({ description: 'Refuses the file from anybody else, such as `user:ann`.' }),
+    }),
+    takesBytes: true,
+    answers: { 200: { description: 'How much has arrived.', schema: fileState } },
+    refusals: [
+      'UPLOAD_ELSEWHERE',
+      'FILE_DIFFERS',
+      'FILES_FULL',
+      'LIMIT_EXCEEDED',
+      'MEDIA_TYPE',
+      'GONE',
+      'INCARNATION_MISMATCH',
+      'DOCUMENT_BEHIND',
+    ],
+    async handle({ caller, document, hash, content, header, query: { by, incarnation, seen } }) {
+      if (by !== undefined && by !== caller.subject) {
+        throw new ServerError('UNAUTHENTICATED', 'the file was added by another person than the one who is signed in')
+      }
+      const file = {
+        hash,
+        content,
+        incarnation,
+        seen: seen === undefined ? undefined : parseSeen(seen),
+        ...rangeSent(header),
+      }
+      return { status: 200, body: await files.upload(caller, document, file) }
+    },
+  })
+}
+
+function parseSeen(text: string): FileUpload['seen'] {
+  try {
+    return z.record(z.string(), z.int().nonnegative()).parse(JSON.parse(text))
+  } catch (cause) {
+    throw new ServerError('BODY_INVALID', 'expected `seen` to be a JSON object of counters by actor', { cause })
+  }
+}
+
+/** Returns an upload's offset and file size from `Content-Range`, or from `Content-Length` for a whole file. */
+function rangeSent(header: Input<unknown, unknown>['header']): Pick<FileUpload, 'from' | 'size'> {
+  const encoding = header('content-encoding')
+  if (encoding !== undefined && encoding.toLowerCase() !== 'identity') {
+    throw new ServerError('MEDIA_TYPE', `the file is encoded as ${encoding.slice(0, 100)}: send it as it is`)
+  }
+  const range = header('content-range')
+  const length = header('content-length')
+  if (range === undefined && length !== undefined) return { from: 0, size: Number(length) }
+  const [, first, last, size] = /^bytes (?:(\d{1,15})-(\d{1,15})|\*)\/(\d{1,15})$/.exec(range ?? '') ?? []
+  const isRange = first === undefined || (Number(first) <= Number(last) && Number(last) < Number(size))
+  if (size !== undefined && isRange)
+    return { from: first === undefined ? undefined : Number(first), size: Number(size) }
+  throw new ServerError('BODY_INVALID', 'a part of a file needs Content-Range, such as "bytes 0-999/5000"')
+}
+
+function addGet(to: Endpoints<FileErrorCode>, files: DocumentFiles): void {
+  addEndpoint(to, {
+    method: 'get',
+    path: FILE,
+    operationId: 'getFile',
+    summary: 'Read a file of a document',
+    description:
+      'Whoever may read the document may read it. `Range` asks for a part. Images are shown by browsers; anything else is a download, which runs nothing.',
+    query: z.strictObject({
+      name: z.string().max(255).optional().openapi({ description: 'The name that browsers save it under.' }),
+    }),
+    mediaType: 'application/octet-stream',
+    answers: {
+      200: { description: 'The file.', schema: z.string().openapi({ format: 'binary' }) },
+      206: { description: 'The part that was asked for.', schema: z.string().openapi({ format: 'binary' }) },
+    },
+    refusals: ['NOT_FOUND', 'GONE', 'FILE_UNKNOWN', 'RANGE_INVALID', 'FILE_DAMAGED'],
+    async handle({ caller, document, hash, query, conditions, header }) {
+      const file = await files.open(caller, document, hash)
+      const etag = `"${hash}"`
+      // Send `no-transform`, because ranges and the hash refer to the stored bytes.
+      const headers = { ETag: etag, 'Cache-Control': 'private, no-cache, no-transform' }
+      const isKnown = conditions !== undefined && unmetCondition(conditions, etag) === 'If-None-Match'
+      if (isKnown) return { status: 304, body: undefined, headers }
+      const range = rangeAsked(header, file.size, etag)
+      const { from, to } = range ?? { from: 0, to: file.size }
+      const content = file.read(from, to)
+      return {
+        status: range === undefined ? 200 : 206,
+        body: to - from > READ_AHEAD_BYTES ? content : (await blob(content)).stream(),
+        headers: {
+          ...headers,
+          ...harmless(file, query.name),
+          'Accept-Ranges': 'bytes',
+          'Content-Length': String(to - from),
+          ...(range && { 'Content-Range': `bytes ${from}-${to - 1}/${file.size}` }),
+        },
+      }
+    },
+  })
+}
+
+/** Returns headers that prevent an uploaded file from running as a page of this origin. */
+function harmless({ imageType }: OpenFile, name: string | undefined): Readonly<Record<string, string>> {
+  const kind = imageType === undefined ? 'attachment' : 'inline'
+  const shown = name && `; filename*=UTF-8''${encodeURIComponent(name).replaceAll(/['()*]/g, percentEncoded)}`
+  return {
+    'Content-Type': imageType ?? 'application/octet-stream',
+    'Content-Disposition': kind + (shown ?? ''),
+    'Content-Security-Policy': "default-src 'none'; frame-ancestors 'none'; sandbox",
+  }
+}
+
+const percentEncoded = (character: string): string => `%${character.charCodeAt(0).toString(16)}`
+
+interface Range {
+  readonly from: number
+  /** The end offset, exclusive. */
+  readonly to: number
+}
+
+/** Parses `Range`. Returns undefined to send the whole file, as for multiple ranges. Throws `RANGE_INVALID`. */
+function rangeAsked(header: Input<unknown, unknown>['header'], size: number, etag: string): Range | undefined {
+  const [, first = '', last = ''] = /^bytes=(\d{0,15})-(\d{0,15})$/.exec(header('range') ?? '') ?? []
+  const known = header('if-range')
+  if ((first === '' && last === '') || (known !== undefined && known !== etag)) return undefined
+  const from = first === '' ? Math.max(0, size - Number(last)) : Number(first)
+  const to = first === '' || last === '' ? size : Math.min(size, Number(last) + 1)
+  if (from < to) return { from, to }
+  throw new FileError('RANGE_INVALID', `the range cannot be satisfied: the file has ${size} bytes`, { extra: { size } })
+}

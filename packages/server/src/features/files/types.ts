@@ -1,0 +1,54 @@
+/** Files attached to documents. A document's readers may read its files, and its writers may add files. */
+import type { Caller } from '../../types.ts'
+
+/** An upload of all or part of a file, identified by the hexadecimal SHA-256 of its content. */
+export interface FileUpload {
+  readonly hash: string
+  /** The size of the whole file in bytes. */
+  readonly size: number
+  /** The offset of `content` in the file, or undefined to query how much has been received. */
+  readonly from: number | undefined
+  /** If set, the upload is accepted only for this incarnation of the document. */
+  readonly incarnation?: string | undefined
+  /** Each actor's last counter that the sender knows is stored. The upload is refused if the document is behind. */
+  readonly seen?: Readonly<Record<string, number>> | undefined
+  readonly content: AsyncIterable<Uint8Array>
+}
+
+export interface FileState {
+  readonly storeId: string
+  readonly hash: string
+  readonly size: number
+  /** The number of bytes received, counted from the start of the file. */
+  readonly received: number
+  /** Whether the whole file has arrived and matches its hash. Only complete files can be read. */
+  readonly complete: boolean
+  /** The incarnation that the file belongs to. Absent if the document does not exist yet. */
+  readonly incarnation?: string
+}
+
+export interface OpenFile {
+  readonly size: number
+  /** The media type, detected from the first bytes, if the file is an image that is safe to display inline. */
+  readonly imageType: string | undefined
+  /** Streams the bytes from `from` (inclusive) to `to` (exclusive). */
+  read(from: number, to: number): ReadableStream<Uint8Array>
+}
+
+/** The result of a scan for unused files. */
+export interface Collected {
+  readonly files: number
+  readonly removed: number
+}
+
+export interface DocumentFiles {
+  /** Stores part of a file. Bytes received before a disconnect are kept. The document need not exist yet. */
+  upload(caller: Caller, id: string, file: FileUpload): Promise<FileState>
+  open(caller: Caller, id: string, hash: string): Promise<OpenFile>
+  /** Checks in the background that the file storage is usable and belongs to this store. Logs any problem. */
+  check?(): void
+  /** Removes files that no document has referred to for `filesKeptMs`. */
+  collect(): Promise<Collected>
+  /** Runs `collect`, unless any server has run it within `filesSearchMs`. */
+  collectWhenDue(): Promise<Collected | undefined>
+}

@@ -1,0 +1,46 @@
+/** Schemas for a document's history. */
+import { z } from '@hono/zod-openapi'
+import { stateShape } from '../../http/schemas/answers.ts'
+import { jsonValue } from '../../http/schemas/operations.ts'
+
+const time = z.string().openapi({ format: 'date-time' })
+
+const patch = z.strictObject({
+  type: z.enum(['set', 'unset', 'add', 'remove', 'insert', 'delete']),
+  path: z.array(z.union([z.string(), z.number().int()])),
+  value: jsonValue.optional(),
+  elem: jsonValue.optional(),
+  index: z.number().int().optional(),
+  count: z.number().int().optional(),
+})
+
+const idRange = z.strictObject({ actor: z.string(), first: z.number().int(), last: z.number().int() })
+
+const entry = z.strictObject({
+  version: z.number().int().openapi({ description: 'The version that it led to.' }),
+  changes: z.number().int().openapi({ description: 'How many changes it combines.' }),
+  who: z.string().optional().openapi({ description: 'As the server verified it: `user:ID` or `node:NAME`.' }),
+  node: z.string(),
+  authors: z
+    .array(z.strictObject({ who: z.string().optional(), node: z.string() }))
+    .optional()
+    .openapi({ description: 'With `together=true`: everybody who took part, if there were several.' }),
+  madeAt: time.openapi({ description: 'By the clock of the device.' }),
+  time: time.openapi({ description: 'When it was stored.' }),
+  message: z.string().optional(),
+  patches: z.array(patch),
+  ids: z.array(idRange).optional().openapi({ description: 'With `ids=true`: the ids of what it wrote.' }),
+})
+
+export const together: z.ZodType<boolean> = z
+  .enum(['true', 'false'])
+  .default('false')
+  .transform((value) => value === 'true')
+  .openapi({ description: 'Lists what several devices edited at the same time as one entry.' })
+
+export const historyAnswer: z.ZodType<unknown> = stateShape
+  .extend({
+    entries: z.array(entry).openapi({ description: 'The newest first.' }),
+    next: z.number().int().optional().openapi({ description: '`before` of the next page; absent on the last.' }),
+  })
+  .openapi('History')

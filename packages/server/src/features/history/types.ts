@@ -1,0 +1,54 @@
+/** Types for a document's edit history: who changed what, and when. */
+import type { Patch } from '@joinery/core'
+import type { Caller, DocumentState } from '../../types.ts'
+import type { VersionAuthor } from './version-types.ts'
+
+export interface HistoryQuery {
+  /** Returns only changes made before this version. */
+  readonly before?: number | undefined
+  readonly limit: number
+  /** Whether to include the id ranges that each entry used. */
+  readonly ids?: boolean
+  /** Whether to combine simultaneous edits from several devices into one entry. */
+  readonly together?: boolean
+}
+
+/** A range of consecutive ids, such as those of typed characters. */
+export interface IdRange {
+  readonly actor: string
+  readonly first: number
+  readonly last: number
+}
+
+/** One change, or a series of changes without a message that one device made less than a minute apart. */
+export interface HistoryEntry {
+  /** The document's version after this entry. */
+  readonly version: number
+  /** The number of changes combined in this entry. */
+  readonly changes: number
+  /** The authenticated author: `user:ID`, or `node:NAME` for a device with its own key. Otherwise absent. */
+  readonly who?: string
+  /** The name of the author's device. */
+  readonly node: string
+  /** With `together`, all authors if there were several. `who` and `node` then identify the last one. */
+  readonly authors?: readonly VersionAuthor[]
+  /** When the edit was made, according to the device's clock, as an RFC 3339 timestamp. */
+  readonly madeAt: string
+  /** When the server stored the entry. */
+  readonly time: string
+  readonly message?: string
+  readonly patches: readonly Patch[]
+  /** The ids that this entry used. Match text or list element ids against them to find their author and time. */
+  readonly ids?: readonly IdRange[]
+}
+
+export interface HistoryAnswer extends DocumentState {
+  /** Newest first. */
+  readonly entries: readonly HistoryEntry[]
+  /** The `before` value for the next page. Absent on the last page. */
+  readonly next?: number
+}
+
+export interface DocumentHistory {
+  read(caller: Caller, id: string, query: HistoryQuery): Promise<HistoryAnswer>
+}

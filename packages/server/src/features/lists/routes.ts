@@ -1,0 +1,69 @@
+/** The endpoint that lists documents with selected fields: the HTTP equivalent of a live list. */
+import { z } from '@hono/zod-openapi'
+import { readListQuery, SessionRefusal } from '@joinery/sync'
+import { ServerError } from '../../errors.ts'
+import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
+import { fieldList } from '../../http/schemas/answers.ts'
+import { pageLimit } from '../../http/schemas/requests.ts'
+import type { DocumentCollections } from '../../session-documents.ts'
+
+const query = {
+  prefix: z.string().optional().openapi({ description: 'What the ids begin with.', example: 'card/' }),
+  fields: z.string().optional().openapi({
+    description: 'Root fields to show, separated by commas: those with text, numbers and booleans.',
+    example: 'title,status,due',
+  }),
+  where: z.string().optional().openapi({
+    description: 'Conditions on these fields as JSON, or words to search for.',
+    example: '{"status":"open"}',
+  }),
+  cursor: z.string().optional().openapi({ description: 'Of the page before, with the same other parameters.' }),
+  sort: z.string().optional().openapi({ description: 'One of the fields, or `id`; with a minus in descending order.' }),
+  locale: z.string().optional().openapi({
+    description: 'Sorts texts as this language does, with digits as numbers.',
+    example: 'de',
+  }),
+}
+
+export function addListRoute(to: Endpoints, collections: DocumentCollections): void {
+  addEndpoint(to, {
+    method: 'get',
+    path: '/v1/lists',
+    operationId: 'listFields',
+    summary: 'List documents with some of their fields',
+    description: 'Documents that the caller may read, and that match. Fields that hold nothing are left out.',
+    query: z.strictObject({ ...query, limit: pageLimit(to.options.limits) }),
+    answers: { 200: { description: 'One page, in order.', schema: fieldList } },
+    refusals: ['LIMIT_EXCEEDED'],
+    async handle({ caller, query: { prefix = '', fields = '', where, sort, locale, limit, cursor } }) {
+      const names = fields === '' ? [] : fields.split(',')
+      const asked = {
+        fields: Object.fromEntries(names.map((name) => [name, null])),
+        where: conditionsOf(where),
+        sort: locale === undefined ? sort : { by: sort ?? 'id', locale },
+        limit,
+      }
+      try {
+        const request = { prefix, query: readListQuery(JSON.stringify(asked)), cursor }
+        return { status: 200, body: await collections.read(caller, request) }
+      } catch (error) {
+        throw error instanceof SessionRefusal ? asServerError(error) : error
+      }
+    },
+  })
+}
+
+function conditionsOf(where: string | undefined): unknown {
+  if (where === undefined || !/^\s*[[{]/.test(where)) return where
+  try {
+    return JSON.parse(where)
+  } catch (cause) {
+    throw new ServerError('BODY_INVALID', '`where` begins like JSON, and is none', { cause })
+  }
+}
+
+function asServerError(refusal: SessionRefusal): unknown {
+  const { code, message } = refusal
+  if (code === 'malformed') return new ServerError('BODY_INVALID', message, { cause: refusal })
+  return code === 'payload_too_large' ? new ServerError('LIMIT_EXCEEDED', message, { cause: refusal }) : refusal
+}

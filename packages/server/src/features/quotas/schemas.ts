@@ -1,0 +1,28 @@
+/** Schemas for a tenant's limits and usage. */
+import { z } from '@hono/zod-openapi'
+import type { LimitChange } from './types.ts'
+
+const amounts = (absent: string): z.ZodObject =>
+  z.strictObject({
+    documents: z.number().int().optional(),
+    bytes: z.number().int().optional().openapi({ description: 'Of documents and their history, as they are stored.' }),
+    connections: z.number().int().optional().openapi({ description: 'Live connections.' }),
+    operationsPerSecond: z.number().int().optional().openapi({ description: absent }),
+  })
+
+export const quotaAnswer: z.ZodType<unknown> = z
+  .strictObject({
+    tenant: z.string(),
+    limits: amounts('What is absent has no limit.'),
+    used: amounts('What is absent is not counted.'),
+  })
+  .openapi('TenantLimits')
+
+const limit = z.union([z.int().min(0), z.null(), z.literal('default')]).optional()
+
+export const limitSettings: z.ZodType<LimitChange> = z
+  .strictObject({ documents: limit, bytes: limit, connections: limit, operationsPerSecond: limit })
+  .openapi('LimitSettings', {
+    description: 'A number, `null` for no limit, or `default` for what is set for all tenants.',
+    example: { documents: 1000, operationsPerSecond: null },
+  })

@@ -1,0 +1,36 @@
+/** The limits of tenants, for requests and sessions. */
+import type { Permissions } from '../../permissions/permissions.ts'
+import { requireNone } from '../../permissions/require.ts'
+import { EVERYBODY } from '../../permissions/who.ts'
+import type { Gate } from '../../policy/gate.ts'
+import { reading } from '../../policy/requests.ts'
+import type { Quotas } from './open-quotas.ts'
+import type { TenantQuotas } from './types.ts'
+
+interface TenantQuotasOptions {
+  readonly permissions: Permissions
+  readonly gate: Gate
+}
+
+export function tenantQuotas(quotas: Quotas, { permissions, gate }: TenantQuotasOptions): TenantQuotas {
+  return {
+    async show(caller) {
+      // The document count would reveal documents that the caller may not read.
+      requireNone(
+        permissions.administers(caller) ? undefined : 'only owners of all documents of the tenant may see its limits',
+      )
+      await gate.require(reading(caller, EVERYBODY, 'http'))
+      return quotas.admin.show(caller.tenant)
+    },
+    async set(tenant, settings) {
+      await quotas.admin.set({ tenant, settings })
+      return quotas.admin.show(tenant)
+    },
+    async block(tenant, isBlocked) {
+      await quotas.block(tenant, isBlocked)
+      return quotas.admin.show(tenant)
+    },
+    spend: (tenant, operations, isAllowed) => quotas.spend(tenant, operations, isAllowed),
+    connect: (tenant) => quotas.connect(tenant),
+  }
+}

@@ -1,0 +1,82 @@
+/** Endpoints for a document's grants. */
+import { z } from '@hono/zod-openapi'
+import { roles } from '@joinery/sync'
+import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
+import { grantAnswer, grantsAnswer } from '../../http/schemas/answers.ts'
+import { noQuery } from '../../http/schemas/requests.ts'
+import type { DocumentAccess, GrantAnswer, GrantsAnswer } from './types.ts'
+
+const ACCESS = '/v1/docs/{docID}/access'
+const GRANT = `${ACCESS}/{who}`
+
+const [, ...granted] = roles
+
+export function grantIn({ grants, ...state }: GrantsAnswer, who: string): GrantAnswer {
+  return { ...state, who, role: grants.find((grant) => grant.who === who)?.role ?? 'none' }
+}
+
+export function addAccessRoutes(to: Endpoints, access: DocumentAccess): void {
+  addEndpoint(to, {
+    method: 'get',
+    path: ACCESS,
+    operationId: 'listGrants',
+    summary: 'List the roles that a document grants',
+    description: 'Rules of the tenant and roles of keys and tokens may allow more.',
+    query: noQuery,
+    answers: { 200: { description: 'Whom the document grants a role.', schema: grantsAnswer } },
+    refusals: ['NOT_FOUND', 'GONE'],
+    handle: async ({ caller, document }) => ({ status: 200, body: await access.list(caller, document) }),
+  })
+  addEndpoint(to, {
+    method: 'get',
+    path: GRANT,
+    operationId: 'getGrant',
+    summary: 'Read the role that a document grants somebody',
+    description: '`none` if it grants them none.',
+    query: noQuery,
+    answers: { 200: { description: 'The role.', schema: grantAnswer } },
+    refusals: ['NOT_FOUND', 'GONE'],
+    handle: async ({ caller, document, who }) => ({
+      status: 200,
+      body: grantIn(await access.list(caller, document), who),
+    }),
+  })
+  addEndpoint(to, {
+    method: 'put',
+    path: GRANT,
+    operationId: 'putGrant',
+    summary: 'Grant somebody a role',
+    description:
+      'For owners. It replaces the role that the document granted before, in the order of its changes: after the answer, nothing that the role does not allow is accepted.',
+    query: noQuery,
+    body: z.strictObject({ role: z.enum(granted) }).openapi('GrantRequest', { example: { role: 'writer' } }),
+    answers: { 200: { description: 'Granted; the version is that of the grant.', schema: grantAnswer } },
+    refusals: [
+      'NOT_FOUND',
+      'GONE',
+      'PRECONDITION_FAILED',
+      'LIMIT_EXCEEDED',
+      'IDEMPOTENCY_STALE',
+      'IDEMPOTENCY_MISMATCH',
+    ],
+    handle: async ({ caller, document, who, body, idempotency }) => ({
+      status: 200,
+      body: await access.set(caller, document, { who, role: body.role, idempotency }),
+    }),
+  })
+  addEndpoint(to, {
+    method: 'delete',
+    path: GRANT,
+    operationId: 'deleteGrant',
+    summary: 'Take a role away',
+    description:
+      'For owners, and for whoever gives up a role of their own. After the answer, no change that needed the role is accepted.',
+    query: noQuery,
+    answers: { 200: { description: 'Taken away; the version is that of this change.', schema: grantAnswer } },
+    refusals: ['NOT_FOUND', 'GONE', 'PRECONDITION_FAILED', 'IDEMPOTENCY_STALE', 'IDEMPOTENCY_MISMATCH'],
+    handle: async ({ caller, document, who, idempotency }) => ({
+      status: 200,
+      body: await access.set(caller, document, { who, role: 'none', idempotency }),
+    }),
+  })
+}

@@ -1,0 +1,255 @@
+/**
+ * Erases references to one person, device or key: roles, invitations, rules, keys, idempotency receipts and authorship
+ * in document histories. Changes are immutable, so a history that mentions the person is fully compacted.
+ */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { DamagedRecordError, type DocumentHead, type OnDamaged } from '@joinery/sync'
+import { exemptFromReview, requireAdmitted } from '../../access/admission.ts'
+import type { SignOuts } from '../../access/sign-outs.ts'
+import { entryOf } from '../../api/entries.ts'
+import type { Erased } from '../../audit/audit.ts'
+import { auditedRevocation, callerOfEntry, entryBy, recordOrDefer } from '../../audit/audit.ts'
+import { documentAttributes, grantsOf, suspendedOf } from '../../documents/attributes.ts'
+import type { Committer } from '../../documents/commit.ts'
+import type { Compactor } from '../../documents/compactor.ts'
+import { forgetReceipts } from '../../documents/receipts.ts'
+import type { DocumentRegistry } from '../../documents/registry.ts'
+import { ServerError } from '../../errors.ts'
+import { defaultServerLimits } from '../../limits.ts'
+import { requireNone } from '../../permissions/require.ts'
+import type { RuleBook } from '../../permissions/rule-book.ts'
+import type { Gate } from '../../policy/gate.ts'
+import { granting, ruling } from '../../policy/requests.ts'
+import type { Caller } from '../../types.ts'
+import { ErasureDamage } from './erasure-damage.ts'
+import type { InvitationEditor } from './invitations.ts'
+import type { ErasureReceipt } from './people.ts'
+import { CHANGES_MAX, keysNaming, type PersonSearchOptions, requirePerson, rulesNaming } from './person-search.ts'
+import type { RuleEditor } from './rules.ts'
+import { tracesOf } from './traces.ts'
+
+export interface ErasureOptions extends PersonSearchOptions {
+  readonly gate: Gate
+  readonly registry: DocumentRegistry
+  readonly compactor: Compactor
+  readonly invitations: InvitationEditor
+  readonly rules: RuleEditor | undefined
+  readonly ruleBook: Pick<RuleBook, 'refresh'> | undefined
+  readonly signOuts: SignOuts | undefined
+  readonly committer: Committer
+}
+
+type Counts = { -readonly [Kind in keyof Erased]: number }
+
+interface Progress {
+  readonly who: string
+  readonly erased: Counts
+  readonly damage: ErasureDamage
+}
+
+const REMAINS = [
+  'what they wrote is still in the documents, with the names of their devices: edit or delete the documents',
+  'named versions keep the content that they had: delete those that contain personal data',
+  'deleted documents keep the roles that they granted',
+  'devices, backups and exports keep their copies',
+  'logs keep what they have recorded, the audit log included',
+  'the disk may keep the blocks of deleted files, as may snapshots of its file system',
+]
+const STALLED_SERVERS =
+  'another server that was stalled or cut off from the database may have stored later changes of theirs: look them up, and repeat the erasure if it has'
+const NOT_SCRUBBED =
+  'the database keeps deleted rows in its files: in PostgreSQL until VACUUM FULL, and in its WAL, archives and replicas'
+
+const EVERYTHING = '*'
+/** Time for other servers to read a revocation, and to store what they had accepted before. */
+const OTHER_SERVERS_SETTLE_MS = 1_000
+const PAGE = 1_000
+const LISTED_MAX = 1_000
+const LAST_OWNER = { title: 'Documents would have no owner', advice: 'Make somebody else an owner of them first.' }
+
+/** @param cursor from the previous receipt, if the erasure did not finish in one request. */
+export async function erasePerson(
+  options: ErasureOptions,
+  caller: Caller,
+  who: string,
+  cursor: string | undefined,
+): Promise<ErasureReceipt> {
+  const { permissions, gate, audit, nowMs } = options
+  const { tenant } = caller
+  requirePerson(who)
+  requireNone(
+    permissions.administers(caller) ? undefined : 'only owners of all documents of the tenant may erase people',
+  )
+  await gate.require(ruling(caller, { documents: EVERYTHING, who, role: 'none' }))
+  await requireOtherOwners(options, tenant, who)
+  requireAdmitted(caller)
+  // Owners may erase themselves.
+  const eraser = exemptFromReview(caller)
+  const erased: Counts = { roles: 0, invitations: 0, rules: 0, keys: 0, histories: 0, answers: 0 }
+  const damage = new ErasureDamage()
+  const next = await auditedRevocation(audit, entryBy(caller, { event: 'erasure begun', who }), async () => {
+    if (cursor === undefined) await eraseFromTenant(options, eraser, { who, erased, damage })
+    return eraseFromDocuments(options, eraser, { who, erased, damage }, cursor)
+  })
+  const onDisk = next === undefined ? await scrub(options) : 'the files of the store are cleaned by the last request'
+  const damaged = damage.documents.length > 0 && { damaged: damage.documents }
+  const hash = await recordOrDefer(audit, entryBy(caller, { event: 'person erased', who, erased, ...damaged }))
+  const remains = [...damage.remains, ...REMAINS, options.store.watch && STALLED_SERVERS, onDisk]
+  return {
+    who,
+    time: new Date(nowMs()).toISOString(),
+    erased,
+    remains: remains.filter((line) => line !== undefined),
+    ...damaged,
+    ...(hash !== undefined && { audit: hash }),
+    ...(next !== undefined && { cursor: next }),
+  }
+}
+
+/** Removes erased data from the store's files. Returns a description of any data that may remain. */
+async function scrub({ store, onWarning }: ErasureOptions): Promise<string | undefined> {
+  if (store.scrub === undefined) return NOT_SCRUBBED
+  try {
+    return await store.scrub()
+  } catch (cause) {
+    onWarning?.('erased data could not be removed from the files of the store', cause)
+    return 'the files of the store could not be rewritten and still contain the erased data: repeat the erasure'
+  }
+}
+
+/** The documents of a tenant, page by page. Deleted ones cannot be changed. */
+async function* pagesOf(
+  { store }: ErasureOptions,
+  tenant: string,
+  onDamaged: OnDamaged,
+  from?: string,
+): AsyncGenerator<{ readonly heads: readonly DocumentHead[]; readonly cursor: string | undefined }> {
+  let cursor = from
+  do {
+    const page = await store.documents(tenant, { limit: PAGE, onDamaged, ...(cursor !== undefined && { cursor }) })
+    cursor = page.cursor
+    yield { heads: page.items, cursor }
+  } while (cursor !== undefined)
+}
+
+async function requireOtherOwners(options: ErasureOptions, tenant: string, who: string): Promise<void> {
+  const owned: string[] = []
+  // A damaged head has lost its grants.
+  for await (const { heads } of pagesOf(options, tenant, () => {})) {
+    owned.push(...heads.filter((head) => isOnlyOwner(head, who)).map(({ key }) => key.id))
+  }
+  if (owned.length === 0) return
+  const detail = `${who} is the last owner of ${owned.length === 1 ? 'a document' : `${owned.length} documents`}`
+  const documents = owned.slice(0, LISTED_MAX)
+  throw new ServerError('PRECONDITION_FAILED', `${detail}: ${documents.slice(0, 10).join(', ')}`, {
+    words: LAST_OWNER,
+    extra: { documents },
+  })
+}
+
+function isOnlyOwner(head: DocumentHead, who: string): boolean {
+  const owners = Object.entries(grantsOf(head) ?? {}).filter(([, role]) => role === 'owner')
+  return owners.length === 1 && owners[0]?.[0] === who
+}
+
+async function eraseFromTenant(
+  options: ErasureOptions,
+  caller: Caller,
+  { who, erased, damage }: Progress,
+): Promise<void> {
+  const { tenant } = caller
+  // Another server may have just added rules or keys.
+  await Promise.all([options.ruleBook?.refresh(), options.keys?.refresh()])
+  for (const rule of rulesNaming(options, tenant, who)) {
+    const isRemoved = await options.rules?.removeRule(caller, rule).catch((error: unknown) => {
+      if (!(error instanceof DamagedRecordError) || error.record.type === 'value') throw error
+      // The rule is removed before the invitations that depend on it.
+      damage.note(error)
+      return true
+    })
+    if (isRemoved) erased.rules += 1
+  }
+  for (const { id, name, node, revokedAt } of keysNaming(options, tenant, who)) {
+    // An erased key keeps its id.
+    if (revokedAt !== undefined && name === '' && node === undefined) continue
+    await options.keys?.revoke(id, { isErased: true, by: callerOfEntry(caller) })
+    erased.keys += 1
+  }
+  // Sign the person out, because an existing token would still give access.
+  if (who.startsWith('user:')) await options.signOuts?.add({ tenant, who })
+  await lastWrites(options, tenant)
+  erased.answers = await forgetReceipts(options.store, tenant, who, damage.note)
+}
+
+/** Resolves when nothing more can be stored with the credentials that were just revoked. */
+async function lastWrites({ store, registry }: ErasureOptions, tenant: string): Promise<void> {
+  // Other servers accept the revoked credentials until they next poll the store.
+  if (store.watch !== undefined) await sleep(defaultServerLimits.keysRefreshMs + OTHER_SERVERS_SETTLE_MS)
+  await registry.settled(tenant)
+}
+
+/** Returns the cursor to resume from if the work does not fit in one request. */
+async function eraseFromDocuments(
+  options: ErasureOptions,
+  caller: Caller,
+  progress: Progress,
+  from: string | undefined,
+): Promise<string | undefined> {
+  const { who, damage } = progress
+  const isFollowed = (await options.hooks.followedLogs()).has(caller.tenant)
+  let changes = 0
+  for await (const { heads, cursor } of pagesOf(options, caller.tenant, damage.note, from)) {
+    for (const head of heads) {
+      await damage.attempt(head.key.id, async () => {
+        const isCompacted = await eraseFromDocument(options, caller, progress, head)
+        if (isCompacted && isFollowed) await announce(options, head)
+      })
+      changes += head.version - head.compactedVersion
+    }
+    if (changes > CHANGES_MAX && cursor !== undefined) return cursor
+  }
+  // A document omitted from a backup can still be recovered from a device, so erase from its versions too.
+  await options.hooks.keptVersions?.forgetInMissing(caller.tenant, who, damage.note)
+  return undefined
+}
+
+/** Returns whether the history of the document was compacted. */
+async function eraseFromDocument(
+  { store, gate, invitations, compactor, registry, hooks }: ErasureOptions,
+  caller: Caller,
+  { who, erased, damage }: Progress,
+  head: DocumentHead,
+): Promise<boolean> {
+  const { key } = head
+  const traces = await tracesOf(store, head, who)
+  const isNamed = traces.role !== 'none' || traces.invitations > 0 || suspendedOf(head)?.[who] !== undefined
+  if (isNamed) {
+    await gate.require(granting(caller, key.id, { type: documentAttributes(head).type, who, role: 'none' }))
+    await invitations.remove(caller, key.id, who)
+    if (traces.role !== 'none') erased.roles += 1
+    erased.invitations += traces.invitations
+  }
+  const isInVersions = await hooks.keptVersions?.mentions(key, who, damage.note)
+  if (!isNamed && !traces.isInHistory && !isInVersions) return false
+  // Do this before compacting, which removes the traces that a retried erasure needs to find the document.
+  await hooks.keptVersions?.forget(key, who)
+  if (await compactor.forget(key, who)) erased.histories += 1
+  // A background compaction may have taken checkpoints in between.
+  await hooks.keptVersions?.discardUnnamed(key)
+  registry.live(key)?.authors.forget(who)
+  // Evict the cached document, which still contains the name.
+  await registry.locked(key, async () => registry.drop(key))
+  return true
+}
+
+/** Commits an empty change so that webhooks, which may not have read the compacted log, see the latest version. */
+async function announce({ committer, nowMs, limits }: ErasureOptions, head: DocumentHead): Promise<void> {
+  const { key } = head
+  await committer.commit(key, (loaded) => {
+    const moment = { nowMs: nowMs(), driftMsMax: limits.clockDriftMsMax }
+    const server = { tenant: key.tenant, node: 'server' }
+    const doc = loaded?.doc
+    const entries = doc === undefined ? [] : [entryOf(server, doc, { type: 'none' }, moment, () => {})]
+    return { doc, type: documentAttributes(head).type, entries, answer: () => {} }
+  })
+}

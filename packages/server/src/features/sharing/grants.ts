@@ -1,0 +1,153 @@
+/**
+ * Edits the roles that documents grant. Each grant change is a log entry, so it is ordered with respect to the edits
+ * that it allows or forbids.
+ */
+import { type DocumentHead, includesRole, type Role } from '@joinery/sync'
+import { entryOf } from '../../api/entries.ts'
+import { entryBy } from '../../audit/audit.ts'
+import { grantsOf, invitationsOf, stateOf, suspendedOf } from '../../documents/attributes.ts'
+import type { Committer } from '../../documents/commit.ts'
+import type { ServiceContext } from '../../documents/context.ts'
+import type { ExistingDocument, LoadedDocument } from '../../documents/loaded-document.ts'
+import type { Outcome } from '../../documents/outcome.ts'
+import type { ShortAnswer } from '../../documents/receipts.ts'
+import { requireExisting } from '../../documents/since.ts'
+import { ServerError } from '../../errors.ts'
+import type { KeyRing } from '../../keys.ts'
+import type { Grant } from '../../permissions/grant.ts'
+import { hasOwningMaker, withSuspended } from '../../permissions/invitation-maker.ts'
+import { denial } from '../../permissions/permission.ts'
+import type { Grants } from '../../permissions/permissions.ts'
+import { requireNone } from '../../permissions/require.ts'
+import { isWho, ownNameOf, RULES } from '../../permissions/who.ts'
+import type { Gate } from '../../policy/gate.ts'
+import { granting, reading } from '../../policy/requests.ts'
+import type { Caller } from '../../types.ts'
+import type { DocumentAccess, GrantAnswer, GrantRequest, GrantsAnswer } from './types.ts'
+
+export interface GrantEditorOptions extends ServiceContext {
+  readonly gate: Gate
+  readonly committer: Committer
+  readonly keys: KeyRing | undefined
+  /** Checks that the caller may read a document, then runs a task under the document's lock. */
+  readonly read: <A>(caller: Caller, id: string, task: (existing: ExistingDocument) => Promise<A>) => Promise<A>
+}
+
+export class GrantEditor implements DocumentAccess {
+  readonly #options: GrantEditorOptions
+
+  constructor(options: GrantEditorOptions) {
+    this.#options = options
+  }
+
+  async list(caller: Caller, id: string): Promise<GrantsAnswer> {
+    await this.#options.gate.require(reading(caller, id, 'http'))
+    return this.#options.read(caller, id, async ({ head }) => {
+      const suspended = suspendedOf(head)
+      const grants = grantListOf(head)
+      return { ...stateOf(head, this.#storeId), grants, ...(suspended && { suspended: listOf(suspended) }) }
+    })
+  }
+
+  async set(caller: Caller, id: string, request: GrantRequest): Promise<GrantAnswer> {
+    const { who, role, idempotency } = request
+    if (!isWho(who) && !(who === RULES && role === 'none')) {
+      throw new ServerError('BODY_INVALID', `${JSON.stringify(who)} is not user:ID, group:NAME, node:NAME, key:ID or *`)
+    }
+    const authorize = async (): Promise<void> => {
+      const { type } = await this.list(caller, id)
+      await this.#options.gate.require(granting(caller, id, { type, who, role }))
+    }
+    const again = async (before: ShortAnswer): Promise<GrantAnswer> => ({ ...before, who, role })
+    return this.#options.committer.commitRequest({ caller, id, idempotency, again, authorize }, async (loaded) => {
+      this.#requireAllowed(caller, id, request, loaded)
+      const { head, doc } = requireExisting(loaded, id, this.#storeId)
+      const answer = (next: typeof head): GrantAnswer => ({
+        ...stateOf(next, this.#storeId),
+        who,
+        role: grantsOf(next)?.[who] ?? 'none',
+      })
+      const outcome = { doc, type: stateOf(head, '').type, entries: [], answer }
+      // Giving up a rule-based role must not count as the first grant, which would make the caller the owner.
+      const isSame = (grantsOf(head)?.[who] ?? 'none') === role
+      if (isSame && withoutSuspended(head, request).suspended === undefined) return outcome
+      const changed = this.#changed(caller, head, request)
+      const { nowMs, limits } = this.#options
+      const moment = { nowMs: nowMs(), driftMsMax: limits.clockDriftMsMax }
+      const op = { type: 'access', who, role, by: ownNameOf(caller) ?? null }
+      return { ...outcome, ...changed, entries: [entryOf(caller, doc, op, moment, () => {})] }
+    })
+  }
+
+  #changed(caller: Caller, head: DocumentHead, { who, role }: Grant): Partial<Outcome<never>> {
+    const { permissions, keys } = this.#options
+    const { tenant, id: document } = head.key
+    const before = grantsOf(head)
+    const owner = before === undefined ? ownNameOf(caller) : undefined
+    const access = withGrant(before, { who, role }, owner)
+    const { suspended = suspendedOf(head) } = withoutSuspended(head, { who, role })
+    const held = before?.[who] ?? suspendedOf(head)?.[who] ?? 'none'
+    const ended = includesRole(role, held) ? undefined : { who, role: held }
+    // Delete the invitations of former owners, so that they stay invalid if their creator regains the role.
+    const setting = { permissions, keys, tenant, document, grants: withSuspended(access, suspended ?? undefined) }
+    const invitations = invitationsOf(head).filter((invitation) => hasOwningMaker(invitation, setting, ended))
+    return {
+      access,
+      ...(invitations.length < invitationsOf(head).length && { invitations }),
+      ...withoutSuspended(head, { who, role }),
+      // Reopening a document reactivates its invitations, so it does not count as a revocation.
+      isRevocation: ended !== undefined && includesRole(before?.[who] ?? 'none', role) && suspended !== null,
+      audit: entryBy(caller, { event: 'grant', document, who, role, ...(owner !== undefined && { owner }) }),
+    }
+  }
+
+  /** Requires the owner role, except when callers give up their own role. */
+  #requireAllowed(caller: Caller, id: string, { who, role }: Grant, loaded: LoadedDocument | undefined): void {
+    const permission = this.#options.permissions.of(caller, id, grantsOf(loaded?.head))
+    const isLeaving = role === 'none' && who === ownNameOf(caller)
+    requireNone(denial(permission, isLeaving ? 'reader' : 'owner'))
+  }
+
+  get #storeId(): string {
+    return this.#options.store.identity.storeId
+  }
+}
+
+export const listOf = (grants: Grants): Grant[] => Object.entries(grants).map(([who, role]) => ({ who, role }))
+
+export const grantListOf = (head: DocumentHead): Grant[] =>
+  listOf(grantsOf(head) ?? {}).filter(({ who }) => who !== RULES)
+
+/** Removes the suspended role that a grant replaces. Removing the last one reopens the document. */
+export function withoutSuspended(head: DocumentHead, { who, role }: Grant): Pick<Outcome<never>, 'suspended'> {
+  const suspended = suspendedOf(head)
+  if (suspended === undefined || (role === 'none' && suspended[who] === undefined)) return {}
+  const { [who]: _, ...others } = suspended
+  return { suspended: Object.keys(others).length > 0 ? others : null }
+}
+
+const LAST_OWNER = { title: 'The document would have no owner', advice: 'Make somebody else an owner first.' }
+
+const GRANTS_MAX = 1_000
+
+/**
+ * Returns a document's grants with one grant changed. Throws `PRECONDITION_FAILED` or `LIMIT_EXCEEDED`.
+ * @param caller becomes the owner if this is the first grant.
+ */
+export function withGrant(before: Grants | undefined, { who, role }: Grant, caller: string | undefined): Grants {
+  const { [who]: _, ...others } = before ?? {}
+  const after: Grants = role === 'none' ? others : { ...others, [who]: role }
+  // The first grant locks out everyone else, so the caller becomes an owner to be able to correct it.
+  if (before === undefined) return caller === undefined ? after : { ...after, [caller]: 'owner' }
+  if (hasOwner(before) && !hasOwner(after)) {
+    throw new ServerError('PRECONDITION_FAILED', `${who} is the last owner of this document`, { words: LAST_OWNER })
+  }
+  return checked(after)
+}
+
+function checked(grants: Grants): Grants {
+  if (Object.keys(grants).length <= GRANTS_MAX) return grants
+  throw new ServerError('LIMIT_EXCEEDED', `a document can grant at most ${GRANTS_MAX} roles; use a group instead`)
+}
+
+const hasOwner = (grants: Grants): boolean => Object.values<Role>(grants).includes('owner')

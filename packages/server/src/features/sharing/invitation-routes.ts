@@ -1,0 +1,97 @@
+/** Endpoints for document invitations. */
+import { z } from '@hono/zod-openapi'
+import { roles } from '@joinery/sync'
+import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
+import { documentState, grantAnswer, invitationList, newInvitation } from '../../http/schemas/answers.ts'
+import { noQuery } from '../../http/schemas/requests.ts'
+import { ownNameOf } from '../../permissions/who.ts'
+import { grantIn } from './access-routes.ts'
+import type { DocumentAccess, DocumentInvitations } from './types.ts'
+
+const INVITATIONS = '/v1/docs/{docID}/invitations'
+
+const [, ...offered] = roles
+
+const DAY = 86_400
+const USES_MAX = 1_000
+const TOKEN_UNITS_MAX = 100
+
+export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitations, access?: DocumentAccess): void {
+  addEndpoint(to, {
+    method: 'get',
+    path: INVITATIONS,
+    operationId: 'listInvitations',
+    summary: 'List the open invitations of a document',
+    description: 'For owners. The tokens are not stored, so they are not shown.',
+    query: noQuery,
+    answers: { 200: { description: 'Invitations that somebody can still accept.', schema: invitationList } },
+    refusals: ['NOT_FOUND', 'GONE'],
+    handle: async ({ caller, document }) => ({ status: 200, body: await invitations.list(caller, document) }),
+  })
+  addEndpoint(to, {
+    method: 'post',
+    path: INVITATIONS,
+    operationId: 'createInvitation',
+    summary: 'Invite people to a document',
+    description: 'For owners. Put the token into a link of your application, after `#`, so that it appears in no log.',
+    query: noQuery,
+    body: z
+      .strictObject({
+        role: z.enum(offered),
+        uses: z
+          .number()
+          .int()
+          .min(1)
+          .max(USES_MAX)
+          .default(1)
+          .openapi({ description: 'How often it may be accepted.' }),
+        expiresIn: z
+          .number()
+          .int()
+          .min(1)
+          .max(365 * DAY)
+          .default(7 * DAY)
+          .openapi({ description: 'Seconds until it ends.' }),
+      })
+      .openapi('InvitationRequest', { example: { role: 'writer' } }),
+    answers: { 201: { description: 'The invitation, with its token.', schema: newInvitation } },
+    refusals: ['NOT_FOUND', 'GONE', 'LIMIT_EXCEEDED'],
+    handle: async ({ caller, document, body }) => ({
+      status: 201,
+      body: await invitations.create(caller, document, body),
+    }),
+  })
+  addEndpoint(to, {
+    method: 'delete',
+    path: INVITATIONS,
+    operationId: 'deleteInvitation',
+    summary: 'Take an invitation back',
+    description: 'For owners. Roles that were accepted stay.',
+    query: z.strictObject({ id: z.string().openapi({ description: 'The id of the invitation.' }) }),
+    answers: { 200: { description: 'Nobody can accept it any more.', schema: documentState } },
+    refusals: ['NOT_FOUND', 'GONE'],
+    handle: async ({ caller, document, query }) => ({
+      status: 200,
+      body: await invitations.revoke(caller, document, query.id),
+    }),
+  })
+  addEndpoint(to, {
+    method: 'post',
+    path: '/v1/docs/{docID}/access',
+    operationId: 'acceptInvitation',
+    summary: 'Accept an invitation',
+    description: 'Grants the caller the role that the invitation offers. Whoever has a stronger role keeps it.',
+    query: noQuery,
+    body: z
+      .strictObject({ invitation: z.string().min(1).max(TOKEN_UNITS_MAX) })
+      .openapi('AcceptRequest', { description: 'The token of the invitation.' }),
+    answers: { 200: { description: 'The role of the caller.', schema: grantAnswer } },
+    refusals: ['LIMIT_EXCEEDED'],
+    async handle({ caller, document, body, once }) {
+      const who = ownNameOf(caller)
+      const accept = () => invitations.accept(caller, document, body.invitation)
+      if (access === undefined || who === undefined) return { status: 200, body: await accept() }
+      return { status: 200, body: (await once(accept)) ?? grantIn(await access.list(caller, document), who) }
+    },
+  })
+}

@@ -1,0 +1,57 @@
+/** Endpoints that look up, sign out and erase a person. */
+import { z } from '@hono/zod-openapi'
+import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
+import { pageOf } from '../../http/page-of.ts'
+import { pageLimit } from '../../http/schemas/requests.ts'
+import type { People } from './people.ts'
+import { erasureReceipt, personAnswer, signedOut } from './people-schemas.ts'
+
+const PERSON = '/v1/people/{who}'
+
+export function addPeopleRoutes(to: Endpoints, people: People): void {
+  const cursor = z.string().optional()
+  addEndpoint(to, {
+    method: 'get',
+    path: PERSON,
+    operationId: 'getPerson',
+    summary: 'List what names a person, device or key',
+    description:
+      'For owners of all documents, and for people about themselves. A page examines `limit` documents that the caller may read, and shows those that have something of the person.',
+    query: z.strictObject({ cursor, limit: pageLimit(to.options.limits) }),
+    answers: { 200: { description: 'Rules and keys, and one page of documents.', schema: personAnswer } },
+    refusals: ['LIMIT_EXCEEDED'],
+    handle: async ({ caller, who, query }) => ({
+      status: 200,
+      body: await pageOf(() => people.find(caller, who, query)),
+    }),
+  })
+  addEndpoint(to, {
+    method: 'delete',
+    path: `${PERSON}/tokens`,
+    operationId: 'signOutPerson',
+    summary: 'Sign a person out',
+    description:
+      'For owners of all documents, and for people themselves. Takes back the tokens that were issued until now, or only one: open sessions end, and the person has to sign in again.',
+    query: z.strictObject({
+      id: z.string().min(1).max(1024).optional().openapi({ description: 'The `jti` of the only token to take back.' }),
+    }),
+    answers: { 200: { description: 'Signed out.', schema: signedOut } },
+    refusals: [],
+    handle: async ({ caller, who, query }) => ({ status: 200, body: await people.signOut(caller, who, query.id) }),
+  })
+  addEndpoint(to, {
+    method: 'delete',
+    path: PERSON,
+    operationId: 'erasePerson',
+    summary: 'Erase what names a person, device or key',
+    description:
+      'For owners of all documents. Takes away roles, rules and keys, and compacts the history of documents that names them. Their changes stay. Repeat it with the `cursor` of the answer, if it has one.',
+    query: z.strictObject({ cursor }),
+    answers: { 200: { description: 'What was erased, and what remains.', schema: erasureReceipt } },
+    refusals: ['PRECONDITION_FAILED'],
+    handle: async ({ caller, who, query }) => ({
+      status: 200,
+      body: await pageOf(() => people.erase(caller, who, query.cursor)),
+    }),
+  })
+}

@@ -1,0 +1,65 @@
+/** Response schemas for the people endpoints. */
+import { z } from '@hono/zod-openapi'
+import { roles } from '@joinery/sync'
+import { ruleShape } from '../../http/schemas/answers.ts'
+import { documentType } from '../../http/schemas/operations.ts'
+
+const who = z.string().openapi({ description: '`user:ID`, `node:NAME` or `key:ID`.' })
+const time = z.string().openapi({ format: 'date-time' })
+const count = z.number().int()
+const cursor = z.string().optional().openapi({ description: 'Where to go on; absent at the end.' })
+
+const key = z.strictObject({
+  id: z.string(),
+  name: z.string(),
+  createdAt: time,
+  revokedAt: time.optional(),
+  role: z.enum(roles).optional(),
+  documents: z.array(z.string()).optional(),
+  node: z.string().optional(),
+  expiresAt: time.optional(),
+})
+
+const document = z.strictObject({
+  id: z.string(),
+  type: documentType,
+  role: z.enum(roles).openapi({ description: 'The role that the document grants them by name.' }),
+  suspendedRole: z.enum(roles).optional().openapi({ description: 'Of a document that was closed after a restore.' }),
+  invitations: count.openapi({ description: 'Open invitations that they have made.' }),
+  wrote: z.boolean(),
+  firstChange: time.optional().openapi({ description: 'Of those that the history still has.' }),
+  lastChange: time.optional(),
+})
+
+export const personAnswer: z.ZodType<unknown> = z
+  .strictObject({ who, rules: z.array(ruleShape), keys: z.array(key), documents: z.array(document), cursor })
+  .openapi('Person')
+
+export const erasureReceipt: z.ZodType<unknown> = z
+  .strictObject({
+    who,
+    time,
+    erased: z.strictObject({
+      roles: count,
+      invitations: count,
+      rules: count,
+      keys: count,
+      histories: count.openapi({ description: 'Documents whose history named them, and was compacted.' }),
+      answers: count.openapi({ description: 'Remembered answers to their requests.' }),
+    }),
+    remains: z.array(z.string()).openapi({ description: 'What the server cannot erase.' }),
+    damaged: z.array(z.string()).optional().openapi({
+      description: 'Damaged documents that this request passed over. Repair them, then repeat the erasure.',
+    }),
+    audit: z.string().optional().openapi({ description: 'The hash of the line in the audit log, if there is one.' }),
+    cursor,
+  })
+  .openapi('ErasureReceipt')
+
+export const signedOut: z.ZodType<unknown> = z
+  .strictObject({
+    who,
+    token: z.string().optional(),
+    time: time.openapi({ description: 'Tokens issued until then do not count.' }),
+  })
+  .openapi('SignedOut')

@@ -1,0 +1,68 @@
+/** Types for looking up, signing out and erasing a person, device or key. */
+import type { DocumentType, Principal, Role } from '@joinery/sync'
+import type { Erased } from '../../audit/audit.ts'
+import type { KeyRecord } from '../../keys.ts'
+import type { TenantRule } from '../../permissions/tenant-rules.ts'
+
+/** A document in which somebody has a role, or wrote something. */
+export interface PersonDocument {
+  readonly id: string
+  readonly type: DocumentType
+  /** The role that the document grants the person directly. */
+  readonly role: Role
+  /** If the document was closed after a restore, the role that applies again once it is reopened. */
+  readonly suspendedRole?: Role
+  /** The number of open invitations that the person created. */
+  readonly invitations: number
+  readonly wrote: boolean
+  /** When the person's earliest uncompacted change was stored, as an RFC 3339 timestamp. */
+  readonly firstChange?: string
+  readonly lastChange?: string
+}
+
+export interface PersonQuery {
+  readonly cursor?: string | undefined
+  /** The number of documents to examine per page. */
+  readonly limit: number
+}
+
+export interface PersonAnswer {
+  readonly who: string
+  readonly rules: readonly TenantRule[]
+  readonly keys: readonly Omit<KeyRecord, 'tenant'>[]
+  /** The examined documents that refer to the person. */
+  readonly documents: readonly PersonDocument[]
+  /** The cursor for the next page. Absent on the last page. */
+  readonly cursor?: string
+}
+
+export interface ErasureReceipt {
+  readonly who: string
+  /** An RFC 3339 timestamp. */
+  readonly time: string
+  readonly erased: Erased
+  /** Human-readable descriptions of the data that the server cannot erase. */
+  readonly remains: readonly string[]
+  /** The damaged documents that this request skipped. Absent if there are none. */
+  readonly damaged?: readonly string[]
+  /** The hash of the entry in the audit log, if there is one. */
+  readonly audit?: string
+  /** The cursor to continue from. Absent once the erasure is complete. */
+  readonly cursor?: string
+}
+
+export interface SignedOut {
+  readonly who: string
+  /** The token's id, if only one token was revoked. */
+  readonly token?: string
+  /** Tokens issued up to this RFC 3339 timestamp are invalid. */
+  readonly time: string
+}
+
+export interface People {
+  find(caller: Principal, who: string, query: PersonQuery): Promise<PersonAnswer>
+  /** Erases a person. Throws `PRECONDITION_FAILED` if they are the last owner of a document. */
+  erase(caller: Principal, who: string, cursor?: string): Promise<ErasureReceipt>
+  /** Revokes all of a person's tokens issued so far, or only the given one. */
+  signOut(caller: Principal, who: string, token?: string): Promise<SignedOut>
+}

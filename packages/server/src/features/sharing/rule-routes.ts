@@ -1,0 +1,87 @@
+/** Endpoints for a tenant's access rules. */
+import { z } from '@hono/zod-openapi'
+import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
+import { closedList, explanation, ruleList } from '../../http/schemas/answers.ts'
+import { noQuery, pattern } from '../../http/schemas/requests.ts'
+import { rule, who } from './rule-schemas.ts'
+import type { TenantAccess } from './types.ts'
+
+const RULES = '/v1/access/rules'
+
+export function addRuleRoutes(to: Endpoints, access: TenantAccess): void {
+  const { limits } = to.options
+  const answers = { 200: { description: 'The rules as they are now.', schema: ruleList } }
+  addEndpoint(to, {
+    method: 'get',
+    path: RULES,
+    operationId: 'listRules',
+    summary: 'List the rules of the tenant',
+    description: 'For owners of all documents.',
+    query: noQuery,
+    answers,
+    refusals: [],
+    handle: async ({ caller }) => ({ status: 200, body: { rules: await access.rules(caller) } }),
+  })
+  addEndpoint(to, {
+    method: 'put',
+    path: RULES,
+    operationId: 'putRule',
+    summary: 'Add a rule, or replace the one for the same documents and people',
+    description:
+      'With its first rule, a tenant allows only what rules, grants and roles of keys and tokens allow. After the answer, nothing that the rules forbid is accepted.',
+    query: noQuery,
+    body: rule(limits),
+    answers,
+    refusals: ['LIMIT_EXCEEDED'],
+    async handle({ caller, body, once }) {
+      await once(() => access.setRule(caller, body))
+      return { status: 200, body: { rules: await access.rules(caller) } }
+    },
+  })
+  addEndpoint(to, {
+    method: 'delete',
+    path: RULES,
+    operationId: 'deleteRule',
+    summary: 'Remove a rule',
+    description: 'Without any rule left, only grants and roles of keys and tokens allow anything.',
+    query: z.strictObject({ documents: pattern(limits), who }),
+    answers,
+    refusals: [],
+    async handle({ caller, query, once }) {
+      await once(() => access.removeRule(caller, query))
+      return { status: 200, body: { rules: await access.rules(caller) } }
+    },
+  })
+  addEndpoint(to, {
+    method: 'get',
+    path: '/v1/access/closed',
+    operationId: 'listClosedDocuments',
+    summary: 'List the documents that were closed when a device brought them back after a restore',
+    description: 'For owners of all documents. Follow `cursor` to the end, also after an empty page.',
+    query: z.strictObject({ documents: pattern(limits).optional(), cursor: z.string().optional() }),
+    answers: { 200: { description: 'The documents with their remaining and suspended roles.', schema: closedList } },
+    refusals: [],
+    handle: async ({ caller, query }) => ({ status: 200, body: await access.closed(caller, query) }),
+  })
+  addEndpoint(to, {
+    method: 'get',
+    path: '/v1/access/explain',
+    operationId: 'explainAccess',
+    summary: 'Say whether somebody may do something, and what decides',
+    description:
+      'Without `who` about the caller. Owners may ask about others, whose keys and tokens count as without a role.',
+    query: z.strictObject({
+      who: who.optional(),
+      groups: z.string().max(1024).optional().openapi({ description: 'Groups of that person, separated by commas.' }),
+      document: z.string().min(1).max(limits.documentIdBytesMax),
+      action: z.enum(['read', 'write', 'grant', 'delete', 'recover']),
+      field: z.string().optional().openapi({ description: 'Of a write: the root field.' }),
+    }),
+    answers: { 200: { description: 'The answer.', schema: explanation } },
+    refusals: [],
+    handle: async ({ caller, query: { groups, ...query } }) => ({
+      status: 200,
+      body: await access.explain(caller, { ...query, groups: groups?.split(',') }),
+    }),
+  })
+}

@@ -1,0 +1,32 @@
+/** Request schemas for a tenant's access rules. */
+import { z } from '@hono/zod-openapi'
+import { isUsableText } from '@joinery/http'
+import { type Role, roles } from '@joinery/sync'
+import { pattern } from '../../http/schemas/requests.ts'
+import type { ServerLimits } from '../../limits.ts'
+import type { TenantRule } from '../../permissions/tenant-rules.ts'
+
+const WHO_UNITS_MAX = 261
+const FIELDS_MAX = 100
+const FIELD_BYTES_MAX = 128
+
+export const who: z.ZodType<string> = z
+  .string()
+  .min(1)
+  .max(WHO_UNITS_MAX)
+  .openapi({ description: '`user:ID`, `group:NAME`, `node:NAME`, `key:ID`, or `*` for everybody in the tenant.' })
+
+const role: z.ZodType<Role> = z.enum(roles)
+
+const fieldName = z.string().refine((text) => isUsableText(text, FIELD_BYTES_MAX), 'is no name of a field')
+
+const fields = z
+  .record(fieldName, role)
+  .refine((all) => Object.keys(all).length <= FIELDS_MAX, `has more than ${FIELDS_MAX} fields`)
+  .openapi({ description: 'The role that a change of a root field needs, where that is not `writer`.' })
+
+export function rule(limits: Pick<ServerLimits, 'documentIdBytesMax'>): z.ZodType<TenantRule> {
+  return z.strictObject({ documents: pattern(limits), who, role, fields: fields.optional() }).openapi('TenantRule', {
+    example: { documents: 'plans/*', who: 'group:design', role: 'writer', fields: { settings: 'owner' } },
+  })
+}

@@ -1,0 +1,46 @@
+/** Revokes a person's tokens: either one token, or all issued so far. */
+import type { SignOuts } from '../../access/sign-outs.ts'
+import { type AuditLog, auditedRevocation, entryBy } from '../../audit/audit.ts'
+import type { ServiceContext } from '../../documents/context.ts'
+import type { DocumentRegistry } from '../../documents/registry.ts'
+import { ServerError } from '../../errors.ts'
+import { requireNone } from '../../permissions/require.ts'
+import { ownNameOf } from '../../permissions/who.ts'
+import type { Gate } from '../../policy/gate.ts'
+import { ruling } from '../../policy/requests.ts'
+import type { Caller } from '../../types.ts'
+import type { SignedOut } from './people.ts'
+
+export interface SignOutOptions extends Pick<ServiceContext, 'permissions' | 'onWarning'> {
+  readonly signOuts: SignOuts | undefined
+  readonly gate: Gate
+  readonly registry: DocumentRegistry
+  readonly audit: AuditLog | undefined
+}
+
+/** @param token the `jti` of a single token to revoke. If undefined, all tokens are revoked. */
+export async function signOutPerson(
+  { permissions, signOuts, gate, registry, audit, onWarning }: SignOutOptions,
+  caller: Caller,
+  who: string,
+  token: string | undefined,
+): Promise<SignedOut> {
+  const { tenant } = caller
+  if (!who.startsWith('user:')) {
+    const detail = `${JSON.stringify(who)} is not user:ID: for a device or program, use joinery keys revoke`
+    throw new ServerError('ID_INVALID', detail)
+  }
+  if (who !== ownNameOf(caller)) {
+    const isAllowed = permissions.administers(caller)
+    requireNone(isAllowed ? undefined : 'only owners of all documents of the tenant may sign others out')
+    await gate.require(ruling(caller, { documents: '*', who, role: 'none' }))
+  }
+  if (signOuts === undefined)
+    onWarning?.('the sign-out revoked no token: revocation requires createSyncServer or joinery serve', { who })
+  const what = { who, ...(token !== undefined && { token }) }
+  const entry = entryBy(caller, { event: 'signed out', ...what })
+  const atMs = await auditedRevocation(audit, entry, async () => signOuts?.add({ tenant, who, token }))
+  // Wait for the person's pending writes, so that none is stored after the response.
+  await registry.settled(tenant)
+  return { ...what, time: new Date(atMs ?? 0).toISOString() }
+}

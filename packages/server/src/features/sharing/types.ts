@@ -1,0 +1,96 @@
+/** Request and response types for access control: grants, invitations and rules. */
+import type { Role } from '@joinery/sync'
+import type { Grant, Invitation } from '../../permissions/grant.ts'
+import type { PermissionSource } from '../../permissions/permission.ts'
+import type { RuleKey, TenantRule } from '../../permissions/tenant-rules.ts'
+import type { Caller, DocumentState, Idempotency } from '../../types.ts'
+
+export interface GrantRequest extends Grant {
+  readonly idempotency?: Idempotency | undefined
+}
+
+export interface GrantAnswer extends DocumentState, Grant {}
+
+export interface GrantsAnswer extends DocumentState {
+  readonly grants: readonly Grant[]
+  /** If the document was closed after a restore, the roles that are suspended until an owner grants them again. */
+  readonly suspended?: readonly Grant[]
+}
+
+export interface ClosedQuery {
+  /** A pattern of document ids; absent for all. */
+  readonly documents?: string | undefined
+  readonly cursor?: string | undefined
+}
+
+/** Documents whose grants were suspended when a device recovered them after a restore. */
+export interface ClosedAnswer {
+  readonly documents: readonly Required<Pick<GrantsAnswer, 'id' | 'grants' | 'suspended'>>[]
+  /** The cursor for the next page. Absent on the last page. */
+  readonly cursor?: string
+}
+
+/** The roles that documents grant. */
+export interface DocumentAccess {
+  list(caller: Caller, id: string): Promise<GrantsAnswer>
+  /** Sets a role. The role `none` revokes the grant. */
+  set(caller: Caller, id: string, request: GrantRequest): Promise<GrantAnswer>
+}
+
+export interface InvitationRequest {
+  /** The role granted to anyone who accepts the invitation. */
+  readonly role: Role
+  /** How many times the invitation can be accepted. */
+  readonly uses: number
+  /** Seconds until the invitation expires. */
+  readonly expiresIn: number
+}
+
+export type ShownInvitation = Omit<Invitation, 'hash' | 'maker'>
+
+export interface InvitationsAnswer extends DocumentState {
+  readonly invitations: readonly ShownInvitation[]
+}
+
+export interface NewInvitation extends DocumentState {
+  readonly invitation: ShownInvitation
+  /** The secret needed to accept the invitation. It is not stored, so it cannot be retrieved later. */
+  readonly token: string
+}
+
+/** Invitations to documents. */
+export interface DocumentInvitations {
+  list(caller: Caller, id: string): Promise<InvitationsAnswer>
+  create(caller: Caller, id: string, request: InvitationRequest): Promise<NewInvitation>
+  revoke(caller: Caller, id: string, invitation: string): Promise<DocumentState>
+  accept(caller: Caller, id: string, token: string): Promise<GrantAnswer>
+}
+
+export interface ExplainRequest {
+  /** Whose access to explain. Defaults to the caller. */
+  readonly who?: string | undefined
+  /** Groups that the person belongs to. */
+  readonly groups?: readonly string[] | undefined
+  readonly document: string
+  readonly action: 'read' | 'write' | 'grant' | 'delete' | 'recover'
+  /** The root field being written, if `action` is `write`. */
+  readonly field?: string | undefined
+}
+
+/** Whether an action is allowed, and which grant, rule or credential determined that. */
+export interface Explanation {
+  readonly allowed: boolean
+  readonly role: Role
+  readonly reason: string
+  readonly source: PermissionSource
+}
+
+/** The rules of a tenant. */
+export interface TenantAccess {
+  rules(caller: Caller): Promise<readonly TenantRule[]>
+  setRule(caller: Caller, rule: TenantRule): Promise<void>
+  /** Resolves to false if there is no such rule. */
+  removeRule(caller: Caller, rule: RuleKey): Promise<boolean>
+  closed(caller: Caller, query: ClosedQuery): Promise<ClosedAnswer>
+  explain(caller: Caller, request: ExplainRequest): Promise<Explanation>
+}

@@ -1,0 +1,34 @@
+/** Grants and invitations, as documents store them. */
+import type { Role } from '@joinery/sync'
+
+/** A role that a document grants. */
+export interface Grant {
+  /** `user:ID`, `group:NAME`, `node:NAME`, `key:ID`, or `*` for everybody in the tenant. */
+  readonly who: string
+  readonly role: Role
+}
+
+/** An invitation as stored in the document's attributes. */
+export interface Invitation {
+  readonly id: string
+  readonly role: Role
+  /** The number of remaining uses. */
+  readonly uses: number
+  /** An RFC 3339 timestamp. */
+  readonly expiresAt: string
+  /** SHA-256 of the token, hexadecimal. */
+  readonly hash: string
+  /** The invitation's creator. Absent if the caller acted for the whole tenant. */
+  readonly by?: string | undefined
+  /** Absent in invitations created by older releases. */
+  readonly maker?: InvitationMaker | undefined
+}
+
+/** The credentials of an invitation's creator, kept to check later that the creator is still an owner. */
+export interface InvitationMaker {
+  readonly key?: string | undefined
+  /** The role of the creator's key or token. */
+  readonly role?: Role | undefined
+  /** The creator's groups that owned the document. Absent if the caller acted for the whole tenant. */
+  readonly groups?: readonly string[] | undefined
+}

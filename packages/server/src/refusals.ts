@@ -1,0 +1,31 @@
+/** All refusals of the centre, by code. Features have their own tables. */
+import { ConditionError, conditionErrors, type ErrorEntry, type Refusal, type RefusalOptions } from '@joinery/http'
+import { DamageError, damageErrors } from './damage/errors.ts'
+import { QuotaError, quotaErrors } from './documents/excess.ts'
+import { errorTable, ServerError, type ServerErrorCode } from './errors.ts'
+import { VersionError, versionErrors } from './version-errors.ts'
+
+export type RefusalCode =
+  | ServerErrorCode
+  | keyof (typeof conditionErrors & typeof damageErrors & typeof quotaErrors & typeof versionErrors)
+
+const classes = [
+  [conditionErrors, ConditionError],
+  [damageErrors, DamageError],
+  [quotaErrors, QuotaError],
+  [versionErrors, VersionError],
+  [errorTable(), ServerError],
+] as const
+
+export const refusalTable: Readonly<Record<RefusalCode, ErrorEntry>> = Object.assign(
+  {},
+  ...classes.map(([table]) => table),
+)
+
+/** Rebuilds a refusal that another server sent. An unknown code, as from a later release, becomes `INTERNAL`. */
+export function refusalOf(code: string, message: string, options: RefusalOptions): Refusal {
+  const [, Class] = classes.find(([table]) => Object.hasOwn(table, code)) ?? []
+  return Class
+    ? new Class(code as never, message, options)
+    : new ServerError('INTERNAL', `${code}: ${message}`, options)
+}

@@ -1,0 +1,107 @@
+/** Features attach to the server without any edit of the centre. */
+import { randomBytes, randomUUID } from 'node:crypto'
+import { fileURLToPath } from 'node:url'
+import { z } from '@hono/zod-openapi'
+import { newActor } from '@joinery/core/system'
+import { boundedLog } from '@joinery/http'
+import { memoryStore } from '@joinery/storage/memory'
+import { build } from 'esbuild'
+import { pino } from 'pino'
+import { expect, onTestFinished, test } from 'vitest'
+import { createService } from '../src/api/service.ts'
+import type { Feature } from '../src/feature.ts'
+import { createAppWith } from '../src/http/app.ts'
+import { addEndpoint } from '../src/http/endpoint.ts'
+import { noQuery } from '../src/http/schemas/requests.ts'
+import { openKeyRing } from '../src/keys.ts'
+import { defaultServerLimits as limits } from '../src/limits.ts'
+import { serverMetrics } from '../src/metrics/metrics.ts'
+
+type TestFeature = Feature<unknown, { activity?: readonly string[] }>
+
+const activityFeature: TestFeature = {
+  attach() {
+    const activity: string[] = []
+    return { api: { activity }, afterCommit: ({ key, version }) => activity.push(`${key.id}@${version}`) }
+  },
+  http: ({ activity }) => ({
+    routes: (to) =>
+      addEndpoint(to, {
+        method: 'get',
+        path: '/v1/activity',
+        operationId: 'getActivity',
+        summary: 'List commits',
+        description: 'Oldest first.',
+        query: noQuery,
+        answers: { 200: { description: 'The commits.', schema: z.object({ activity: z.array(z.string()) }) } },
+        refusals: [],
+        handle: async () => ({ status: 200, body: { activity } }),
+      }),
+  }),
+}
+
+async function serverWith(...features: readonly TestFeature[]) {
+  const [store, metrics, now, random] = [memoryStore(), serverMetrics(), Date.now, randomBytes]
+  const warnings: string[] = []
+  const onWarning = (message: string): void => void warnings.push(message)
+  const service = createService(
+    { store, actor: newActor('server'), newIncarnation: randomUUID, nowMs: now, onWarning },
+    features,
+  )
+  onTestFinished(() => service.drain())
+  const keys = await openKeyRing({ store, random, now })
+  const log = boundedLog({ logger: pino({ level: 'silent' }), now, limits })
+  const app = createAppWith(
+    { service, keys, log, metrics, random, now, limits, allowOrigins: [], loopbackOnly: false, tls: false },
+    { version: '1', hooks: features.flatMap((feature) => feature.http?.(service) ?? []) },
+  )
+  const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'phone', 'Content-Type': 'application/json' }
+  const call = async (path: string, init?: RequestInit) =>
+    app.fetch(new Request(`http://localhost${path}`, { headers, ...init }))
+  const put = (id: string) => call(`/v1/docs/${id}`, { method: 'PUT', body: '{"type":"lww","value":1}' })
+  return { call, put, metrics, warnings }
+}
+
+test('a feature sees commits, and serves a route that is described and measured', async () => {
+  const { call, put, metrics } = await serverWith(activityFeature)
+  await put('plan')
+  await put('notes')
+  expect(await (await call('/v1/activity')).json()).toEqual({ activity: ['plan@1', 'notes@1'] })
+  expect(await (await call('/openapi.json')).text()).toContain('getActivity')
+  expect(await metrics.text()).toContain('route="/v1/activity"')
+})
+
+test('a hook that throws after a commit fails neither the write nor the other hooks', async () => {
+  const afterCommit = (): never => {
+    throw new Error('broken')
+  }
+  const { call, put, warnings } = await serverWith({ attach: () => ({ afterCommit }) }, activityFeature)
+  expect((await put('plan')).status).toBe(201)
+  expect(await (await call('/v1/activity')).json()).toEqual({ activity: ['plan@1'] })
+  expect(warnings).toEqual(['the afterCommit hook of a feature failed'])
+})
+
+test('a feature can refuse a write that an earlier one has allowed asynchronously', async () => {
+  const { call, put } = await serverWith(
+    { attach: () => ({ beforeCommit: async () => undefined }) },
+    { attach: () => ({ beforeCommit: () => ({ limit: 'documents', max: 0 }) }) },
+  )
+  expect((await put('plan')).status).toBe(429)
+  expect((await call('/v1/docs/plan')).status).toBe(404)
+})
+
+test('a server without features bundles without their code', async () => {
+  const resolveDir = fileURLToPath(new URL('../src', import.meta.url))
+  const stdin = { contents: "export * from './api/service.ts'; export * from './http/app.ts'", resolveDir }
+  const { metafile } = await build({
+    stdin,
+    bundle: true,
+    write: false,
+    metafile: true,
+    format: 'esm',
+    packages: 'external',
+  })
+  const modules = Object.keys(metafile.inputs)
+  expect(modules).toContainEqual(expect.stringContaining('documents/commit.ts'))
+  expect(modules.filter((path) => /src\/(features|console)\//.test(path))).toEqual([])
+})
