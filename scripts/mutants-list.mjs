@@ -26,7 +26,7 @@ export const mutants = [
   },
   {
     name: 'lww-without-full-tie-break',
-    file: `${core}/kernel/writes.ts`,
+    file: `${core}/kernel/registers/writes.ts`,
     find: 'if (a.time !== b.time) return a.time - b.time',
     replace: 'return a.time - b.time',
     tests: [...lattice, ...named],
@@ -34,7 +34,7 @@ export const mutants = [
   },
   {
     name: 'lww-below-key-drops-loser',
-    file: `${core}/kernel/write-table.ts`,
+    file: `${core}/kernel/registers/write-table.ts`,
     find: 'this.#next[head] = row + 1',
     replace: 'this.#next[head] = NONE + 1',
     tests: [...lattice, ...named],
@@ -42,7 +42,7 @@ export const mutants = [
   },
   {
     name: 'counter-adds-instead-of-maximum',
-    file: `${core}/kernel/counter-state.ts`,
+    file: `${core}/kernel/counters/counter-state.ts`,
     find: 'if (sum > known) this.setSum(actor, sum)',
     replace: 'this.setSum(actor, known + sum)',
     tests: lattice,
@@ -50,7 +50,7 @@ export const mutants = [
   },
   {
     name: 'nested-counter-without-cut',
-    file: `${core}/kernel/removable-counter-state.ts`,
+    file: `${core}/kernel/counters/removable-counter-state.ts`,
     find: 'if (observed > this.#cut(actor)) this.#cutTo(actor, observed)',
     replace: 'continue',
     tests: [...lattice, ...named],
@@ -58,7 +58,7 @@ export const mutants = [
   },
   {
     name: 'nested-counter-cut-not-joined',
-    file: `${core}/kernel/removable-counter-state.ts`,
+    file: `${core}/kernel/counters/removable-counter-state.ts`,
     find: 'cut: Math.max(entry.cut, this.#cut(actor))',
     replace: 'cut: this.#cut(actor)',
     tests: [...lattice, ...named],
@@ -106,7 +106,7 @@ export const mutants = [
   },
   {
     name: 'multi-value-decided-by-time',
-    file: `${core}/kernel/register-state.ts`,
+    file: `${core}/kernel/registers/register-state.ts`,
     find: "(keep === 'younger' && !isNow && compareWrites(site, other, write) > 0)",
     replace: 'compareWrites(site, other, write) > 0',
     tests: [...lattice, ...named],
@@ -130,7 +130,7 @@ export const mutants = [
   },
   {
     name: 'moves-won-by-the-last-to-arrive',
-    file: `${core}/kernel/moves.ts`,
+    file: `${core}/kernel/lists/moves.ts`,
     find: 'if (time !== other.time) return time > other.time',
     replace: 'if (time > 0) return true',
     tests: [...lattice, ...documents],
@@ -138,7 +138,7 @@ export const mutants = [
   },
   {
     name: 'orphaned-runs-dropped',
-    file: `${core}/kernel/ordered.ts`,
+    file: `${core}/kernel/lists/ordered.ts`,
     find: 'this.#waiting = added(this.#waiting, entry)',
     replace: 'void entry',
     tests: lattice,

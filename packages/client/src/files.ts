@@ -10,7 +10,8 @@
 import { ClientError, refuse } from '@joinery/http-client/common'
 import { facadeOf, unproxied } from '@joinery/http-client/internal'
 import { browserFileStorage } from './browser/file-storage.ts'
-import type { Client } from './client-types.ts'
+import { type ClientParts, partsOf } from './client/parts.ts'
+import type { Client } from './client/types.ts'
 import { blobOf, checkFile, harmlessType, hashOf } from './files/content.ts'
 import { Downloads } from './files/downloads.ts'
 import { giveWayToDocuments } from './files/give-way.ts'
@@ -36,7 +37,6 @@ import type {
 } from './files/types.ts'
 import { UploadQueue } from './files/uploads.ts'
 import { storageError } from './local/storage-error.ts'
-import { type ClientParts, partsOf } from './parts.ts'
 
 export type { FileDetails, Files, FilesOptions, FileValue, ReadOptions, Upload, Uploads } from './files/types.ts'
 export { defaultFileLimits, type FileLimits, type FileStorage }

@@ -11,7 +11,10 @@ export {
   systemHost,
 } from '@joinery/http-client/common'
 export type { HistoryEntry, HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
-export { createClient } from './client.ts'
+export { isEqual } from './binding/select.ts'
+export { createClient } from './client/client.ts'
+export { defaultLiveLimits, type LiveLimits } from './client/limits.ts'
+export type { StorageProvider } from './client/storage-provider.ts'
 export type {
   AskKey,
   Client,
@@ -19,7 +22,9 @@ export type {
   ClientStatus,
   ForgetOptions,
   StorageStatus,
-} from './client-types.ts'
+} from './client/types.ts'
+export { type DocumentEvents, documentEvents, type ReceivedEvent } from './document/events.ts'
+export type { DocPresence, Presence, PresencePeer, TypedPresence } from './document/presence-types.ts'
 export type {
   ChangeInfo,
   DocAccess,
@@ -37,9 +42,15 @@ export type {
   RefusedExport,
   Undo,
   UndoGestures,
-} from './document-types.ts'
-export { type DocumentEvents, documentEvents, type ReceivedEvent } from './events.ts'
-export { defaultLiveLimits, type LiveLimits } from './limits.ts'
+} from './document/types.ts'
+export {
+  deleteVersion,
+  type KeptVersion,
+  listVersions,
+  nameVersion,
+  readVersion,
+  type VersionAuthor,
+} from './document/versions.ts'
 export { collection } from './lists/collection.ts'
 export type {
   Collection,
@@ -51,16 +62,5 @@ export type {
   PlainField,
   ShownFields,
 } from './lists/collection-types.ts'
-export type { DocPresence, Presence, PresencePeer, TypedPresence } from './presence-types.ts'
+export { type SharedDocument, type SharedDocuments, sharedDocuments } from './lists/shared.ts'
 export { refusalText } from './recovery/refusal-text.ts'
-export { isEqual } from './select.ts'
-export { type SharedDocument, type SharedDocuments, sharedDocuments } from './shared.ts'
-export type { StorageProvider } from './storage-provider.ts'
-export {
-  deleteVersion,
-  type KeptVersion,
-  listVersions,
-  nameVersion,
-  readVersion,
-  type VersionAuthor,
-} from './versions.ts'

@@ -2,8 +2,8 @@
 import { type ChangeHeader, isSnapshot, openChange, readBundle, replicaOf } from '@joinery/core'
 import { isRecorded, spanIdOf, traceOf } from '@joinery/transport/edit-trace'
 import { type SendSpans, type Span, SpanExporter } from '@joinery/transport/span-exporter'
-import type { Client } from './client-types.ts'
-import { partsOf } from './parts.ts'
+import { partsOf } from './client/parts.ts'
+import type { Client } from './client/types.ts'
 
 export interface TraceEditsOptions {
   /** The URL of an OpenTelemetry collector, such as `https://collector.example`. It must allow your origin. */

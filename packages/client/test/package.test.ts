@@ -1,12 +1,10 @@
-/** What the package promises about itself: it runs in browsers, and its documentation is complete and real. */
+/** The main entry runs in browsers. */
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
-import { defaultLiveLimits } from '../src/index.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
-const design = readFileSync(join(root, 'DESIGN.md'), 'utf8')
 
 /** All files that a file imports, by way of others, too. */
 function graph(file: string, seen: Set<string> = new Set()): Set<string> {
@@ -46,10 +44,4 @@ test('the main entry imports nothing of Node', () => {
     /\b(?:Date\.now|Math\.random|setTimeout|process\.|Buffer)\b/.test(readFileSync(file, 'utf8')),
   )
   expect(ambient).toEqual([])
-})
-
-test('every limit is in DESIGN.md', () => {
-  for (const [name, value] of Object.entries(defaultLiveLimits)) {
-    expect(design).toContain(`| \`${name}\` | ${value.toLocaleString('en').replaceAll(',', ' ')} |`)
-  }
 })

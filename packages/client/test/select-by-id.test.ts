@@ -20,8 +20,8 @@ import { byRecord } from '@joinery/core/internal/narrow-reads'
 import { testActor } from '@joinery/testing'
 import fc from 'fast-check'
 import { beforeAll, expect, it } from 'vitest'
-import { narrowReads, Readers } from '../src/readers.ts'
-import { selectPath, selectWith, valueAt } from '../src/select.ts'
+import { narrowReads, Readers } from '../src/binding/readers.ts'
+import { selectPath, selectWith, valueAt } from '../src/binding/select.ts'
 
 const card = struct({ name: lww<string>(), note: text() })
 const folder = struct({ name: lww<string>(), cards: list(card), byKey: orMap(card) })

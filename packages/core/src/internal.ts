@@ -36,7 +36,7 @@ export {
 export { type Forwarded, forwardEdits } from './forward/forward.ts'
 export { isDropped, isReplaced, listName, watchLists } from './forward/watch.ts'
 export { unrecorded } from './kernel/container.ts'
-export { matchElements, unmoved } from './kernel/match-elements.ts'
+export { matchElements, unmoved } from './kernel/lists/match-elements.ts'
 export { anchoringIn } from './kernel/spec.ts'
 export { dotCounterMax } from './limits.ts'
 export { pushTo } from './lists.ts'

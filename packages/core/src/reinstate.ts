@@ -1,14 +1,14 @@
 /**
- * Restores content from an earlier version with undo's markers (`kernel/restored.ts`, `map/restorations.ts`), so that
+ * Restores content from an earlier version with undo's markers (`kernel/lists/restored.ts`, `map/restorations.ts`), so that
  * undoing its deletion does not duplicate it. `source` is always the same container at that earlier version.
  */
 import { dotActor, dotCounter } from './causality/dot.ts'
-import { type Content as Assigned, assignElement, COPIES_MAX } from './kernel/assign.ts'
-import { findElementId } from './kernel/element-id.ts'
-import type { Content } from './kernel/local-edits.ts'
+import { type Content as Assigned, assignElement, COPIES_MAX } from './kernel/lists/assign.ts'
+import { findElementId } from './kernel/lists/element-id.ts'
+import type { Content } from './kernel/lists/local-edits.ts'
+import { announceCopy } from './kernel/lists/restored.ts'
+import type { Undoable } from './kernel/lists/undoable.ts'
 import * as $ from './kernel/members.ts'
-import { announceCopy } from './kernel/restored.ts'
-import type { Undoable } from './kernel/undoable.ts'
 import { versionOf } from './map/restorations.ts'
 import type { LwwRegister } from './types/lww-register.ts'
 import type { OrMap } from './types/or-map.ts'

@@ -53,14 +53,50 @@ export type {
   StoreEvent,
   StoreIdentity,
 } from './ports/store.ts'
-export { AuthorBoard } from './session/author-board.ts'
-export { Budget } from './session/budget.ts'
-export { Channel } from './session/channel.ts'
-export { ClientSession } from './session/client-session.ts'
-export { type Compression, Packer } from './session/compression.ts'
-export { Feed, type FeedEntry, type FeedsKept, type FeedUpdate, type Follower } from './session/feed.ts'
-export { FollowedDocument, type FollowedOptions } from './session/followed-document.ts'
-export { decodeClientFrame, decodeServerFrame, encodeFrame } from './session/frame-codec.ts'
+export { ClientSession } from './session/client/client-session.ts'
+export { FollowedDocument, type FollowedOptions } from './session/client/followed-document.ts'
+export { RemoteDocument } from './session/client/remote-document.ts'
+export type {
+  FollowedEvents,
+  FollowState,
+  LocalDocument,
+  Position,
+  RemoteOptions,
+  StoredThere,
+} from './session/client/remote-types.ts'
+export type { Outgoing, PendingChange } from './session/client/send-window.ts'
+export {
+  SyncSession,
+  type SyncSessionOptions,
+  type SyncSessionOptions as ClientSessionOptions,
+} from './session/client/sync-session.ts'
+export { AuthorBoard } from './session/server/author-board.ts'
+export { Budget } from './session/server/budget.ts'
+export { Channel } from './session/server/channel.ts'
+export { Feed, type FeedEntry, type FeedsKept, type FeedUpdate, type Follower } from './session/server/feed.ts'
+export type {
+  CatchUp,
+  HostedAccess,
+  HostedDocument,
+  HostedList,
+  Opened,
+  Principal,
+  SessionHost,
+  Submission,
+  TellDocuments,
+  Verdict,
+} from './session/server/ports.ts'
+export { PresenceBoard } from './session/server/presence-board.ts'
+export {
+  type RefusedDocument,
+  ServerSession,
+  type ServerSessionOptions,
+  type SessionObserver,
+} from './session/server/server-session.ts'
+export { type SessionBudgets, sessionBudgets } from './session/server/session-budgets.ts'
+export { TokenBucket } from './session/server/token-bucket.ts'
+export { type Compression, Packer } from './session/wire/compression.ts'
+export { decodeClientFrame, decodeServerFrame, encodeFrame } from './session/wire/frame-codec.ts'
 export type {
   AccessState,
   AckLevel,
@@ -77,45 +113,9 @@ export type {
   ServerFrame,
   Subscribe,
   Welcome,
-} from './session/frames.ts'
-export { features, kinds, protocolVersions } from './session/frames.ts'
-export { credentialBytesMax, type SessionLimits, sessionLimits, textBytesMax } from './session/limits.ts'
-export type { Link, LinkClose, Scheduler } from './session/link.ts'
-export type {
-  CatchUp,
-  HostedAccess,
-  HostedDocument,
-  HostedList,
-  Opened,
-  Principal,
-  SessionHost,
-  Submission,
-  TellDocuments,
-  Verdict,
-} from './session/ports.ts'
-export { PresenceBoard } from './session/presence-board.ts'
-export { quotaExceeded, type RefusalCode, refusalCodes, SessionRefusal } from './session/refusal.ts'
-export { RemoteDocument } from './session/remote-document.ts'
-export type {
-  FollowedEvents,
-  FollowState,
-  LocalDocument,
-  Position,
-  RemoteOptions,
-  StoredThere,
-} from './session/remote-types.ts'
-export { everythingAllowed, includesRole, type Role, roles, strongestRole } from './session/roles.ts'
-export type { Outgoing, PendingChange } from './session/send-window.ts'
-export {
-  type RefusedDocument,
-  ServerSession,
-  type ServerSessionOptions,
-  type SessionObserver,
-} from './session/server-session.ts'
-export { type SessionBudgets, sessionBudgets } from './session/session-budgets.ts'
-export {
-  SyncSession,
-  type SyncSessionOptions,
-  type SyncSessionOptions as ClientSessionOptions,
-} from './session/sync-session.ts'
-export { TokenBucket } from './session/token-bucket.ts'
+} from './session/wire/frames.ts'
+export { features, kinds, protocolVersions } from './session/wire/frames.ts'
+export { credentialBytesMax, type SessionLimits, sessionLimits, textBytesMax } from './session/wire/limits.ts'
+export type { Link, LinkClose, Scheduler } from './session/wire/link.ts'
+export { quotaExceeded, type RefusalCode, refusalCodes, SessionRefusal } from './session/wire/refusal.ts'
+export { everythingAllowed, includesRole, type Role, roles, strongestRole } from './session/wire/roles.ts'

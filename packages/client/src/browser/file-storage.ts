@@ -8,7 +8,7 @@ import {
   nameOfKey,
   type TabNote,
 } from '../files/storage.ts'
-import { pageLocks, whenPutAside } from './page-locks.ts'
+import { pageLocks, whenPutAside } from '../tabs/page-locks.ts'
 import { ReadBlobs } from './read-blobs.ts'
 
 const RECORDS = 'records'

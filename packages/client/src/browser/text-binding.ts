@@ -4,7 +4,7 @@
  * merged when the composition ends.
  */
 import type { FieldSpecs, Fields, Text } from '@joinery/core'
-import type { LiveDoc } from '../document-types.ts'
+import type { LiveDoc } from '../document/types.ts'
 import { applied, type Edit, editBetween, moved, rebased } from './text-edit.ts'
 import { type Field, fieldOf, type TextElement } from './text-field.ts'
 

@@ -4,10 +4,10 @@ import type { Host } from '@joinery/http-client/common'
 import { ClientError } from '@joinery/http-client/common'
 import { credentialBytesMax, protocolVersions, type Scheduler, type SyncSession, textBytesMax } from '@joinery/sync'
 import { connectWebSocket, type WebSocketConnection } from '@joinery/transport/websocket'
-import type { AskKey } from '../client-types.ts'
-import type { LiveLimits } from '../limits.ts'
+import type { LiveLimits } from '../client/limits.ts'
+import type { OpenSharedSocket, Tabs } from '../client/storage-provider.ts'
+import type { AskKey } from '../client/types.ts'
 import { connectWaitMs } from '../local/retry.ts'
-import type { OpenSharedSocket, Tabs } from '../storage-provider.ts'
 import type { Renewal } from './renewal.ts'
 
 export interface ConnectionOptions {

@@ -3,8 +3,8 @@
  * waiting for a person to sign in.
  */
 import { ClientError } from '@joinery/http-client/common'
-import type { AskKey } from '../client-types.ts'
-import type { ClientContext } from '../context.ts'
+import type { ClientContext } from '../client/context.ts'
+import type { AskKey } from '../client/types.ts'
 
 /** The timeout doubles with each repeated call, up to this multiple of `authTimeoutMs`. */
 const WAIT_FACTOR_MAX = 8

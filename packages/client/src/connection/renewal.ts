@@ -4,7 +4,7 @@
  */
 import type { Host } from '@joinery/http-client/common'
 import type { SyncSession } from '@joinery/sync'
-import type { AskKey } from '../client-types.ts'
+import type { AskKey } from '../client/types.ts'
 
 /** The fraction of a token's lifetime after which it is renewed. */
 const RENEWED_AT = 0.8

@@ -7,8 +7,8 @@ import {
   readHistory,
 } from '@joinery/http-client/document-requests'
 import { send as sendRequest } from '@joinery/http-client/internal/send'
-import type { ClientOptions } from '../client-types.ts'
-import type { ClientContext } from '../context.ts'
+import type { ClientContext } from '../client/context.ts'
+import type { ClientOptions } from '../client/types.ts'
 import type { Connections } from './connections.ts'
 import { onlyAs } from './only-as.ts'
 

@@ -1,6 +1,6 @@
 /** One attempt to upload a file, which records its outcome in the file's record. */
 import { ClientError } from '@joinery/http-client/common'
-import type { ClientParts } from '../parts.ts'
+import type { ClientParts } from '../client/parts.ts'
 import { missingDocument, readRefusal } from './missing-document.ts'
 import { isInCopy, type Origin, originOf, presentOrigin } from './origin.ts'
 import { type Sending, sendFile } from './send-file.ts'

@@ -2,7 +2,7 @@
  * Earlier releases stored the first user's files under a scope that identifies only the device and tenant, shared by
  * all storages. Such a file belongs to the user whose edit first referenced it.
  */
-import type { ClientContext } from '../context.ts'
+import type { ClientContext } from '../client/context.ts'
 import { OWN } from '../local/stored-log.ts'
 import type { KeptFile } from './storage.ts'
 import { storedCopy } from './stored-copy.ts'

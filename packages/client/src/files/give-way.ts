@@ -1,5 +1,5 @@
 /** Evicts cached files when documents run out of storage, because unsent edits exist nowhere else. */
-import type { Client } from '../client-types.ts'
+import type { Client } from '../client/types.ts'
 import type { FileLedger } from './ledger.ts'
 import type { Uploads } from './types.ts'
 

@@ -3,9 +3,9 @@
  * follows. So a file is neither sent nor saved while the document that this device has edited is missing there.
  */
 import type { ClientError } from '@joinery/http-client/common'
+import type { ClientParts } from '../client/parts.ts'
 import { unsentIn } from '../local/unsent.ts'
 import { usableStorage } from '../local/usable-storage.ts'
-import type { ClientParts } from '../parts.ts'
 import { openDocument } from './origin.ts'
 import type { KeptFile } from './storage.ts'
 import { refusalOf, type Transfer } from './transfer.ts'

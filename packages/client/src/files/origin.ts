@@ -12,10 +12,10 @@ import {
   replicaOf,
 } from '@joinery/core'
 import { blocksOf } from '@joinery/sync'
-import type { Document } from '../documents.ts'
+import type { ClientParts } from '../client/parts.ts'
+import type { Document } from '../document/documents.ts'
 import type { DocRecord } from '../local/records.ts'
 import { OWN } from '../local/stored-log.ts'
-import type { ClientParts } from '../parts.ts'
 import { isInOwnEdit } from './earlier-files.ts'
 import type { KeptFile, Seen } from './storage.ts'
 import { isSynced, type StoredCopy, storedCopy, storedRecord } from './stored-copy.ts'

@@ -2,8 +2,9 @@
  * Tracks which user owns which files. All clients of an origin share one file database, so each file has a scope that
  * identifies the device, the tenant, the client's storage and the user.
  */
+
+import type { ClientContext } from '../client/context.ts'
 import type { Turn } from '../connection/device-user.ts'
-import type { ClientContext } from '../context.ts'
 import { usableStorage } from '../local/usable-storage.ts'
 import { hasCopyOf, wasAddedHere } from './earlier-files.ts'
 import type { FileLedger } from './ledger.ts'

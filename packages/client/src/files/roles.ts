@@ -1,6 +1,6 @@
 /** Retries transfers that were denied, once the open document shows that the user has gained access. */
 import type { ClientError } from '@joinery/http-client/common'
-import type { ClientParts } from '../parts.ts'
+import type { ClientParts } from '../client/parts.ts'
 import type { FileLedger } from './ledger.ts'
 import { openDocument } from './origin.ts'
 import type { KeptFile } from './storage.ts'

@@ -3,11 +3,11 @@
  * postponed, so that it does not block the others.
  */
 import { ClientError } from '@joinery/http-client/common'
+import { Watched } from '../client/listeners.ts'
+import type { ClientParts } from '../client/parts.ts'
 import type { Turn } from '../connection/device-user.ts'
-import type { Document } from '../documents.ts'
-import { Watched } from '../listeners.ts'
+import type { Document } from '../document/documents.ts'
 import { storageError } from '../local/storage-error.ts'
-import type { ClientParts } from '../parts.ts'
 import { Attempt, type Pending, type Wait } from './attempt.ts'
 import { Holds } from './holds.ts'
 import type { FileLedger } from './ledger.ts'

@@ -1,6 +1,7 @@
 /** Binds files that were added before their document was synchronized to its incarnation on the server. */
-import type { Document } from '../documents.ts'
-import type { ClientParts } from '../parts.ts'
+
+import type { ClientParts } from '../client/parts.ts'
+import type { Document } from '../document/documents.ts'
 import type { FileLedger } from './ledger.ts'
 import { readRefusal } from './missing-document.ts'
 import { belongsToCopy, openDocument, originOf, presentOrigin } from './origin.ts'

@@ -1,7 +1,7 @@
 import { refuse } from '@joinery/http-client/common'
 import type { BrowserStorageOptions } from '../browser/browser-storage.ts'
-import type { Client, ClientOptions } from '../client-types.ts'
-import { LiveClient } from '../live-client.ts'
+import { LiveClient } from '../client/live-client.ts'
+import type { Client, ClientOptions } from '../client/types.ts'
 import { LoadingBackend } from './loading-backend.ts'
 
 /** Created by `browserStorage` from `@joinery/client/lazy`. */

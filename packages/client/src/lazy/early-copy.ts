@@ -1,15 +1,15 @@
 /** The copy of a document that a page shows and edits before it can write to IndexedDB. */
 import type { ActorId, FieldSpecs, VersionVector } from '@joinery/core'
-import { ActorLock } from '../browser/actor-lock.ts'
-import { type TabLocks, topicOf } from '../browser/tab-locks.ts'
-import type { TabReplicaOptions } from '../browser/tab-replica.ts'
-import type { ReplicaOptions } from '../context.ts'
+import type { ReplicaOptions } from '../client/context.ts'
+import type { OpenStorage } from '../client/storage-provider.ts'
 import { isSynced, type LoadedReplica, loadReplica } from '../local/load.ts'
 import { LocalCopy, type PersistenceDelegate } from '../local/local-copy.ts'
 import { unwritten } from '../local/pending-changes.ts'
 import { type ReplicaState, storedVersion } from '../local/replica-state.ts'
 import type { LogStart } from '../local/stored-document.ts'
-import type { OpenStorage } from '../storage-provider.ts'
+import { ActorLock } from '../tabs/actor-lock.ts'
+import { type TabLocks, topicOf } from '../tabs/tab-locks.ts'
+import type { TabReplicaOptions } from '../tabs/tab-replica.ts'
 
 const WRITE_LATER: PersistenceDelegate = {
   parkedCount: 0,

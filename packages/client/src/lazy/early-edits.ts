@@ -1,7 +1,7 @@
 /** Keeps the edits of open documents in `localStorage` while that is their only stored copy. */
 import type { Outgoing } from '@joinery/sync'
 import type { LocalWriteAhead } from '../browser/local-write-ahead.ts'
-import { onHide } from '../host.ts'
+import { onHide } from '../client/host.ts'
 
 interface Edits {
   readonly scope: string

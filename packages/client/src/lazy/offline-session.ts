@@ -1,4 +1,4 @@
-import type { Session } from '../context.ts'
+import type { Session } from '../client/context.ts'
 
 type Followed = Parameters<Session['add']>[0]
 

@@ -1,11 +1,12 @@
 /** Entry point of the lazily loaded chunk. */
-import type { Backend } from '../backend.ts'
+
 import { type BrowserStorageOptions, browserStorage } from '../browser/browser-storage.ts'
-import type { ClientOptions } from '../client-types.ts'
+import type { Backend } from '../client/backend.ts'
+import type { LiveClient } from '../client/live-client.ts'
+import { SyncBackend } from '../client/sync-backend.ts'
+import type { ClientOptions } from '../client/types.ts'
 import type { DeviceUser } from '../connection/device-user.ts'
-import type { LiveClient } from '../live-client.ts'
 import { usableStorage } from '../local/usable-storage.ts'
-import { SyncBackend } from '../sync-backend.ts'
 
 /** @param hasRead whether the page has already read the device's user from the storage. */
 export function startBackend(

@@ -2,7 +2,7 @@
 import type { FieldSpecs, JsonOf, Schema } from '@joinery/core'
 import type { Comparison } from '@joinery/query'
 import type { PlainValue } from '@joinery/sync'
-import type { OpenDoc, OpenOptions } from '../document-types.ts'
+import type { OpenDoc, OpenOptions } from '../document/types.ts'
 
 /** The fields of a schema whose values are text, numbers or booleans. */
 export type PlainField<S extends FieldSpecs> = {

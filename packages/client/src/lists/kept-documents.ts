@@ -1,5 +1,5 @@
 /** Keeps the documents of a list open, so that all of them are on the device and up to date. */
-import type { LiveDoc } from '../document-types.ts'
+import type { LiveDoc } from '../document/types.ts'
 
 /** Maximum concurrent fetches, so that documents opened by the application are not starved. */
 const FETCHED_MAX = 16

@@ -1,6 +1,6 @@
 /** A local cache of the rows that a collection's lists last showed, used to serve lists offline. */
 
-import type { ClientContext } from '../context.ts'
+import type { ClientContext } from '../client/context.ts'
 import { listName } from '../local/records.ts'
 import { usableStorage } from '../local/usable-storage.ts'
 import type { Shown } from './shown-fields.ts'

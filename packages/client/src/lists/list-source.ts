@@ -1,5 +1,5 @@
 /** State shared by a collection's lists: cached rows and unsent local edits. */
-import type { ClientContext } from '../context.ts'
+import type { ClientContext } from '../client/context.ts'
 import { KnownRows } from './known-rows.ts'
 import { OwnRows, type OwnRowsOptions } from './own-rows.ts'
 import { isSameRow, type Shown } from './shown-fields.ts'

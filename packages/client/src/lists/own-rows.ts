@@ -2,8 +2,8 @@
 import type { Container } from '@joinery/core'
 import { isUnwritten } from '@joinery/core/internal'
 import type { ListQuery } from '@joinery/sync'
-import type { ClientContext } from '../context.ts'
-import type { Document, Documents } from '../documents.ts'
+import type { ClientContext } from '../client/context.ts'
+import type { Document, Documents } from '../document/documents.ts'
 import { type Shown, shownDocument } from './shown-fields.ts'
 import { merged, mergingFields, uneditedRow } from './stale-copy.ts'
 

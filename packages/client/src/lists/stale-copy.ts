@@ -5,9 +5,9 @@
 import { type Container, CoreError, isSeedActor, tags } from '@joinery/core'
 import { tagOf } from '@joinery/core/internal'
 import type { ListQuery, PlainValue } from '@joinery/sync'
-import type { Document } from '../documents.ts'
+import { partsOfDocument } from '../client/parts.ts'
+import type { Document } from '../document/documents.ts'
 import { storedVersion } from '../local/replica-state.ts'
-import { partsOfDocument } from '../parts.ts'
 import { type Shown, shownDocument } from './shown-fields.ts'
 
 const MERGING: readonly number[] = [tags.gcounter, tags.pncounter, tags.bcounter, tags.text]

@@ -2,9 +2,9 @@
 
 import { refuse } from '@joinery/http-client/common'
 import type { DamagedRecordError } from '@joinery/sync'
-import type { ForgetOptions } from '../client-types.ts'
-import type { ClientContext } from '../context.ts'
-import type { OpenStorage } from '../storage-provider.ts'
+import type { ClientContext } from '../client/context.ts'
+import type { OpenStorage } from '../client/storage-provider.ts'
+import type { ForgetOptions } from '../client/types.ts'
 import { type LoadedReplica, loadReplica } from './load.ts'
 import { documentOf, recordPrefix, scopeOf, scopePrefix } from './record-listing.ts'
 import { documentKey, parkedPrefix, readRecord, recordName, undoName, writeRecord } from './records.ts'

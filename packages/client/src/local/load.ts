@@ -2,8 +2,8 @@
 import { type ActorId, openChange } from '@joinery/core'
 import type { DocumentKey, LogEntry, Position } from '@joinery/sync'
 import { blocksOf } from '@joinery/sync/internal/device'
-import type { ClientContext } from '../context.ts'
-import type { OpenStorage } from '../storage-provider.ts'
+import type { ClientContext } from '../client/context.ts'
+import type { OpenStorage } from '../client/storage-provider.ts'
 import type { LogWriter } from './log-writer.ts'
 import {
   type DocRecord,

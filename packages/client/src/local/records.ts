@@ -2,7 +2,7 @@
 import { type ActorId, isSeedActor } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import type { AccessState, DocumentKey, Outgoing } from '@joinery/sync'
-import type { RefusedEdit } from '../document-types.ts'
+import type { RefusedEdit } from '../document/types.ts'
 
 /** An actor previously used on this device, with its last counter that the server has stored. */
 export interface FormerActor {

@@ -1,7 +1,7 @@
 /** Exponential backoff for storage and connection retries. */
 import { backoffMs, equalJitter } from '@joinery/sync/backoff'
-import type { ClientContext } from '../context.ts'
-import type { LiveLimits } from '../limits.ts'
+import type { ClientContext } from '../client/context.ts'
+import type { LiveLimits } from '../client/limits.ts'
 import { storageError } from './storage-error.ts'
 
 export function storageWaitMs(limits: LiveLimits, failures: number): number {

@@ -1,4 +1,4 @@
-import type { StorageStatus } from '../client-types.ts'
+import type { StorageStatus } from '../client/types.ts'
 
 const WITHOUT_STORAGE =
   'Edits are kept in memory only: those that were not sent are lost when this page or process ends.'

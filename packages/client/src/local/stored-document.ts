@@ -5,7 +5,7 @@
 
 import type { DocumentKey, NewEntry, Position, Store } from '@joinery/sync'
 import { blocksOf, readLog } from '@joinery/sync/internal/device'
-import type { LiveLimits } from '../limits.ts'
+import type { LiveLimits } from '../client/limits.ts'
 import type { LocalChange } from './pending-changes.ts'
 import {
   AHEAD_EPOCH,

@@ -1,7 +1,7 @@
 /** Finds the stored documents that have unsent edits, without opening them. */
 import { readConsistently, readLog } from '@joinery/sync/internal/device'
-import type { ClientContext } from '../context.ts'
-import type { OpenStorage } from '../storage-provider.ts'
+import type { ClientContext } from '../client/context.ts'
+import type { OpenStorage } from '../client/storage-provider.ts'
 import { isPending } from './load.ts'
 import { allParkedPrefix, documentOf, recordPrefix } from './record-listing.ts'
 import { documentKey, readRecord } from './records.ts'

@@ -6,9 +6,9 @@
  */
 import { CoreError, type FieldSpecs } from '@joinery/core'
 import type { Position } from '@joinery/sync'
-import type { ReplicaOptions } from '../context.ts'
-import { onHide } from '../host.ts'
-import type { WriteAhead } from '../storage-provider.ts'
+import type { ReplicaOptions } from '../client/context.ts'
+import { onHide } from '../client/host.ts'
+import type { WriteAhead } from '../client/storage-provider.ts'
 import type { LocalCopy } from './local-copy.ts'
 import type { LogWriter } from './log-writer.ts'
 import { type LocalChange, unwritten } from './pending-changes.ts'

@@ -8,8 +8,9 @@ import {
   useContext,
   useSyncExternalStore,
 } from 'react'
-import type { Client } from '../client-types.ts'
-import type { LiveDoc, OpenOptions } from '../document-types.ts'
+import { never } from '../binding/no-ops.ts'
+import type { Client } from '../client/types.ts'
+import type { LiveDoc, OpenOptions } from '../document/types.ts'
 
 /** A client whose documents may return any JSON, such as an application's test double. */
 export interface AnyClient extends Omit<Client, 'open'> {
@@ -48,7 +49,5 @@ export function useClient(): Client | undefined {
   return client as Client
 }
 
-export const never = (): (() => void) => nothing
-export const nothing = (): void => {}
 const yes = (): boolean => true
 export const no = (): boolean => false

@@ -1,10 +1,11 @@
 /** Keeps a document open while a component uses it. */
 import type { FieldSpecs, Schema } from '@joinery/core'
 import { useCallback, useEffect, useState, useSyncExternalStore } from 'react'
-import type { OpenDoc, OpenOptions } from '../document-types.ts'
-import { handleOf } from './handles.ts'
-import { inertDoc } from './inert.ts'
-import { nothing, useClient } from './provider.ts'
+import { handleOf } from '../binding/handles.ts'
+import { inertDoc } from '../binding/inert.ts'
+import { nothing } from '../binding/no-ops.ts'
+import type { OpenDoc, OpenOptions } from '../document/types.ts'
+import { useClient } from './provider.ts'
 
 export interface UseDocOptions extends OpenOptions {
   /** Suspends until the document is ready. Storage errors are thrown to the nearest error boundary. */

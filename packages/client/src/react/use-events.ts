@@ -1,9 +1,9 @@
 /** One-off events in a document. */
 import type { JsonValue } from '@joinery/core'
 import { useCallback, useEffect, useRef } from 'react'
-import type { LiveDoc } from '../document-types.ts'
-import { type DocumentEvents, documentEvents, type ReceivedEvent } from '../events.ts'
-import { isInert } from './inert.ts'
+import { isInert } from '../binding/inert.ts'
+import { type DocumentEvents, documentEvents, type ReceivedEvent } from '../document/events.ts'
+import type { LiveDoc } from '../document/types.ts'
 
 /**
  * Returns a function that sends an event to the document's peers, like `documentEvents(doc).send`. Its identity is

@@ -6,12 +6,13 @@
  *     return url ? <img src={url} /> : <progress value={received} max={cover.size} />
  */
 import { useEffect, useState, useSyncExternalStore } from 'react'
+import { never } from '../binding/no-ops.ts'
+import { type HeldUrl, holdUrl } from '../binding/object-urls.ts'
+import { partsOf } from '../client/parts.ts'
 import { readWhenPermitted } from '../files/roles.ts'
 import type { DocumentOfFile } from '../files/types.ts'
 import { type Files, type FileValue, openFiles, type Upload } from '../files.ts'
-import { partsOf } from '../parts.ts'
-import { type HeldUrl, holdUrl } from './object-urls.ts'
-import { never, useClient } from './provider.ts'
+import { useClient } from './provider.ts'
 
 export interface ShownFile {
   /** An object URL, or undefined until the file is on this device. Revoked when no component shows the file. */

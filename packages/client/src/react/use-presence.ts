@@ -1,8 +1,8 @@
 /** Presence of the other clients in a document. */
 import type { JsonValue } from '@joinery/core'
 import { useCallback, useEffect, useMemo, useSyncExternalStore } from 'react'
-import type { LiveDoc, OpenDoc } from '../document-types.ts'
-import type { DocPresence, Presence, PresencePeer, Sendable } from '../presence-types.ts'
+import type { DocPresence, Presence, PresencePeer, Sendable } from '../document/presence-types.ts'
+import type { LiveDoc, OpenDoc } from '../document/types.ts'
 
 /**
  * Returns the other clients in the document with their states, and re-renders when they change.

@@ -1,7 +1,8 @@
 /** The documents that the user may open. */
 import { useSyncExternalStore } from 'react'
-import { type SharedDocument, sharedDocuments } from '../shared.ts'
-import { never, useClient } from './provider.ts'
+import { never } from '../binding/no-ops.ts'
+import { type SharedDocument, sharedDocuments } from '../lists/shared.ts'
+import { useClient } from './provider.ts'
 
 const NONE: readonly SharedDocument[] = []
 

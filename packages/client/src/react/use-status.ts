@@ -1,9 +1,10 @@
 /** A hook for the sync status and errors. */
 import { useCallback, useSyncExternalStore } from 'react'
-import type { ClientStatus } from '../client-types.ts'
-import type { DocStatus, LiveDoc } from '../document-types.ts'
-import { INERT_CLIENT_STATUS } from './inert.ts'
-import { nothing, useClient } from './provider.ts'
+import { INERT_CLIENT_STATUS } from '../binding/inert.ts'
+import { nothing } from '../binding/no-ops.ts'
+import type { ClientStatus } from '../client/types.ts'
+import type { DocStatus, LiveDoc } from '../document/types.ts'
+import { useClient } from './provider.ts'
 
 /** The status of a document, or, without one, of the client. Re-renders when it changes. */
 export function useStatus(): ClientStatus

@@ -3,7 +3,7 @@ import type { FieldSpecs, Fields, JsonValue } from '@joinery/core'
 import { useEffect, useRef, useState } from 'react'
 import { type BoundText, bindText, type TextOptions, type TextSelection } from '../browser/text-binding.ts'
 import type { TextElement } from '../browser/text-field.ts'
-import type { LiveDoc } from '../document-types.ts'
+import type { LiveDoc } from '../document/types.ts'
 
 export type { TextSelection }
 
@@ -35,7 +35,7 @@ export function useText<S extends FieldSpecs>(
   useEffect(() => {
     latest.current = { select, options }
   })
-  // biome-ignore lint/correctness/useExhaustiveDependencies: another text is another binding, though it is `select` that finds it.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: rebind when `select` returns another text.
   useEffect(() => {
     if (element === null) return
     return bindText(element, doc, (root) => latest.current.select(root), {

@@ -1,7 +1,7 @@
 /** A hook for undoing and redoing local changes. */
 import type { FieldSpecs, JsonValue } from '@joinery/core'
 import { useCallback, useEffect, useMemo, useState, useSyncExternalStore } from 'react'
-import type { LiveDoc, Undo, UndoGestures } from '../document-types.ts'
+import type { LiveDoc, Undo, UndoGestures } from '../document/types.ts'
 import { no } from './provider.ts'
 
 export type UndoState = Readonly<Undo>

@@ -1,10 +1,10 @@
 /** A hook that selects data from a document and re-renders only when that data changes. */
 import type { FieldSpecs, JsonValue, RootFields } from '@joinery/core'
 import { useEffect, useMemo, useRef, useSyncExternalStore } from 'react'
-import type { LiveDoc } from '../document-types.ts'
-import { Reader, Readers } from '../readers.ts'
-import { shownIn } from '../select.ts'
-import { share } from './share.ts'
+import { Reader, Readers } from '../binding/readers.ts'
+import { shownIn } from '../binding/select.ts'
+import { share } from '../binding/share.ts'
+import type { LiveDoc } from '../document/types.ts'
 
 interface Selected<T> {
   readonly value: T

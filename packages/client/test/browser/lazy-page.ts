@@ -1,8 +1,9 @@
 /** An application on `@joinery/client/lazy`, for tests to call. */
+
+import { partsOfDocument } from '../../src/client/parts.ts'
 import type { Client, ClientError, OpenDoc } from '../../src/index.ts'
 import { browserStorage, createClient, deviceId } from '../../src/lazy.ts'
 import { collection } from '../../src/lists/collection.ts'
-import { partsOfDocument } from '../../src/parts.ts'
 import { addTitle, nextSchema, schema } from './lazy-schema.ts'
 
 export interface AppOptions {

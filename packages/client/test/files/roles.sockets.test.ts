@@ -1,8 +1,8 @@
 /** Files that were refused for lack of a role go on when the role is back. */
 import { expect, onTestFinished, test } from 'vitest'
+import { partsOf } from '../../src/client/parts.ts'
 import { readWhenPermitted } from '../../src/files/roles.ts'
 import { openFiles } from '../../src/files.ts'
-import { partsOf } from '../../src/parts.ts'
 import { startWorld } from './world.ts'
 
 async function start() {

@@ -5,7 +5,7 @@
 import { encodeFrame, features, type Hello, kinds } from '@joinery/sync'
 import type { WebSocketLike } from '@joinery/transport/websocket'
 import { expect, it } from 'vitest'
-import { SharedSocket } from '../../src/browser/shared-socket.ts'
+import { SharedSocket } from '../../src/tabs/shared-socket.ts'
 
 const who = { tenant: 'acme', node: 'anna', credential: '', agent: 'test' }
 const hello: Hello = { kind: 'hello', versions: [1, 4], features: features.auth, ...who }

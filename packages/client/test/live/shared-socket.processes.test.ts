@@ -10,8 +10,8 @@ import {
 import type { WebSocketLike } from '@joinery/transport/websocket'
 import type { WebSocket } from '@joinery/transport/ws'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { type Port, SharedSocket } from '../../src/browser/shared-socket.ts'
 import { openSocket } from '../../src/node.ts'
+import { type Port, SharedSocket } from '../../src/tabs/shared-socket.ts'
 import { type ServerProcess, startServer } from '../support/server-process.ts'
 
 const who = { tenant: 'acme', node: 'anna', credential: '', agent: 'test' }

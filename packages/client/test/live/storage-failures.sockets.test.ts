@@ -10,8 +10,8 @@ import { expect, test, vi } from 'vitest'
 import { startPeople } from '../../../server/test/live/people.ts'
 import type { Client } from '../../src/index.ts'
 import { KeptDocuments } from '../../src/lists/kept-documents.ts'
+import { sharedDocuments } from '../../src/lists/shared.ts'
 import { documentKey, recordName, sharedName, userName } from '../../src/local/records.ts'
-import { sharedDocuments } from '../../src/shared.ts'
 
 const schema = defineSchema({ body: text() })
 

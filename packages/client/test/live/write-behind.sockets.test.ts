@@ -2,9 +2,9 @@
 /** What a page commits when, and what the next page finds. No delay passes unless a test shortens it. */
 import { afterEach, expect, it, vi } from 'vitest'
 import { startServer } from '../../../server/test/live/harness.ts'
+import { partsOf } from '../../src/client/parts.ts'
 import { presentOrigin } from '../../src/files/origin.ts'
 import { AHEAD_EPOCH } from '../../src/local/records.ts'
-import { partsOf } from '../../src/parts.ts'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
 import { Computer, type ListDoc, type Page, schema } from './computer.ts'
 import { client, until } from './support.ts'

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { share } from '../../src/binding/share.ts'
 import { type Edit, editBetween, moved, rebased } from '../../src/browser/text-edit.ts'
-import { share } from '../../src/react/share.ts'
 
 const apply = (text: string, { at, removed, inserted }: Edit) => text.slice(0, at) + inserted + text.slice(at + removed)
 /** Few letters, so that much looks alike, and pairs that must stay whole. */

@@ -2,7 +2,7 @@
 import { defineMigration, defineSchema, defineSeed, lww } from '@joinery/core'
 import { expect, it } from 'vitest'
 import { startServer } from '../../../server/test/live/harness.ts'
-import { handleOf } from '../../src/react/handles.ts'
+import { handleOf } from '../../src/binding/handles.ts'
 import { client as connect, flakyStore, open, until } from '../live/support.ts'
 import { startProxy } from '../support/proxy.ts'
 

@@ -4,7 +4,7 @@
  */
 
 import * as $ from '../kernel/members.ts'
-import { compareWrites } from '../kernel/writes.ts'
+import { compareWrites } from '../kernel/registers/writes.ts'
 import type { KeyObserver } from '../types/keyed-values.ts'
 import type { OrMap } from '../types/or-map.ts'
 import { type Arrow, arrowsInTheWay, isReached, type Neighbours, nodesNearCircles } from './circles.ts'

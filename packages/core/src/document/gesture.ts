@@ -5,7 +5,7 @@
 import type { JsonValue } from '../codec/json.ts'
 import { valueKey } from '../codec/value-key.ts'
 import type { Inverse } from '../kernel/container.ts'
-import type { Deleted } from '../kernel/local-edits.ts'
+import type { Deleted } from '../kernel/lists/local-edits.ts'
 import * as limits from '../limits.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { AddressedEffect } from './address.ts'

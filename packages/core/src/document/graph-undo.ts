@@ -6,7 +6,7 @@
  */
 import { dotActor } from '../causality/dot.ts'
 import { type Container, type Inverse, noteInverse } from '../kernel/container.ts'
-import { findElementId, formatElementId } from '../kernel/element-id.ts'
+import { findElementId, formatElementId } from '../kernel/lists/element-id.ts'
 import * as $ from '../kernel/members.ts'
 import { isPending } from '../kernel/seen.ts'
 import { isEditedByOthers } from '../map/last-editor.ts'

@@ -8,9 +8,9 @@
 
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
-import { enableAssignments } from '../kernel/assign.ts'
 import type { Container, Place, TypeTable } from '../kernel/container.ts'
 import { Handle } from '../kernel/handle.ts'
+import { enableAssignments } from '../kernel/lists/assign.ts'
 import * as $ from '../kernel/members.ts'
 import { type HandleOf, requireResettable, type Spec, type TreeSpec } from '../kernel/spec.ts'
 import { rewriteNodes } from '../map/rewrite.ts'

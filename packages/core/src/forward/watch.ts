@@ -2,9 +2,9 @@
 import { packDot } from '../causality/dot.ts'
 import type { SchemaDoc } from '../document/doc.ts'
 import type { Container } from '../kernel/container.ts'
+import { isMark } from '../kernel/lists/restored.ts'
+import { firstDot, type Ids, type Run } from '../kernel/lists/runs.ts'
 import * as $ from '../kernel/members.ts'
-import { isMark } from '../kernel/restored.ts'
-import { firstDot, type Ids, type Run } from '../kernel/runs.ts'
 import { addressOf } from '../kernel/shared-edit-marks.ts'
 import { Rga } from '../types/rga.ts'
 

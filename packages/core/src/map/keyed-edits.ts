@@ -3,7 +3,8 @@
 import type { JsonValue } from '../codec/json.ts'
 import { type Container, type Inverse, isOwn, noteInverse, unrecorded } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
-import { type CopiedWrites, withTime } from '../kernel/register.ts'
+import { type CopiedWrites, withTime } from '../kernel/registers/register.ts'
+import { after, compareWrites, repeatedTime, type Write } from '../kernel/registers/writes.ts'
 import { isPrivate } from '../kernel/seen.ts'
 import {
   type ContainerCopy,
@@ -14,7 +15,6 @@ import {
   unmarkSharedEdit,
 } from '../kernel/shared-edit-marks.ts'
 import { specIn } from '../kernel/spec-in.ts'
-import { after, compareWrites, repeatedTime, type Write } from '../kernel/writes.ts'
 import { KeyedValues } from '../types/keyed-values.ts'
 import { NOTHING } from '../types/presences.ts'
 import { isRegister } from '../types/registers.ts'

@@ -1,7 +1,7 @@
 import type { JsonValue } from '../codec/json.ts'
 import type { Container } from '../kernel/container.ts'
+import type { Stamp } from '../kernel/registers/writes.ts'
 import type { Spec } from '../kernel/spec.ts'
-import type { Stamp } from '../kernel/writes.ts'
 import * as $ from './keys.ts'
 
 /** The container members used here. Their classes are not imported, so that bundlers can drop unused types. */

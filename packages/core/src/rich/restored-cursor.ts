@@ -1,4 +1,4 @@
-import { parseElementId } from '../kernel/element-id.ts'
+import { parseElementId } from '../kernel/lists/element-id.ts'
 import * as $ from '../kernel/members.ts'
 import type { RichText } from './rich-text.ts'
 import { sideOf } from './units.ts'

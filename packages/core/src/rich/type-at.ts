@@ -1,6 +1,6 @@
 /** Inserts typed text so that it inherits the right formats. */
 import { dotActor, dotCounter } from '../causality/dot.ts'
-import { formatElementId } from '../kernel/element-id.ts'
+import { formatElementId } from '../kernel/lists/element-id.ts'
 import * as $ from '../kernel/members.ts'
 import type { Text } from '../types/text.ts'
 import { endUnitAt } from './block-ends.ts'

@@ -5,9 +5,9 @@
  * See `DisableWinsFlag` for the opposite rule.
  */
 import type { Actor } from '../causality/actor.ts'
-import { Flag } from '../kernel/flag.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
+import { Flag } from '../kernel/registers/flag.ts'
 import * as tags from './tag-numbers.ts'
 
 export class EnableWinsFlag extends Flag {

@@ -8,7 +8,7 @@
  */
 import type { Actor } from '../causality/actor.ts'
 import type { Place } from '../kernel/container.ts'
-import { Counter } from '../kernel/counter.ts'
+import { Counter } from '../kernel/counters/counter.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
 import * as tags from './tag-numbers.ts'

@@ -7,8 +7,8 @@
 import type { Actor } from '../causality/actor.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { loadEncoded } from '../kernel/frame.ts'
-import { GrowingSet } from '../kernel/growing-set.ts'
 import * as $ from '../kernel/members.ts'
+import { GrowingSet } from '../kernel/sets/growing-set.ts'
 import * as tags from './tag-numbers.ts'
 
 export class GSet<T extends JsonValue = JsonValue> extends GrowingSet<T> {

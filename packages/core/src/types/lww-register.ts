@@ -3,16 +3,16 @@
  *
  * Use it for plain values. Writes are ordered by hybrid-clock time, then replica id, epoch and counter, so there are no
  * ties. Conflicts: the losing write is dropped; under a removable key it is kept hidden until overwritten (see
- * `kernel/register-state.ts`). Space: one value. See `MvRegister` to read all concurrent writes.
+ * `kernel/registers/register-state.ts`). Space: one value. See `MvRegister` to read all concurrent writes.
  */
 import type { Actor } from '../causality/actor.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { Place } from '../kernel/container.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
-import { isUnwritten, Register } from '../kernel/register.ts'
-import type { RegisterState } from '../kernel/register-state.ts'
-import type { Stamp } from '../kernel/writes.ts'
+import { isUnwritten, Register } from '../kernel/registers/register.ts'
+import type { RegisterState } from '../kernel/registers/register-state.ts'
+import type { Stamp } from '../kernel/registers/writes.ts'
 import * as tags from './tag-numbers.ts'
 
 export class LwwRegister<T extends JsonValue = JsonValue> extends Register {

@@ -10,9 +10,9 @@ import type { JsonValue } from '../codec/json.ts'
 import type { Place } from '../kernel/container.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
-import { Register } from '../kernel/register.ts'
-import type { RegisterState } from '../kernel/register-state.ts'
-import type { Stamp } from '../kernel/writes.ts'
+import { Register } from '../kernel/registers/register.ts'
+import type { RegisterState } from '../kernel/registers/register-state.ts'
+import type { Stamp } from '../kernel/registers/writes.ts'
 import * as tags from './tag-numbers.ts'
 
 export class MvRegister<T extends JsonValue = JsonValue> extends Register {

@@ -16,18 +16,18 @@ import type { Actor } from '../causality/actor.ts'
 import { dotActor } from '../causality/dot.ts'
 import { type JsonValue, normalizeJson, readJson, writeJson } from '../codec/json.ts'
 import { type ValueKey, valueKey } from '../codec/value-key.ts'
-import { type Additions, readAdditions, writeAdditions } from '../kernel/additions.ts'
 import { CausalContainer } from '../kernel/causal-container.ts'
 import { type Decoder, type Encoder, emit, type Inverse, isOwn, noteInverse } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
 import { dotOrder, readDots, readOwnDot, writeDot, writeDots } from '../kernel/dots.ts'
-import { ElementTable } from '../kernel/element-table.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import { NONE } from '../kernel/key-rows.ts'
 import * as $ from '../kernel/members.ts'
+import { mentionsActor } from '../kernel/registers/writes.ts'
 import { isPending, isPrivate, knows, sees } from '../kernel/seen.ts'
+import { type Additions, readAdditions, writeAdditions } from '../kernel/sets/additions.ts'
+import { ElementTable } from '../kernel/sets/element-table.ts'
 import { isKeptByUndo, isSharedEdit, markSharedEdit, unmarkSharedEdit } from '../kernel/shared-edit-marks.ts'
-import { mentionsActor } from '../kernel/writes.ts'
 import * as tags from './tag-numbers.ts'
 
 /** An element, and whether others had added it, too. */
@@ -324,5 +324,5 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   }
 }
 
-/** @deprecated Re-exported for compatibility. Import them from `kernel/additions.ts`. */
+/** @deprecated Re-exported for compatibility. Import them from `kernel/sets/additions.ts`. */
 export { type Additions, readAdditions, writeAdditions }

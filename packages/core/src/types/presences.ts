@@ -1,8 +1,8 @@
 /** Tracks which keys of a map are present, and which type is visible under each: the one written last. */
 
-import { KeyedWrites } from '../kernel/keyed-writes.ts'
+import { KeyedWrites } from '../kernel/registers/keyed-writes.ts'
+import { compareWrites, type Write } from '../kernel/registers/writes.ts'
 import type { Site } from '../kernel/site.ts'
-import { compareWrites, type Write } from '../kernel/writes.ts'
 import { Slots } from './slots.ts'
 import * as tags from './tag-numbers.ts'
 

@@ -1,7 +1,7 @@
 /** The register types: those whose whole state is a `RegisterState`. */
 import type { Place } from '../kernel/container.ts'
-import type { Register } from '../kernel/register.ts'
-import type { RegisterState } from '../kernel/register-state.ts'
+import type { Register } from '../kernel/registers/register.ts'
+import type { RegisterState } from '../kernel/registers/register-state.ts'
 import { DisableWinsFlag } from './disable-wins-flag.ts'
 import { EnableWinsFlag } from './enable-wins-flag.ts'
 import { LwwRegister } from './lww-register.ts'

@@ -4,8 +4,8 @@
  * they are broken does not matter, and the result depends only on the placements.
  */
 import { dotCounter } from '../causality/dot.ts'
+import { compareWrites, type Write } from '../kernel/registers/writes.ts'
 import type { Site } from '../kernel/site.ts'
-import { compareWrites, type Write } from '../kernel/writes.ts'
 import { ROOT } from './tree-shape.ts'
 
 /** A position that a node was created at or moved to: a parent, and a slot in the sibling order. */

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import * as JsonKind from '../../src/codec/json-kinds.ts'
 import { Reader } from '../../src/codec/reader.ts'
 import { Doc, defineSchema, type JsonValue, lww, orMap } from '../../src/index.ts'
-import { skipWrites } from '../../src/kernel/skip-writes.ts'
+import { skipWrites } from '../../src/kernel/registers/skip-writes.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { INCARNATION } from '../fuzz/documents.ts'
 

@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest'
 import { Writer } from '../../src/codec/writer.ts'
 import { writeWtf8 } from '../../src/codec/wtf8.ts'
-import { ChunkedBuffer } from '../../src/kernel/chunked-buffer.ts'
-import { UnitBuffer } from '../../src/kernel/unit-buffer.ts'
+import { ChunkedBuffer } from '../../src/kernel/lists/chunked-buffer.ts'
+import { UnitBuffer } from '../../src/kernel/lists/unit-buffer.ts'
 import { seeded } from '../fuzz/random.ts'
 
 const ASCII = 'the quick brown fox '

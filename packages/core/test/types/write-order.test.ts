@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { dotActor, dotCounter, packDot } from '../../src/causality/dot.ts'
 import { ContainerSite } from '../../src/kernel/container.ts'
-import { rowsInOrder } from '../../src/kernel/write-order.ts'
+import { rowsInOrder } from '../../src/kernel/registers/write-order.ts'
 import { newActor } from '../../src/system.ts'
 
 const FREE = -1

@@ -5,5 +5,5 @@
 export { StoreError } from '../errors.ts'
 export { boundValue } from '../ports/own-values.ts'
 export { blocksOf, readConsistently, readContent, readLog } from '../ports/read-document.ts'
-export { textBytesMax } from '../session/limits.ts'
-export { everythingAllowed, includesRole } from '../session/roles.ts'
+export { textBytesMax } from '../session/wire/limits.ts'
+export { everythingAllowed, includesRole } from '../session/wire/roles.ts'

@@ -5,7 +5,7 @@
 
 import type { JsonValue } from '@joinery/core'
 import { truncate } from '@joinery/core/internal'
-import { SessionRefusal } from '../session/refusal.ts'
+import { SessionRefusal } from '../session/wire/refusal.ts'
 import { listLimits } from './limits.ts'
 
 /** Well above the length of a language tag with all collation options. */

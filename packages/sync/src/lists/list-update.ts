@@ -1,6 +1,6 @@
 /** List updates sent to a client as JSON: first the whole list, then only changes. */
 import { decodeUtf8, encodeUtf8 } from '@joinery/core'
-import { SessionRefusal } from '../session/refusal.ts'
+import { SessionRefusal } from '../session/wire/refusal.ts'
 import type { ListValues } from './list-query.ts'
 
 export interface ListUpdate {

@@ -1,8 +1,9 @@
 /** A client's subscription to a document list. Each connection delivers the whole list, then only changes. */
-import type { Chunk, Subscribe, Subscribed, Update } from '../session/frames.ts'
-import { Receiver, TRANSFER_BYTES_MAX } from '../session/receiver.ts'
-import { type RefusalCode, SessionRefusal } from '../session/refusal.ts'
-import type { DocumentSession, Followed, FollowState } from '../session/remote-types.ts'
+
+import { Receiver, TRANSFER_BYTES_MAX } from '../session/client/receiver.ts'
+import type { DocumentSession, Followed, FollowState } from '../session/client/remote-types.ts'
+import type { Chunk, Subscribe, Subscribed, Update } from '../session/wire/frames.ts'
+import { type RefusalCode, SessionRefusal } from '../session/wire/refusal.ts'
 import { type ListQuery, writeListQuery } from './list-query.ts'
 import { decodeListUpdate, type ListUpdate } from './list-update.ts'
 

@@ -11,7 +11,7 @@
  * Fields named `life` and `lives` hold incarnations of documents. The names are kept for compatibility.
  */
 import type { ActorId, ChangeHeader, SchemaDoc } from '@joinery/core'
-import type { Compression } from '../session/compression.ts'
+import type { Compression } from '../session/wire/compression.ts'
 import type { ReplicationLimits } from './limits.ts'
 import type { Cause, IncarnationKey, MemberState, NodeId } from './messages/messages.ts'
 import type { Roster } from './roster.ts'

@@ -9,7 +9,7 @@ import { renamedActor } from '../../src/replication/forks/rename/renamed-actors.
 import { decodeMessage } from '../../src/replication/messages/codec.ts'
 import type { Claim } from '../../src/replication/messages/fork-proof.ts'
 import { type EngineMessage, kinds, TAKES_SHORT } from '../../src/replication/messages/messages.ts'
-import type { Compression } from '../../src/session/compression.ts'
+import type { Compression } from '../../src/session/wire/compression.ts'
 
 const compression: Compression = {
   deflate: (bytes) => new Uint8Array(deflateRawSync(bytes)),

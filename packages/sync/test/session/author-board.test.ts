@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { AuthorBoard } from '../../src/index.ts'
-import type { AuthorName } from '../../src/session/frames.ts'
+import type { AuthorName } from '../../src/session/wire/frames.ts'
 
 /** The changes of some actors, in the order in which they are stored. */
 const histories = fc

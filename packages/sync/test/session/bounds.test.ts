@@ -1,7 +1,7 @@
 /** What one connection, one tenant and all of them together may take, at each bound and one past it. */
 import { describe, expect, it } from 'vitest'
 import { Budget, SessionRefusal, sessionBudgets } from '../../src/index.ts'
-import { TokenBucket } from '../../src/session/token-bucket.ts'
+import { TokenBucket } from '../../src/session/server/token-bucket.ts'
 import { changes, DROPPED, part, subscribe, TestHost, type TestSession, turn } from './host.ts'
 
 const kinds = ({ heard }: TestSession): string[] => heard.map(({ kind }) => kind)

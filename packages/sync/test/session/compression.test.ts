@@ -8,8 +8,8 @@ import { nodeCompression } from '@joinery/transport/deflate'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Packer, SessionRefusal, sessionBudgets } from '../../src/index.ts'
-import { unpackedLength } from '../../src/session/compression.ts'
-import { deflateBytesMax, deflateBytesMin, inflatedFrameBytes } from '../../src/session/limits.ts'
+import { unpackedLength } from '../../src/session/wire/compression.ts'
+import { deflateBytesMax, deflateBytesMin, inflatedFrameBytes } from '../../src/session/wire/limits.ts'
 import { changes, part, subscribe, TestHost, turn } from './host.ts'
 
 const packer = () => new Packer(nodeCompression)

@@ -11,8 +11,8 @@ import {
   SessionRefusal,
   sessionLimits,
 } from '../../src/index.ts'
-import type { Broadcast } from '../../src/session/event-frames.ts'
-import { readClientFrame } from '../../src/session/frame-codec.ts'
+import type { Broadcast } from '../../src/session/wire/event-frames.ts'
+import { readClientFrame } from '../../src/session/wire/frame-codec.ts'
 
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values)
 const batch = { handle: 7, batch: 3, tellReceived: true, restart: false }

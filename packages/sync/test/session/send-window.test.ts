@@ -1,6 +1,6 @@
 import { actorId, replicaId } from '@joinery/core'
 import { expect, test } from 'vitest'
-import { type PendingChange, SendWindow } from '../../src/session/send-window.ts'
+import { type PendingChange, SendWindow } from '../../src/session/client/send-window.ts'
 
 const actor = actorId(replicaId('anna'), new Uint8Array(12))
 

@@ -1,6 +1,6 @@
 /** Determines which JSON values an author had observed, when a server bases a change on an earlier version. */
 import { packDot } from '../../causality/dot.ts'
-import { originalsOf } from '../../kernel/assign.ts'
+import { originalsOf } from '../../kernel/lists/assign.ts'
 import * as $ from '../../kernel/members.ts'
 import { sees } from '../../kernel/seen.ts'
 import type { OrMap } from '../../types/or-map.ts'

@@ -2,7 +2,7 @@
  * Rate-limits repair traffic per peer, so that catching up a long-absent node does not delay new changes. Messages over
  * the budget are dropped, not queued, because the peer requests them again.
  */
-import { TokenBucket } from '../../session/token-bucket.ts'
+import { TokenBucket } from '../../session/server/token-bucket.ts'
 import type { Context } from '../context.ts'
 import type { NodeId } from '../messages/messages.ts'
 

@@ -1,7 +1,7 @@
 /** Receives changes from peers: applies them, forwards new ones, and acknowledges them once they are durable. */
 import { replicaOf } from '@joinery/core'
 import { backoffMs } from '../../backoff.ts'
-import { TokenBucket } from '../../session/token-bucket.ts'
+import { TokenBucket } from '../../session/server/token-bucket.ts'
 import type { Context } from '../context.ts'
 import type { Documents } from '../documents/documents.ts'
 import type { StagedPart, Via } from '../documents/parts.ts'

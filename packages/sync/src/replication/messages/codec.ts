@@ -1,6 +1,6 @@
 /** Encodes and decodes messages. The encoded and inflated sizes are both checked before decoding. */
 import { CoreError, Reader, Writer } from '@joinery/core'
-import type { Compression } from '../../session/compression.ts'
+import type { Compression } from '../../session/wire/compression.ts'
 import { ReplicationError } from '../errors.ts'
 import { deflateMessageBytesMin, replicationLimits } from '../limits.ts'
 import { bodies } from './bodies.ts'

@@ -1,5 +1,5 @@
 /** Decodes messages between nodes for external tools, such as checkers and traffic captures. */
-import type { Compression } from '../../session/compression.ts'
+import type { Compression } from '../../session/wire/compression.ts'
 import { hashKey } from '../hash64.ts'
 import { decodeMessage } from './codec.ts'
 import type { Message } from './messages.ts'

@@ -1,0 +1,78 @@
+/** Reference-counted live lists. Components with the same query share one list. */
+import type { FieldSpecs, Schema } from '@joinery/core'
+import type { Client } from '../client/types.ts'
+import { collection } from '../lists/collection.ts'
+import type { CollectionOptions, DocumentList, ListOptions, PlainField } from '../lists/collection-types.ts'
+
+export type ShownList<S extends FieldSpecs, K extends PlainField<S>> = Pick<
+  DocumentList<S, K>,
+  'items' | 'isLive' | 'refusal'
+>
+
+export const NOTHING: ShownList<FieldSpecs, never> = { items: [], isLive: false, refusal: undefined }
+
+/** Delay before closing an unused list: React may re-run effects, or another component may need the same list. */
+const LINGER_MS = 1000
+
+const lists = new WeakMap<Client, Map<string, HeldList<FieldSpecs, never>>>()
+
+export function heldList<S extends FieldSpecs, K extends PlainField<S>>(
+  client: Client,
+  prefix: string,
+  { where, sort, locale, limit, keep, ...options }: CollectionOptions<S, K> & ListOptions<S, K>,
+): HeldList<S, K> {
+  const { schema, fields } = options
+  const asked = { where, sort, locale, limit, keep } as ListOptions<S, K>
+  const open = lists.get(client) ?? new Map<string, unknown>()
+  lists.set(client, open as Map<string, HeldList<FieldSpecs, never>>)
+  const key = JSON.stringify([prefix, fields, asked])
+  const known = open.get(key) as HeldList<S, K> | undefined
+  if (known?.schema === schema) return known
+  const find = (): DocumentList<S, K> => collection(client, prefix, options).find(asked)
+  const list = new HeldList(schema, find, () => open.delete(key))
+  open.set(key, list)
+  return list
+}
+
+/** A list that is open while components show it. */
+class HeldList<S extends FieldSpecs, K extends PlainField<S>> {
+  readonly schema: Schema<S>
+  readonly #find: () => DocumentList<S, K>
+  readonly #onClose: () => void
+  #list: DocumentList<S, K> | undefined
+  #shown = NOTHING as unknown as ShownList<S, K>
+  #holders = 0
+  #ending: ReturnType<typeof setTimeout> | undefined
+
+  constructor(schema: Schema<S>, find: () => DocumentList<S, K>, onClose: () => void) {
+    this.schema = schema
+    this.#find = find
+    this.#onClose = onClose
+  }
+
+  readonly subscribe = (listener: () => void): (() => void) => {
+    clearTimeout(this.#ending)
+    this.#holders += 1
+    this.#list ??= this.#find()
+    const unsubscribe = this.#list.subscribe(listener)
+    return () => {
+      unsubscribe()
+      this.#holders -= 1
+      if (this.#holders === 0) this.#ending = setTimeout(() => this.#close(), LINGER_MS)
+    }
+  }
+
+  /** Returns a snapshot whose identity changes only when its content does. */
+  read(): ShownList<S, K> {
+    const { items, isLive, refusal } = this.#list ?? this.#shown
+    const { items: before, isLive: wasLive, refusal: reason } = this.#shown
+    if (items !== before || isLive !== wasLive || refusal !== reason) this.#shown = { items, isLive, refusal }
+    return this.#shown
+  }
+
+  #close(): void {
+    this.#list?.close()
+    this.#list = undefined
+    this.#onClose()
+  }
+}

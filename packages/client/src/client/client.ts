@@ -1,0 +1,23 @@
+/**
+ * The client: documents on the device that change at once, online or not, and are kept in sync with the server.
+ *
+ *     const client = createClient({ url: 'http://127.0.0.1:8080', tenant: 'home', nodeId: 'phone' })
+ *     const list = client.open('shopping', defineSchema({ items: orSet<string>() }))
+ *     await list.ready
+ *     list.change((root) => root.items.add('milk'))
+ *     await list.saved()
+ */
+
+import { LiveClient } from './live-client.ts'
+import type { StorageProvider } from './storage-provider.ts'
+import { SyncBackend } from './sync-backend.ts'
+import type { Client, ClientOptions } from './types.ts'
+
+/**
+ * Creates a client, which connects automatically. Throws `CLIENT_ARGUMENT`. Later failures, including failure to open
+ * the storage, are reported in `status`.
+ */
+export function createClient(options: ClientOptions): Client {
+  const name = (options.storage as StorageProvider | undefined)?.name
+  return new LiveClient(options, name, (client) => new SyncBackend(options, client)).facade
+}

@@ -1,0 +1,132 @@
+/** The interfaces that a platform implements to store documents and, in browsers, to coordinate tabs. */
+import type { ChangeNote, FieldSpecs, JsonValue, SchemaDoc, Seed } from '@joinery/core'
+import type { AccessState, Outgoing, SessionRefusal, Store } from '@joinery/sync'
+import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
+import type { ParkedEdit } from '../local/records.ts'
+import type { ReplicaState } from '../local/replica-state.ts'
+
+/** Opens the storage on demand, and reopens it if it is lost. See `browserStorage` in `@joinery/client/browser`. */
+export interface StorageProvider {
+  /** Distinguishes storages on the same device. Clients with different storage names do not share files. */
+  readonly name?: string | undefined
+  /** Resolves to undefined if the platform denies storage. Rejects if the storage exists but cannot be read. */
+  open(): Promise<Store | undefined>
+  /**
+   * Releases the provider's resources when the client closes without an open store, so that others can open it. If
+   * omitted, an unusable store is closed immediately.
+   */
+  close?(): Promise<void>
+  /** Set if several tabs share the storage. */
+  readonly tabs?: Tabs | undefined
+  /** Per-tab storage, for example for undo steps. Defaults to the store. */
+  readonly shelf?: Shelf | undefined
+  /** Holds edits until they are in the store. Needed in browsers, where a page can close at any moment. */
+  readonly writeAhead?: WriteAhead | undefined
+}
+
+export interface OpenStorage {
+  readonly store: Store
+  /**
+   * Identifies a period in which the storage was not lost, copied or restored. Actors from an earlier epoch are never
+   * reused, because they may have written elsewhere since.
+   */
+  readonly epoch: string
+}
+
+/** String storage private to one tab or process. */
+export interface Shelf {
+  read(name: string): Promise<string | undefined> | string | undefined
+  /** Writing undefined removes the entry. */
+  write(name: string, text: string | undefined): Promise<void> | void
+}
+
+/** A synchronous write-ahead log, needed because a page can close before a store transaction commits. */
+export interface WriteAhead {
+  /** Writes a change synchronously. A change that does not fit is skipped. */
+  put(tenant: string, id: string, change: Outgoing): void
+  /** Removes a change once it is in the store. */
+  drop(tenant: string, id: string, change: Omit<Outgoing, 'bytes'>): void
+  /** Returns the changes left by closed pages, in the order in which they were made. */
+  leftBehind(tenant: string, id: string): Promise<readonly Uint8Array[]>
+  /** Returns the ids of the documents that have changes in the log. */
+  documents(tenant: string): readonly string[]
+  /** Removes all changes of a document. */
+  forget(tenant: string, id: string): void
+}
+
+/** With `isGuest` (no credential), the socket closes unless another tab has authenticated the connection. */
+export type OpenSharedSocket = (url: string, isGuest?: boolean) => WebSocketLike
+
+/** Coordination between the tabs of an origin. */
+export interface Tabs {
+  /** Returns a factory for sockets that are multiplexed over one connection for all tabs. */
+  shareSocket(open: OpenWebSocket, nowMs: () => number): OpenSharedSocket
+  /** Calls `listener` when another tab connects. Returns a function that announces this tab's connection. */
+  onOnline?(listener: () => void): () => void
+  /** Locks a document against being opened in any tab. Returns an unlock function, or `taken` if it is open. */
+  alone(tenant: string, id: string): Promise<(() => void) | 'taken'>
+  /** Waits for a lock that all tabs share. Returns a function that releases it. */
+  lock?(name: string): Promise<() => void>
+  /** Creates a replica that is shared with other tabs. `options` are the client's `ReplicaOptions`. */
+  replica<S extends FieldSpecs>(options: unknown): DocReplica<S>
+}
+
+/** `seen` once this device has received the server's copy or learned there is none; `refused` if access is denied. */
+export type ServerContact = 'none' | 'seen' | 'refused'
+
+/** The interface through which a document handle uses its local replica. */
+export interface DocReplica<S extends FieldSpecs> {
+  /** Resolves when the document is loaded from the storage. */
+  readonly loaded: Promise<void>
+  readonly isReady: boolean
+  readonly isLive: boolean
+  readonly contact?: ServerContact
+  /** Undefined until the document has reached the server, and always for replicas shared between tabs. */
+  readonly incarnation?: string | undefined
+  readonly doc: SchemaDoc<S, JsonValue>
+  /** The document and its unsent changes. @internal */
+  readonly state?: Pick<ReplicaState<S>, 'doc' | 'pending'>
+  readonly pending: number
+  /** Like `pending`, but consecutive edits to the same text or value count as one. */
+  readonly unsaved?: number
+  readonly undurable: number
+  readonly storedAtMs: number | undefined
+  /** This device's permissions, or undefined until the server has reported them. */
+  readonly access?: AccessState | undefined
+  /** The server's refusal of the document or a change, if it could not be resolved automatically. */
+  readonly refusal: SessionRefusal | undefined
+  /** The server's message while edits are on hold because a tenant quota is exhausted. */
+  readonly held?: string | undefined
+  /** The refused edits, parked ones first. */
+  readonly refused: readonly ParkedEdit[]
+  readonly refusedCount: number
+  /** Shows a seed if the document is empty. */
+  sow?(seed: Seed): void
+  /** Publishes this client's presence. An empty state removes it. */
+  present(state: Uint8Array): void
+  /** Sends a one-off event to the others in the document. */
+  broadcast?(id: string, payload: Uint8Array): void
+  /** Makes a change. Returns whether anything changed. */
+  change(mutate: (root: SchemaDoc<S>['root']) => void, note?: ChangeNote): boolean
+  requireWritable(): void
+  saved(): Promise<void>
+  durable(): Promise<void>
+  /** Resends the refused edit `id`, or all refused edits if `id` is omitted. */
+  retry(id?: string): Promise<void>
+  discard(id?: string): Promise<void>
+  /** Retries a subscription that was denied. The refusal stays in place until the server accepts. */
+  askForRole?(): void
+  /** Moves the document to a new storage after the previous one was lost. */
+  move(place: OpenStorage): Promise<void>
+  close(): Promise<void>
+  /** Abandons writes that the storage cannot complete. */
+  abandon(): void
+  /** Unsubscribes permanently, because another user has signed in. */
+  changeUser?(): void
+  /** Returns the unsent edits that exist only in memory. */
+  unkept?(): readonly ParkedEdit[]
+  /** Lists edits of another replica as refused. */
+  park?(edits: readonly ParkedEdit[]): Promise<void>
+  /** Called when the connection may have changed. */
+  touch?(): void
+}

@@ -1,0 +1,147 @@
+/** The storage and the connections of a client. */
+import type { FieldSpecs } from '@joinery/core'
+import type { ClientError, Host } from '@joinery/http-client/common'
+import { openPlatformSocket } from '@joinery/transport/websocket'
+import { Connections, type ConnectionsOptions } from '../connection/connections.ts'
+import type { DeviceUser } from '../connection/device-user.ts'
+import { Replica } from '../document/replica.ts'
+import type { ClientConnection } from '../document/status.ts'
+import { forgetDocument, forgetIdle, forgetIdleOfOthers } from '../local/forget.ts'
+import { StorageManager } from '../local/storage.ts'
+import { storageError } from '../local/storage-error.ts'
+import { unsentIn } from '../local/unsent.ts'
+import { usableStorage } from '../local/usable-storage.ts'
+import type { Backend, SendRequest } from './backend.ts'
+import type { ClientContext, ReplicaOptions, Session } from './context.ts'
+import type { LiveClient } from './live-client.ts'
+import { loadLater } from './load-later.ts'
+import type { DocReplica } from './storage-provider.ts'
+import type { ClientOptions, ForgetOptions } from './types.ts'
+
+export class SyncBackend implements Backend {
+  readonly storage: StorageManager
+  readonly #options: ClientOptions
+  readonly #client: LiveClient
+  readonly #context: ClientContext
+  readonly #connections: Connections
+
+  constructor(options: ClientOptions, client: LiveClient, user: Pick<DeviceUser, 'resume' | 'is'> = client.user) {
+    const { context, clock, subject } = client
+    const { host, limits } = context
+    this.#options = options
+    this.#client = client
+    this.#context = context
+    this.storage = new StorageManager({
+      ...options,
+      host,
+      limits,
+      onOpen: async (store) => {
+        await user.resume(store)
+        await clock.resume(store)
+      },
+      onMoved: (opened) => client.documents.move(opened),
+      onStatus: () => client.touch(false),
+    })
+    const { tabs } = this.storage
+    this.#connections = new Connections({
+      ...options,
+      host,
+      limits,
+      tabs,
+      openSocket: this.#openSocket(host),
+      onTime: (micros) => clock.observe(micros),
+      subject,
+      onSubject: (named) => user.is(named),
+      onChange: () => client.touch(true),
+      onListed: (listed) => client.listed.tell(listed),
+    })
+    this.#forgetIdle().catch(() => {
+      // The next client tries again, and a storage that cannot be read is reported when a document is opened.
+    })
+  }
+
+  get session(): Session {
+    return this.#connections.first.session
+  }
+
+  get connection(): ClientConnection {
+    return this.#connections.first.connection.state
+  }
+
+  get error(): ClientError | undefined {
+    return this.#connections.credentials.error ?? this.#connections.first.connection.error
+  }
+
+  get key(): string {
+    return this.#connections.key
+  }
+
+  sessionAfter(full: Session): Session | undefined {
+    return this.#connections.after(full)
+  }
+
+  connectNow(): void {
+    this.#connections.now()
+  }
+
+  close(): void {
+    this.#connections.close()
+  }
+
+  replica<S extends FieldSpecs>(options: ReplicaOptions<S>): DocReplica<S> {
+    return this.storage.tabs?.replica<S>(options) ?? new Replica(options)
+  }
+
+  /** Tabs with the same tenant and `user` share connections, which are identified by the URL fragment. */
+  #openSocket(host: Host): ConnectionsOptions['openSocket'] {
+    const { openSocket: given, fetch, tenant, user } = this.#options
+    const openSocket = (fetch && given?.withFetch?.(fetch)) ?? given
+    const name = encodeURI(user === undefined ? tenant : `${tenant}\n${user}`)
+    const shared = this.storage.tabs?.shareSocket(openSocket ?? openPlatformSocket, () => host.nowMs())
+    if (shared === undefined) return openSocket && ((url) => openSocket(url))
+    return (url, connection, isGuest) => shared(`${url}#${connection}/${name}`, isGuest)
+  }
+
+  async request<A>(send: SendRequest<A>): Promise<A> {
+    const connections = this.#connections
+    const sender = { options: this.#options, context: this.#context, connections, subject: connections.subject }
+    const requests = await loadLater(() => import('../connection/requests.ts'))
+    return requests.request((options) => send(requests, options), sender)
+  }
+
+  async forget(context: ClientContext, id: string, options?: ForgetOptions): Promise<void> {
+    const storage = await this.storage.storage
+    try {
+      if (storage !== undefined) await forgetDocument(storage, context, id, options)
+    } catch (error) {
+      throw storageError(error)
+    }
+  }
+
+  async unsent(): Promise<readonly string[]> {
+    const storage = await this.storage.storage
+    // The edits belong to a user, and only the server knows whether that user is still signed in.
+    if (this.#context.person && this.#options.user === undefined) await this.#connections.firstAttempt
+    try {
+      const found = storage === undefined ? [] : await unsentIn(storage, this.#context)
+      return found.filter((id) => !this.#client.documents.isOpen(id))
+    } catch (error) {
+      throw storageError(error)
+    }
+  }
+
+  async #forgetIdle(): Promise<void> {
+    // Clean up only when online: the server's store id is needed, and offline the user has only the local copies.
+    await this.#connections.firstAttempt
+    if (!this.#context.session.online) return
+    const storage = await usableStorage(this.#context)
+    if (storage === undefined || this.#client.closed !== undefined) return
+    const forget = async (id: string): Promise<void> => {
+      // Skip a document that is still closing, since its last-opened time may not be written yet.
+      if (!this.#client.documents.isEnding(id)) await this.#client.forget(id)
+    }
+    await forgetIdle(storage, this.#context, forget)
+    const isOpen = (id: string): boolean => this.#client.documents.isOpen(id) || this.#client.documents.isEnding(id)
+    await forgetIdleOfOthers(storage, this.#context, isOpen)
+  }
+}

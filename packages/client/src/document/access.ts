@@ -1,0 +1,44 @@
+/** This device's permissions in a document, as last reported by the server. */
+import type { Path } from '@joinery/core'
+import type { AccessState, Role } from '@joinery/sync'
+import { everythingAllowed, includesRole } from '@joinery/sync/internal/device'
+import { Watched } from '../client/listeners.ts'
+import type { DocAccess } from './types.ts'
+
+/** Returns whether `field` is writable or, if `field` is omitted, whether any field is. */
+export function mayWrite({ role, fields }: AccessState, field?: string): boolean {
+  const isWriter = includesRole(role, 'writer')
+  if (field === undefined) return isWriter || fields.some((each) => each.mayWrite)
+  return fields.find(({ name }) => name === field)?.mayWrite ?? isWriter
+}
+
+export class DocumentAccess implements DocAccess {
+  readonly #state: Watched<AccessState>
+
+  constructor(read: () => AccessState | undefined) {
+    this.#state = new Watched(() => read() ?? everythingAllowed)
+  }
+
+  get role(): Role {
+    return this.#state.value.role
+  }
+
+  get reason(): string {
+    return this.#state.value.reason
+  }
+
+  mayWrite(path: Path = []): boolean {
+    return mayWrite(this.#state.value, path[0] === undefined ? undefined : String(path[0]))
+  }
+
+  readonly subscribe = (listener: () => void): (() => void) => this.#state.listen(listener)
+
+  /** Signals that the access state may have changed. */
+  touch(): void {
+    this.#state.touch()
+  }
+
+  close(): void {
+    this.#state.clear()
+  }
+}

@@ -1,0 +1,251 @@
+/**
+ * A client's documents, one handle per id. A document closed with unsent edits is reopened in the background when the
+ * client is online, and closed again once the server has stored them.
+ */
+import type { FieldSpecs, Schema, Seed } from '@joinery/core'
+import { refuse } from '@joinery/http-client/common'
+import { Listeners } from '../client/listeners.ts'
+import type { OpenStorage } from '../client/storage-provider.ts'
+import { LiveDocument, type LiveDocumentOptions } from './handle.ts'
+import { incarnationSuffixOf, typesOfMigrations } from './migrations.ts'
+import type { OpenDoc, OpenOptions } from './types.ts'
+
+/** A document of any schema. */
+export type Document = LiveDocument<FieldSpecs>
+
+export interface DocumentsOptions extends Pick<LiveDocumentOptions<FieldSpecs>, 'context' | 'connection' | 'onStatus'> {
+  /** Whether a closed document can be opened again with its edits. */
+  readonly isDurable: () => boolean
+}
+
+interface Opened {
+  readonly document: Document
+  readonly schema: Schema
+  options: OpenOptions
+  /** The application's open count. 0 means that the document is open only to send its edits. */
+  count: number
+}
+
+/** A closed document with edits to be sent. */
+interface Unsent extends Pick<Opened, 'schema' | 'options'> {
+  readonly pending: number
+}
+
+export class Documents {
+  readonly #options: DocumentsOptions
+  readonly #documents = new Map<string, Opened>()
+  /** Documents that are open, or were closed and are still writing. */
+  readonly living: Set<Document> = new Set()
+  /** Emitted when a document is opened. */
+  readonly begun: Listeners<[Document]> = new Listeners()
+  /** Emitted when a document is closed. `isWaiting` is true if it has edits left to send. */
+  readonly ended: Listeners<[Document, isWaiting: boolean]> = new Listeners()
+  /** Emitted when a document is removed from this device or deleted on the server. */
+  readonly removed: Listeners<[id: string, isDeleted?: true]> = new Listeners()
+  /** Close and forget operations in progress, by document id. Reopening a document waits for them. */
+  readonly #ending = new Map<string, Promise<void>>()
+  readonly #unsent = new Map<string, Unsent>()
+  #isClosed = false
+  #tellClosing: () => void = () => {}
+  /** Resolves when the client starts to close. */
+  readonly closing: Promise<void> = new Promise<void>((resolve) => {
+    this.#tellClosing = resolve
+  })
+
+  constructor(options: DocumentsOptions) {
+    this.#options = options
+  }
+
+  /** The number of changes not yet stored on the server. */
+  get pending(): number {
+    let pending = 0
+    for (const document of this.living) pending += document.status.pending
+    for (const [id, unsent] of this.#unsent) if (!this.#documents.get(id)?.document.isReady) pending += unsent.pending
+    return pending
+  }
+
+  /** Throws `CLIENT_ARGUMENT` if the document is already open with another schema or seed. */
+  open<S extends FieldSpecs>(id: string, schema: Schema<S>, options: OpenOptions): OpenDoc<S> {
+    const { seed } = options
+    if (seed !== undefined && seed.schema !== schema) refuse('CLIENT_ARGUMENT', 'the seed was made for another schema')
+    const last = options.migrations?.at(-1)
+    if (last !== undefined && last.to !== schema)
+      refuse('CLIENT_ARGUMENT', 'the migrations lead to another schema object')
+    let opened = this.#documents.get(id)
+    if (opened !== undefined && !isOpenWith(opened, schema as Schema, seed)) {
+      if (opened.count > 0) refuse('CLIENT_ARGUMENT', `"${id}" is open with another schema or seed`)
+      void this.#end(id, opened)
+      opened = undefined
+    }
+    opened ??= this.#begin(id, schema as Schema, options)
+    if (seed !== undefined && opened.options.seed === undefined) sow(opened, seed)
+    if (options.migrations !== undefined) opened.document.migrate(options.migrations)
+    opened.count += 1
+    return opened.document.facade as unknown as OpenDoc<S>
+  }
+
+  #begin(id: string, schema: Schema, options: OpenOptions): Opened {
+    const { context, connection, onStatus } = this.#options
+    const document: Document = new LiveDocument<FieldSpecs>({
+      id,
+      schema,
+      type: options.type ?? 'doc',
+      types: options.types ?? (options.migrations && typesOfMigrations(options.migrations)),
+      seed: options.seed,
+      incarnationSuffix: incarnationSuffixOf(options.migrations),
+      context,
+      connection,
+      onStatus,
+      release: () => this.#release(id, document),
+      after: this.#ending.get(id),
+    })
+    const opened = { document, schema, options, count: 0 }
+    this.#documents.set(id, opened)
+    this.living.add(document)
+    this.begun.tell(document)
+    return opened
+  }
+
+  async #release(id: string, document: Document): Promise<void> {
+    const opened = this.#documents.get(id)
+    if (opened?.document !== document) return
+    opened.count -= 1
+    if (opened.count === 0) await this.#end(id, opened)
+  }
+
+  #end(id: string, { document, schema, options }: Opened): Promise<void> {
+    this.#documents.delete(id)
+    const ended = this.#whenLoaded(document).finally(() => {
+      this.living.delete(document)
+      const { pending, connection } = document.status
+      const isWaiting = pending > 0 && connection !== 'refused' && this.#options.isDurable()
+      if (isWaiting) this.#unsent.set(id, { schema, options, pending })
+      else this.#unsent.delete(id)
+      this.ended.tell(document, isWaiting)
+      this.#options.onStatus()
+      this.#send()
+    })
+    return this.#holdBack(id, ended)
+  }
+
+  /** Closes a document once loading has revealed any unsent edits. Does not wait if the client is closing. */
+  async #whenLoaded(document: Document): Promise<void> {
+    if (!document.isReady) await Promise.race([loadingOf(document), this.closing])
+    return document.end()
+  }
+
+  /** Makes newly opened handles for `id` wait until `task` has settled. */
+  async #holdBack(id: string, task: Promise<void>): Promise<void> {
+    const over = task.catch(() => {
+      // The caller gets the error from `task` below.
+    })
+    this.#ending.set(id, over)
+    await over
+    if (this.#ending.get(id) === over) this.#ending.delete(id)
+    return task
+  }
+
+  /** Opens documents that have edits to be sent, if there is a connection. */
+  #send(): void {
+    const { connection, context } = this.#options
+    if (this.#isClosed || connection() !== 'online') return
+    let free = context.limits.sendingDocumentsMax
+    for (const { count } of this.#documents.values()) if (count === 0) free -= 1
+    for (const [id, { schema, options }] of this.#unsent) {
+      if (free <= 0) return
+      if (this.#documents.has(id)) continue
+      free -= 1
+      void this.#endWhenSent(id, this.#begin(id, schema, options))
+    }
+  }
+
+  async #endWhenSent(id: string, opened: Opened): Promise<void> {
+    const { document } = opened
+    const look = (): void => {
+      const { pending, connection } = document.status
+      // If the application has opened the document meanwhile, it is responsible for closing it.
+      if (opened.count > 0 || this.#documents.get(id) !== opened) return
+      if (pending === 0 || connection === 'refused') void this.#end(id, opened)
+    }
+    await loadingOf(document)
+    document.onStatus(look)
+    look()
+  }
+
+  /** Retries a refused document after access was granted. */
+  readmit(id: string): void {
+    const document = this.#documents.get(id)?.document
+    if (document?.access.role === 'none')
+      document.refused.retry().catch(() => {
+        // If the server refuses again, `doc.refused` and `doc.status` show it.
+      })
+  }
+
+  /** Switches users. Unsent edits of closed documents stay in storage until their author signs in again. */
+  changeUser(): void {
+    this.#unsent.clear()
+    for (const document of this.living) document.changeUser()
+  }
+
+  isOpen(id: string): boolean {
+    return (this.#documents.get(id)?.count ?? 0) > 0
+  }
+
+  /** Removes a document that is not open. Throws `CLIENT_DOCUMENT_OPEN`. */
+  async remove(id: string, run: () => Promise<void>): Promise<void> {
+    const opened = this.#documents.get(id)
+    if (this.isOpen(id)) refuse('CLIENT_DOCUMENT_OPEN', `"${id}" is open`)
+    if (opened !== undefined) void this.#end(id, opened)
+    const over = Promise.resolve(this.#ending.get(id)).then(run)
+    await this.#holdBack(
+      id,
+      over.then(() => void this.#unsent.delete(id)),
+    )
+    this.removed.tell(id)
+  }
+
+  /** Whether a document that was closed is still writing, or is being forgotten. */
+  isEnding(id: string): boolean {
+    return this.#ending.has(id)
+  }
+
+  /** Refreshes all documents after a possible connection change. */
+  touch(): void {
+    for (const { document } of this.#documents.values()) document.touch()
+    this.#send()
+  }
+
+  async move(storage: OpenStorage): Promise<void> {
+    await Promise.all([...this.living].map((document) => document.move(storage)))
+  }
+
+  /** Abandons writes that the storage cannot complete. */
+  abandon(): void {
+    for (const document of this.living) document.abandon()
+  }
+
+  /** Closes all documents and waits for their writes. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    this.#tellClosing()
+    for (const [id, opened] of [...this.#documents]) void this.#end(id, opened)
+    await Promise.all(this.#ending.values())
+  }
+}
+
+function isOpenWith({ schema, options }: Opened, asked: Schema, seed = options.seed): boolean {
+  return schema === asked && seed?.actor === (options.seed ?? seed)?.actor
+}
+
+/** Applies a seed in a microtask: the caller may be rendering while other components show the document. */
+function sow(opened: Opened, seed: Seed): void {
+  opened.options = { ...opened.options, seed }
+  void Promise.resolve().then(() => opened.document.sow(seed))
+}
+
+/** Resolves when a document is loaded, or has failed to load. */
+function loadingOf(document: Document): Promise<void> {
+  return document.ready.catch(() => {
+    // The application gets this error from `doc.ready`. Unsent edits stay in the storage.
+  })
+}

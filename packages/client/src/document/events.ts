@@ -1,0 +1,150 @@
+/**
+ * One-off events in a document, such as reactions. They reach those who have it open now, at most once, and are never
+ * stored.
+ *
+ *     const reactions = documentEvents<{ emoji: string }>(doc)
+ *     reactions.subscribe(({ data, who }) => show(data.emoji, who))
+ *     await reactions.send({ emoji: '🎉' })
+ */
+import { decodeUtf8, encodeUtf8, type JsonValue } from '@joinery/core'
+import { ClientError, refuse } from '@joinery/http-client/common'
+import { facadeOf } from '@joinery/http-client/internal'
+import { protocolVersions } from '@joinery/sync'
+import type { EventFrame, SentEvent } from '@joinery/sync/internal'
+import { Listeners } from '../client/listeners.ts'
+import { type DocumentParts, partsOfDocument } from '../client/parts.ts'
+import type { Sendable } from './presence-types.ts'
+import type { LiveDoc } from './types.ts'
+
+export interface ReceivedEvent<E = JsonValue> {
+  /** The value that the sender passed to `send`. Its type is not checked at runtime. */
+  readonly data: E
+  /** The verified sender: `user:ID`, or `node:NAME` for a device with its own key. Otherwise undefined. */
+  readonly who: string | undefined
+  /** Name of the sender's device. */
+  readonly node: string
+  /** The sender's key in `presence.others`. */
+  readonly session: string
+}
+
+export interface DocumentEvents<E = JsonValue> {
+  /**
+   * Sends an event to everybody else who has the document open, also in other tabs. Resolves to `true` when the server
+   * has passed it on, and to `false` without a connection or a response: it is never sent again. Rejects with
+   * `CLIENT_ARGUMENT` above `presenceBytesMax`, with `CLIENT_CLOSED`, and with `CLIENT_REFUSED`, whose `cause` has the
+   * `code` (`permission_denied`, `rate_limited`, `payload_too_large`, `unsupported_version`) and `retryAfterMs`.
+   */
+  send<T extends E | Untyped<E>>(data: T & Sendable<T>): Promise<boolean>
+  /** Calls `listener` for each event from another sender. Returns a function that unsubscribes. */
+  subscribe(listener: (event: ReceivedEvent<E>) => void): () => void
+}
+
+/** Lets untyped channels accept interface types, which are not assignable to `JsonValue`. */
+type Untyped<E> = JsonValue extends E ? object : never
+
+type EventDocument = Pick<LiveDoc, 'status' | 'onStatus'>
+
+/** An event counts as lost after this time, for example if the relaying tab has closed. */
+const RESPONSE_MS = 10_000
+/** Maximum number of events awaiting a response. Far more would make the server close the connection. */
+const WAITING_MAX = 1_000
+
+const channels = new WeakMap<DocumentParts, DocumentEvents>()
+
+/** Returns the events of a document; the same object for each call. Throws `CLIENT_ARGUMENT`. */
+export function documentEvents<E = JsonValue>(doc: EventDocument): DocumentEvents<E> {
+  const parts = partsOfDocument(doc)
+  const channel = channels.get(parts) ?? facadeOf(new EventChannel(doc, parts), ['send', 'subscribe'])
+  channels.set(parts, channel)
+  return channel as DocumentEvents<E>
+}
+
+class EventChannel implements DocumentEvents {
+  readonly #parts: DocumentParts
+  readonly #listeners = new Listeners<[ReceivedEvent]>()
+  /** Functions that settle `send`, by the id of the event. */
+  readonly #waiting = new Map<string, (outcome: boolean | ClientError) => void>()
+  /** Prefix of this tab's event ids. Needed because responses go to all tabs of a device. */
+  readonly #prefix: string
+  #count = 0
+
+  constructor(doc: EventDocument, parts: DocumentParts) {
+    this.#parts = parts
+    this.#prefix = `${parts.context.drawActorId().slice(-12)}/`
+    parts.onEvent = (frame) => (frame === undefined ? this.#giveUp() : this.#take(frame))
+    doc.onStatus(() => parts.replica.isLive || this.#giveUp())
+  }
+
+  subscribe(listener: (event: ReceivedEvent) => void): () => void {
+    return this.#listeners.add(listener)
+  }
+
+  async send(data: unknown): Promise<boolean> {
+    const { context, replica, isClosed } = this.#parts
+    if (isClosed) refuse('CLIENT_CLOSED', 'the document was closed')
+    const payload = encodeEvent(data, context.limits.presenceBytesMax)
+    if (!replica.isLive) return false
+    if ((context.session.welcome?.version ?? protocolVersions.events) < protocolVersions.events) {
+      throw refusal('unsupported_version', 'the server, or another tab, is of a release without events: update it')
+    }
+    if (this.#waiting.size >= WAITING_MAX) {
+      throw refusal('rate_limited', `${WAITING_MAX} events are waiting for the server: send fewer`)
+    }
+    this.#count += 1
+    const id = this.#prefix + this.#count
+    const response = this.#responseTo(id)
+    replica.broadcast?.(id, payload)
+    return response
+  }
+
+  #responseTo(id: string): Promise<boolean> {
+    return new Promise((resolve, reject) => {
+      const settle = (outcome: boolean | ClientError): void => {
+        cancel()
+        this.#waiting.delete(id)
+        if (outcome instanceof ClientError) reject(outcome)
+        else resolve(outcome)
+      }
+      const cancel = this.#parts.context.host.setTimer(RESPONSE_MS, () => settle(false))
+      this.#waiting.set(id, settle)
+    })
+  }
+
+  #giveUp(): void {
+    for (const settle of this.#waiting.values()) settle(false)
+  }
+
+  #take(frame: EventFrame): void {
+    const settle = this.#waiting.get(frame.id)
+    if (frame.kind === 'dropped') {
+      // `unavailable`: the subscription ended while the event was under way, which is like a lost connection.
+      settle?.(frame.code !== 'unavailable' && refusal(frame.code, frame.message, frame.retryAfterMs))
+    } else if (frame.id.startsWith(this.#prefix)) settle?.(true)
+    else if (!this.#parts.isClosed) this.#deliver(frame)
+  }
+
+  #deliver({ payload, who, node, session }: SentEvent): void {
+    const data = decodeEvent(payload)
+    if (data !== undefined) this.#listeners.tell({ data, who: who || undefined, node, session })
+  }
+}
+
+function refusal(code: string, message: string, retryAfterMs = 0): ClientError {
+  return new ClientError('CLIENT_REFUSED', `${code}: ${message}`, { cause: { code, message, retryAfterMs } })
+}
+
+function encodeEvent(data: unknown, bytesMax: number): Uint8Array {
+  const json = JSON.stringify(data) ?? refuse('CLIENT_ARGUMENT', `expected a JSON value as event, got ${typeof data}`)
+  const bytes = encodeUtf8(json)
+  if (bytes.length > bytesMax) refuse('CLIENT_ARGUMENT', `an event has at most ${bytesMax} bytes, got ${bytes.length}`)
+  return bytes
+}
+
+function decodeEvent(payload: Uint8Array): JsonValue | undefined {
+  try {
+    return JSON.parse(decodeUtf8(payload)) as JsonValue
+  } catch {
+    // The protocol allows arbitrary bytes. Ignore payloads that are not JSON.
+    return undefined
+  }
+}

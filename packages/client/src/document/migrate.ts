@@ -1,0 +1,54 @@
+/**
+ * Computes one migration from the synchronized state and submits it. The server accepts only the first migration with a
+ * given name, and distributes it like any other change.
+ */
+import type { FieldSpecs, SchemaDoc, TypeTable } from '@joinery/core'
+import { ClientError } from '@joinery/http-client/common'
+import type { ClientContext } from '../client/context.ts'
+import type { DocReplica } from '../client/storage-provider.ts'
+
+/** Receives errors that a step throws for deleted tree nodes. */
+type Warn = (cause: unknown) => void
+
+/** A migration, or a marker change that follows one. */
+export interface Step {
+  /** Absent for a marker. */
+  readonly name?: string
+  isDone(doc: Pick<SchemaDoc, 'version' | 'incarnation'>): boolean
+  change(doc: Pick<SchemaDoc, 'snapshot' | 'incarnation'>, types: TypeTable, warn: Warn): Uint8Array
+}
+
+export interface MigrateOptions<S extends FieldSpecs> {
+  readonly id: string
+  readonly types: TypeTable
+  readonly context: Pick<ClientContext, 'migrate'>
+  readonly replica: Pick<DocReplica<S>, 'doc' | 'pending' | 'saved'>
+}
+
+/**
+ * Rejects with `CLIENT_OFFLINE`, with `CLIENT_REFUSED` if the server refuses the migration, and with `CLIENT_ARGUMENT`
+ * if the step throws.
+ * @param changed resolves when the document or its status has changed.
+ */
+export async function migrate<S extends FieldSpecs>(
+  step: Step,
+  { id, context, replica, types }: MigrateOptions<S>,
+  changed: () => Promise<void>,
+  warn: Warn,
+): Promise<void> {
+  const { incarnation } = replica.doc
+  // Another client may migrate first, or the document may be replaced.
+  const isOpen = (): boolean => replica.doc.incarnation === incarnation && !step.isDone(replica.doc)
+  // Send pending edits first, since the migration would depend on them.
+  while (replica.pending > 0) await replica.saved()
+  if (isOpen()) await context.migrate(id, changeOf(step, replica.doc, types, warn))
+  while (isOpen()) await changed()
+}
+
+function changeOf(step: Step, doc: Parameters<Step['change']>[0], types: TypeTable, warn: Warn): Uint8Array {
+  try {
+    return step.change(doc, types, warn)
+  } catch (cause) {
+    throw new ClientError('CLIENT_ARGUMENT', `the migration "${step.name}" failed: ${cause}`, { cause })
+  }
+}

@@ -1,0 +1,174 @@
+/** Presence in a document. The local state is throttled, and peers' states expire unless they are renewed. */
+
+import { decodeUtf8, encodeUtf8, type JsonValue } from '@joinery/core'
+import type { Host } from '@joinery/http-client/common'
+import { refuse } from '@joinery/http-client/common'
+import { facadeOf } from '@joinery/http-client/internal'
+import type { Peers } from '@joinery/sync'
+import type { LiveLimits } from '../client/limits.ts'
+import { Listeners } from '../client/listeners.ts'
+import type { DocPresence, PresencePeer, TypedPresence } from './presence-types.ts'
+
+export interface PresenceOptions {
+  readonly host: Host
+  readonly limits: LiveLimits
+  readonly send: (state: Uint8Array) => void
+}
+
+interface Heard {
+  readonly peer: PresencePeer
+  readonly untilMs: number
+}
+
+/** How often the local state is resent within its expiry time. */
+const RENEWALS = 3
+const GONE = new Uint8Array(0)
+
+export class PresenceState implements DocPresence {
+  /** The public object given to the application. */
+  readonly facade: DocPresence = facadeOf(this as PresenceState, [
+    'set',
+    'update',
+    'state',
+    'others',
+    'subscribe',
+    'as',
+  ])
+  readonly #options: PresenceOptions
+  readonly #listeners = new Listeners<[]>()
+  readonly #heard = new Map<string, Heard>()
+  #others: ReadonlyMap<string, PresencePeer> = new Map()
+  #state: Uint8Array = GONE
+  #isLive = false
+  #sentMs = Number.NEGATIVE_INFINITY
+  #cancelSend: (() => void) | undefined
+  #cancelSweep: (() => void) | undefined
+
+  constructor(options: PresenceOptions) {
+    this.#options = options
+  }
+
+  get others(): ReadonlyMap<string, PresencePeer> {
+    return this.#others
+  }
+
+  get state(): JsonValue | undefined {
+    return readState(this.#state)
+  }
+
+  as<P>(): TypedPresence<P> {
+    return this.facade as unknown as TypedPresence<P>
+  }
+
+  update(part: object): void {
+    const { state = {} } = this
+    if (!isObject(state) || !isObject(part)) refuse('CLIENT_ARGUMENT', 'presence.update() merges only objects')
+    this.set({ ...state, ...part })
+  }
+
+  set(state: unknown): void {
+    const bytes = state === undefined ? GONE : encodeUtf8(JSON.stringify(state))
+    const { presenceBytesMax } = this.#options.limits
+    if (bytes.length > presenceBytesMax) refuse('CLIENT_ARGUMENT', `presence has at most ${presenceBytesMax} bytes`)
+    this.#state = bytes
+    this.#sendSoon()
+  }
+
+  subscribe(listener: () => void): () => void {
+    return this.#listeners.add(listener)
+  }
+
+  /**
+   * Clears the state when another user signs in.
+   * @param isAtStart whether the first connection attempt identified the user. The state is then theirs and is kept,
+   *   unless it was already sent over another tab's connection.
+   */
+  changeUser(isAtStart: boolean): void {
+    if (!isAtStart || this.#sentMs > Number.NEGATIVE_INFINITY) this.#state = GONE
+  }
+
+  /** Called when the document's subscription starts or ends. */
+  live(isLive: boolean): void {
+    if (isLive === this.#isLive) return
+    this.#isLive = isLive
+    if (isLive) {
+      if (this.#state.length > 0) this.#sendSoon()
+      return
+    }
+    this.#cancelSend?.()
+    this.#cancelSend = undefined
+    // The server resends all peers' states after resubscribing.
+    this.#heard.clear()
+    this.#tell()
+  }
+
+  heard(peers: Peers['peers']): void {
+    const untilMs = this.#options.host.nowMs() + this.#options.limits.presenceMsMax
+    for (const { session, node, state } of peers) {
+      const known = readState(state)
+      if (known === undefined) this.#heard.delete(session)
+      else this.#heard.set(session, { peer: { session, node, state: known }, untilMs })
+    }
+    this.#tell()
+    this.#sweepLater()
+  }
+
+  close(): void {
+    this.#isLive = false
+    this.#cancelSend?.()
+    this.#cancelSweep?.()
+    this.#listeners.clear()
+  }
+
+  #sendSoon(): void {
+    const { host, limits } = this.#options
+    if (!this.#isLive) return
+    this.#cancelSend?.()
+    const waitMs = this.#sentMs + limits.presenceMsMin - host.nowMs()
+    if (waitMs <= 0) this.#send()
+    else this.#cancelSend = host.setTimer(waitMs, () => this.#send())
+  }
+
+  #send(): void {
+    const { host, limits, send } = this.#options
+    this.#sentMs = host.nowMs()
+    send(this.#state)
+    this.#cancelSend = undefined
+    if (this.#state.length > 0) this.#cancelSend = host.setTimer(limits.presenceMsMax / RENEWALS, () => this.#send())
+  }
+
+  #sweepLater(): void {
+    if (this.#cancelSweep !== undefined || this.#heard.size === 0) return
+    const { host } = this.#options
+    const soonest = Math.min(...[...this.#heard.values()].map(({ untilMs }) => untilMs))
+    this.#cancelSweep = host.setTimer(Math.max(1, soonest - host.nowMs()), () => {
+      this.#cancelSweep = undefined
+      const nowMs = host.nowMs()
+      const silent = [...this.#heard].filter(([, { untilMs }]) => untilMs <= nowMs)
+      for (const [session] of silent) this.#heard.delete(session)
+      if (silent.length > 0) this.#tell()
+      this.#sweepLater()
+    })
+  }
+
+  #tell(): void {
+    if (this.#others.size === 0 && this.#heard.size === 0) return
+    this.#others = new Map([...this.#heard].map(([session, { peer }]) => [session, peer]))
+    this.#listeners.tell()
+  }
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+}
+
+/** The state of a client; undefined if it left, or its state cannot be read. */
+function readState(bytes: Uint8Array): JsonValue | undefined {
+  if (bytes.length === 0) return undefined
+  try {
+    return JSON.parse(decodeUtf8(bytes)) as JsonValue
+  } catch {
+    // Other clients may send anything. One with an unreadable state counts as absent.
+    return undefined
+  }
+}

@@ -1,0 +1,485 @@
+/**
+ * A local replica of a document: loaded from storage, edited locally, and subscribed to on the server. Refusals that
+ * need no decision (a wrong clock, concurrent creation) are resolved automatically; others go to the application.
+ */
+import type { Actor, ChangeNote, FieldSpecs, SchemaDoc, Seed } from '@joinery/core'
+import { refuse } from '@joinery/http-client/common'
+import { type AccessState, quotaExceeded, type RemoteDocument, SessionRefusal } from '@joinery/sync'
+import type { ReplicaOptions } from '../client/context.ts'
+import { loadLater } from '../client/load-later.ts'
+import type { DocReplica, OpenStorage, ServerContact } from '../client/storage-provider.ts'
+import { type LoadedReplica, loadReplica } from '../local/load.ts'
+import { LocalCopy } from '../local/local-copy.ts'
+import { LogWriter } from '../local/log-writer.ts'
+import { countEdits, countForPeople, editIdOf } from '../local/pending-changes.ts'
+import type { ParkedEdit } from '../local/records.ts'
+import type { ReplicaState } from '../local/replica-state.ts'
+import { connectWaitMs, retryUntil } from '../local/retry.ts'
+import { ParkedEdits } from '../recovery/parked-edits.ts'
+import { adoptedState, emptyState, retimedState } from '../recovery/rebuild.ts'
+import { actionFor } from '../recovery/refusal-policy.ts'
+import { closedError, refusedError } from '../recovery/refused-error.ts'
+import type { Refused } from '../recovery/settle.ts'
+import { settleTools } from '../recovery/settle-tools.ts'
+import { mayWrite } from './access.ts'
+import { Subscription } from './subscription.ts'
+
+/** The state that a tab brings along when it starts writing a document to the storage itself. */
+export interface Handover<S extends FieldSpecs> {
+  readonly copy: LocalCopy<S>
+  /** Whether the copy already contains the document, rather than still needing to be loaded. */
+  readonly isTakingOver: boolean
+  /** Whether there was no storage until now, so that no local change has been written. */
+  readonly isLate?: boolean
+  /** Resolves to whether the last actor may be reused. */
+  readonly claim?: (actor: Actor['id']) => Promise<boolean>
+}
+
+const UNCONFIRMED = 'the server was restored or migrated, and may lack this copy'
+
+export class Replica<S extends FieldSpecs> implements DocReplica<S> {
+  readonly #options: ReplicaOptions<S>
+  readonly #copy: LocalCopy<S>
+  readonly #parked: ParkedEdits<S>
+  readonly #subscription: Subscription<S>
+  readonly #refused: Refused<S>
+  /** The most recently handled refusal. */
+  #seen: SessionRefusal | undefined
+  /** The id of the server store that issued the last permanent refusal. */
+  #refusedIn = ''
+  #attempts = 0
+  /** Whether the role changed while edits were in flight, so that a refusal may refer to the old role. */
+  #isRegranted = false
+  #held: string | undefined
+  #cancelAttempt: (() => void) | undefined
+  #isReady = false
+  #isTimed = false
+  #closed = false
+  readonly loaded: Promise<void>
+
+  constructor(
+    options: ReplicaOptions<S>,
+    handover: Handover<S> = { copy: new LocalCopy(options), isTakingOver: false },
+  ) {
+    this.#options = options
+    this.#copy = handover.copy
+    this.#copy.LogWriter = LogWriter
+    this.#parked = new ParkedEdits(handover.copy)
+    this.#subscription = new Subscription(options, handover.copy, {
+      onStatus: () => {
+        this.#copy.waiters.wake()
+        this.#checkRefusal()
+      },
+      onStored: () => {
+        this.#attempts = 0
+        this.#held = undefined
+      },
+      onHeld: (refusal) => {
+        // Report only quota errors, since other delays are brief.
+        this.#held = refusal.code === quotaExceeded ? refusal.message : undefined
+        options.onStatus()
+      },
+      onAccess: (access) => this.#permitted(access),
+    })
+    const { onStatus } = options
+    this.#refused = {
+      copy: this.#copy,
+      parked: this.#parked,
+      subscription: this.#subscription,
+      onStatus,
+      tools: settleTools,
+    }
+    this.loaded = this.#load(handover)
+  }
+
+  get isReady(): boolean {
+    return this.#isReady
+  }
+
+  /** @internal */
+  get state(): ReplicaState<S> {
+    return this.#copy.state
+  }
+
+  get doc(): SchemaDoc<S> {
+    return this.state.doc
+  }
+
+  get incarnation(): string | undefined {
+    return this.state.synced ? this.doc.incarnation : undefined
+  }
+
+  get pending(): number {
+    return countEdits(this.state.pending)
+  }
+
+  get unsaved(): number {
+    return countForPeople(this.state.pending)
+  }
+
+  get undurable(): number {
+    return this.#copy.undurable
+  }
+
+  get storedAtMs(): number | undefined {
+    return this.#copy.storedAtMs
+  }
+
+  get refusal(): SessionRefusal | undefined {
+    return this.state.refusal
+  }
+
+  get held(): string | undefined {
+    return this.pending > 0 ? this.#held : undefined
+  }
+
+  get access(): AccessState | undefined {
+    return this.#copy.access
+  }
+
+  get contact(): ServerContact {
+    const { refusal, remote } = this.state
+    if (this.#copy.hasSeenServer) return 'seen'
+    return refusal !== undefined && (remote?.followable === false || this.access?.role === 'none') ? 'refused' : 'none'
+  }
+
+  get isLive(): boolean {
+    return this.state.remote?.state === 'live'
+  }
+
+  sow(seed: Seed): void {
+    this.#copy.sow(seed)
+  }
+
+  broadcast(id: string, payload: Uint8Array): void {
+    this.state.remote?.broadcast(id, payload)
+  }
+
+  present(state: Uint8Array): void {
+    this.state.remote?.present(state)
+  }
+
+  change(mutate: (root: SchemaDoc<S>['root']) => void, note?: ChangeNote): boolean {
+    this.requireWritable()
+    return this.doc.change(mutate, note) !== undefined
+  }
+
+  requireWritable(): void {
+    if (this.#closed) refuse('CLIENT_CLOSED', 'the document was closed')
+    if (!this.#isReady) refuse('CLIENT_NOT_READY', 'the document is not loaded yet')
+    this.#copy.requireRoom(this.pending)
+  }
+
+  async saved(): Promise<void> {
+    if (this.#copy.left.length > 0) await this.#takeLeftBehind()
+    if (this.#closed) throw closedError()
+    const { behind, log } = this.#copy
+    behind?.endBurst()
+    // Also flush edits that were sent ahead, so that saved implies stored locally.
+    await Promise.all([this.#copy.saved(), behind?.ahead.size && log?.flush()])
+    this.#copy.waiters.report(this.#parked.parked[0])
+  }
+
+  /** Waits for the server, then applies recovered write-ahead edits that depend on its changes. */
+  async #takeLeftBehind(): Promise<void> {
+    const copy = this.#copy
+    while (!this.isLive && !this.refusal && !this.#closed) await copy.waiters.untilWoken()
+    if (copy.isEntering) await copy.log?.flush()
+    if (!this.#closed) copy.takeLeftBehind()
+  }
+
+  async durable(): Promise<void> {
+    await this.loaded
+    this.#copy.behind?.endBurst()
+    await this.#copy.log?.flush()
+  }
+
+  get refused(): readonly ParkedEdit[] {
+    return this.#parked.list
+  }
+
+  get refusedCount(): number {
+    return this.#parked.count
+  }
+
+  async retry(id?: string): Promise<void> {
+    if (id !== undefined && (await (await this.#settling()).retryFirst(this.#refused, id))) return
+    this.state.refusal = undefined
+    this.#options.onStatus()
+    this.#subscription.retry()
+    return this.saved()
+  }
+
+  async discard(id?: string): Promise<void> {
+    return (await this.#settling()).discard(this.#refused, id)
+  }
+
+  async #settling(): Promise<typeof import('../recovery/settle.ts')> {
+    await this.loaded
+    return loadLater(() => import('../recovery/settle.ts'))
+  }
+
+  async close(): Promise<void> {
+    if (this.#closed) return
+    this.#closed = true
+    this.#cancelAttempt?.()
+    this.state.unsubscribe()
+    this.#subscription.end()
+    this.#copy.waiters.reject(closedError())
+    await this.loaded.catch(() => {
+      // `doc.ready` has the error, and there is nothing to write.
+    })
+    await (this.#copy.behind ?? this.#copy.log)?.close()
+  }
+
+  async move(storage: OpenStorage): Promise<void> {
+    await this.loaded.catch(() => {
+      // `doc.ready` has the error, and there is nothing to move.
+    })
+    if (!this.#isReady) return
+    // A closed document, too, may have changes that could not be written before.
+    if (this.#copy.log !== undefined) await this.#copy.move(storage, this.#parked.parked)
+    else if (!this.#closed) await this.#join()
+  }
+
+  /** Merges in-memory edits into a storage that has just become available and may already have the document. */
+  async #join(): Promise<void> {
+    const before = this.state
+    const handover = { copy: this.#copy, isTakingOver: true, isLate: true }
+    await retryUntil(
+      () => this.#closed,
+      () => this.#read(handover),
+      this.#options.context,
+    )
+    const { state, log } = this.#copy
+    if (this.#closed) return
+    if (state === before) this.#subscription.renew(state)
+    else this.#subscription.begin(state)
+    this.#options.onStatus()
+    await log?.flush()
+  }
+
+  changeUser(): void {
+    this.#subscription.end()
+  }
+
+  unkept(): readonly ParkedEdit[] {
+    if (this.#copy.log ?? this.#copy.delegate) return []
+    const reason = { code: 'permission_denied', message: 'not sent before another person signed in' } as const
+    return [...this.#parked.parked, ...this.#parked.describe(reason)]
+  }
+
+  abandon(): void {
+    this.#copy.log?.abandon()
+  }
+
+  async #load(handover: Handover<S>): Promise<void> {
+    const { context, after } = this.#options
+    await after
+    // Keep retrying during a takeover: edits made as a follower may exist only in this tab.
+    const isOver = (): boolean => !handover.isTakingOver || (this.#closed && this.#copy.undurable === 0)
+    await retryUntil(isOver, () => this.#read(handover), context)
+    this.#isReady = true
+    if (!this.#closed && !this.#correctTimes()) this.#subscription.begin(this.state)
+    this.#options.onStatus()
+  }
+
+  async #read({ isTakingOver, claim, isLate = false }: Handover<S>): Promise<void> {
+    const { id, context } = this.#options
+    const storage = await context.storage()
+    if (storage === undefined) return
+    const copy = this.#copy
+    const load = (drawn: Actor['id'], isOther: boolean): Promise<LoadedReplica> =>
+      loadReplica(storage, { id, context, drawn, claim, isTakingOver: isOther })
+    const loaded = await load(copy.state.actor.id, isTakingOver)
+    this.#parked.resume(loaded.parked)
+    if (!isTakingOver) return copy.resume(loaded)
+    const { pending } = copy.state
+    if (isLate) for (const change of pending) change.state = 'made'
+    if (copy.takeOver(loaded)) return
+    // The previous leader replaced the state without this tab being notified.
+    if (isLate) this.#subscription.leave(copy.state)
+    const again = await load(copy.drawActor().id, true)
+    // No `await` below this point, so that no further edit can slip in.
+    const unwritten = this.#parked.describeUnwritten()
+    const leftBehind = isLate ? [...again.leftBehind, ...pending.map(({ bytes }) => bytes)] : again.leftBehind
+    copy.resume({ ...again, leftBehind })
+    const { doc } = copy.state
+    const lost = pending.filter(({ actor, last }) => doc.known(actor) < last)
+    const ids = new Set(lost.map(editIdOf))
+    const parked = unwritten.filter((edit) => ids.has(edit.id))
+    if (parked[0] !== undefined) copy.waiters.rejectParked(refusedError(parked[0]))
+    void this.park(parked).then(() => copy.dropWrittenAhead(lost))
+  }
+
+  /** Parks edits that belong to a replaced state. Resolves when they are written. */
+  park(edits: readonly ParkedEdit[]): Promise<void> {
+    const parked = this.#parked.park(edits)
+    this.#options.onStatus()
+    return parked
+  }
+
+  touch(): void {
+    if (!this.#isReady || this.#closed) return
+    this.#correctTimes()
+    const { storeId } = this.#subscription
+    // While offline, queue a role check for the next connection.
+    if (!storeId) this.askForRole()
+    const { refusal, remote } = this.state
+    if (!refusal || remote?.followable || !storeId || storeId === this.#refusedIn) return
+    // The server's store has changed, and a restore may have undone a deletion.
+    this.#refusedIn = storeId
+    this.#retrySoon()
+  }
+
+  askForRole(): void {
+    const { state } = this
+    if (!this.#closed && state.refusal?.code === 'permission_denied' && !state.remote?.followable) this.#renew(state)
+  }
+
+  /**
+   * Corrects the timestamps of changes made before the first connection, when the clock had not been checked against
+   * the server's. Returns true if it replaces the state, which then subscribes by itself once it is written.
+   */
+  #correctTimes(): boolean {
+    const { isKnown, firstOffsetMs } = this.#options.context.clock
+    if (this.#isTimed || !isKnown) return false
+    this.#isTimed = true
+    const { state, log } = this.#copy
+    if (firstOffsetMs === 0 || log?.record.timed === true) return false
+    const isEarly = !state.synced && state.pending.length > 0
+    const next = isEarly ? retimedState(this.#copy, firstOffsetMs * 1000) : undefined
+    if (next === undefined) log?.mark({ timed: true })
+    else void this.#subscription.replace(next)
+    return next !== undefined
+  }
+
+  /** Records new permissions, and retries refused edits if access or lost changes may have been restored. */
+  #permitted(access: AccessState): void {
+    const former = this.access
+    const isBack = former?.lacking && !access.lacking
+    const isReadmitted = former?.role === 'none'
+    if (isReadmitted) this.#attempts = 0
+    this.#copy.permit(access)
+    if (isBack || (this.refusal?.code === 'permission_denied' && (isReadmitted || mayWrite(access)))) this.#retrySoon()
+    else if (former && former !== this.access) this.#isRegranted = this.pending > 0 && mayWrite(access)
+  }
+
+  #retrySoon(): void {
+    // Defer the call, because the session is in the middle of handling a frame.
+    void Promise.resolve().then(() =>
+      this.retry().catch(() => {
+        // If the server refuses again, `doc.refused` and `doc.status` show it.
+      }),
+    )
+  }
+
+  #checkRefusal(): void {
+    const { state } = this.#copy
+    const refusal = state.remote?.refusal
+    if (refusal !== undefined && refusal !== this.#seen) {
+      this.#seen = refusal
+      // Defer the call, because the session is in the middle of handling a frame.
+      void Promise.resolve().then(() => this.#react(state, refusal))
+    }
+    this.#options.onStatus()
+  }
+
+  #react(state: ReplicaState<S>, refusal: SessionRefusal): void {
+    const { remote } = state
+    if (state !== this.state || this.#closed || remote?.refusal !== refusal) return
+    const isDenied = refusal.code === 'permission_denied'
+    if (isDenied && remote.followable && this.#isRegranted) {
+      this.#isRegranted = false
+      this.#subscription.retry()
+      return
+    }
+    if (isDenied && !remote.followable) {
+      // Without a role, this device cannot check whether the server's new store has all its changes.
+      const lacking = state.synced && !this.#subscription.isSameStore ? UNCONFIRMED : this.access?.lacking
+      this.#copy.permit({ role: 'none', fields: [], reason: refusal.message, lacking })
+    }
+    switch (actionFor(state, refusal.code, this.#attempts)) {
+      case 'wait':
+        this.#tryLater(state, remote)
+        break
+      case 'resubscribe':
+        this.#renew(state)
+        break
+      case 'another-connection':
+        // If all connections are full, retry later: other documents may have closed by then.
+        if (this.#subscription.changeConnection()) this.#renew(state)
+        else this.#tryLater(state, remote)
+        break
+      case 'adopt':
+        this.#adopt(remote.incarnationThere).catch(() => {
+          // The edits cannot be rewritten, so the application gets the server's refusal.
+          this.#ask(state, refusal)
+        })
+        break
+      case 'retime':
+        this.#retime(state).catch(() => {
+          // The edits cannot be rewritten, so the application gets the server's refusal.
+          this.#ask(state, refusal)
+        })
+        break
+      case 'begin-again':
+        void this.#beginAgain(state, refusal)
+        break
+      case 'ask-and-wait':
+        this.#tryLater(state, remote)
+        this.#ask(state, refusal)
+        break
+      case 'cannot-restore':
+        this.#tryLater(state, remote)
+        this.#ask(state, new SessionRefusal(refusal.code, 'the server lost changes that this device cannot restore'))
+        break
+      case 'ask':
+        this.#ask(state, refusal)
+        break
+    }
+  }
+
+  /** Reports a refusal to the application, which must retry or discard. */
+  #ask(state: ReplicaState<S>, refusal: SessionRefusal): void {
+    // Keep the old object for an identical refusal, so that listeners are not notified again.
+    if (state.refusal?.code !== refusal.code || state.refusal.message !== refusal.message) state.refusal = refusal
+    this.#refusedIn = this.#subscription.storeId
+    this.#settling().catch(() => {
+      // This is only a prefetch for offline use. `retry` and `discard` load the code again and report failures.
+    })
+    this.#copy.waiters.reject(refusedError(refusal))
+    this.#options.onStatus()
+  }
+
+  #tryLater(state: ReplicaState<S>, remote: RemoteDocument): void {
+    const { context } = this.#options
+    this.#cancelAttempt?.()
+    this.#cancelAttempt = context.host.setTimer(connectWaitMs(context, this.#attempts), () => {
+      if (state === this.state && state.remote === remote && remote.refusal) this.#renew(state)
+    })
+  }
+
+  #renew(state: ReplicaState<S>): void {
+    this.#attempts += 1
+    this.#subscription.renew(state)
+  }
+
+  async #adopt(incarnation: string): Promise<void> {
+    return this.#subscription.replace(adoptedState(this.#copy, incarnation))
+  }
+
+  async #retime(state: ReplicaState<S>): Promise<void> {
+    const next = retimedState(this.#copy)
+    if (next) return this.#subscription.replace(next)
+    return this.#beginAgain(state, new SessionRefusal('clock_skew', 'made under a wrong clock'))
+  }
+
+  /** Restarts empty under a new actor. Parks pending edits, and the whole copy if the server has lost it. */
+  #beginAgain(state: ReplicaState<S>, refusal: SessionRefusal): Promise<void> {
+    const isLost = refusal.code === 'incarnation_mismatch' && state.synced && !this.#subscription.isSuperseded
+    const parked = [...(isLost ? this.#parked.takeCopy() : []), ...this.#parked.take(refusal)]
+    state.refusal = refusal
+    return this.#subscription.replace({ ...emptyState(this.#copy), parked })
+  }
+}

@@ -1,0 +1,53 @@
+/** Derives `doc.status` from the replica that is shown. */
+import type { FieldSpecs } from '@joinery/core'
+import { type ClientError, quotaError } from '@joinery/http-client/common'
+import type { DocReplica } from '../client/storage-provider.ts'
+import { showsOnlySeed } from '../local/replica-state.ts'
+import { refusedError } from '../recovery/refused-error.ts'
+import type { MigrationState } from './migrations.ts'
+import type { DocConnection, DocStatus } from './types.ts'
+
+export type ClientConnection = 'connecting' | 'online' | 'offline'
+
+export class StatusReader<S extends FieldSpecs> {
+  /** Backs `status.known`, which never reverts to false. */
+  #known = false
+  #error: { readonly of: unknown; readonly is: ClientError } | undefined
+
+  read(
+    replica: DocReplica<S>,
+    connection: ClientConnection,
+    loadError: ClientError | undefined,
+    migrator: MigrationState | undefined,
+  ): DocStatus {
+    this.#known ||= replica.isLive || (replica.isReady && !showsOnlySeed(replica.doc))
+    return {
+      connection: loadError === undefined ? connectionOf(replica, connection) : 'refused',
+      known: this.#known,
+      pending: replica.unsaved ?? replica.pending,
+      storedAtMs: replica.storedAtMs,
+      durable: replica.undurable,
+      lastError: loadError ?? migrator?.error ?? this.refusalError(replica) ?? migrator?.failure,
+      ...(migrator && { needsMigration: migrator.isBehind }),
+      refused: replica.refusedCount,
+    }
+  }
+
+  /** Returns the error for the current refusal, cached so that its identity is stable. */
+  refusalError(replica: DocReplica<S>): ClientError | undefined {
+    const { refusal, refusedCount, held, access } = replica
+    const of = refusal ?? (refusedCount > 0 ? replica.refused[0] : (held ?? access?.lacking))
+    if (of === undefined) return undefined
+    if (this.#error?.of !== of) {
+      const reason = typeof of === 'string' ? { code: 'missing_dependencies', message: of } : of
+      this.#error = { of, is: of === held ? quotaError(held) : refusedError(reason) }
+    }
+    return this.#error.is
+  }
+}
+
+function connectionOf<S extends FieldSpecs>(replica: DocReplica<S>, connection: ClientConnection): DocConnection {
+  if (replica.refusal !== undefined) return 'refused'
+  if (connection !== 'online') return connection
+  return replica.isLive ? 'live' : 'connecting'
+}

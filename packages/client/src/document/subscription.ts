@@ -1,0 +1,174 @@
+/** Manages a document's server subscription: the connection it uses and the state it resumes from. */
+import type { FieldSpecs, SchemaDoc } from '@joinery/core'
+import { type AccessState, RemoteDocument, type SessionRefusal } from '@joinery/sync'
+import type { ReplicaOptions, Session } from '../client/context.ts'
+import type { LocalCopy } from '../local/local-copy.ts'
+import { beginsWithSeed, nameOf } from '../local/pending-changes.ts'
+import type { RebuiltState, ReplicaState } from '../local/replica-state.ts'
+import { ownOnTop } from '../recovery/own-on-top.ts'
+import { refusedError } from '../recovery/refused-error.ts'
+import { ServerRecovery } from '../recovery/server-recovery.ts'
+
+export interface SubscriptionEvents {
+  /** Called when the subscription's state changes or the server refuses something. */
+  readonly onStatus: () => void
+  readonly onStored: () => void
+  /** Called when the server temporarily declines changes. */
+  readonly onHeld: (refusal: SessionRefusal) => void
+  /** Called when the server reports this device's permissions. */
+  readonly onAccess: (access: AccessState) => void
+}
+
+export class Subscription<S extends FieldSpecs> {
+  readonly #options: ReplicaOptions<S>
+  readonly #copy: LocalCopy<S>
+  readonly #events: SubscriptionEvents
+  readonly #recovery: ServerRecovery<S>
+  #session: Session
+  /** The session to use for the next subscription. */
+  #next: Session
+  #hasEnded = false
+  /** The store that last had this incarnation. */
+  #storeId: string | undefined
+
+  constructor(options: ReplicaOptions<S>, copy: LocalCopy<S>, events: SubscriptionEvents) {
+    this.#options = options
+    this.#copy = copy
+    this.#events = events
+    this.#session = options.context.session
+    this.#next = this.#session
+    this.#recovery = new ServerRecovery(copy, this.#session)
+  }
+
+  /** The id of the server's store; empty without a connection. */
+  get storeId(): string {
+    return this.#session.storeId
+  }
+
+  /** Whether the server's current store is the one that last had the local incarnation. */
+  get isSameStore(): boolean {
+    const { log, state } = this.#copy
+    return (this.#storeId ?? log?.record.storeId ?? state.position?.storeId) === this.storeId
+  }
+
+  /** Whether the local incarnation is known to have been deleted and recreated on the server, rather than lost. */
+  get isSuperseded(): boolean {
+    return this.isSameStore && !this.#copy.state.remote?.isLost
+  }
+
+  #foundIn(storeId: string): void {
+    this.#storeId = storeId
+    const { log } = this.#copy
+    if (log?.record.storeId !== storeId) log?.mark({ storeId })
+  }
+
+  /** Resends whatever the server refused. */
+  retry(): void {
+    const { remote } = this.#copy.state
+    if (remote !== undefined && !this.#hasEnded) this.#session.retry(remote)
+  }
+
+  end(): void {
+    this.#hasEnded = true
+    this.leave(this.#copy.state)
+  }
+
+  leave({ remote }: ReplicaState<S>): void {
+    if (remote !== undefined) this.#session.unfollow(remote)
+    this.#session = this.#next
+  }
+
+  /** Selects the next connection for future subscriptions. Returns false if it wrapped around to the first. */
+  changeConnection(): boolean {
+    const { session, sessionAfter } = this.#options.context
+    const next = sessionAfter(this.#session)
+    this.#next = next ?? session
+    return next !== undefined
+  }
+
+  /** Subscribes again. */
+  renew(state: ReplicaState<S>): void {
+    const { remote } = state
+    this.leave(state)
+    // A restored server may have reached the same position with a different history, so do not resume there.
+    state.position = remote?.refusal?.code === 'missing_dependencies' ? undefined : remote?.position
+    this.begin(state)
+  }
+
+  begin(state: ReplicaState<S>): void {
+    const { id, type, context, onPeers, onEvent } = this.#options
+    // The session now belongs to another user.
+    if (context.turn.isOver) return
+    const { actor, doc, position } = state
+    // A seeded document may already exist on the server, so fetch that copy before sending anything.
+    const isBlank = !state.synced && (state.pending.length === 0 || beginsWithSeed(state.pending))
+    state.remote = new RemoteDocument(
+      {
+        id,
+        type,
+        actor,
+        make: (parts) => this.#make(state, parts),
+        pending: () => this.#copy.state.pending,
+        stored: this.#recovery,
+        ...(!isBlank && { doc }),
+        ...(position && { position }),
+      },
+      {
+        onPeers,
+        onEvent,
+        onAuthors: (authors) => this.#copy.named(authors),
+        onAccess: (access) => {
+          // Forget a refused recovery, so that it is tried again if the user later becomes an owner.
+          if (access.role !== 'owner') this.#recovery.refusedBy = undefined
+          this.#events.onAccess(access)
+        },
+        onStatus: this.#events.onStatus,
+        onKnown: (last) => this.#copy.known(last),
+        onStored: (changes) => {
+          this.#foundIn(this.#session.storeId)
+          this.#events.onStored()
+          this.#copy.stored(new Set(changes.map(nameOf)))
+          context.edits?.stored(
+            id,
+            changes.map(({ bytes }) => bytes),
+          )
+        },
+        onHeld: this.#events.onHeld,
+        onUpdate: (payload, to) => {
+          this.#foundIn(to.storeId)
+          this.#copy.received(payload, to)
+          context.edits?.received(id, payload)
+        },
+        onServerTime: (micros) => context.clock.observe(micros),
+        onUnwelcome: () => this.#recovery.refused(),
+      },
+    )
+    this.#session.add(state.remote)
+  }
+
+  /** Builds the document from the server's content, if it was blank when the subscription started. */
+  #make({ doc: blank, actor, remote }: ReplicaState<S>, base: readonly Uint8Array[]): SchemaDoc<S> {
+    if (base.length === 0) return blank
+    const there = this.#copy.load(base, actor)
+    // Rebase the local changes, as if they had been made concurrently with the server's content.
+    const own = ownOnTop(this.#copy, there, base)
+    if (own.length === 0) {
+      this.#copy.enter(Object.assign(this.#copy.begin(there, actor, []), { remote, synced: true }))
+      return there
+    }
+    const doc = this.#copy.load([...base, ...own.map(({ bytes }) => bytes)], actor)
+    void this.#copy.replace({ doc, actor, base, pending: own, position: undefined }, remote)
+    return doc
+  }
+
+  /** Replaces the state, and subscribes again once the storage has the new one. */
+  async replace(rebuilt: RebuiltState<S>): Promise<void> {
+    const before = this.#copy.state
+    this.leave(before)
+    const written = this.#copy.replace(rebuilt)
+    const { state } = this.#copy
+    if (rebuilt.pending.length === 0) this.#copy.waiters.reject(refusedError(before.refusal))
+    await written
+    if (state === this.#copy.state && !this.#hasEnded) this.begin(state)
+  }
+}

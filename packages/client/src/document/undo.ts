@@ -1,0 +1,229 @@
+/**
+ * A document's undo and redo history. It survives state replacements, reloads and restarts. Steps are saved with a
+ * delay, so after a crash the most recent edits may be impossible to undo.
+ */
+import { type ActorId, type JsonValue, type SchemaDoc, typedIn, type UndoManner } from '@joinery/core'
+import type { GestureUndoManager } from '@joinery/core/internal'
+import type { Host } from '@joinery/http-client/common'
+import type { LiveLimits } from '../client/limits.ts'
+import type { Shelf } from '../client/storage-provider.ts'
+import type { LocalChange } from '../local/pending-changes.ts'
+
+type Undoable = Pick<SchemaDoc, 'actor' | 'incarnation' | 'undoManager' | 'version'>
+
+/** The saved steps, with the incarnation of the document that they belong to (`life`, as earlier releases named it). */
+interface KeptSteps {
+  readonly life: string
+  readonly steps: JsonValue
+}
+
+export interface UndoHistoryOptions {
+  /** The storage key for this document's saved steps. */
+  readonly name: string
+  readonly host: Host
+  readonly limits: LiveLimits
+  readonly doc: () => Undoable
+  /** Returns whether a timestamp belongs to a change that the server has not stored. */
+  readonly isProvisional: (timeMicros: number) => boolean
+  /** Whether changes are grouped by time alone, whatever they edit. */
+  readonly isByTime?: boolean
+  /** Resolves to undefined if there is nowhere to save steps. */
+  readonly shelf: () => Promise<Shelf | undefined>
+}
+
+export class UndoHistory {
+  readonly #options: UndoHistoryOptions
+  #of: Undoable | undefined
+  #manager: GestureUndoManager | undefined
+  #cancel: (() => void) | undefined
+  #isResumed = false
+  #isWanted = false
+  /** Ends the step that was begun last. */
+  #end: (() => void) | undefined
+  /** Ends the step of the running `group` call. Steps begun inside that call become part of it. */
+  #endGroup: (() => void) | undefined
+  /** How the change in progress is undone. */
+  #manner: UndoManner = typedIn
+
+  constructor(options: UndoHistoryOptions) {
+    this.#options = options
+  }
+
+  /** Undefined until the saved steps are loaded, because the document's only manager is initialized from them. */
+  get manager(): GestureUndoManager | undefined {
+    this.#isWanted = true
+    return this.#isResumed ? this.#current() : undefined
+  }
+
+  /** Calls `run` with the given undo mode. Inside a `never` call, the mode stays `never`. */
+  as<R>(manner: UndoManner, run: () => R): R {
+    const before = this.#manner
+    if (before !== 'never') this.#manner = manner
+    try {
+      return run()
+    } finally {
+      this.#manner = before
+    }
+  }
+
+  get isResumed(): boolean {
+    return this.#isResumed
+  }
+
+  /** Begins a step that stays open. Returns a function that ends it, unless another one has begun since. */
+  begin(): () => void {
+    const end = (): void => {
+      if (this.#end === end) this.end()
+    }
+    this.#end = end
+    if (!this.#endGroup) this.manager?.beginStep()
+    return end
+  }
+
+  end(): void {
+    this.#end = this.#endGroup
+    if (!this.#end) this.#manager?.endStep()
+  }
+
+  /** Groups the changes made by `run` into one step. If it returns a promise, the step ends when that settles. */
+  group<R>(run: () => R): R {
+    const { manager } = this
+    // A group inside another group or an open step joins it.
+    if (this.#manner !== typedIn) return run()
+    if (manager?.isStepOpen) return this.as('joined', run)
+    const end = this.begin()
+    this.#endGroup = end
+    let result: R | undefined
+    try {
+      result = this.as('joined', run)
+      return result instanceof Promise ? (result.finally(end) as R) : result
+    } finally {
+      this.#endGroup = undefined
+      if (!(result instanceof Promise)) end()
+    }
+  }
+
+  #current(gone: readonly LocalChange[] = []): GestureUndoManager {
+    const doc = this.#options.doc()
+    if (this.#manager === undefined || doc !== this.#of) {
+      const before = this.#of
+      const steps = before && goesOn(before, doc, gone) ? this.#manager?.steps() : undefined
+      const isStepOpen = this.#manager?.isStepOpen
+      this.#manager = this.#open(doc, gone.length > 0 ? without(steps, gone) : steps)
+      // Reopen the step, so that the rest of the gesture is still grouped.
+      if (isStepOpen) this.#manager.beginStep()
+      this.#of = doc
+    }
+    return this.#manager
+  }
+
+  /** Reads the saved steps. To be called when the document is loaded, before it is changed. */
+  async resume(): Promise<void> {
+    const kept = await this.#read().catch(() => {
+      // Undo starts without the steps of the last visit. The document does not depend on them.
+      return undefined
+    })
+    const doc = this.#options.doc()
+    this.#isResumed = true
+    if (kept?.life === doc.incarnation) {
+      this.#manager = this.#open(doc, kept.steps)
+      this.#of = doc
+    } else if (this.#isWanted) this.#current()
+    if (this.#end !== undefined) this.#manager?.beginStep()
+  }
+
+  /** Creates an undo manager from saved steps, ignoring them if they are unusable. */
+  #open(doc: Undoable, steps: JsonValue | undefined): GestureUndoManager {
+    const manner = () => (this.#options.isByTime && this.#manner === typedIn ? undefined : this.#manner)
+    const options = { manner, isProvisional: this.#options.isProvisional }
+    try {
+      return doc.undoManager(steps === undefined ? options : { ...options, steps }) as GestureUndoManager
+    } catch {
+      // The saved steps are damaged, or belong to another state of the document.
+      return doc.undoManager(options) as GestureUndoManager
+    }
+  }
+
+  /** Reads the saved steps. Rejects if they are unreadable. */
+  async #read(): Promise<KeptSteps | undefined> {
+    const shelf = await this.#options.shelf()
+    const text = await shelf?.read(this.#options.name)
+    return text === undefined ? undefined : (JSON.parse(text) as KeptSteps)
+  }
+
+  /** Prevents the steps from carrying over to the next user's copy of the document. */
+  forget(): void {
+    this.#of = undefined
+  }
+
+  /** Called when the document changes or is replaced. `gone` lists local changes that the replacement dropped. */
+  changed(gone?: readonly LocalChange[]): void {
+    if (this.#manager === undefined) return
+    // The manager has to exist before the next change.
+    this.#current(gone)
+    this.#cancel ??= this.#options.host.setTimer(this.#options.limits.markDelayMs, () => void this.flush())
+  }
+
+  /** Clears the history after an earlier version was restored, unless edits are pending or a step is open. */
+  restored(replica: { readonly pending: number }): void {
+    if (replica.pending === 0 && !this.#manager?.isStepOpen) this.#manager?.clear()
+  }
+
+  /**
+   * Schedules a fix for counters that this user and another have both restored through undo. Runs only if no edit is
+   * pending: were this user's restoration discarded later, the fix would remove the only remaining total.
+   */
+  repair(doc: { change(mutate: () => void): unknown }, replica: { readonly pending: number }): void {
+    if (!this.#manager?.needsRepair) return
+    Promise.resolve()
+      .then(() => replica.pending === 0 && doc.change(() => this.#manager?.repair()))
+      .catch(() => {
+        // The document is not writable now. The next change retries, and the other user applies the same fix.
+      })
+  }
+
+  /** Saves the steps now, if they changed. */
+  async flush(): Promise<void> {
+    if (this.#cancel === undefined) return
+    this.#cancel()
+    this.#cancel = undefined
+    try {
+      const shelf = await this.#options.shelf()
+      await shelf?.write(this.#options.name, this.#text())
+    } catch {
+      // The steps stay in memory, and are written again after the next edit.
+    }
+  }
+
+  /** Serializes as many of the most recent steps as the limits allow. */
+  #text(): string | undefined {
+    const { undoStepsMax, undoTextLengthMax } = this.#options.limits
+    for (let most = undoStepsMax; most >= 1; most = Math.floor(most / 2)) {
+      const kept: KeptSteps = { life: this.#options.doc().incarnation, steps: this.#current().steps(most) }
+      const text = JSON.stringify(kept)
+      if (text.length <= undoTextLengthMax) return text
+    }
+    return undefined
+  }
+}
+
+/** Returns whether `next` has all changes of `before` except `gone`. False after a restart from the server. */
+function goesOn(before: Undoable, next: Undoable, gone: readonly LocalChange[]): boolean {
+  const there = next.version()
+  const isThere = ([actor, last]: readonly [ActorId, number]): boolean =>
+    there.get(actor) >= gone.reduce((end, own) => (own.actor === actor ? Math.min(end, own.first - 1) : end), last)
+  const done = [...before.version().entries()]
+  return done.every(isThere) && (there.get(before.actor.id) > 0 || before.incarnation === next.incarnation)
+}
+
+type KeptStep = readonly [timeMicros: number, effects: JsonValue, dots?: readonly [ActorId, number, number]]
+
+/** Removes the steps of dropped changes, since undoing them would affect other content. */
+function without(steps: JsonValue | undefined, gone: readonly LocalChange[]): JsonValue | undefined {
+  if (steps === undefined) return undefined
+  const { done, undone, ...rest } = steps as unknown as { done: readonly KeptStep[]; undone: readonly KeptStep[] }
+  const isLeft = ([, , dots]: KeptStep): boolean =>
+    dots !== undefined &&
+    !gone.some(({ actor, first, last }) => actor === dots[0] && first <= dots[2] && last >= dots[1])
+  return { ...rest, done: done.filter(isLeft), undone: undone.filter(isLeft) } as unknown as JsonValue
+}

@@ -1,0 +1,125 @@
+/** Access to earlier versions of documents, including those that the server keeps beyond its history. */
+import { type FieldSpecs, HybridClock, type JsonValue, SchemaDoc } from '@joinery/core'
+import { ClientError, refuse } from '@joinery/http-client/common'
+import {
+  fetchVersion,
+  type JsonObject,
+  type VersionsRequest,
+  versionsRequest,
+  type WireRequest,
+} from '@joinery/http-client/internal'
+import { loadLater } from '../client/load-later.ts'
+import { partsOfDocument } from '../client/parts.ts'
+import type { OpenDoc } from './types.ts'
+
+/**
+ * Returns a document's `toJSON()` value at an earlier version. To restore part of it, write that part in a new change.
+ * Rejects with `CLIENT_OFFLINE`, or with `CLIENT_REFUSED` if the version is not kept or access is denied.
+ * @param version from an entry of `doc.history()` or `listVersions()`.
+ */
+export async function readVersion<S extends FieldSpecs, J extends JsonValue>(
+  doc: OpenDoc<S, J>,
+  version: number,
+): Promise<J> {
+  checkVersion(version)
+  const { context, schema, types } = partsOfDocument(doc)
+  const bytes = await fetchVersion(doc.id, version, (wire) => request(doc, wire))
+  // A dummy actor suffices, since the document is only read.
+  const actor = { id: context.drawActorId(), clock: new HybridClock(() => 0) }
+  return SchemaDoc.load(bytes, { schema, actor, ...(types && { types }) }).toJSON() as J
+}
+
+export interface VersionAuthor {
+  /** The verified author: `user:ID`, or `node:NAME` for a device with its own key. Otherwise absent. */
+  readonly who?: string
+  /** The name of the device. */
+  readonly node: string
+}
+
+/** A version that somebody has named, or a checkpoint that the server keeps by age. */
+export interface KeptVersion {
+  readonly version: number
+  /** When the server stored the version, in milliseconds since 1970. */
+  readonly storedAtMs: number
+  /** For a checkpoint, the authors who edited the document since the previous checkpoint. */
+  readonly authors: readonly VersionAuthor[]
+  /** Absent for a checkpoint that nobody has named. */
+  readonly name?: string
+  readonly namedAtMs?: number
+  /** The user who named the version. Absent once that user's data has been erased. */
+  readonly namedBy?: VersionAuthor
+}
+
+type WireVersion = Omit<KeptVersion, 'storedAtMs' | 'namedAtMs'> & { readonly time: string; readonly namedAt?: string }
+type Document = Pick<OpenDoc<FieldSpecs>, 'id' | 'status' | 'onStatus' | 'saved'>
+
+/** Returns the named versions and checkpoints of a document, the newest first. Rejects as `doc.history()` does. */
+export async function listVersions(doc: Document): Promise<readonly KeptVersion[]> {
+  try {
+    const { versions } = await send<{ readonly versions: readonly WireVersion[] }>(doc, { method: 'GET' })
+    return versions.map(fromWire)
+  } catch (error) {
+    // The server creates a document with its first change.
+    if (error instanceof ClientError && error.problem?.code === 'NOT_FOUND') return []
+    throw error
+  }
+}
+
+/**
+ * Names a version, which the server then keeps until it is deleted. Naming a version again renames it.
+ * @param options.version by default the server's latest, once the edits made here are saved.
+ * @param options.replace renames a version that somebody else has named. Without it, their name stays, and the call
+ * rejects with `CLIENT_REFUSED` and the problem code `PRECONDITION_FAILED`.
+ * Rejects with `CLIENT_OFFLINE`, and with `CLIENT_REFUSED` without the role `writer`, beyond a limit, or before the
+ * document's first edit, when the server does not have it yet.
+ */
+export async function nameVersion(
+  doc: Document,
+  name: string,
+  { version, replace }: { readonly version?: number; readonly replace?: boolean } = {},
+): Promise<KeptVersion> {
+  if (version !== undefined) checkVersion(version)
+  else await savedWhileOnline(doc)
+  return fromWire(await send(doc, { method: 'POST', body: JSON.stringify({ name, version, replace }) }))
+}
+
+/** Like `doc.saved()`, but rejects when offline: after an outage, the latest version would include later edits. */
+async function savedWhileOnline(doc: Document): Promise<void> {
+  let stop: (() => void) | undefined
+  await new Promise((resolve, reject) => {
+    const check = (): void => {
+      if (doc.status.connection !== 'offline') return
+      reject(new ClientError('CLIENT_OFFLINE', 'naming the latest version needs a connection to the server'))
+    }
+    check()
+    stop = doc.onStatus(check)
+    doc.saved().then(resolve, reject)
+  }).finally(() => stop?.())
+}
+
+/** Deletes a named version, if there is one. Rejects as `nameVersion` does. */
+export async function deleteVersion(doc: Document, version: number): Promise<void> {
+  checkVersion(version)
+  await send(doc, { method: 'DELETE', query: `?version=${version}` })
+}
+
+function send<Answer>(doc: Document, wire: VersionsRequest): Promise<Answer> {
+  return request(doc, versionsRequest(doc.id, wire)) as Promise<Answer>
+}
+
+/** Reuses the chunk for all other requests, because esbuild emits a chunk for each `import()`, even if unused. */
+function request(doc: Document, wire: WireRequest): Promise<JsonObject> {
+  return partsOfDocument(doc).context.request(async (options) => {
+    const { sendRequest } = await loadLater(() => import('../connection/requests.ts'))
+    return sendRequest(wire, options)
+  })
+}
+
+function fromWire({ version, time, authors, name, namedAt, namedBy }: WireVersion): KeptVersion {
+  const naming = name !== undefined && { name, namedAtMs: Date.parse(namedAt as string), ...(namedBy && { namedBy }) }
+  return { version, storedAtMs: Date.parse(time), authors, ...naming }
+}
+
+function checkVersion(version: number): void {
+  if (!Number.isSafeInteger(version) || version < 1) refuse('CLIENT_ARGUMENT', 'a version is a positive integer')
+}

@@ -1,0 +1,151 @@
+/**
+ * The state of a counter under a removable key. Each actor has an entry `(sum, first, cut)`: its total, the dot that
+ * started the entry, and the removed part of the total. A removal raises `cut` to the sum that its author had seen, so
+ * only concurrent increments survive. An actor whose entry was removed completely starts a new one with a larger
+ * `first`. The old entry can no longer grow, so only the entry with the largest `first` is kept per actor.
+ */
+
+import * as limits from '../../limits.ts'
+import { type Container, type ContainerSite, type Decoder, type Encoder, emitValue } from '../container.ts'
+import { checkMentioned } from '../dots.ts'
+import * as $ from '../members.ts'
+import { SELF } from '../site.ts'
+import { CounterState, type Entry } from './counter-state.ts'
+
+interface CutEntry extends Entry {
+  readonly first: number
+  readonly cut: number
+}
+
+export class RemovableCounterState extends CounterState<ContainerSite, CutEntry> {
+  readonly #firsts = new Map<number, number>()
+  readonly #cuts = new Map<number, number>()
+  readonly #cutPending = new Set<number>()
+  /** The entry that a local undo created to restore a removed total. */
+  #restored: (CutEntry & { readonly counter: Container }) | undefined
+
+  #first(actor: number): number {
+    return this.#firsts.get(actor) ?? 0
+  }
+
+  #cut(actor: number): number {
+    return this.#cuts.get(actor) ?? 0
+  }
+
+  /** Returns 0 if the local actor must start a new entry, because it has none or its entry was fully removed. */
+  override own(): number {
+    return this.counted(SELF) === 0 ? 0 : this.sum(SELF)
+  }
+
+  override raise(by: number): void {
+    const mark = this.site.mark()
+    this.raised = true
+    if (this.own() > 0) this.setSum(SELF, this.sum(SELF) + by)
+    else this.#set({ actor: SELF, first: mark, sum: by, cut: 0 })
+  }
+
+  /** Clamped to 0, because untrusted input may claim that more was removed than was counted. */
+  protected override counted(actor: number): number {
+    return Math.max(0, this.sum(actor) - this.#cut(actor))
+  }
+
+  #set({ actor, first, sum, cut }: CutEntry): void {
+    this.setSum(actor, sum)
+    this.#firsts.set(actor, first)
+    if (cut > 0) this.#cuts.set(actor, cut)
+    else this.#cuts.delete(actor)
+  }
+
+  override cut(seen: CounterState<ContainerSite> | undefined): void {
+    if (!(seen instanceof RemovableCounterState)) return
+    for (const actor of this.counters()) {
+      const observed = seen.#shownOf(this, actor)
+      if (observed > this.#cut(actor)) this.#cutTo(actor, observed)
+    }
+  }
+
+  #cutTo(actor: number, sum: number): void {
+    this.site.mark()
+    this.#cuts.set(actor, sum)
+    this.#cutPending.add(actor)
+  }
+
+  /** Returns how much of an entry in `other` this state has seen. `other` may use different actor indices. */
+  #shownOf(other: RemovableCounterState, actor: number): number {
+    const here = other === this ? actor : this.site.actors.find(other.site.actors.id(actor))
+    if (here === undefined || this.#first(here) !== other.#first(actor)) return 0
+    return Math.min(this.sum(here), other.sum(actor))
+  }
+
+  /** @internal */
+  override noteRestored(counter: Container): void {
+    this.#restored = { counter, actor: SELF, first: this.#first(SELF), sum: this.sum(SELF), cut: 0 }
+  }
+
+  /**
+   * Schedules a repair after two users restored the same total concurrently. Both remove the same duplicate, and cuts
+   * merge by maximum, so it is subtracted only once.
+   */
+  #planRepair(theirs: CutEntry): void {
+    const own = this.#restored
+    if (own?.sum !== theirs.sum) return
+    const { site } = this
+    const loser = site.actors.compare(SELF, theirs.actor) > 0 ? SELF : theirs.actor
+    const isIntact = ({ actor, first }: CutEntry): boolean => this.#first(actor) === first && this.#cut(actor) === 0
+    site.joint?.repairs.push(() => {
+      if (!isIntact(own) || !isIntact(theirs) || !own.counter[$.shows]()) return
+      own.counter[$.touch]()
+      this.#cutTo(loser, own.sum)
+      emitValue(own.counter)
+    })
+  }
+
+  override clear(): void {
+    super.clear()
+    this.#firsts.clear()
+    this.#cuts.clear()
+    this.#cutPending.clear()
+  }
+
+  override writePending(out: Encoder): void {
+    if (this.raised) this.#cutPending.add(SELF)
+    this.write(out, [...this.#cutPending])
+    this.#cutPending.clear()
+    this.raised = false
+  }
+
+  protected override writeEntry(out: Encoder, actor: number): void {
+    super.writeEntry(out, actor)
+    out.writer.varint(this.#first(actor))
+    out.writer.varint(this.#cut(actor))
+  }
+
+  protected override readEntry(input: Decoder, { actor, sum }: Entry): CutEntry {
+    const { reader, author } = input
+    const first = reader.varint(limits.dotCounterMax)
+    const cut = reader.varint()
+    if (first === 0) reader.invalid('not canonical')
+    if (actor === author) checkMentioned(input, actor, first)
+    // A change may remove other actors' sums but not raise them.
+    return { actor, first, sum: author === undefined || actor === author ? sum : 0, cut }
+  }
+
+  protected override joinEntry(entry: CutEntry): void {
+    const { actor, first } = entry
+    const present = this.#first(actor)
+    // The removed entry may be unknown here, because its container or its actor is gone.
+    if (entry.sum === 0 && first !== present) return
+    if (present === 0) this.site.mentioned.add(actor)
+    if (first > present) {
+      this.#set(entry)
+      if (this.site.joint?.isRestorationArriving && actor !== SELF) this.#planRepair(entry)
+    } else if (first === present) {
+      this.#set({
+        actor,
+        first,
+        sum: Math.max(entry.sum, this.sum(actor)),
+        cut: Math.max(entry.cut, this.#cut(actor)),
+      })
+    }
+  }
+}

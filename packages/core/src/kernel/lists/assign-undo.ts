@@ -1,0 +1,6 @@
+/** Hook for undoing a list assignment. Set by `json()`, so that bundles without `json()` omit `assign.ts`. */
+import type { JsonValue } from '../../codec/json.ts'
+import type { Inverse } from '../container.ts'
+import type { ListContent } from './list-content.ts'
+
+export const assignments: { revert?: (list: ListContent<unknown, JsonValue>, inverse: Inverse) => void } = {}

@@ -1,0 +1,128 @@
+/** Positions, ids and cursors of the elements of a list or text. */
+import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
+import { refuse } from '../../errors.ts'
+import type { Sequence } from '../../sequence/sequence.ts'
+import { CausalContainer } from '../causal-container.ts'
+import * as $ from '../members.ts'
+import { formatElementId, parseElementId } from './element-id.ts'
+
+/** Cursors at the start and the end, which have no neighbour to refer to. */
+const START = '<'
+const END = '>'
+
+export abstract class ElementIds extends CausalContainer {
+  /** @internal */
+  protected abstract get [$.sequence](): Sequence
+  /** Number of visible elements (of a text: UTF-16 units). */
+  abstract get length(): number
+
+  /** `elementOf` and `slotOf` convert between slot and element ids, which differ only after a move. @internal */
+  protected [$.elementOf](dot: number): number {
+    return dot
+  }
+
+  /** @internal */
+  protected [$.slotOf](dot: number): number {
+    return dot
+  }
+
+  /** Returns the dots of all visible elements, in order. O(n). @internal */
+  protected [$.visibleDots](): number[] {
+    const dots: number[] = []
+    this[$.sequence].forEachRun((actor, counter, count, deleted) => {
+      if (!deleted) for (let i = 0; i < count; i += 1) dots.push(this[$.elementOf](packDot(actor, counter + i)))
+    })
+    return dots
+  }
+
+  /** @internal */
+  override [$.visitAuthors](visit: (actor: number) => void): void {
+    for (const dot of this[$.visibleDots]()) visit(dotActor(dot))
+  }
+
+  /** Returns the dot of the element at a position. @internal */
+  protected [$.dotAt](position: number): number {
+    const { actor, counter } = this[$.sequence].idAt(position)
+    return this[$.elementOf](packDot(actor, counter))
+  }
+
+  /** The dot of an id that the application passed. Throws `CORE_POSITION_INVALID` when it is unknown. @internal */
+  protected [$.known](id: string): number {
+    const dot = parseElementId(this[$.place].site, id)
+    if (!this[$.sequence].has(dotActor(dot), dotCounter(dot))) refuse('CORE_POSITION_INVALID', 'no such element')
+    return dot
+  }
+
+  /** The id of an element, which never changes. Throws `CORE_POSITION_INVALID` outside the sequence. */
+  idAt(position: number): string {
+    this[$.checkRange](position, 1)
+    return formatElementId(this[$.place].site, this[$.dotAt](position))
+  }
+
+  /** Ids of all elements, in order. O(n). */
+  ids(): string[] {
+    return this[$.visibleDots]().map((dot) => formatElementId(this[$.place].site, dot))
+  }
+
+  /**
+   * Returns a cursor: a position that stays next to an element while the sequence is edited. It is a string that can be
+   * stored or sent; `resolveCursor` returns its current index. O(log n). Throws `CORE_POSITION_INVALID` if the position
+   * is out of range.
+   * @param stick whether to attach to the next element (text typed at the cursor goes before it) or the previous one.
+   */
+  cursorAt(position: number, stick: 'following' | 'former' = 'following'): string {
+    this[$.checkRange](position, 0)
+    if (stick === 'following') return position === this.length ? END : `>${this.idAt(position)}`
+    return position === 0 ? START : `<${this.idAt(position - 1)}`
+  }
+
+  /** Returns a cursor's current index, even if its element was deleted. Throws `CORE_POSITION_INVALID` if invalid. */
+  resolveCursor(cursor: string): number {
+    if (cursor === START) return 0
+    if (cursor === END) return this.length
+    if (!/^[<>]/.test(cursor)) refuse('CORE_POSITION_INVALID', 'not a cursor')
+    const slot = this[$.slotOf](this[$.known](cursor.slice(1)))
+    const position = this[$.sequence].positionOf(dotActor(slot), dotCounter(slot))
+    const behind = cursor[0] === '<' && this[$.sequence].isVisible(dotActor(slot), dotCounter(slot))
+    return behind ? position + 1 : position
+  }
+
+  /** The index of the element with an id; undefined when it is deleted or unknown. @internal */
+  protected [$.placeOfId](id: string): number | undefined {
+    return this[$.shownAt](parseElementId(this[$.place].site, id))
+  }
+
+  /** The index of an element; undefined when it is deleted or unknown. @internal */
+  protected [$.shownAt](element: number): number | undefined {
+    const slot = this[$.slotOf](element)
+    const actor = dotActor(slot)
+    const counter = dotCounter(slot)
+    const shows = this[$.sequence].has(actor, counter) && this[$.sequence].isVisible(actor, counter)
+    return shows ? this[$.sequence].positionOf(actor, counter) : undefined
+  }
+
+  /** Deletes all elements. Concurrent insertions by other replicas are kept. */
+  override clear(): void {
+    if (this.length > 0) this.observedReset()
+  }
+
+  /** Clamps a position to the sequence, as `Array.slice` does. Negative positions count from the end. @internal */
+  protected [$.clamped](position: number): number {
+    const { length } = this
+    const whole = Math.trunc(position) || 0
+    return whole < 0 ? Math.max(0, length + whole) : Math.min(whole, length)
+  }
+
+  /** @internal */
+  protected [$.checkRange](index: number, count: number): void {
+    if (
+      !Number.isInteger(index) ||
+      !Number.isInteger(count) ||
+      index < 0 ||
+      count < 0 ||
+      index + count > this[$.sequence].length
+    ) {
+      refuse('CORE_POSITION_INVALID', `${count} at ${index} is outside a length of ${this.length}`)
+    }
+  }
+}

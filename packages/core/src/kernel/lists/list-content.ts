@@ -1,0 +1,348 @@
+/** The content of a list: plain values, and containers keyed by element id. `ordered.ts` determines their order. */
+import { dotActor, dotCounter } from '../../causality/dot.ts'
+import type { JsonValue } from '../../codec/json.ts'
+import { refuse } from '../../errors.ts'
+import * as limits from '../../limits.ts'
+import { type Container, type Decoder, type Encoder, emit, isTakenBack, type Parent, unrecorded } from '../container.ts'
+import type { Apply } from '../contract.ts'
+import * as $ from '../members.ts'
+import type { Path } from '../patch.ts'
+import { isPending } from '../seen.ts'
+import {
+  adoptMigration,
+  type ContainerCopy,
+  copyOf,
+  markSharedEdit,
+  noteOthersEdit,
+  settleOthersEdit,
+} from '../shared-edit-marks.ts'
+import { SELF } from '../site.ts'
+import { jsonBy, type Spec } from '../spec.ts'
+import { Aliased } from './aliases.ts'
+import { ChunkedBuffer } from './chunked-buffer.ts'
+import { aheadOfLog, ElementContainers } from './element-containers.ts'
+import { formatElementId } from './element-id.ts'
+import { type Item, Moved, Nested, readItems, writeItem } from './items.ts'
+import type { Source } from './pending-runs.ts'
+import { listJson, passList } from './unread-list.ts'
+
+/** Maximum number of items per chunk. */
+const CHUNK_ITEMS = 2048
+
+const blockOf = (length: number): Item[] => new Array<Item>(length).fill(null)
+
+/** A list element as copied for undo: a plain value or a container. */
+type CopiedItem = readonly [value: JsonValue] | readonly [...ContainerCopy, isEdited?: true]
+
+/**
+ * @typeParam E the type of an element when it is read.
+ * @typeParam J the plain data of an element.
+ */
+export abstract class ListContent<E, J extends JsonValue> extends Aliased implements Parent {
+  readonly #items: ChunkedBuffer<Item, Item[]> = new ChunkedBuffer(CHUNK_ITEMS, blockOf)
+  readonly #children: ElementContainers = new ElementContainers()
+  /** The schema of the elements, if they are containers. @internal */
+  protected [$.elements]: Spec<E> | undefined
+
+  protected get items(): ChunkedBuffer<Item, Item[]> {
+    return this.#items
+  }
+
+  protected get children(): ElementContainers {
+    return this.#children
+  }
+
+  /** The container at an index. @internal */
+  override [$.find](step: string | number): Container | undefined {
+    const index = Number(step)
+    const item = Number.isInteger(index) && index >= 0 && index < this.length ? this.#items.get(index) : null
+    return item instanceof Nested ? this[$.child](this[$.dotAt](index), item) : undefined
+  }
+
+  /** @deprecated Not part of the public API. */
+  declare protected child: (dot: number, item: Nested) => Container | undefined
+
+  /** Returns the container of an element, creating it on first use. @internal */
+  protected [$.child](dot: number, { tag }: Nested): Container | undefined {
+    const known = this.#children.get(dot)
+    if (known?.[$.tag] === tag) return known
+    const child = this[$.place].site.types?.(tag, this[$.placeOf](dot, false))
+    if (child !== undefined) this.#children.set(dot, child)
+    return child
+  }
+
+  /** @internal */
+  [$.childTouched](child: Container): void {
+    const dot = child[$.place].step as number
+    // If the change that created the element was rolled back, its id may now belong to another element.
+    if (this[$.shownAt](dot) === undefined || this.#children.get(dot) !== child) {
+      refuse('CORE_PRECONDITION_FAILED', 'the element was deleted')
+    }
+    if (this[$.place].site.joint !== undefined) settleOthersEdit(child)
+    this.#children.touch(child)
+  }
+
+  /** @internal */
+  [$.showsChild](child: Container): boolean {
+    const dot = child[$.place].step as number
+    return this[$.shownAt](dot) !== undefined && this.#children.get(dot) === child
+  }
+
+  /** @internal */
+  [$.childPath](step: string | number): Path {
+    return [...this.path(), this[$.shownAt](step as number) ?? -1]
+  }
+
+  toJSON(): J[] {
+    let dots: readonly number[] | undefined
+    const json: JsonValue[] = []
+    this.#items.stretches(0, this.length, (items, from, to) => {
+      for (let i = from; i < to; i += 1) {
+        const item = items[i] as Item
+        if (item instanceof Nested) {
+          dots ??= this[$.visibleDots]()
+          json.push(this.#childJson(dots[json.length] as number, item))
+        } else json.push(item as JsonValue)
+      }
+    })
+    return json as J[]
+  }
+
+  /** @internal */
+  override [$.visitTags](visit: (dot: number) => void): void {
+    for (const child of this.#children.values()) child[$.visitTags](visit)
+  }
+
+  /** @internal */
+  override [$.visitAuthors](visit: (actor: number) => void): void {
+    super[$.visitAuthors](visit)
+    // Include actors that moved another author's element.
+    for (const dot of this[$.hasMoves] ? this[$.visibleDots]() : []) {
+      const mover = dotActor(this[$.slotOf](dot))
+      if (mover !== dotActor(dot)) visit(mover)
+    }
+    for (const child of this.#children.values()) if (this[$.showsChild](child)) child[$.visitAuthors](visit)
+  }
+
+  /** @internal */
+  protected get [$.holdsContainers](): boolean {
+    return this.#children.size > 0
+  }
+
+  /** @internal */
+  override [$.mentions](actor: number): boolean {
+    if (super[$.mentions](actor)) return true
+    this.#dropDeleted()
+    return this.#children.mentions(actor)
+  }
+
+  /** @deprecated Not part of the public API. */
+  override isBottom(): boolean {
+    return super.isBottom() && !this[$.hasMoves] && this.#children.isBottom()
+  }
+
+  /** @internal */
+  override [$.clear](): void {
+    super[$.clear]()
+    this.#items.clear()
+    // Drop the containers created by the change that is being rolled back.
+    this.#children.clear((dot, child) => isPending(this[$.place].site, dot) || isTakenBack(child))
+  }
+
+  #json(item: Item, index: number): JsonValue {
+    if (item instanceof Moved) return null
+    return item instanceof Nested ? this.#childJson(this[$.dotAt](index), item) : item
+  }
+
+  /** The plain data of the element at an index. @internal */
+  protected [$.jsonAt](index: number): J {
+    const item = this.#items.get(index)
+    return (item instanceof Nested ? this.#childJson(this[$.dotAt](index), item) : item) as J
+  }
+
+  #childJson(dot: number, item: Nested): JsonValue {
+    const child = this[$.child](dot, item)
+    return child === undefined ? null : jsonBy(this[$.elements], child)
+  }
+
+  /** @internal */
+  protected [$.insertContent](position: number, content: readonly Item[], offset: number, count: number): void {
+    this.#items.insert(position, count, (items, at, from, size) => {
+      for (let i = 0; i < size; i += 1) {
+        const item = content[offset + from + i] as Item
+        items[at + i] = item instanceof Moved ? null : item
+      }
+    })
+    if (this[$.place].site.patches === undefined) return
+    const value = content.slice(offset, offset + count).map((item, i) => this.#json(item, position + i))
+    emit(this, (path) => ({ type: 'insert', path, index: position, value }))
+  }
+
+  /** @internal */
+  protected [$.deleteContent](position: number, count: number): void {
+    this.#items.delete(position, count, (items, from, to) => items.fill(null, from, to))
+  }
+
+  /** @internal */
+  override [$.stepName](step: string | number): string {
+    return formatElementId(this[$.place].site, step as number)
+  }
+
+  /** @internal */
+  override [$.childAt](step: string, tag: number): Container | undefined {
+    const index = this[$.namedAt](step)
+    const child = index === undefined ? undefined : this[$.find](index)
+    return child?.[$.tag] === tag ? child : undefined
+  }
+
+  /** Returns one `CopiedItem` per element. @internal */
+  protected [$.copyContent](position: number, count: number): JsonValue {
+    return Array.from({ length: count }, (_, i) => {
+      const item = this.#items.get(position + i)
+      if (!(item instanceof Nested)) return [item instanceof Moved ? null : item]
+      const child = this[$.find](position + i)
+      if (child === undefined) return [item.tag, null, false]
+      return this.#children.hasTouched(child) ? [...copyOf(child), true] : copyOf(child)
+    })
+  }
+
+  /** @internal */
+  protected override [$.latest](first: number, copied: JsonValue): JsonValue {
+    return (copied as CopiedItem[]).map((item, i) => {
+      const child = this.#children.find(first + i)
+      if (child === undefined || item.length === 1 || child[$.tag] !== item[0]) return item
+      // A container that was rebuilt from the log lacks the edits of the change that deleted it.
+      const isComplete = !item[3] || aheadOfLog.has(child)
+      return isComplete ? [...copyOf(child), ...item.slice(3)] : item
+    }) as JsonValue
+  }
+
+  /** @internal */
+  protected [$.pasteContent](copied: JsonValue, behind: number | undefined): number {
+    const items = (copied as CopiedItem[]).map((item) => (item.length === 1 ? item[0] : new Nested(item[0])))
+    const first = this[$.insertBehindSlot](behind, items, items.length)
+    for (const [i, { 1: value, 2: shared }] of (copied as CopiedItem[]).entries()) {
+      if (value === undefined || value === null) continue
+      const child = this[$.child](first + i, items[i] as Nested)
+      // No undo record is needed: deleting the element again saves its content.
+      unrecorded(this, () => child?.[$.paste](value))
+      if (shared && child !== undefined) markSharedEdit(child)
+    }
+    return first
+  }
+
+  /** @internal */
+  protected [$.itemAt](position: number): Item {
+    return this.#items.get(position)
+  }
+
+  /** @internal */
+  protected [$.writePlaced]({ writer }: Encoder, from: number, count: number): void {
+    for (let i = from; i < from + count; i += 1) {
+      writeItem(writer, this[$.itemToSend](i))
+    }
+  }
+
+  /** @internal */
+  protected [$.writeContent](out: Encoder, sources: readonly Source<readonly Item[]>[]): void {
+    for (const { content, from, count } of sources) {
+      if (content === undefined) this[$.writePlaced](out, from, count)
+      else for (let i = from; i < from + count; i += 1) writeItem(out.writer, content[i] as Item)
+    }
+  }
+
+  /** @internal */
+  protected [$.readContent]({ reader }: Decoder, count: number): readonly Item[] {
+    const items = readItems(reader, count)
+    // Check the depth now, because the apply phase must not fail.
+    if (this[$.place].depth >= limits.containerDepthMax && items.some((item) => item instanceof Nested)) {
+      reader.invalid('out of range')
+    }
+    return items
+  }
+
+  /** @internal */
+  override [$.writePending](out: Encoder): void {
+    super[$.writePending](out)
+    if (this.#children.isTouched) this.#writeTouched(out)
+    else out.writer.byte(0)
+  }
+
+  /** A separate method, so that deltas without containers do not allocate the closure. */
+  #writeTouched(out: Encoder): void {
+    this.#children.writePending(out, (child) => this[$.shownAt](child[$.place].step as number) !== undefined)
+  }
+
+  /** @internal */
+  override [$.writeState](out: Encoder): void {
+    super[$.writeState](out)
+    this.#dropDeleted()
+    this.#children.writeState(out)
+  }
+
+  /** Drops containers whose elements were deleted, or have another type. */
+  #dropDeleted(): void {
+    if (this.#children.size === 0) return
+    this.#children.retain((dot, child) => {
+      if (!this[$.sequence].has(dotActor(dot), dotCounter(dot)) || this[$.isUnderWay](dot)) return true
+      const position = this[$.shownAt](dot)
+      const item = position === undefined ? null : this.#items.get(position)
+      return item instanceof Nested && item.tag === child[$.tag]
+    }, this[$.place].site.joint !== undefined)
+  }
+
+  /** Whether an element is already deleted, so that a container created now would hold only part of its content. */
+  #isTooLate(dot: number): boolean {
+    const isHere = !this[$.place].site.standalone && this[$.sequence].has(dotActor(dot), dotCounter(dot))
+    return isHere && this[$.shownAt](dot) === undefined
+  }
+
+  /** @internal */
+  [$.pass](input: Decoder): boolean {
+    return passList(input, this)
+  }
+
+  /** @internal */
+  [$.jsonIn](input: Decoder): JsonValue | undefined {
+    return listJson(input, this)
+  }
+
+  /** @internal */
+  protected override get [$.emptyTail](): number {
+    return 5
+  }
+
+  /** @internal */
+  override [$.read](input: Decoder): Apply {
+    const applyRuns = super[$.read](input)
+    const count = input.reader.count(4)
+    const isDelta = input.context === undefined
+    if (count === 0 && isDelta) return applyRuns
+    const { site } = this[$.place]
+    const { containers, steps } = this.#children.read(input, count, (tag, dot) =>
+      site.types?.(tag, this[$.placeOf](dot, false)),
+    )
+    const { author } = input
+    const isByOthers = site.joint !== undefined && author !== undefined && !site.selves.has(author)
+    return () => {
+      applyRuns()
+      for (const [dot, child] of containers) {
+        site.mentioned.add(dotActor(dot))
+        if (isByOthers) beforeOthersEdit(child, dotActor(dot), author)
+        if (isDelta) site.listener?.edited(this, dot, child)
+        const isNew = this.#children.find(dot) !== child
+        if (isNew && !(isDelta && this.#isTooLate(dot))) this.#children.set(dot, child)
+      }
+      for (const step of steps) step()
+      if (isDelta) return
+      // A full state omits the content of deleted elements.
+      if (this.#children.size > containers.size) this.#dropDeleted()
+      this.#children.forgetDeleted()
+    }
+  }
+}
+
+function beforeOthersEdit(element: Container, creator: number, author: number): void {
+  if (element[$.place].site.selves.has(creator) && adoptMigration(element, author)) return
+  noteOthersEdit(element, creator === SELF)
+}

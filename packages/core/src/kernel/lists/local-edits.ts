@@ -1,0 +1,213 @@
+/** Local edits to a list or text, by position or id, and their undo records. */
+import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
+import type { JsonValue } from '../../codec/json.ts'
+import { added, NOTHING_YET } from '../../lists.ts'
+import { emit, noteInverse } from '../container.ts'
+import * as $ from '../members.ts'
+import { isPrivate } from '../seen.ts'
+import { SELF } from '../site.ts'
+import { formatElementId } from './element-id.ts'
+import { ElementIds } from './element-ids.ts'
+import type { Ids } from './runs.ts'
+
+/** A deleted run: its first id, length, index and content, and the element id if the element had been moved. */
+export type Deleted = readonly [first: string, size: number, at: number, copied: JsonValue, element?: string]
+/** Copied content: text, or elements. */
+export type Content = string | readonly JsonValue[]
+/** Ids with consecutive counters. */
+export type IdRun = readonly [first: string, size: number]
+
+export abstract class LocalEdits<C> extends ElementIds {
+  /** Deleted ids to include in the next delta. @internal */
+  protected [$.gone]: Ids[] = NOTHING_YET
+  #inserted = false
+  /** Deletion callbacks, created on first use and then reused. */
+  #forgets: ((actor: number, counter: number, count: number) => void) | undefined
+  #cuts: ((position: number, count: number) => void) | undefined
+
+  /** Whether the change in progress has inserted ids. */
+  protected get inserted(): boolean {
+    return this.#inserted
+  }
+
+  protected set inserted(inserted: boolean) {
+    this.#inserted = inserted
+  }
+
+  /** Inserts `count` items of `content`, starting at `offset`, at a visible position. @internal */
+  protected abstract [$.insertContent](position: number, content: C, offset: number, count: number): void
+  /** @internal */
+  protected abstract [$.deleteContent](position: number, count: number): void
+  /** Whether any element was moved. @internal */
+  protected get [$.hasMoves](): boolean {
+    return false
+  }
+
+  /** Inserts new ids at a visible position. @internal */
+  protected [$.insertIds](position: number, count: number): void {
+    this.#noteInserted(this[$.insertSlots](position, count), count)
+  }
+
+  /** Like `insertIds`, but not recorded for undo. Returns the first new id. @internal */
+  protected [$.insertSlots](position: number, count: number): number {
+    this.#inserted = true
+    const first = this[$.place].site.dots(count)
+    this[$.sequence].insert(position, SELF, first, count)
+    return first
+  }
+
+  #noteInserted(first: number, count: number): void {
+    if (this[$.place].site.inverses !== undefined)
+      noteInverse(this, 'delete', formatElementId(this[$.place].site, first), count)
+  }
+
+  /** Records how to undo a deletion: by reinserting the content next to its tombstones. */
+  #noteDeleted(position: number, count: number): void {
+    const { site } = this[$.place]
+    if (site.inverses === undefined) return
+    const runs: Deleted[] = []
+    for (let at = position; at < position + count; ) {
+      const { actor, counter } = this[$.sequence].idAt(at)
+      const slot = packDot(actor, counter)
+      const element = this[$.elementOf](slot)
+      const size =
+        element === slot ? this.#unmoved(slot, Math.min(this[$.sequence].stretchAt(at), position + count - at)) : 1
+      const run = [formatElementId(site, slot), size, at, this[$.copyContent](at, size)] as const
+      runs.push(element === slot ? run : [...run, formatElementId(site, element)])
+      at += size
+    }
+    // Bypass `noteInverse`, because spreading many runs could exceed the engine's argument limit.
+    site.inverses.push([this, ['insert', ...(runs as unknown as JsonValue[])]])
+  }
+
+  /**
+   * Returns the ids of `count` elements starting at `position`, as runs of consecutive ids. O(runs), or O(count) if the
+   * list has moves.
+   * @internal
+   */
+  [$.idRuns](position = 0, count: number = this.length - position): (readonly [first: string, count: number])[] {
+    this[$.checkRange](position, count)
+    const runs: [first: string, count: number][] = []
+    let next = -1
+    for (let at = position; at < position + count; ) {
+      const element = this[$.dotAt](at)
+      const { actor, counter } = this[$.sequence].idAt(at)
+      const stretch = Math.min(this[$.sequence].stretchAt(at), position + count - at)
+      const size = element === packDot(actor, counter) ? this.#unmoved(element, stretch) : 1
+      if (element === next) (runs.at(-1) as [string, number])[1] += size
+      else runs.push([formatElementId(this[$.place].site, element), size])
+      next = element + size
+      at += size
+    }
+    return runs
+  }
+
+  /** Counts the consecutive ids starting at `first` that are original elements, not slots created by a move. */
+  #unmoved(first: number, count: number): number {
+    if (!this[$.hasMoves]) return count
+    let size = 1
+    while (size < count && this[$.elementOf](first + size) === first + size) size += 1
+    return size
+  }
+
+  /** Content as JSON, for `pasteContent`. @internal */
+  protected abstract [$.copyContent](position: number, count: number): JsonValue
+  /** Inserts content after an element, which may be deleted, or at the start. Returns the new ids. @internal */
+  protected [$.insertBehind](id: string | undefined, content: C, count: number): string[] {
+    const { site } = this[$.place]
+    const reference = id === undefined ? undefined : this[$.known](id)
+    if (count === 0) return []
+    const first = this[$.insertBehindSlot](
+      reference === undefined ? undefined : this[$.slotOf](reference),
+      content,
+      count,
+    )
+    return Array.from({ length: count }, (_, i) => formatElementId(site, first + i))
+  }
+
+  /** Inserts content after a slot, or at the start. Returns the first new id. @internal */
+  [$.insertBehindSlot](slot: number | undefined, content: C, count: number): number {
+    this[$.touch]()
+    const first = this[$.place].site.dots(count)
+    this[$.insertContent](this[$.insertSlotsBehind](slot, first, count), content, 0, count)
+    this.#noteInserted(first, count)
+    return first
+  }
+
+  /** Inserts new ids after a slot, or at the start, without an undo record. Returns their position. @internal */
+  protected [$.insertSlotsBehind](slot: number | undefined, first: number, count: number): number {
+    this.#inserted = true
+    const actor = slot === undefined ? -1 : dotActor(slot)
+    const counter = slot === undefined ? 0 : dotCounter(slot)
+    return this[$.sequence].insertAfter(actor, counter, SELF, first, count).position
+  }
+
+  /** Deletes ids and their content by visible position. @internal */
+  protected [$.deleteRange](position: number, count: number): void {
+    const { site } = this[$.place]
+    site.mark()
+    this.#noteDeleted(position, count)
+    this.#forgets ??= (actor, counter, size) => this[$.forget](actor, counter, size)
+    this[$.sequence].delete(position, count, this.#forgets)
+    this[$.cut](position, count)
+  }
+
+  /** Deletes an element if it is visible. Returns whether it was deleted. @internal */
+  protected [$.deleteElement](element: number): boolean {
+    if (this[$.shownAt](element) === undefined) return false
+    this[$.touch]()
+    this[$.removeElement](element)
+    return true
+  }
+
+  /**
+   * Deletes a visible element without marking the enclosing keys as present, as they may be about to be removed.
+   * @internal
+   */
+  protected [$.removeElement](element: number): void {
+    const slot = this[$.slotOf](element)
+    this[$.place].site.mark()
+    this.#noteDeleted(this[$.sequence].positionOf(dotActor(slot), dotCounter(slot)), 1)
+    this[$.hide](dotActor(slot), dotCounter(slot), 1)
+    this[$.forget](dotActor(slot), dotCounter(slot), 1)
+  }
+
+  /** @deprecated Not part of the public API. */
+  declare protected cut: (position: number, count: number) => void
+
+  /** @internal */
+  protected [$.cut](position: number, count: number): void {
+    this[$.deleteContent](position, count)
+    if (this[$.place].site.patches !== undefined) this.#tellDelete(position, count)
+  }
+
+  #tellDelete(index: number, count: number): void {
+    emit(this, (path) => ({ type: 'delete', path, index, count }))
+  }
+
+  /** @deprecated Not part of the public API. */
+  declare protected forget: (actor: number, counter: number, count: number) => void
+
+  /** Queues deleted ids for the next delta. @internal */
+  protected [$.forget](actor: number, counter: number, count: number): void {
+    if (actor !== SELF || !isPrivate(this[$.place].site, counter))
+      this[$.gone] = added(this[$.gone], { actor, counter, count })
+  }
+
+  /** Turns ids into tombstones and deletes their content. @internal */
+  protected [$.hide](actor: number, counter: number, count: number): void {
+    this.#cuts ??= (position, size) => this[$.cut](position, size)
+    this[$.sequence].remove(actor, counter, count, this.#cuts)
+  }
+
+  /** Hides the slot at a position because its element is being moved. @internal */
+  protected [$.takeOut](position: number): void {
+    this[$.sequence].delete(position, 1, () => {})
+    this[$.cut](position, 1)
+  }
+
+  /** Deletes an element by id. Returns false if already deleted. Throws `CORE_POSITION_INVALID` for an unknown id. */
+  deleteById(id: string): boolean {
+    return this[$.deleteElement](this[$.known](id))
+  }
+}

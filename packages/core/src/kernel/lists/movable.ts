@@ -1,0 +1,206 @@
+/** Merges list moves received from other replicas. See `moves.ts` for the merge rule. */
+import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
+import type { Sequence } from '../../sequence/sequence.ts'
+import type { Decoder } from '../container.ts'
+import type { Apply } from '../contract.ts'
+import * as $ from '../members.ts'
+import { type Item, Moved } from './items.ts'
+import { LocalMoves } from './local-moves.ts'
+import { checkMoves, readMoves } from './move-codec.ts'
+import { arrangeMoves } from './move-order.ts'
+import type { Move, Moves } from './moves.ts'
+import type { Entry } from './run-block.ts'
+import { firstDot, type Ids, type Run, sliceRun } from './runs.ts'
+
+/** Collects the content that received runs carry for moved elements, keyed by element. */
+function carriedBy(entries: readonly Entry<readonly Item[]>[], moves: Moves): ReadonlyMap<number, Item> | undefined {
+  let carried: Map<number, Item> | undefined
+  for (const { run, content } of entries) {
+    const move = run.deleted ? undefined : moves.at(firstDot(run))
+    const item = content[run.offset]
+    if (move === undefined || item === undefined || item instanceof Moved) continue
+    carried ??= new Map()
+    carried.set(move.element, item)
+  }
+  return carried
+}
+
+export abstract class Movable extends LocalMoves {
+  /** The moved elements of the block being merged. Their original ids are tombstones there, but not deletions. */
+  #movedThere: ReadonlySet<number> | undefined
+  /** The content of moved elements in the block that is being joined. */
+  #carried: ReadonlyMap<number, Item> | undefined
+
+  /** Whether an element is invisible because it was moved to a slot that has not arrived yet. @internal */
+  protected [$.isUnderWay](element: number): boolean {
+    return this[$.moves].isMoved(element) && !this[$.moves].isDeleted(element) && this[$.shownAt](element) === undefined
+  }
+
+  /** Deletes a moved element at its current slot. */
+  #deleteMoved(element: number): void {
+    this[$.moves].markDeleted(element)
+    const slot = this[$.moves].slotOf(element)
+    if (this[$.sequence].has(dotActor(slot), dotCounter(slot))) this[$.hide](dotActor(slot), dotCounter(slot), 1)
+  }
+
+  /** @internal */
+  protected override [$.bury](actor: number, counter: number, count: number): void {
+    this[$.hide](actor, counter, count)
+    this.#deleteMovedIn(actor, counter, count)
+  }
+
+  /** @internal */
+  protected override [$.buryEarly](actor: number, counter: number, count: number): void {
+    super[$.buryEarly](actor, counter, count)
+    this.#deleteMovedIn(actor, counter, count)
+  }
+
+  #deleteMovedIn(actor: number, counter: number, count: number): void {
+    for (const element of this[$.moves].elementsIn(actor, counter, count)) this.#deleteMoved(element)
+    for (const slot of this[$.moves].slotsIn(actor, counter, count)) this.#deleteMoved(this[$.moves].elementOf(slot))
+  }
+
+  /** Deletes moved elements that a block marks as deleted, unless the block has merely moved them too. @internal */
+  protected override [$.arriveDeleted]({ actor, counter, count }: Ids): void {
+    for (const element of this[$.moves].elementsIn(actor, counter, count)) {
+      if (!this.#movedThere?.has(element)) this.#deleteMoved(element)
+    }
+  }
+
+  /** Skips slots and moved elements, whose visibility is determined by their moves. @internal */
+  protected override [$.joinDeleted](actor: number, counter: number, count: number): void {
+    this[$.moves].forEachUnmoved(actor, counter, count, (from, size) => this[$.hide](actor, from, size))
+  }
+
+  /** Records a move made elsewhere. It takes effect when its slot arrives. */
+  #learn(move: Move): void {
+    const { slot, element } = move
+    if (this[$.moves].at(slot) !== undefined) return
+    // Ignore malicious input that moves an element to an existing id, or moves a slot.
+    if (this[$.sequence].has(dotActor(slot), dotCounter(slot))) return
+    if (this[$.moves].at(element) !== undefined || this[$.moves].isMoved(slot)) return
+    const first = !this[$.moves].isMoved(element)
+    this[$.moves].add(move)
+    if (!first) return
+    // This is the element's first move, so if it is already invisible, it was deleted.
+    const [actor, counter] = [dotActor(element), dotCounter(element)]
+    const known = this[$.sequence].has(actor, counter)
+    if (known ? !this[$.sequence].isVisible(actor, counter) : this[$.isEarly](element))
+      this[$.moves].markDeleted(element)
+  }
+
+  /** Orders runs so that each slot follows both its parent and its element. @internal */
+  protected override [$.arrange](entries: readonly Entry<readonly Item[]>[]): readonly Entry<readonly Item[]>[] {
+    if (this[$.moves].size === 0) return entries
+    const arranged = arrangeMoves(entries, this[$.moves])
+    this.#carried = this[$.place].site.standalone ? carriedBy(arranged, this[$.moves]) : undefined
+    return arranged
+  }
+
+  /** @internal */
+  protected override [$.put](entry: Entry<readonly Item[]>): void {
+    const { run } = entry
+    const move = this[$.moves].at(packDot(run.actor, run.counter))
+    if (move !== undefined) this.#putMove(entry, move)
+    else if (run.deleted && this.#carried !== undefined) this.#putMoved(run, this.#carried)
+    else super[$.put](entry)
+  }
+
+  /**
+   * Adds new elements that a block has already moved. Each is first inserted at its original id, with the content from
+   * its slot, and moves to the slot once that is integrated.
+   */
+  #putMoved(run: Run, carried: ReadonlyMap<number, Item>): void {
+    let from = 0
+    for (const element of this[$.moves].elementsIn(run.actor, run.counter, run.count)) {
+      const item = carried.get(element)
+      if (item === undefined || this[$.moves].isDeleted(element)) continue
+      const at = dotCounter(element) - run.counter
+      if (at > from) super[$.put]({ run: sliceRun(run, from, at), content: [] })
+      super[$.put]({ run: { ...sliceRun(run, at, at + 1), deleted: false, offset: 0 }, content: [item] })
+      from = at + 1
+    }
+    if (from < run.count) super[$.put]({ run: sliceRun(run, from, run.count), content: [] })
+  }
+
+  /** @internal */
+  protected override [$.wait](entry: Entry<readonly Item[]>): void {
+    const { run, content } = entry
+    // If the slot is already waiting, keep the entry that has content.
+    const moved = this[$.moves].at(packDot(run.actor, run.counter)) !== undefined
+    if (moved && !run.deleted && !(content[run.offset] instanceof Moved)) {
+      this[$.dropWaiting](run.actor, run.counter, run.count)
+    }
+    super[$.wait](entry)
+  }
+
+  #putMove(entry: Entry<readonly Item[]>, move: Move): void {
+    const { run, content } = entry
+    const { element } = move
+    const sequence = this[$.sequence]
+    if (this[$.lacksParent](run) || !sequence.has(dotActor(element), dotCounter(element))) {
+      if (run.placement.parentActor >= 0) this[$.place].site.mentioned.add(run.placement.parentActor)
+      this[$.wait](entry)
+      return
+    }
+    const wins = this[$.moves].wins(this[$.place].site, move)
+    const isDeleted = this[$.moves].isDeleted(element)
+    if (!wins || isDeleted || run.deleted) {
+      super[$.put]({ run: { ...run, deleted: true }, content })
+      // The place of a deleted element matters, too, and must not depend on the order of arrival.
+      if (wins && isDeleted) this[$.moves].settle(move)
+      return
+    }
+    const there = this[$.shownAt](element)
+    const sent = content[run.offset] as Item
+    if (sent instanceof Moved && there === undefined) {
+      // The element is at the slot of another move, which has not arrived.
+      this[$.wait](entry)
+      return
+    }
+    const item = sent instanceof Moved ? this[$.itemAt](there as number) : sent
+    const slot = this[$.moves].slotOf(element)
+    this[$.hide](dotActor(slot), dotCounter(slot), 1)
+    this[$.moves].settle(move)
+    super[$.put]({ run: { ...run, offset: 0 }, content: [item] })
+  }
+
+  /** @internal */
+  protected override [$.readMoves](input: Decoder, loaded: Sequence | undefined): Apply {
+    const { moves, deleted } = readMoves(input)
+    if (input.context !== undefined) checkMoves(input, { moves, deleted }, loaded)
+    return () => {
+      this.#movedThere = moves.length === 0 ? undefined : new Set(moves.map(({ element }) => element))
+      const adopted = this.isBottom() ? new Set(deleted) : undefined
+      for (const move of moves) {
+        this[$.place].site.mentioned.add(dotActor(move.element))
+        if (adopted === undefined) this.#learn(move)
+        else this.#adoptMove(move, loaded, adopted.has(move.element))
+      }
+      for (const element of deleted) if (this[$.moves].isMoved(element)) this.#deleteMoved(element)
+    }
+  }
+
+  /** Adopts a move from a full state. Also sets the element's slot if this is its current or final move. */
+  #adoptMove(move: Move, loaded: Sequence | undefined, isDeleted: boolean): void {
+    this[$.moves].add(move)
+    const [actor, counter] = [dotActor(move.slot), dotCounter(move.slot)]
+    if (!loaded?.has(actor, counter)) return
+    if (isDeleted ? this[$.moves].wins(this[$.place].site, move) : loaded.isVisible(actor, counter))
+      this[$.moves].settle(move)
+  }
+
+  /** @internal */
+  override [$.joinPlain](input: Decoder): boolean {
+    return this[$.moves].size === 0 && super[$.joinPlain](input)
+  }
+
+  /** @internal */
+  override [$.read](input: Decoder): Apply {
+    const apply = super[$.read](input)
+    return () => {
+      apply()
+      this.#movedThere = undefined
+    }
+  }
+}

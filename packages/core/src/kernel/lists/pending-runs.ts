@@ -1,0 +1,107 @@
+/** Encodes the next delta of a list or text: the ids that the local actor has inserted and deleted. */
+import { packDot } from '../../causality/dot.ts'
+import { NOTHING_YET } from '../../lists.ts'
+import { RunColumns } from '../../sequence/run-columns.ts'
+import type { Encoder } from '../container.ts'
+import * as $ from '../members.ts'
+import { SELF } from '../site.ts'
+import { writeColumns, writeIds, writeSingle } from './runs.ts'
+import { Undoable } from './undoable.ts'
+
+/** A range in a received block's content or, if `content` is undefined, in this container's own content. */
+export interface Source<C> {
+  readonly content: C | undefined
+  readonly from: number
+  readonly count: number
+}
+
+export abstract class PendingRuns<C> extends Undoable<C> {
+  /** Writes `count` visible items, starting at position `from`. @internal */
+  protected abstract [$.writePlaced](out: Encoder, from: number, count: number): void
+  /** Writes several ranges of content in sequence. @internal */
+  protected abstract [$.writeContent](out: Encoder, sources: readonly Source<C>[]): void
+  /**
+   * Fast path for one ASCII character typed after the previous id. Otherwise writes nothing and returns false.
+   * @internal
+   */
+  protected [$.writeTyped]?(out: Encoder, counter: number): boolean
+
+  /** @internal */
+  [$.writePending](out: Encoder): void {
+    const { first, last } = out.site
+    if (!this.inserted) out.writer.byte(0)
+    else this.#writeInserted(out, first, last)
+    this.inserted = false
+    writeIds(out, this[$.gone])
+    out.writer.byte(0)
+    if (this[$.gone].length > 0) this[$.gone] = NOTHING_YET
+  }
+
+  #writeInserted(out: Encoder, first: number, last: number): void {
+    if (first === last && this[$.writeTyped]?.(out, last)) return
+    if (!this.#writeOne(out, first, last)) this.#writeOwn(out, first, last)
+  }
+
+  /** Fast path for inserted ids that form one visible run. Otherwise writes nothing and returns false. */
+  #writeOne(out: Encoder, first: number, last: number): boolean {
+    const run = this[$.sequence].runAt(SELF, first, last)
+    if (run === undefined) return false
+    out.writer.varint(run.count + 1)
+    this[$.writePlaced](out, run.position, run.count)
+    writeSingle(out, run)
+    return true
+  }
+
+  #writeOwn(out: Encoder, first: number, last: number): void {
+    const runs = new RunColumns()
+    const sources: Source<C>[] = []
+    const hasMoves = this[$.hasMoves]
+    this[$.sequence].forEachRunOf(
+      SELF,
+      first,
+      last,
+      (actor, counter, count, deleted, parentActor, parentCounter, side) => {
+        if (deleted && hasMoves) {
+          this.#writeHidden(runs, sources, actor, counter, count, [parentActor, parentCounter, side])
+          return
+        }
+        runs.add(actor, counter, count, deleted, parentActor, parentCounter, side)
+        if (!deleted) sources.push({ content: undefined, from: this[$.sequence].positionOf(actor, counter), count })
+      },
+    )
+    this[$.writeRuns](out, runs, sources)
+  }
+
+  /** Adds inserted ids that are now hidden. Those that another replica has only moved are written as visible. */
+  #writeHidden(
+    runs: RunColumns,
+    sources: Source<C>[],
+    actor: number,
+    counter: number,
+    count: number,
+    parent: [number, number, 0 | 1],
+  ): void {
+    for (let i = 0; i < count; i += 1) {
+      const from = this[$.showsElsewhere](packDot(actor, counter + i))
+      const placement: [number, number, 0 | 1] = i === 0 ? parent : [actor, counter + i - 1, 1]
+      runs.add(actor, counter + i, 1, from === undefined, ...placement)
+      if (from !== undefined) sources.push({ content: undefined, from, count: 1 })
+    }
+  }
+
+  /** Returns the position of a pending element that another replica has already moved. @internal */
+  protected [$.showsElsewhere](_element: number): number | undefined {
+    return undefined
+  }
+
+  /** Writes runs with their content. @internal */
+  protected [$.writeRuns](out: Encoder, runs: RunColumns, sources: readonly Source<C>[]): void {
+    if (runs.length === 0) {
+      out.writer.byte(0)
+      return
+    }
+    out.writer.varint(runs.shown + 1)
+    this[$.writeContent](out, sources)
+    writeColumns(out, runs)
+  }
+}

@@ -1,0 +1,279 @@
+/** Base class of the four register types, which differ only in how they derive a value from their writes. */
+
+import type { Actor } from '../../causality/actor.ts'
+import { dotActor } from '../../causality/dot.ts'
+import { type JsonValue, normalizeJson } from '../../codec/json.ts'
+import { valueKey } from '../../codec/value-key.ts'
+import { refuse } from '../../errors.ts'
+import { CausalContainer } from '../causal-container.ts'
+import {
+  type Decoder,
+  type Encoder,
+  emitValue,
+  type Inverse,
+  isOwn,
+  noteInverse,
+  type Place,
+  unrecorded,
+} from '../container.ts'
+import type { Apply } from '../contract.ts'
+import * as $ from '../members.ts'
+import { isSelfIn, isSharedEdit, markSharedEdit, unmarkSharedEdit } from '../shared-edit-marks.ts'
+import { readRegister } from './register-block.ts'
+import { copyWrite, DotWrites, type Keep, type RegisterState } from './register-state.ts'
+import { after, checkStamp, RESTORED, repeatedTime, type Stamp, type Write } from './writes.ts'
+
+/**
+ * A register that keeps only its winning write cannot be emptied. Undoing its first write therefore writes null with
+ * this marker as the timestamp's replica. Earlier library versions read that as null.
+ */
+export const UNWRITTEN = 'unwritten'
+
+/** Whether a register was never written, or its first write was undone. */
+export function isUnwritten({ dot, by, value }: Write): boolean {
+  return dot === 0 || (by === UNWRITTEN && value === null)
+}
+
+/** The values of concurrent writes, winner first. Includes the winner's time if a removal can race with a write. */
+export type CopiedWrites = readonly JsonValue[] | TimedValues
+type TimedValues = { readonly values: readonly JsonValue[]; readonly time?: number }
+
+export const withTime = (copied: CopiedWrites): TimedValues =>
+  Array.isArray(copied) ? { values: copied } : (copied as TimedValues)
+
+/**
+ * The undo record of a write: the written value, the previous values, whether other users wrote any of those, how many
+ * concurrent values undo restored with it, and the previous winner's time (absent in undo formats 2 and 3).
+ */
+type WriteNote = readonly [
+  does: string,
+  written: JsonValue,
+  former: JsonValue[],
+  shared: boolean,
+  beside?: number,
+  time?: number,
+]
+
+export abstract class Register extends CausalContainer {
+  readonly #state: RegisterState
+  readonly #keep: Keep
+
+  /** @param all whether the register reads all concurrent writes, or only the one with the largest timestamp. */
+  constructor(at: Actor | Place, all: boolean, state: RegisterState = new DotWrites()) {
+    super(at)
+    this.#keep = all ? 'unseen' : this[$.place].removable ? 'younger' : 'winner'
+    this.#state = state
+  }
+
+  /** @deprecated Not part of the public API. */
+  get state(): RegisterState {
+    return this.#state
+  }
+
+  /** @deprecated A copy of the register's writes. Use its value instead. */
+  get cell(): RegisterState {
+    const [winner, ...rest] = this.#state.live().map(copyWrite)
+    return Object.assign(new DotWrites(), winner, { rest })
+  }
+
+  /** @deprecated Not part of the public API. */
+  declare protected write: (value: JsonValue, stamp?: Stamp) => void
+
+  /** @internal */
+  protected [$.write](value: JsonValue, stamp?: Stamp): void {
+    const normal = normalizeJson(value)
+    if (stamp !== undefined) checkStamp(stamp)
+    this[$.touch]()
+    const { site } = this[$.place]
+    if (site.inverses !== undefined) this[$.noteWrite](normal)
+    this.#state.set(site, normal, stamp, this.#keep)
+    if (site.patches !== undefined) emitValue(this)
+  }
+
+  /**
+   * Records how to undo the write that is about to be made.
+   * @param beside the number of concurrent values that undo is about to restore along with this one.
+   * @internal
+   */
+  [$.noteWrite](written: JsonValue, beside = 0): void {
+    const former = this.#values()
+    if (former.length === 0) unmarkSharedEdit(this)
+    const shared = isSharedEdit(this) || this.#state.live().some(({ dot }) => !isSelfIn(this, dotActor(dot)))
+    noteInverse(this, 'write', written, former, shared, beside, this.#state.time)
+  }
+
+  /** @internal */
+  override [$.revert](inverse: Inverse): void {
+    const [does, value, former, hadLost] = inverse
+    if (does === 'write') this.#takeBack(inverse as WriteNote)
+    else if (does === 'rewrite') this[$.paste](value as JsonValue)
+    else {
+      // Redo gives a former winner a new time. Undo keeps the old time, so as not to hide another user's write.
+      const time = this[$.place].site.joint?.isRedoing && !hadLost ? undefined : (former as number | undefined)
+      this.#seeing(0, () => this[$.write](value as JsonValue, this.#stampBy(undefined, time)))
+    }
+  }
+
+  /**
+   * Undoes a write if it is still live. Also compares values, because an earlier undo may have restored another user's
+   * value under the local actor. Concurrent writes by other users are kept, as they replaced the former values too.
+   */
+  #takeBack([, written, former, shared, beside = 0, time]: WriteNote): void {
+    const live = this.#state.live()
+    const own = live.find(
+      ({ dot, by, value }) => (isOwn(this, dot) || by === RESTORED) && valueKey(value) === valueKey(written),
+    )
+    if (own === undefined) return
+    if (live.some((write) => write !== own && !isOwn(this, write.dot))) {
+      this[$.touch]()
+      noteInverse(this, 'write beside', written, own.time, own !== live[0])
+      this.#seeing(own.dot, () => this.#state.remove(this[$.place].site))
+      this.#emitShown()
+    } else if (live.length > 1 + beside) {
+      // Rewrite the other values that undo restored. If it did so in this change, a removal would delete them too.
+      this.#writeAll(live.filter((write) => write !== own).map(({ value }) => value))
+      markSharedEdit(this)
+    } else if (former.length > 0) {
+      this.#writeAll(former, shared, this.#restoringTime(time))
+      if (shared) markSharedEdit(this)
+    } else this.#unwrite()
+  }
+
+  /**
+   * The earliest time at which undo can restore a value, so that it hides as few concurrent writes as possible.
+   * Undefined for the present time.
+   */
+  #restoringTime(former?: number): number | undefined {
+    const { joint } = this[$.place].site
+    const time = this.#keep === 'winner' ? this.#state.time : former
+    if (time === undefined || this.#keep === 'unseen' || joint?.isRedoing || joint?.isProvisional?.(time))
+      return undefined
+    return this.#keep === 'winner' ? after(time) : time
+  }
+
+  /** Emits the visible value. Under a map key, that may be a value of another type instead of this register. */
+  #emitShown(): void {
+    const { parent, step } = this[$.place]
+    emitValue(parent?.[$.showsChild](this) === false ? (parent[$.find]?.(step) ?? this) : this)
+  }
+
+  /** Runs a task as if its author had seen only the write with the given dot. */
+  #seeing(dot: number, task: () => void): void {
+    const { site } = this[$.place]
+    const { observes } = site
+    site.observes = (seen) => seen === dot
+    task()
+    site.observes = observes
+  }
+
+  /** Returns the register to its unwritten state. Under a map key this removes the key, which the map can undo. */
+  #unwrite(): void {
+    const { parent } = this[$.place]
+    if (this.#keep === 'winner') {
+      noteInverse(this, 'rewrite', this[$.copy]())
+      unrecorded(this, () => this[$.write](null, this.#stampBy(UNWRITTEN, this.#restoringTime())))
+    } else if (parent?.[$.removeChild] === undefined) this.observedReset()
+    else parent[$.removeChild](this)
+  }
+
+  /**
+   * Restores values that were concurrent, winner first.
+   * @param mayBeOthers whether another user may have written the winner, and may want to undo that write.
+   * @param time the winner's timestamp. Default: now.
+   */
+  #writeAll([winner, ...others]: readonly JsonValue[], mayBeOthers = false, time?: number): void {
+    if (winner === undefined) return
+    this[$.touch]()
+    const { site, parent } = this[$.place]
+    if (site.inverses !== undefined) this[$.noteWrite](winner, others.length)
+    // Remove the current writes first, because a write with an earlier time would not replace them.
+    if (time !== undefined && this.#keep === 'younger') this.#state.remove(site)
+    unrecorded(this, () => this[$.write](winner, this.#stampBy(mayBeOthers ? RESTORED : undefined, time)))
+    for (const value of others) this.#state.add(site, value)
+    if (others.length > 0 || parent?.[$.showsChild](this) === false) this.#emitShown()
+  }
+
+  /** Returns the stamp for an undo write. Bumps the time on a tie, which the replica name would otherwise decide. */
+  #stampBy(replica: string | undefined, former?: number): Stamp | undefined {
+    const { time, by } = this.#state
+    const now = this[$.place].site.time()
+    const named = replica === undefined ? undefined : { replica }
+    if (former !== undefined) {
+      const timeMicros = this.#keep === 'winner' ? former : repeatedTime(former, now)
+      return { ...named, timeMicros }
+    }
+    const isTied = this.#keep === 'winner' && (replica ?? by) !== undefined && time === now
+    return isTied ? { ...named, timeMicros: after(time) } : named
+  }
+
+  /** The values of all concurrent writes, the winner first. */
+  #values(): JsonValue[] {
+    return isUnwritten(this.#state) ? [] : this.#state.live().map(({ value }) => value)
+  }
+
+  /** @internal */
+  [$.copy](): CopiedWrites {
+    const values = this.#values()
+    return this.#keep === 'younger' ? { values, time: this.#state.time } : values
+  }
+
+  /** Restores a value with its original time, so that it loses to a newer write that is still in transit. @internal */
+  [$.paste](copied: JsonValue): void {
+    const { actors, selves } = this[$.place].site
+    const { values, time } = withTime(copied as CopiedWrites)
+    if (isUnwritten(this.#state)) this.#writeAll(values, actors.ids.length > selves.size, time)
+  }
+
+  /** @deprecated Not part of the public API. */
+  isBottom(): boolean {
+    return this.#state.isBottom(this[$.place].site)
+  }
+
+  /** @internal */
+  [$.mentions](actor: number): boolean {
+    return this.#state.mentions(this[$.place].site, actor)
+  }
+
+  /** @internal */
+  [$.writePending](out: Encoder): void {
+    this.#state.writePending(out)
+  }
+
+  /** @internal */
+  [$.writeState](out: Encoder): void {
+    this.#state.writeState(out)
+  }
+
+  /** @internal */
+  [$.read](input: Decoder): Apply {
+    const delta = readRegister(input)
+    return () => {
+      if (this.#state.join(input, delta, this.#keep)) emitValue(this)
+    }
+  }
+
+  /** @internal */
+  override [$.joinPlain](input: Decoder): boolean {
+    if (!this.#state.joinPlain(input, this.#keep)) return false
+    emitValue(this)
+    return true
+  }
+
+  /** @internal */
+  [$.reset](): void {
+    if (this.#keep === 'winner') refuse('CORE_PRECONDITION_FAILED', 'cannot be reset')
+    if (this[$.place].site.inverses !== undefined) noteInverse(this, 'rewrite', this[$.copy]())
+    this.#state.remove(this[$.place].site)
+    emitValue(this)
+  }
+
+  /** @internal */
+  override [$.visitTags](visit: (dot: number) => void): void {
+    for (const { dot } of this.#state.live()) visit(dot)
+  }
+
+  /** @internal */
+  [$.clear](): void {
+    this.#state.clear()
+  }
+}

@@ -1,0 +1,78 @@
+/** Decodes and validates the plain values in a map's block, without applying them. */
+import type { JsonValue } from '../../codec/json.ts'
+import * as limits from '../../limits.ts'
+import type { Decoder } from '../codec.ts'
+import { readDot, readDots } from '../dots.ts'
+import { readColumns, readSingle, type SingleWrite, type WriteBlock } from './write-block.ts'
+import { RESTORED, type Write } from './writes.ts'
+
+/** Removed dots of a key. */
+export interface Removal {
+  readonly key: string
+  readonly dots: readonly number[]
+}
+
+/** The writes of a block, as one write or in columns, and its removals. */
+export interface WritesDelta {
+  readonly single: SingleWrite | undefined
+  readonly block: WriteBlock | undefined
+  readonly removed: readonly Removal[]
+}
+
+/** Decodes and validates a delta or full state of `KeyedWrites`. */
+export function readWrites(input: Decoder): WritesDelta {
+  const count = input.reader.count()
+  const single = count === 1 ? readSingle(input) : undefined
+  const block = count > 1 ? readColumns(input, count) : undefined
+  const removals = input.reader.count(4)
+  if (removals === 0) return { single, block, removed: NOTHING }
+  const keys = block?.keys ?? (single === undefined ? NO_KEYS : [single.key])
+  return { single, block, removed: readRemovals(input, removals, keys) }
+}
+
+/** Whether any of the writes was restored by undo. */
+export function namesRestored({ single, block }: WritesDelta): boolean {
+  if (block === undefined) return single?.by === RESTORED
+  for (let i = 0; i < block.table.dots.length; i += 1) if (block.table.by(i) === RESTORED) return true
+  return false
+}
+
+/** Returns the writes as a flat list. */
+export function writesOf({ single, block }: WritesDelta): { readonly key: string; readonly write: Write }[] {
+  if (single !== undefined) return [{ key: single.key, write: single }]
+  if (block === undefined) return []
+  const { keys, stamps, table, values } = block
+  return keys.map((key, i) => {
+    const stamp = stamps[i] as number
+    const [dot, time] = [table.dots[stamp] as number, table.times[stamp] as number]
+    return { key, write: { dot, time, by: table.by(stamp), value: values[i] as JsonValue } }
+  })
+}
+
+/** Reads the tail of a single-write delta. Returns the dot if it only removes one dot of the same key, else 0. */
+export function readReplaced(input: Decoder): number {
+  const { reader } = input
+  if (reader.byte() !== 1 || reader.byte() !== 1 || reader.byte() !== 1) return 0
+  const dot = readDot(input)
+  return reader.endsInZeros(1) ? dot : 0
+}
+
+/** Reads per key: `position of its write + 1, or 0 and the key  dots`. In a whole state keys ascend. */
+function readRemovals(input: Decoder, count: number, keys: readonly string[]): Removal[] {
+  const { reader } = input
+  const whole = input.context !== undefined
+  const removed: Removal[] = []
+  for (let i = 0; i < count; i += 1) {
+    const place = reader.varint(whole ? 0 : keys.length)
+    const key = place === 0 ? reader.string(limits.keyBytesMax) : (keys[place - 1] as string)
+    if (whole && i > 0 && key <= (removed[i - 1] as Removal).key) reader.invalid('out of order')
+    const dots = readDots(input)
+    if (dots.length === 0) reader.invalid('not canonical')
+    removed.push({ key, dots })
+  }
+  if (!whole && count > 1 && new Set(removed.map(({ key }) => key)).size !== count) reader.invalid('listed twice')
+  return removed
+}
+
+const NOTHING: readonly Removal[] = []
+const NO_KEYS: readonly string[] = []

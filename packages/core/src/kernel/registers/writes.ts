@@ -1,0 +1,76 @@
+/** Writes of registers, and the order of their timestamps. */
+import { type ActorId, epochOf, replicaId, replicaOf } from '../../causality/actor.ts'
+import { dotActor, dotCounter } from '../../causality/dot.ts'
+import type { JsonValue } from '../../codec/json.ts'
+import { compareUtf8 } from '../../codec/utf8.ts'
+import { refuse } from '../../errors.ts'
+import * as limits from '../../limits.ts'
+import type { Site } from '../site.ts'
+
+/** An explicit timestamp for a write. Defaults to the current time and the local replica. */
+export interface Stamp {
+  /** Microseconds since 1970. */
+  readonly timeMicros?: number
+  /** Breaks ties between writes with the same time. */
+  readonly replica?: string
+}
+
+/** A value with its dot and timestamp. */
+export interface Write {
+  readonly dot: number
+  readonly time: number
+  /** The timestamp's replica id, if it differs from the actor's. */
+  readonly by: string | undefined
+  readonly value: JsonValue
+}
+
+/** Throws `CORE_VALUE_INVALID` unless a time is a non-negative integer that leaves room for later writes. */
+export function checkMicros(micros: number): void {
+  if (!Number.isInteger(micros) || micros < 0 || micros > limits.timeMicrosMax) {
+    refuse('CORE_VALUE_INVALID', 'not a time in microseconds')
+  }
+}
+
+/** Returns the next microsecond, capped because a received time may already be the largest safe integer. */
+export function after(micros: number): number {
+  return Math.min(micros + 1, Number.MAX_SAFE_INTEGER)
+}
+
+/** Clamps a reused timestamp to `now / 2..now`, so that a later clock correction cannot shift it below zero. */
+export function repeatedTime(former: number, now: number): number {
+  return Math.min(now, Math.max(former, Math.floor(now / 2)))
+}
+
+/** Validates an explicit timestamp. Throws `CORE_VALUE_INVALID` or `CORE_ID_INVALID`. */
+export function checkStamp({ timeMicros, replica }: Stamp): void {
+  if (timeMicros !== undefined) checkMicros(timeMicros)
+  if (replica !== undefined) replicaId(replica)
+}
+
+/** Compares writes by time, then replica id, epoch and counter. */
+export function compareWrites(site: Site, a: Omit<Write, 'value'>, b: Omit<Write, 'value'>): number {
+  if (a.time !== b.time) return a.time - b.time
+  const { actors } = site
+  const actorA = dotActor(a.dot)
+  const actorB = dotActor(b.dot)
+  if (a.by !== undefined || b.by !== undefined) {
+    const [idA, idB] = [actors.id(actorA), actors.id(actorB)]
+    const order = compareUtf8(a.by ?? replicaOf(idA), b.by ?? replicaOf(idB)) || compareUtf8(epochOf(idA), epochOf(idB))
+    if (order !== 0) return order
+  }
+  return actors.compare(actorA, actorB) || dotCounter(a.dot) - dotCounter(b.dot)
+}
+
+/** Whether any of the dots belongs to an actor. */
+export function mentionsActor(dots: Iterable<number>, actor: number): boolean {
+  for (const dot of dots) if (dotActor(dot) === actor) return true
+  return false
+}
+
+/** The replica id in the timestamp of a value restored by undo. It lets the original author still undo the value. */
+export const RESTORED = 'restored'
+
+/** The replica that applications see as the author of a write. */
+export function replicaOfWrite(by: string | undefined, actor: ActorId): string {
+  return by === undefined || by === RESTORED ? replicaOf(actor) : by
+}

@@ -1,0 +1,35 @@
+/** Buffers a document during its initial download. It stays hidden so that nobody edits an outdated state. */
+
+import { SessionRefusal } from '../wire/refusal.ts'
+import { TRANSFER_BYTES_MAX } from './receiver.ts'
+import type { Position } from './remote-types.ts'
+
+interface Part {
+  readonly payload: Uint8Array
+  /** The server's log position after this part. */
+  readonly position: Position
+}
+
+export class PartialDocument {
+  #parts: Part[] = []
+  #bytes = 0
+
+  get isEmpty(): boolean {
+    return this.#parts.length === 0
+  }
+
+  /** Throws `SessionRefusal` for a document that is too large. */
+  add(payload: Uint8Array, position: Position): void {
+    this.#bytes += payload.length
+    if (this.#bytes > TRANSFER_BYTES_MAX) {
+      throw new SessionRefusal('payload_too_large', `a document has at most ${TRANSFER_BYTES_MAX} bytes`)
+    }
+    this.#parts.push({ payload: payload.slice(), position })
+  }
+
+  /** Removes and returns all parts. */
+  take(): readonly Part[] {
+    this.#bytes = 0
+    return this.#parts.splice(0)
+  }
+}

@@ -1,0 +1,405 @@
+/**
+ * Syncs one client document with the server across connections: applies remote changes and sends local ones. The caller
+ * stores its changes first, and owns the list of unacknowledged changes.
+ */
+
+import { CoreError, encodeBundle } from '@joinery/core'
+import type { EventFrame } from '../wire/event-frames.ts'
+import type {
+  AccessState,
+  AuthorName,
+  Chunk,
+  From,
+  Known,
+  Peers,
+  Refused,
+  Subscribe,
+  Subscribed,
+  Update,
+} from '../wire/frames.ts'
+import { protocolVersions } from '../wire/frames.ts'
+import { encodeHistory } from '../wire/history-payload.ts'
+import { recoveryBytesMax, vectorEntriesMax } from '../wire/limits.ts'
+import { type RefusalCode, refusalOf, SessionRefusal } from '../wire/refusal.ts'
+import { everythingAllowed } from '../wire/roles.ts'
+import { LogPosition } from './log-position.ts'
+import { compareHistory } from './own-history.ts'
+import { PartialDocument } from './partial-document.ts'
+import { Receiver } from './receiver.ts'
+import type {
+  DocumentSession,
+  FollowedEvents,
+  FollowState,
+  LocalDocument,
+  Position,
+  RemoteOptions,
+} from './remote-types.ts'
+import type { Outgoing } from './send-window.ts'
+import { Sender } from './sender.ts'
+
+/** Default flow-control window, large enough for a 1 MB document without waiting for credit. */
+const WINDOW_BYTES = 2_097_152
+
+export class RemoteDocument {
+  readonly options: RemoteOptions
+  readonly #events: FollowedEvents
+  readonly #sender: Sender
+  readonly #receiver = new Receiver()
+  #doc: LocalDocument | undefined
+  readonly #partial = new PartialDocument()
+  #session: DocumentSession | undefined
+  #handle = 0
+  #state: FollowState = 'connecting'
+  #refusal: SessionRefusal | undefined
+  /** Whether the refusal applies only to local changes, so remote changes are still received. */
+  #sendsOnly = false
+  #incarnationThere = ''
+  #isLost = false
+  /** The server's last change by the local actor, as of subscribing. */
+  #known: Known = { known: 0, knownCheck: 0 }
+  readonly #log: LogPosition
+  /**
+   * The log version at which the client last reconnected because an update had missing dependencies. If that happens
+   * again at the same version, the server is missing them too, and the client continues without them.
+   */
+  #lackingAt: number | undefined = -1
+  #synced = false
+
+  constructor(options: RemoteOptions, events: FollowedEvents) {
+    this.options = options
+    this.#events = events
+    this.#log = new LogPosition(options.position)
+    this.#doc = options.doc
+    this.#sender = new Sender({
+      pending: options.pending,
+      maySend: () => this.#doc !== undefined && this.#refusal === undefined,
+    })
+  }
+
+  get state(): FollowState {
+    return this.#state
+  }
+
+  /** Why the server refused. */
+  get refusal(): SessionRefusal | undefined {
+    return this.#refusal
+  }
+
+  /** Whether the document can be subscribed to, even if local changes are refused. */
+  get followable(): boolean {
+    return this.#refusal === undefined || this.#sendsOnly
+  }
+
+  get hasUnsent(): boolean {
+    return this.#refusal === undefined && this.options.pending().length > 0
+  }
+
+  /** The server's incarnation of the document; empty if it is not known yet or the document does not exist. */
+  get incarnationThere(): string {
+    return this.#incarnationThere
+  }
+
+  /** After `incarnation_mismatch`: whether the server lost the local incarnation, rather than deleting it. */
+  get isLost(): boolean {
+    return this.#isLost
+  }
+
+  /** The server log position up to which all changes were received; undefined if not known yet. */
+  get position(): Position | undefined {
+    return this.#log.position
+  }
+
+  /** Schedules sending after the caller has added pending changes. */
+  send(): void {
+    this.#sender.schedule()
+  }
+
+  /** Clears the refusal and resends pending changes. Returns false if the document must be subscribed to first. */
+  retry(): boolean {
+    if (this.#refusal === undefined) return true
+    this.#refusal = undefined
+    const subscribed = this.#handle > 0 && this.#sendsOnly
+    this.#become(subscribed && this.#synced ? 'live' : 'connecting')
+    if (subscribed) this.send()
+    return subscribed
+  }
+
+  /** Number of acknowledged changes that the server has lost and that are being resent. */
+  protected get lostCount(): number {
+    return this.#sender.lostCount
+  }
+
+  /** The local document; undefined until it is downloaded or the server reports that it does not exist. */
+  get doc(): LocalDocument | undefined {
+    return this.#doc
+  }
+
+  get handle(): number {
+    return this.#handle
+  }
+
+  /** Publishes this client's presence in the document. An empty state removes it. */
+  present(state: Uint8Array): void {
+    if (this.#session !== undefined && this.#handle > 0) {
+      this.#session.send({ kind: 'presence', handle: this.#handle, state })
+    }
+  }
+
+  /** Sends a one-off event if connected to a server that supports events. `onEvent` gets the response. */
+  broadcast(id: string, payload: Uint8Array): void {
+    if (this.#handle > 0 && (this.#session?.welcome?.version ?? 0) >= protocolVersions.events) {
+      this.#session?.send({ kind: 'broadcast', handle: this.#handle, id, payload })
+    }
+  }
+
+  /** Builds the `subscribe` frame for a new connection. */
+  request(number: number, storeId: string, version = 0): Subscribe {
+    const { id, type, actor, windowBytes = WINDOW_BYTES } = this.options
+    return {
+      kind: 'subscribe',
+      request: number,
+      id,
+      type,
+      actor: actor.id,
+      window: windowBytes,
+      from: this.#from(storeId, version),
+      resume: this.#receiver.resume,
+    }
+  }
+
+  #from(storeId: string, version: number): From {
+    const position = this.#log.at(storeId)
+    if (this.#doc === undefined) {
+      if (position === undefined) this.#partial.take()
+      return position ?? { by: 'nothing' }
+    }
+    const entries = [...(this.options.stored?.version() ?? this.#doc.version()).entries()]
+    if (entries.length > vectorEntriesMax) return position ?? { by: 'nothing' }
+    if (position !== undefined) return version >= protocolVersions.comparing ? { ...position, entries } : position
+    const owns = version >= protocolVersions.owning ? this.options.stored?.owns?.() : undefined
+    return { by: 'vector', incarnation: this.#doc.incarnation, entries, owns }
+  }
+
+  /** Handles the `subscribed` frame. Returns false if the client must subscribe again without its log position. */
+  begin(session: DocumentSession, frame: Subscribed): boolean {
+    if (!this.#partial.isEmpty && frame.incarnation !== this.position?.incarnation) {
+      // The partial download belongs to another incarnation.
+      this.#partial.take()
+      this.#log.forget()
+      return false
+    }
+    // The log was rolled back. Subscribe again with a version vector, since a position cannot show what was lost.
+    if (this.#doc !== undefined && this.#log.wentBack(session.storeId, frame.version)) return false
+    this.#session = session
+    this.#handle = frame.handle
+    // Servers before version 4 send no `access` frame.
+    if (!session.shortens) this.#events.onAccess?.(everythingAllowed)
+    this.#incarnationThere = frame.incarnation
+    this.#known = frame
+    this.#receiver.begin(frame.window)
+    this.#sender.begin(session, frame.handle)
+    if (this.#doc !== undefined && frame.incarnation !== '' && frame.incarnation !== this.#doc.incarnation) {
+      this.#isLost = frame.isLacking === true || this.#log.isLacking
+      this.fail('incarnation_mismatch', 'the server has another incarnation of this document')
+      return true
+    }
+    if (frame.incarnation === '' && this.#doc === undefined) {
+      this.#doc = this.options.make([])
+    }
+    if (this.#doc !== undefined) this.#greet(this.#doc)
+    this.#log.isLacking = frame.isLacking === true && this.#recover()
+    this.#sender.flush()
+    return true
+  }
+
+  /** Queues an upload of the data that the server has lost. Returns false if there is none or it is too large. */
+  #recover(): boolean {
+    const { stored } = this.options
+    const snapshot = stored?.snapshot() ?? encodeHistory(stored?.history?.())
+    if (snapshot === undefined || snapshot.length > recoveryBytesMax) return false
+    this.#sender.recover(snapshot)
+    return true
+  }
+
+  #recovered(): void {
+    if (this.#session !== undefined) this.#log.recovered(this.#session.storeId)
+    this.#tellPlace()
+  }
+
+  /** Emits an empty update with the current position if the one that the caller has stored is no longer valid. */
+  #tellPlace(): void {
+    const isThere = this.#doc !== undefined && this.#incarnationThere !== ''
+    if (isThere && this.#log.isUntold) this.#tellUpdate(encodeBundle([]))
+  }
+
+  #tellUpdate(payload: Uint8Array): void {
+    const position = this.#log.tell()
+    if (position !== undefined) this.#events.onUpdate?.(payload, position)
+  }
+
+  /** Compares the local actor's history with the server's, and queues missing changes for resending. */
+  #greet(doc: LocalDocument): void {
+    const { actor, pending } = this.options
+    const { known } = this.#known
+    const lost = compareHistory(doc, actor.id, pending(), this.#known)
+    this.#sender.restart(lost === 'copied' ? [] : lost)
+    for (const change of pending()) {
+      if (change.state === 'made') continue
+      change.state = change.actor === actor.id && change.last <= known ? 'sent' : 'written'
+    }
+    if (lost === 'copied') {
+      this.fail('forked', 'the server has other changes of this actor: there is a copy of this storage')
+    }
+  }
+
+  /** Called when the connection is lost or the subscription ends. */
+  suspend(): void {
+    this.#session = undefined
+    this.#handle = 0
+    this.#synced = false
+    this.#sender.suspend()
+    if (this.#state === 'live') this.#become('connecting')
+  }
+
+  update(frame: Pick<Update, 'version' | 'payload'>): void {
+    const { version } = frame
+    const payload = this.#receiver.restore(frame, this.#session?.packer)
+    if (this.#doc === undefined) this.#gather(payload, version)
+    else this.#attempt(() => this.#apply(payload, version))
+  }
+
+  /** Runs a task, turning a core error into a refusal of this document so that the others keep syncing. */
+  #attempt(task: () => void): void {
+    try {
+      task()
+    } catch (error) {
+      if (!(error instanceof CoreError)) throw error
+      this.fail(refusalOf(error), error.message)
+    }
+  }
+
+  #apply(payload: Uint8Array, version: number): void {
+    const { waiting = 0 } = this.#doc?.apply(payload) ?? {}
+    const before = this.position?.version
+    // An update was lost in transit. Throwing forces a reconnect, which resumes after the last complete update.
+    if (waiting > 0 && before !== this.#lackingAt) {
+      this.#lackingAt = before
+      throw new SessionRefusal('missing_dependencies', 'an update follows others that did not arrive')
+    }
+    this.#advance(version)
+    this.#tellUpdate(payload)
+  }
+
+  #gather(payload: Uint8Array, version: number): void {
+    this.#advance(version)
+    if (this.position !== undefined) this.#partial.add(payload, this.position)
+  }
+
+  /** Loads all downloaded parts at once, so that the local actor's earlier changes are not mistaken for a fork. */
+  #load(): void {
+    const parts = this.#partial.take()
+    this.#doc = this.options.make(parts.map(({ payload }) => payload))
+    this.#greet(this.#doc)
+    for (const { payload, position } of parts) this.#events.onUpdate?.(payload, position)
+    this.#log.tell()
+  }
+
+  #advance(version: number): void {
+    const incarnation = this.#doc?.incarnation ?? this.#incarnationThere
+    if (this.#session !== undefined && incarnation !== '') {
+      this.#log.advance(this.#session.storeId, incarnation, version)
+    }
+  }
+
+  chunk(frame: Chunk): void {
+    const whole = this.#receiver.join(frame)
+    if (whole === undefined) this.#events.onStatus?.()
+    else this.update(whole)
+  }
+
+  /** Download progress while a large document is being received. */
+  get progress(): { readonly bytes: number; readonly total: number } | undefined {
+    return this.#receiver.progress
+  }
+
+  /** Counts consumed bytes, and sends credit once half of the window is used. */
+  taken(size: number): void {
+    const bytes = this.#receiver.taken(size)
+    if (bytes !== undefined) this.#session?.send({ kind: 'credit', handle: this.#handle, bytes })
+  }
+
+  synced(version: number): void {
+    if (!this.#partial.isEmpty) this.#attempt(() => this.#load())
+    this.#advance(version)
+    this.#tellPlace()
+    this.#synced = true
+    // Report this only once synced: only the server's changes show whether a copy of this storage wrote them.
+    if (this.followable && this.#refusal?.code !== 'forked') this.#events.onKnown?.(this.#known.known)
+    if (this.#refusal === undefined) this.#become('live')
+  }
+
+  /** Handles an `access` frame. */
+  permitted({ role, fields, reason, lacking }: AccessState): void {
+    this.#events.onAccess?.({ role, fields, reason, lacking })
+  }
+
+  peers(peers: Peers['peers']): void {
+    this.#events.onPeers?.(peers)
+  }
+
+  event(frame: EventFrame): void {
+    this.#events.onEvent?.(frame)
+  }
+
+  /** Handles an `authors` frame. */
+  named(authors: readonly AuthorName[]): void {
+    this.#events.onAuthors?.(authors)
+  }
+
+  acknowledged(batch: number): void {
+    this.#tellStored(this.#sender.acknowledged(batch))
+    if (this.#log.isLacking && !this.#sender.isRecovering) this.#recovered()
+    this.#sender.flush()
+    this.#events.onStatus?.()
+  }
+
+  refused(frame: Refused): void {
+    const { code, message, retryAfterMs } = frame
+    this.#events.onServerTime?.(frame.serverMicros)
+    const { stored, isRecovery } = this.#sender.refused(frame)
+    this.#tellStored(stored)
+    if (isRecovery) {
+      // Another client may restore the lost data. Local changes are still sent, and are checked separately.
+      this.#events.onUnwelcome?.()
+      this.#recovered()
+      this.#sender.flush()
+      return
+    }
+    if (retryAfterMs === 0) {
+      this.fail(code as RefusalCode, message)
+      this.#sendsOnly = true
+      return
+    }
+    this.#sender.hold(retryAfterMs)
+    this.#events.onHeld?.(new SessionRefusal(code as RefusalCode, message, { retryAfterMs }))
+  }
+
+  /** Records that the document or one of its changes was refused. Local data is kept. */
+  fail(code: RefusalCode, message: string): void {
+    this.#sendsOnly = false
+    this.#refusal = new SessionRefusal(code, message)
+    this.#state = 'refused'
+    // Notify even if the state was already `refused`, because the refusal is new.
+    this.#events.onStatus?.()
+  }
+
+  #tellStored(changes: readonly Outgoing[]): void {
+    if (changes.length > 0) this.#events.onStored?.(changes)
+  }
+
+  #become(state: FollowState): void {
+    if (this.#state === state) return
+    this.#state = state
+    this.#events.onStatus?.()
+  }
+}

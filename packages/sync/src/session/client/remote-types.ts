@@ -1,0 +1,137 @@
+/** Options and events of `RemoteDocument`. */
+import type { Actor, SchemaDoc, VersionVector } from '@joinery/core'
+import type { Packer } from '../wire/compression.ts'
+import type { EventFrame } from '../wire/event-frames.ts'
+import type {
+  AccessState,
+  AuthorName,
+  Changes,
+  Chunk,
+  Frame,
+  From,
+  Peers,
+  Refused,
+  Subscribe,
+  Subscribed,
+  Update,
+} from '../wire/frames.ts'
+import type { RefusalCode, SessionRefusal } from '../wire/refusal.ts'
+import type { Outgoing, PendingChange } from './send-window.ts'
+
+/** The session interface that a document depends on. */
+export interface DocumentSession {
+  readonly storeId: string
+  readonly frameBytesMax: number
+  /** Present if the server accepts deflated payloads. */
+  readonly packer: Packer | undefined
+  /** Whether the server accepts short bundles. */
+  readonly shortens: boolean
+  /** The server's `welcome` frame, which holds the negotiated protocol version. */
+  readonly welcome?: { readonly version: number } | undefined
+  send(frame: Frame): void
+  /** Sends a batch in parts, which may be interleaved with other frames. */
+  upload(batch: Omit<Changes, 'kind' | 'payload'>, payload: Uint8Array): void
+  nowMs(): number
+  soon(task: () => void): void
+  after(ms: number, task: () => void): () => void
+}
+
+export type FollowState =
+  /** Disconnected, or still catching up. */
+  | 'connecting'
+  /** Up to date with the server. */
+  | 'live'
+  /** The document or a change was refused: see `refusal`. */
+  | 'refused'
+
+/** The document on this device, of any schema. */
+export type LocalDocument = Pick<SchemaDoc, 'apply' | 'changesSince' | 'checkOf' | 'incarnation' | 'known' | 'version'>
+
+export interface RemoteOptions {
+  readonly id: string
+  /** Type of the document as the server knows it. */
+  readonly type: string
+  readonly actor: Pick<Actor, 'id'>
+  /** An existing local copy of the document. */
+  readonly doc?: LocalDocument
+  /** Builds the document from the server's ordered parts, which are empty for a new document. */
+  readonly make: (parts: readonly Uint8Array[]) => LocalDocument
+  /** Returns the local changes that the server has not stored, oldest first. */
+  readonly pending: () => readonly PendingChange[]
+  /** The log position to resume from, as passed to `onUpdate` in an earlier session. */
+  readonly position?: Position
+  /** The client's copy of the data that the server had stored, used to restore it if the server loses it. */
+  readonly stored?: StoredThere
+  /** Flow-control window: bytes that the server may send before it must wait for credit. */
+  readonly windowBytes?: number
+}
+
+export interface StoredThere {
+  /** Returns the version vector of the changes that the server is known to have stored. */
+  version(): VersionVector
+  /** Returns a snapshot of the stored changes, or undefined if none is available or the server refuses it. */
+  snapshot(): Uint8Array | undefined
+  /** Returns the stored changes as parts, for when unknown types prevent a snapshot. Protocol version 6. */
+  history?(): readonly Uint8Array[] | undefined
+  /** Whether the last role that the server gave is `owner`. Protocol version 7. */
+  owns?(): boolean
+}
+
+export interface FollowedEvents {
+  /** Called when the state or the number of pending changes has changed. */
+  onStatus?: () => void
+  /** Called with the client's permissions. Until the first call, no restrictions are known. */
+  onAccess?: (access: AccessState) => void
+  onPeers?: (peers: Peers['peers']) => void
+  /** Called with another client's one-off event, or with the response to this client's. */
+  onEvent?: ((frame: EventFrame) => void) | undefined
+  /** Called when the server announces the authors behind actors. */
+  onAuthors?: (authors: readonly AuthorName[]) => void
+  /** Called when the server temporarily refuses changes. They are resent automatically. */
+  onHeld?: (refusal: SessionRefusal) => void
+  /** Called with changes that the server has now stored. */
+  onStored?: (changes: readonly Outgoing[]) => void
+  /** Called after each (re)subscription with the local actor's last counter that the server has stored. */
+  onKnown?: (last: number) => void
+  /** Called when the server refuses this client's upload of lost data. */
+  onUnwelcome?: () => void
+  /** Called with the server's time, in microseconds since 1970, when it refuses a batch. */
+  onServerTime?: (micros: number) => void
+  /** Called after an update was applied, with the resulting server log position. */
+  onUpdate?: (payload: Uint8Array, position: Position) => void
+}
+
+/** A document or document list that a session keeps up to date across connections. */
+export interface Followed {
+  /** At most one subscribe request per `id` is in flight at a time. */
+  readonly options: { readonly id: unknown }
+  /** The handle on the current connection; 0 while not subscribed. */
+  readonly handle: number
+  /** Whether the session should subscribe to this. */
+  readonly followable: boolean
+  /** Whether there are changes waiting to be sent. */
+  readonly hasUnsent?: boolean
+  /** Builds the `subscribe` frame. `version` is the negotiated protocol version. */
+  request(number: number, storeId: string, version?: number): Subscribe
+  /** Handles the `subscribed` frame. Returns false if the session must subscribe again. */
+  begin(session: DocumentSession, frame: Subscribed): boolean
+  /** Called when the connection is lost or the subscription ends. */
+  suspend(): void
+  /** Clears a refusal. Returns false if the session must subscribe first. */
+  retry(): boolean
+  fail(code: RefusalCode, message: string): void
+  update(frame: Update): void
+  chunk(frame: Chunk): void
+  /** Counts consumed bytes for flow control. */
+  taken(size: number): void
+  synced(version: number): void
+  acknowledged(batch: number): void
+  refused(frame: Refused): void
+  peers(peers: Peers['peers']): void
+  event?(frame: EventFrame): void
+  permitted(access: AccessState): void
+  named(authors: readonly AuthorName[]): void
+}
+
+/** A position in the server's log, up to which the client has all changes. */
+export type Position = Extract<From, { by: 'position' }>

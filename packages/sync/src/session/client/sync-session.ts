@@ -1,0 +1,460 @@
+/**
+ * The client side of the sync protocol: many documents over one connection, across reconnects. It does no I/O: the
+ * transport calls `connected`, `receive` and `disconnected`, and reads the reconnect delay from `retryInMs`.
+ */
+import { encodeUtf8 } from '@joinery/core'
+import { type BackoffRange, backoffMs, equalJitter } from '../../backoff.ts'
+import type { Packer } from '../wire/compression.ts'
+import type { EventFrame } from '../wire/event-frames.ts'
+import { decodeAnyServerFrame, encodeFrame } from '../wire/frame-codec.ts'
+import {
+  type Access,
+  type Ack,
+  type Authors,
+  type Changes,
+  type Chunk,
+  type Closed,
+  type Frame,
+  features,
+  type Goodbye,
+  type Hello,
+  type LaterServerFrame,
+  type Listed,
+  type Peers,
+  protocolVersions,
+  type Refused,
+  type ServerFrame,
+  type Subscribed,
+  type Synced,
+  type Update,
+  type Welcome,
+} from '../wire/frames.ts'
+import {
+  credentialBytesMax,
+  frameOverheadBytes,
+  longCredentialBytesMax,
+  textBytesMax,
+  welcomeMsMax,
+} from '../wire/limits.ts'
+import type { Link, Scheduler } from '../wire/link.ts'
+import { type RefusalCode, SessionRefusal } from '../wire/refusal.ts'
+import { LinkWatch } from './link-watch.ts'
+import type { DocumentSession, Followed } from './remote-types.ts'
+
+export interface SyncSessionOptions {
+  readonly tenant: string
+  readonly node: string
+  /** An API key or token, or a function that returns one for each new connection. */
+  readonly credential?: string | (() => string)
+  readonly agent: string
+  readonly scheduler: Scheduler
+  /** Returns a number in [0, 1), used as jitter so that clients do not all reconnect at once. */
+  readonly random: () => number
+  /** Enables payload compression. */
+  readonly packer?: Packer
+  readonly retry?: { readonly minMs: number; readonly maxMs: number }
+  /** Called when the connection is established, lost or refused. */
+  readonly onStatus?: () => void
+  /**
+   * The subject that the session is restricted to. A `welcome` for another subject ends it like a rejected credential.
+   * A function is called with the subject in `welcome`, before any document is subscribed to. If it returns a promise,
+   * which must not reject, the session awaits it and calls the function again.
+   */
+  readonly subject?: string | ((named: string) => string | Promise<void> | undefined) | undefined
+  /** Called with the documents that the client may open, after it has sent `list`. */
+  readonly onListed?: (listed: Listed) => void
+  /** Called with the error caused by an invalid frame, before the connection is closed. */
+  readonly onFault?: (error: unknown) => void
+}
+
+const RETRY: BackoffRange = { minMs: 250, maxMs: 30_000 }
+
+interface UploadUnderWay {
+  readonly batch: Omit<Changes, 'kind' | 'payload'>
+  readonly payload: Uint8Array
+  offset: number
+}
+
+/** Maximum random delay added when retrying a subscribe request. */
+const SUBSCRIBE_SPREAD_MS = 1_000
+
+/** Minimum delay before resubscribing to a document that was closed as `unavailable`. */
+const REOPEN_MS = 1_000
+
+/** Delay before sending the next upload part when the socket's buffer is full. */
+const PART_WAIT_MS = 10
+
+type ForDocument = Update | Chunk | Synced | Ack | Peers | Access | Authors | Closed | EventFrame
+
+export class SyncSession implements DocumentSession {
+  readonly #options: SyncSessionOptions
+  readonly #documents = new Set<Followed>()
+  readonly #byHandle = new Map<number, Followed>()
+  readonly #requests = new Map<number, Followed>()
+  readonly #packer: Packer | undefined
+  #link: Link | undefined
+  /** The newest version of the protocol that is offered. */
+  #newest: number = protocolVersions.events
+  #welcome: Welcome | undefined
+  #goodbye: Goodbye | undefined
+  #failures = 0
+  #uploads: UploadUnderWay[] = []
+  #requestNumber = 0
+  /** Documents waiting for the response to an earlier, abandoned subscribe request with the same id. */
+  readonly #behind = new Set<Followed>()
+  /** Number of consecutive subscribe retries per document, for backoff. */
+  readonly #putOff = new WeakMap<Followed, number>()
+  #watch: LinkWatch | undefined
+
+  constructor(options: SyncSessionOptions) {
+    this.#options = options
+    this.#packer = options.packer
+  }
+
+  get online(): boolean {
+    return this.#welcome !== undefined
+  }
+
+  /** The maximum credential size on the current connection or, if disconnected, in the newest protocol version. */
+  get credentialBytesMax(): number {
+    const version = this.#welcome?.version ?? this.#newest
+    return version < protocolVersions.longCredentials ? credentialBytesMax : longCredentialBytesMax
+  }
+
+  /** Why the server ended the last connection. */
+  get goodbye(): Goodbye | undefined {
+    return this.#goodbye
+  }
+
+  /** The server's `welcome` frame on the current connection. */
+  get welcome(): Welcome | undefined {
+    return this.#welcome
+  }
+
+  get storeId(): string {
+    return this.#welcome?.storeId ?? ''
+  }
+
+  /** Present if the server accepts deflated payloads. */
+  get packer(): Packer | undefined {
+    return (this.#welcome?.version ?? 0) >= protocolVersions.deflating ? this.#packer : undefined
+  }
+
+  /** Whether the server accepts short bundles. */
+  get shortens(): boolean {
+    return (this.#welcome?.version ?? 0) >= protocolVersions.shortening
+  }
+
+  get frameBytesMax(): number {
+    return this.#welcome?.frameBytesMax ?? 0
+  }
+
+  /** Milliseconds to wait before reconnecting; undefined if reconnecting will not help. */
+  get retryInMs(): number | undefined {
+    const { random, retry = RETRY } = this.#options
+    if (this.#goodbye !== undefined) {
+      if (FINAL.has(this.#goodbye.code)) return undefined
+      if (this.#goodbye.windowMs > 0) return this.#goodbye.retryAfterMs + random() * this.#goodbye.windowMs
+    }
+    const waitMs = equalJitter(backoffMs(this.#failures, retry), (bound) => random() * bound)
+    return Math.max(this.#goodbye?.retryAfterMs ?? 0, waitMs)
+  }
+
+  /** Whether the first reconnect within the server's window should happen early, because edits are pending. */
+  get isAwaited(): boolean {
+    const isFirst = this.#failures === 1 && this.#goodbye !== undefined && this.#goodbye.windowMs > 0
+    return isFirst && [...this.#documents].some(({ hasUnsent }) => hasUnsent)
+  }
+
+  /** Subscribes to a document on the current connection and all future ones. */
+  add(document: Followed): void {
+    this.#documents.add(document)
+    if (this.online) this.#subscribe(document)
+  }
+
+  unfollow(document: Followed): void {
+    this.#documents.delete(document)
+    this.#leave(document)
+  }
+
+  #leave(document: Followed): void {
+    this.#voidUploads(document.handle)
+    if (document.handle > 0 && this.#byHandle.delete(document.handle)) {
+      this.send({ kind: 'unsubscribe', handle: document.handle })
+    }
+    document.suspend()
+  }
+
+  /** Cancels a document's multi-part uploads, whose remaining parts the server could not use. */
+  #voidUploads(handle: number): void {
+    this.#uploads = this.#uploads.filter(({ batch }) => batch.handle !== handle)
+  }
+
+  /** Retries a document's refused subscription or changes. */
+  retry(document: Followed): void {
+    const subscribed = document.retry()
+    if (!subscribed && this.online && document.handle === 0) this.#subscribe(document)
+  }
+
+  /** Starts the handshake on a new connection. */
+  connected(link: Link): void {
+    const { tenant, node, credential = '', agent, scheduler } = this.#options
+    this.#link = link
+    this.#goodbye = undefined
+    const key = typeof credential === 'string' ? credential : credential()
+    const keyBytes = encodeUtf8(key).length
+    // With a long credential, make an older server refuse the version, which is clearer than a malformed frame.
+    const oldest = keyBytes > credentialBytesMax ? protocolVersions.longCredentials : protocolVersions.oldest
+    const versions = [oldest, this.#newest] as const
+    const hello: Hello = { kind: 'hello', versions, features: features.none, tenant, node, credential: key, agent }
+    const isLong = keyBytes > textBytesMax
+    // Start the watch before sending `hello`, because a connection shared between tabs may respond immediately.
+    const ping = (): void => this.send({ kind: 'ping', nonce: 0 })
+    this.#watch = new LinkWatch({ link, scheduler, ping }, welcomeMsMax)
+    this.send(isLong ? { ...hello, features: features.auth, credential: '' } : hello)
+    if (isLong) this.send({ kind: 'auth', credential: key })
+  }
+
+  /** Pings the server, and drops the connection if there is no prompt reply. */
+  probe(): void {
+    if (this.online) this.#watch?.probe()
+  }
+
+  /** Called when the connection is lost or could not be established. */
+  disconnected(): void {
+    this.#link = undefined
+    this.#welcome = undefined
+    this.#failures += 1
+    this.#watch?.stop()
+    this.#byHandle.clear()
+    this.#requests.clear()
+    this.#behind.clear()
+    this.#uploads = []
+    for (const document of this.#documents) document.suspend()
+    this.#options.onStatus?.()
+  }
+
+  receive(bytes: Uint8Array): void {
+    if (this.#link === undefined) return
+    this.#watch?.heard()
+    try {
+      this.#take(decodeAnyServerFrame(bytes), bytes.length)
+    } catch (error) {
+      this.#options.onFault?.(error)
+      this.#link?.close(1002)
+    }
+  }
+
+  #take(frame: ServerFrame | LaterServerFrame | EventFrame, size: number): void {
+    switch (frame.kind) {
+      case 'welcome':
+        this.#greeted(frame)
+        break
+      case 'goodbye':
+        this.#goodbye = frame
+        break
+      case 'ping':
+        this.send({ kind: 'pong', nonce: frame.nonce })
+        break
+      case 'pong':
+        break
+      case 'listed':
+        this.#options.onListed?.(frame)
+        break
+      case 'subscribed':
+        this.#subscribed(frame)
+        break
+      case 'refused':
+        if (frame.batch === 0) this.#subscriptionRefused(frame)
+        else {
+          this.#voidUploads(frame.handle)
+          this.#byHandle.get(frame.handle)?.refused(frame)
+        }
+        break
+      default:
+        this.#takeFor(this.#byHandle.get(frame.handle), frame, size)
+    }
+  }
+
+  #subscribed(frame: Subscribed): void {
+    const document = this.#requests.get(frame.request)
+    this.#requests.delete(frame.request)
+    if (document === undefined || !this.#documents.has(document)) {
+      this.send({ kind: 'unsubscribe', handle: frame.handle })
+      if (document !== undefined) this.#subscribeBehind(document)
+      return
+    }
+    if (!document.begin(this, frame)) {
+      this.send({ kind: 'unsubscribe', handle: frame.handle })
+      this.#subscribe(document)
+      return
+    }
+    this.#byHandle.set(frame.handle, document)
+    if (!document.followable) this.#leave(document)
+  }
+
+  #subscriptionRefused({ handle: request, code, message, retryAfterMs }: Refused): void {
+    const document = this.#requests.get(request)
+    this.#requests.delete(request)
+    if (document === undefined) return
+    this.#subscribeBehind(document)
+    if (retryAfterMs === 0) document.fail(code as RefusalCode, message)
+    else this.#subscribeLater(document, retryAfterMs)
+  }
+
+  /** Resubscribes with exponential backoff and jitter, since many clients were probably refused at once. */
+  #subscribeLater(document: Followed, afterMs: number): void {
+    const link = this.#link
+    const { random, retry = RETRY } = this.#options
+    const times = this.#putOff.get(document) ?? 0
+    this.#putOff.set(document, times + 1)
+    const waitMs = backoffMs(times, { minMs: afterMs, maxMs: Math.max(afterMs, retry.maxMs) })
+    this.after(waitMs + random() * SUBSCRIBE_SPREAD_MS, () => {
+      if (this.#link === link && this.#documents.has(document)) this.#subscribe(document)
+    })
+  }
+
+  /** Dispatches a frame to its document. Ignores frames that were in flight when it was unsubscribed. */
+  #takeFor(document: Followed | undefined, frame: ForDocument, size: number): void {
+    if (document === undefined) return
+    switch (frame.kind) {
+      case 'update':
+        document.update(frame)
+        document.taken(size)
+        break
+      case 'chunk':
+        document.chunk(frame)
+        document.taken(size)
+        break
+      case 'synced':
+        this.#putOff.delete(document)
+        document.synced(frame.version)
+        break
+      case 'ack':
+        if (frame.level === 'stored') document.acknowledged(frame.batch)
+        break
+      case 'peers':
+        document.peers(frame.peers)
+        break
+      case 'event':
+      case 'dropped':
+        document.event?.(frame)
+        break
+      case 'access':
+        document.permitted(frame)
+        break
+      case 'authors':
+        document.named(frame.authors)
+        break
+      case 'closed':
+        this.#byHandle.delete(frame.handle)
+        this.#voidUploads(frame.handle)
+        document.suspend()
+        if (frame.code === 'unavailable') this.#subscribeLater(document, REOPEN_MS)
+        else document.fail(frame.code as RefusalCode, frame.message)
+        break
+    }
+    if (!document.followable && document.handle > 0) this.#leave(document)
+  }
+
+  #greeted(welcome: Welcome): void {
+    if (this.#welcome !== undefined) throw new SessionRefusal('malformed', 'welcome comes once')
+    if (welcome.version > this.#newest)
+      throw new SessionRefusal('unsupported_version', 'a version that was not offered')
+    if (welcome.version === protocolVersions.deflating && this.#packer === undefined) {
+      // Version 2 requires compression, which this client lacks. Reconnect and offer only version 1.
+      this.#newest = protocolVersions.oldest
+      this.#link?.drop()
+      return
+    }
+    const asked = this.#options.subject
+    const subject =
+      typeof asked !== 'function' ? asked : welcome.subject === undefined ? undefined : asked(welcome.subject)
+    if (typeof subject === 'object') {
+      const link = this.#link
+      void subject.then(() => this.#link === link && !this.online && this.#greeted(welcome))
+      return
+    }
+    if (subject !== undefined && welcome.subject && welcome.subject !== subject) {
+      const message = `${welcome.subject} is signed in, but this client is for ${subject}`
+      this.#goodbye = { kind: 'goodbye', code: 'unauthenticated', message, retryAfterMs: 0, windowMs: 0 }
+      this.#link?.drop()
+      return
+    }
+    this.#welcome = welcome
+    this.#failures = 0
+    this.#watch?.begin(welcome.heartbeatMs)
+    for (const document of this.#documents) if (document.followable) this.#subscribe(document)
+    this.#options.onStatus?.()
+  }
+
+  /** Subscribes the documents that were waiting for an earlier request with the same id to finish. */
+  #subscribeBehind({ options }: Followed): void {
+    for (const document of this.#behind) {
+      if (document.options.id !== options.id) continue
+      this.#behind.delete(document)
+      if (this.#documents.has(document)) this.#subscribe(document)
+    }
+  }
+
+  #subscribe(document: Followed): void {
+    const { id } = document.options
+    for (const asked of this.#requests.values()) {
+      if (asked.options.id !== id) continue
+      // The server allows only one subscription per document and connection.
+      this.#behind.add(document)
+      return
+    }
+    this.#requestNumber += 1
+    this.#requests.set(this.#requestNumber, document)
+    const version = this.#welcome?.version ?? 0
+    const request = document.request(this.#requestNumber, this.storeId, version)
+    const isAsked = version >= protocolVersions.recovering
+    this.send({
+      ...request,
+      ...(isAsked && { deflates: this.#packer !== undefined }),
+      ...(this.shortens && { shortens: true }),
+    })
+  }
+
+  send(frame: Frame): void {
+    const bytes = encodeFrame(frame)
+    this.#watch?.sent(bytes.length)
+    this.#link?.send(bytes)
+  }
+
+  upload(batch: Omit<Changes, 'kind' | 'payload'>, payload: Uint8Array): void {
+    this.#uploads.push({ batch, payload, offset: 0 })
+    if (this.#uploads.length === 1) this.#sendParts()
+  }
+
+  /** Sends upload parts as the socket drains, so that a large batch neither fills memory nor blocks other frames. */
+  #sendParts(): void {
+    const [first] = this.#uploads
+    const link = this.#link
+    if (first === undefined || link === undefined) return
+    if (link.waitingBytes <= this.frameBytesMax) {
+      const { batch, payload, offset } = first
+      const part = payload.subarray(offset, offset + this.frameBytesMax - frameOverheadBytes)
+      this.send({ kind: 'upload', ...batch, total: payload.length, offset, payload: part })
+      first.offset += part.length
+      if (first.offset === payload.length) this.#uploads.shift()
+      this.soon(() => this.#sendParts())
+    } else this.after(PART_WAIT_MS, () => this.#sendParts())
+  }
+
+  nowMs(): number {
+    return this.#options.scheduler.nowMs()
+  }
+
+  soon(task: () => void): void {
+    this.#options.scheduler.soon(task)
+  }
+
+  after(ms: number, task: () => void): () => void {
+    return this.#options.scheduler.after(ms, task)
+  }
+}
+
+/** Refusal codes after which reconnecting will not help. */
+const FINAL: ReadonlySet<string> = new Set<RefusalCode>(['unauthenticated', 'permission_denied', 'unsupported_version'])

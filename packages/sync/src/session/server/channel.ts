@@ -1,0 +1,275 @@
+/**
+ * Server-side state of one document on one connection: the version sent, the flow-control window and the next frame. It
+ * holds at most one payload, so memory stays bounded even if the client stops reading.
+ */
+import { encodeBundle } from '@joinery/core'
+import type { Packer } from '../wire/compression.ts'
+import { encodeFrame } from '../wire/frame-codec.ts'
+import type { From, Subscribe } from '../wire/frames.ts'
+import { frameOverheadBytes, ownEditsBytesMax, type SessionLimits } from '../wire/limits.ts'
+import type { RefusalCode } from '../wire/refusal.ts'
+import type { FeedUpdate, Follower } from './feed.ts'
+import type { CatchUp, HostedDocument } from './ports.ts'
+import { type ShortUpdates, shortUpdatesOf } from './short-updates.ts'
+
+/** The session interface that a channel depends on. */
+export interface ChannelOwner {
+  readonly storeId: string
+  readonly limits: SessionLimits
+  /** Present if the client accepts deflated payloads. */
+  readonly packer: Packer | undefined
+  /** Whether the client sends a version vector with its position, which detects a rolled-back store. */
+  readonly comparesPositions?: boolean
+  /** Called when the channel has a frame to send. */
+  ready(channel: Channel): void
+  /** Reports the size of a catch-up payload that was built for the subscriber. */
+  prepared(bytes: number): void
+  failed(channel: Channel, error: unknown): void
+  ended(channel: Channel, code: RefusalCode, message: string): void
+}
+
+interface Transfer extends CatchUp {
+  offset: number
+}
+
+export class Channel implements Follower {
+  readonly document: HostedDocument
+  readonly request: Subscribe
+  readonly #owner: ChannelOwner
+  readonly #unfollow: () => void
+  /** The log version up to which the client has been sent changes. */
+  #version = -1
+  /** Bytes of the client's own updates that were skipped since it was last sent a position. */
+  #skippedBytes = 0
+  readonly #shorts: ShortUpdates
+  /** The version since which all updates, except the client's own, were sent as short bundles. */
+  #shortSince = 0
+  #transfer: Transfer | undefined
+  #catchingUp = false
+  /** The document version at subscription time. Reaching it sends `synced`. */
+  #wanted = 0
+  #synced = false
+  /** Number of author names already sent to the client. */
+  #named = 0
+  /** Flow-control window: the maximum number of bytes in flight. */
+  readonly window: number
+  #sentBytes = 0
+  #takenBytes = 0
+  /** Set after a batch is refused. Later batches are ignored until the client restarts. */
+  broken = false
+  /** Whether the client was notified that the server has lost changes, and has not uploaded them yet. */
+  mayRecover = false
+  /** Number of times the client has restarted sending. Each restart abandons all earlier batches. */
+  restarts = 0
+
+  constructor(document: HostedDocument, request: Subscribe, owner: ChannelOwner) {
+    this.document = document
+    this.request = request
+    this.#shorts = shortUpdatesOf(document.feed)
+    this.#owner = owner
+    this.window = Math.min(Math.max(request.window, owner.limits.frameBytesMax), owner.limits.windowBytesMax)
+    this.#unfollow = document.feed.follow(this)
+  }
+
+  get handle(): number {
+    return this.document.handle
+  }
+
+  /** Whether this channel's client made these changes. */
+  isSource(source: object | undefined): boolean {
+    return source === this
+  }
+
+  start(): void {
+    if (this.document.incarnation === '') {
+      this.#reach(this.document.feed.version)
+      this.wake()
+      return
+    }
+    this.#wanted = this.document.feed.version
+    this.#catchUp(this.request.from, this.request.resume?.transfer)
+  }
+
+  stop(): void {
+    this.#unfollow()
+    this.document.release()
+  }
+
+  wake(): void {
+    this.#owner.ready(this)
+  }
+
+  ended(code: RefusalCode, message: string): void {
+    this.#owner.ended(this, code, message)
+  }
+
+  /** The log version up to which the client has every change, including its own. */
+  get reached(): number {
+    if (this.#transfer === undefined && !this.#catchingUp) {
+      for (let own = this.#ownUpdate(); own !== undefined; own = this.#ownUpdate()) this.#skip(own)
+    }
+    return Math.max(0, this.#version)
+  }
+
+  #skip(own: FeedUpdate): void {
+    this.#version = own.to
+    this.#skippedBytes += own.payload.length
+  }
+
+  /** Returns the next update if it consists only of this client's changes. */
+  #ownUpdate(): FeedUpdate | undefined {
+    const update = this.document.feed.after(this.#version)
+    return update !== undefined && this.isSource(update.source) ? update : undefined
+  }
+
+  /** Handles a credit frame. `bytes` is the total that the client has consumed so far. */
+  credit(bytes: number): void {
+    if (bytes <= this.#takenBytes || bytes > this.#sentBytes) return
+    this.#takenBytes = bytes
+    this.wake()
+  }
+
+  #catchUp(from: From, resume?: string): void {
+    if (this.#catchingUp) return
+    this.#catchingUp = true
+    this.document.catchUp(from, plainName(resume)).then(
+      (plain) => {
+        this.#catchingUp = false
+        this.#owner.prepared(plain.payload.length)
+        const catchUp = this.#packed(plain)
+        // Resume only if the transfer name matches, which guarantees identical bytes.
+        const isSame = catchUp.transfer !== '' && resume === catchUp.transfer
+        const offset = isSame ? (this.request.resume?.offset ?? 0) : 0
+        if (offset < catchUp.payload.length) this.#transfer = { offset, ...catchUp }
+        else this.#reach(catchUp.version)
+        this.wake()
+      },
+      (error: unknown) => this.#owner.failed(this, error),
+    )
+  }
+
+  /** Deflates a payload if possible. A deflated transfer gets a different name, because its bytes differ. */
+  #packed<T extends { readonly payload: Uint8Array; readonly transfer: string }>(plain: T): T {
+    const packer = this.request.deflates === false ? undefined : this.#owner.packer
+    const payload = packer?.pack(plain.payload) ?? plain.payload
+    if (payload === plain.payload) return plain
+    return { ...plain, payload, transfer: plain.transfer === '' ? '' : plain.transfer + PACKED }
+  }
+
+  /** The next frame that may be sent now. */
+  next(): Uint8Array | undefined {
+    if (this.#catchingUp || this.#sentBytes - this.#takenBytes >= this.window) return undefined
+    const names = this.#nextNames()
+    if (names !== undefined) return names
+    if (this.#transfer !== undefined) return this.#counted(this.#nextOf(this.#transfer))
+    if (!this.#synced && this.#version >= this.#wanted) {
+      this.#synced = true
+      return encodeFrame({ kind: 'synced', handle: this.handle, version: this.#version })
+    }
+    return this.#nextUpdate()
+  }
+
+  /** Returns a frame of unsent author names. These precede the changes, so each can be shown with its author. */
+  #nextNames(): Uint8Array | undefined {
+    const { authors } = this.document
+    // Older clients, recognized by the absence of `shortens`, are not sent author names.
+    if (authors === undefined || authors.count === this.#named || this.request.shortens === undefined) return undefined
+    const { names, count } = authors.after(this.#named)
+    this.#named = count
+    return encodeFrame({ kind: 'authors', handle: this.handle, authors: names })
+  }
+
+  #nextUpdate(): Uint8Array | undefined {
+    const { feed, incarnation } = this.document
+    while (this.#version < feed.version) {
+      const update = feed.after(this.#version)
+      if (update === undefined) {
+        const { storeId } = this.#owner
+        this.#catchUp({ by: 'position', storeId, incarnation, version: this.#version })
+        return undefined
+      }
+      if (this.isSource(update.source)) {
+        this.#skip(update)
+        continue
+      }
+      this.#version = update.to
+      this.#skippedBytes = 0
+      const short = this.#shortOf(update)
+      if (short !== undefined) return this.#counted(frameOf(update, short, this.handle))
+      this.#shortSince = update.to
+      const name = `${incarnation}/${update.from}-${update.to}`
+      const { payload, transfer } = this.#packed({ payload: update.payload, transfer: name })
+      if (payload.length <= this.#chunkBytes) return this.#counted(frameOf(update, payload, this.handle))
+      this.#transfer = { payload, version: update.to, transfer, offset: 0 }
+      return this.#counted(this.#nextOf(this.#transfer))
+    }
+    return this.#nextPosition()
+  }
+
+  /** An update without changes, which moves the client's position past its own edits. */
+  #nextPosition(): Uint8Array | undefined {
+    if (this.#skippedBytes < ownEditsBytesMax || !this.#owner.comparesPositions) return undefined
+    this.#skippedBytes = 0
+    const { handle } = this
+    return this.#counted(encodeFrame({ kind: 'update', handle, version: this.#version, payload: encodeBundle([]) }))
+  }
+
+  /** Returns an update as a short bundle, or undefined if the client lacks support or it exceeds one frame. */
+  #shortOf(update: FeedUpdate): Uint8Array | undefined {
+    const { shortens, actor } = this.request
+    if (!shortens) return undefined
+    const { payload } = this.#packed({
+      payload: this.#shorts.of(update, this.#shortSince, actor),
+      transfer: '',
+    })
+    return payload.length <= this.#chunkBytes ? payload : undefined
+  }
+
+  #reach(version: number): void {
+    this.#version = version
+    this.#shortSince = version
+    this.#skippedBytes = 0
+  }
+
+  get #chunkBytes(): number {
+    return this.#owner.limits.frameBytesMax - frameOverheadBytes
+  }
+
+  #nextOf(transfer: Transfer): Uint8Array {
+    const { handle } = this
+    const { payload, version, offset } = transfer
+    const total = payload.length
+    const to = Math.min(total, offset + this.#chunkBytes)
+    const part = payload.subarray(offset, to)
+    transfer.offset = to
+    if (to === total) {
+      this.#transfer = undefined
+      this.#reach(version)
+    }
+    if (part.length === total) return encodeFrame({ kind: 'update', handle, version, payload })
+    return encodeFrame({ kind: 'chunk', handle, version, transfer: transfer.transfer, total, offset, payload: part })
+  }
+
+  #counted(frame: Uint8Array): Uint8Array {
+    this.#sentBytes += frame.length
+    return frame
+  }
+}
+
+/** Suffix appended to the name of a deflated transfer. */
+const PACKED = '~deflated'
+
+function plainName(transfer: string | undefined): string | undefined {
+  return transfer?.endsWith(PACKED) ? transfer.slice(0, -PACKED.length) : transfer
+}
+
+/** Caches encoded update frames by payload, since all subscribers of a document get the same bytes. */
+const frames = new WeakMap<Uint8Array, Uint8Array>()
+
+function frameOf(update: FeedUpdate, payload: Uint8Array, handle: number): Uint8Array {
+  const known = frames.get(payload)
+  if (known !== undefined) return known
+  const frame = encodeFrame({ kind: 'update', handle, version: update.to, payload })
+  frames.set(payload, frame)
+  return frame
+}

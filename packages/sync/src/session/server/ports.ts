@@ -1,0 +1,143 @@
+/** The interfaces through which a server session accesses its host's documents. */
+
+import type { AccessState, From, Hello, Known, Listed, Subscribe } from '../wire/frames.ts'
+import type { SessionRefusal } from '../wire/refusal.ts'
+import type { Role } from '../wire/roles.ts'
+import type { AuthorBoard } from './author-board.ts'
+import type { Feed } from './feed.ts'
+import type { PresenceBoard } from './presence-board.ts'
+
+/** The identity of a client, as established by the host. */
+export interface Principal {
+  readonly tenant: string
+  readonly node: string
+  /** Id of the key that authenticated the client, if the host uses keys. */
+  readonly key?: string
+  /** `user:ID` for a person on any device, or `node:NAME` for a device key. Absent if only the tenant is verified. */
+  readonly subject?: string
+  /** The groups listed in the user's token. */
+  readonly groups?: readonly string[]
+  /** The role in the key or token: an upper bound, or the default for documents without grants. */
+  readonly role?: Role
+  /** Patterns of the document ids that the key may access; absent for all documents. */
+  readonly documents?: readonly string[]
+  /** When the token expires, in milliseconds since 1970. */
+  readonly expiresAtMs?: number
+  /** When the token was issued, if known. */
+  readonly issuedAtMs?: number
+  /** The token's id, if it has one. */
+  readonly token?: string
+}
+
+/** The changes that a replica is missing. */
+export interface CatchUp {
+  /** A bundle or a snapshot; empty if nothing is missing. */
+  readonly payload: Uint8Array
+  /** The log version reached after applying the payload. */
+  readonly version: number
+  /** Identifies these exact bytes, so that the transfer can resume after a lost connection. */
+  readonly transfer: string
+  /** The payload covers only changes after this version. Absent if it holds the whole document. */
+  readonly after?: number
+}
+
+export interface Submission {
+  readonly principal: Principal
+  /** Whether the client was notified that the host has lost changes, and may therefore restore them. */
+  readonly mayRecover: boolean
+  /** Identifies the sender, so that its changes are not echoed back. */
+  readonly source: object
+  readonly type: string
+  /** A bundle of changes, or a snapshot that restores changes the host has lost. */
+  readonly payload: Uint8Array
+}
+
+/** The outcome of a submission. Without a refusal, all of its changes are stored. */
+export interface Verdict {
+  /** Number of changes that were stored or already known. */
+  readonly accepted: number
+  /** The log version after the accepted changes. */
+  readonly version: number
+  /** A `SessionRefusal` for the changes after the accepted ones. */
+  readonly refusal?: unknown
+}
+
+/** The current permissions of principals in a document. */
+export interface HostedAccess {
+  /** Returns a principal's permissions, or undefined if access is unrestricted. */
+  of(principal: Principal): AccessState | undefined
+  /** Calls `onChange` whenever permissions may have changed. Returns an unsubscribe function. */
+  watch(onChange: () => void): () => void
+}
+
+/** A document that a host serves to many sessions. */
+export interface HostedDocument {
+  /** Identifies the document in frames. Equal on all connections, so that encoded frames can be shared. */
+  readonly handle: number
+  readonly feed: Feed
+  readonly presence: PresenceBoard
+  /** Absent if the host does not track the authors of changes. */
+  readonly authors?: AuthorBoard
+  /** Absent if the host has no access control. */
+  readonly access?: HostedAccess
+  /** Empty while the document does not exist. */
+  readonly incarnation: string
+  /**
+   * Returns the changes that a replica is missing, or the first page of them. Call it again with the returned version
+   * for the next page; every call makes progress. Throws `SessionRefusal`.
+   */
+  catchUp(from: From, resume: string | undefined): Promise<CatchUp>
+  /** Resolves when the accepted changes are durable. Rejects only on an internal error of the host. */
+  submit(submission: Submission): Promise<Verdict>
+  /** Called after a credential renewal. Needed only if the content depends on the client, as in a document list. */
+  review?(principal: Principal): void
+  /** Called when the session no longer uses the document. */
+  release(): void
+}
+
+/** The result of opening a document for one session. */
+export interface Opened extends Known {
+  readonly document: HostedDocument
+  /** Whether the server lacks changes that it had sent to this client, because it was restored from a backup. */
+  readonly isLacking: boolean
+  /** Whether the client's position predates a repair or restore. It is sent version 0 and retries with its vector. */
+  readonly isPositionVoid?: boolean
+  /**
+   * Set if the client can neither merge its copy nor follow the document, because the document was deleted, has another
+   * type or was migrated again. The client is sent the incarnation `as`, which makes it set its copy aside. A client
+   * that would discard its copy instead is sent `refusal`.
+   */
+  readonly unmergeable?: { readonly as: string; readonly refusal: SessionRefusal }
+  /** The client has a different incarnation that was never deleted here. It is notified but cannot restore it. */
+  readonly isLost?: boolean
+  /**
+   * Present if the client has changes that the server has lost, whether or not it may restore them. Calls `onBack` once
+   * all of them are stored. Returns a function that cancels the callback.
+   */
+  readonly whenBack?: ((onBack: () => void) => () => void) | undefined
+}
+
+/** Sends a client its list of documents, or what changed in it. */
+export type TellDocuments = (listed: Omit<Listed, 'kind' | 'isLast'>) => void
+
+/** A client's subscription to the list of documents that it may open. */
+export interface HostedList {
+  /** Called after a credential renewal, which may have changed the client's groups. */
+  review(): void
+  stop(): void
+}
+
+export interface SessionHost {
+  readonly storeId: string
+  /** Checks the credential and returns the client's identity. Throws `SessionRefusal`. */
+  admit(hello: Hello): Promise<Principal>
+  /**
+   * Checks a new credential of an admitted client. Throws `SessionRefusal`; with `unavailable`, the client keeps its
+   * old credential. If this method is absent, clients cannot renew credentials.
+   */
+  renew?(hello: Hello, principal: Principal): Promise<Principal>
+  /** Throws `SessionRefusal`. */
+  open(principal: Principal, request: Subscribe): Promise<Opened>
+  /** Sends a client the documents that it may open, followed by updates. Absent if the host has no such list. */
+  list?(principal: () => Principal | undefined, tell: TellDocuments): HostedList
+}

@@ -1,0 +1,18 @@
+/** Budgets shared by all sessions of one host. */
+
+import type { SessionLimits } from '../wire/limits.ts'
+import { Budget } from './budget.ts'
+
+export interface SessionBudgets {
+  /** Bytes of batches that are being received or waiting to be stored. */
+  readonly pending: Budget
+  /** Number of subscriptions across all connections. */
+  readonly subscriptions: Budget
+}
+
+export function sessionBudgets(limits: SessionLimits): SessionBudgets {
+  return {
+    pending: new Budget(limits.pendingBytesMax, limits.pendingTenantBytesMax),
+    subscriptions: new Budget(limits.subscriptionsMax, limits.subscriptionsTenantMax),
+  }
+}

@@ -1,0 +1,317 @@
+/** The subscriptions of one connection: opens them, serves them round-robin and closes them. */
+
+import type { Packer } from '../wire/compression.ts'
+import type { Broadcast } from '../wire/event-frames.ts'
+import type { Frame, Peers, Presence, Subscribe } from '../wire/frames.ts'
+import { listChannelsMax, type SessionLimits } from '../wire/limits.ts'
+import type { Scheduler } from '../wire/link.ts'
+import { type RefusalCode, SessionRefusal } from '../wire/refusal.ts'
+import { AccessWatch } from './access-watch.ts'
+import type { Batches } from './batches.ts'
+import type { Budget } from './budget.ts'
+import { Channel, type ChannelOwner } from './channel.ts'
+import { peersFrames } from './peers-frames.ts'
+import type { Opened, Principal, SessionHost } from './ports.ts'
+import type { PresenceWatcher } from './presence-board.ts'
+import { SessionEvents } from './session-events.ts'
+import { TokenBucket } from './token-bucket.ts'
+
+/** The session interface that `Subscriptions` depends on. */
+export interface SubscriptionsOwner {
+  /** Identifies the session in presence. */
+  readonly name: string
+  readonly limits: SessionLimits
+  readonly scheduler: Scheduler
+  readonly host: SessionHost
+  /** Budget for the number of subscriptions across all connections. */
+  readonly following: Budget
+  /** Present if the client accepts deflated payloads. */
+  readonly packer: Packer | undefined
+  /** Whether the client supports uploading changes that the server has lost. */
+  readonly recovers: boolean
+  readonly hasEnded: boolean
+  /** The client's current identity. */
+  readonly principal: Principal | undefined
+  /** Whether the client supports `access` frames. */
+  readonly tellsAccess: boolean
+  /** Whether the client can be notified that it has changes that the server has lost. */
+  readonly tellsLacking: boolean
+  /** Whether the client supports one-off events. */
+  readonly takesEvents: boolean
+  /** Bytes buffered in the socket. */
+  readonly waitingBytes: number
+  send(frame: Frame): void
+  sendEncoded(frame: Uint8Array): void
+  refuseRequest(request: Subscribe, error: unknown): void
+  /** Converts an error to the refusal that is sent to the client. */
+  refusalOf(error: unknown): SessionRefusal
+  /** Schedules sending of the frames that are ready. */
+  wake(): void
+}
+
+/** A channel, with functions that stop watching presence and release its share of the subscription budget. */
+interface Subscription {
+  readonly channel: Channel
+  readonly unwatch: () => void
+  /** Present if the host has access control. */
+  readonly access: AccessWatch | undefined
+  readonly release: () => void
+}
+
+/** The empty presence state, which removes a client's presence. */
+const GONE = new Uint8Array(0)
+
+const ENDED_MAX = 10_000
+
+export class Subscriptions implements ChannelOwner {
+  readonly #owner: SubscriptionsOwner
+  readonly #batches: Batches
+  readonly #requests: TokenBucket
+  readonly #events: SessionEvents
+  readonly #open = new Map<number, Subscription>()
+  /** Handles of ended subscriptions. Once this set is full, unknown handles are no longer treated as errors. */
+  readonly #ended = new Set<number>()
+  /** Channels with frames to send, longest waiting first. */
+  readonly #ready = new Set<Channel>()
+  /** Requests that are still opening, each with a refusal if it was revoked in the meantime. */
+  readonly #opening = new Map<Subscribe, SessionRefusal | undefined>()
+
+  constructor(owner: SubscriptionsOwner, batches: Batches) {
+    const { limits, scheduler } = owner
+    this.#owner = owner
+    this.#batches = batches
+    this.#events = new SessionEvents(owner)
+    this.#requests = new TokenBucket(limits.subscribesPerSecondMax, limits.subscribesBurstMax, scheduler.nowMs())
+  }
+
+  get storeId(): string {
+    return this.#owner.host.storeId
+  }
+
+  get packer(): Packer | undefined {
+    return this.#owner.packer
+  }
+
+  get comparesPositions(): boolean {
+    // Both features were added in the same protocol version.
+    return this.#owner.tellsLacking
+  }
+
+  get limits(): SessionLimits {
+    return this.#owner.limits
+  }
+
+  get size(): number {
+    return this.#open.size
+  }
+
+  get requests(): readonly Subscribe[] {
+    return [...this.#opening.keys(), ...[...this.#open.values()].map(({ channel }) => channel.request)]
+  }
+
+  channel(handle: number): Channel | undefined {
+    return this.#open.get(handle)?.channel
+  }
+
+  /**
+   * Throws `SessionRefusal` for a handle that this connection never had, since the client would otherwise wait forever
+   * for an acknowledgement. Ended handles are allowed, because their changes may have been in flight.
+   */
+  require(handle: number): void {
+    if (this.#open.has(handle) || this.#ended.has(handle) || this.#ended.size === ENDED_MAX) return
+    throw new SessionRefusal('malformed', `no document has the handle ${handle} on this connection`)
+  }
+
+  subscribe(request: Subscribe, principal: Principal): void {
+    const owner = this.#owner
+    const release = this.#admit(principal, request)
+    if (release instanceof SessionRefusal) {
+      owner.refuseRequest(request, release)
+      return
+    }
+    this.#opening.set(request, undefined)
+    owner.host.open(principal, request).then(
+      (opened) => this.#begin(opened, request, release),
+      (error: unknown) => {
+        this.#opening.delete(request)
+        release()
+        owner.refuseRequest(request, error)
+      },
+    )
+  }
+
+  /** Reserves capacity for one subscription. Returns a release function, or a refusal. */
+  #admit({ tenant }: Principal, { query }: Subscribe): (() => void) | SessionRefusal {
+    const { limits, scheduler, following } = this.#owner
+    const { channelsMax, retryAfterMs } = limits
+    const room = query === undefined ? channelsMax : channelsMax + listChannelsMax
+    // Checked before the rate limit, so that a client with many documents can open another connection at once.
+    if (this.#open.size + this.#opening.size >= room) {
+      return new SessionRefusal('payload_too_large', `at most ${channelsMax} documents at once`)
+    }
+    const waitMs = this.#requests.take(scheduler.nowMs())
+    if (waitMs > 0) {
+      return new SessionRefusal('rate_limited', 'too many subscribe requests', { retryAfterMs: waitMs })
+    }
+    const release = following.take(tenant, 1)
+    return release ?? new SessionRefusal('rate_limited', 'too many documents are followed here', { retryAfterMs })
+  }
+
+  #begin(opened: Opened, request: Subscribe, release: () => void): void {
+    const { document, known, knownCheck, isLacking, isLost = false, isPositionVoid, unmergeable } = opened
+    const owner = this.#owner
+    const { handle } = document
+    // Older clients would discard their copy if sent a different incarnation, so refuse them instead.
+    const revoked = this.#opening.get(request) ?? (owner.tellsLacking ? undefined : unmergeable?.refusal)
+    this.#opening.delete(request)
+    if (revoked !== undefined || owner.hasEnded || this.#open.has(handle)) {
+      document.release()
+      release()
+      // Retryable: the existing subscription may be about to end, as when a document moves between tabs.
+      const { retryAfterMs } = this.limits
+      const followed = new SessionRefusal('rate_limited', 'this document is followed already', { retryAfterMs })
+      owner.refuseRequest(request, revoked ?? followed)
+      return
+    }
+    // Flush first: pending updates are only for the existing followers.
+    document.feed.flush()
+    const channel = new Channel(document, request, this)
+    channel.mayRecover = isLacking
+    const watcher: PresenceWatcher = {
+      session: owner.name,
+      peers: (peers) => this.#peers(handle, peers),
+      ...(owner.takesEvents && { event: (event) => this.#events.deliver(handle, event) }),
+    }
+    owner.send({
+      kind: 'subscribed',
+      request: request.request,
+      handle,
+      incarnation: unmergeable?.as ?? document.incarnation,
+      version: isPositionVoid ? 0 : document.feed.version,
+      known,
+      knownCheck,
+      window: channel.window,
+      ...(owner.recovers && { isLacking: isLacking || isLost }),
+    })
+    const unwatch = document.presence.watch(watcher)
+    const access = this.#watchAccess(channel, opened)
+    this.#open.set(handle, { channel, unwatch, access, release })
+    this.#batches.begin(channel, request.type)
+    access?.begin()
+    // Sending the response may have ended the session, if the client is not reading.
+    if (owner.hasEnded) this.end(handle)
+    else if (this.channel(handle) === channel) channel.start()
+  }
+
+  #watchAccess(channel: Channel, { whenBack }: Opened): AccessWatch | undefined {
+    const { document, handle } = channel
+    const owner = this.#owner
+    if (document.access === undefined) return undefined
+    return new AccessWatch({
+      access: document.access,
+      principal: () => owner.principal,
+      tell: owner.tellsAccess ? (state) => owner.send({ kind: 'access', handle, ...state }) : undefined,
+      hide: () => document.presence.set(owner.name, owner.principal?.node ?? '', GONE),
+      end: (code, message) => this.ended(channel, code, message),
+      whenBack: owner.tellsLacking ? whenBack : undefined,
+    })
+  }
+
+  /** Throws `SessionRefusal`. */
+  presence({ handle, state }: Presence, principal: Principal): void {
+    const { name, limits } = this.#owner
+    if (state.length > limits.presenceBytesMax) {
+      throw new SessionRefusal('payload_too_large', `presence has at most ${limits.presenceBytesMax} bytes`)
+    }
+    const subscription = this.#open.get(handle)
+    // Clients with the `reader` role receive presence but cannot publish it.
+    if (subscription === undefined || subscription.access?.isVisible === false) return
+    subscription.channel.document.presence.set(name, principal.node, state.slice())
+  }
+
+  broadcast(frame: Broadcast, principal: Principal): void {
+    const open = this.#open.get(frame.handle)
+    const audience = open && { board: open.channel.document.presence, isVisible: open.access?.isVisible !== false }
+    this.#events.broadcast(frame, principal, audience)
+  }
+
+  /** Sends presence updates, dropping them if the socket's buffer is full, since later states supersede them. */
+  #peers(handle: number, peers: Peers['peers']): void {
+    const { limits } = this.#owner
+    for (const frame of peersFrames({ handle, peers }, limits.frameBytesMax)) {
+      if (this.#owner.waitingBytes > limits.socketBytesMax) return
+      this.#owner.send(frame)
+    }
+  }
+
+  /** Ends a subscription and releases its resources. */
+  end(handle: number): void {
+    const subscription = this.#open.get(handle)
+    if (subscription === undefined) return
+    this.#open.delete(handle)
+    if (this.#ended.size < ENDED_MAX) this.#ended.add(handle)
+    this.#ready.delete(subscription.channel)
+    this.#batches.end(handle)
+    subscription.unwatch()
+    subscription.access?.stop()
+    subscription.channel.stop()
+    subscription.release()
+  }
+
+  /** Revokes a subscription and returns whether it was open. One that is still opening is refused afterwards. */
+  revoke(request: Subscribe, refusal: SessionRefusal): boolean {
+    if (this.#opening.has(request)) this.#opening.set(request, refusal)
+    for (const { channel } of this.#open.values()) {
+      if (channel.request !== request) continue
+      this.ended(channel, refusal.code, refusal.message)
+      return true
+    }
+    return false
+  }
+
+  /** Rechecks access after a credential renewal, which may have changed the client's groups. */
+  reviewAccess(): void {
+    const { principal } = this.#owner
+    for (const { access, channel } of [...this.#open.values()]) {
+      access?.review()
+      if (principal !== undefined) channel.document.review?.(principal)
+    }
+  }
+
+  endAll(): void {
+    for (const handle of [...this.#open.keys()]) this.end(handle)
+  }
+
+  ready(channel: Channel): void {
+    this.#ready.add(channel)
+    this.#owner.wake()
+  }
+
+  prepared(bytes: number): void {
+    this.#requests.spend(bytes / this.limits.subscribeBytesMax)
+  }
+
+  failed(channel: Channel, error: unknown): void {
+    const { code, message } = this.#owner.refusalOf(error)
+    this.ended(channel, code, message)
+  }
+
+  ended(channel: Channel, code: RefusalCode, message: string): void {
+    if (this.channel(channel.handle) !== channel) return
+    this.end(channel.handle)
+    this.#owner.send({ kind: 'closed', handle: channel.handle, code, message })
+  }
+
+  /** Sends ready frames round-robin, one per document, so that a large document does not delay the others. */
+  sendReady(): void {
+    for (const channel of this.#ready) {
+      if (this.#owner.waitingBytes > this.limits.socketBytesMax) return
+      this.#ready.delete(channel)
+      const frame = channel.next()
+      if (frame === undefined) continue
+      this.#owner.sendEncoded(frame)
+      // Requeue the channel at the end: a `Set` iterates in insertion order.
+      this.#ready.add(channel)
+    }
+  }
+}

@@ -1,0 +1,374 @@
+/**
+ * The frames of the sync protocol, specified in `docs/protocol/sync.md`. A frame is one transport message: a kind, then
+ * its fields in order. Changes, bundles and snapshots use the encoding in `docs/protocol/format.md`.
+ */
+
+import type { Broadcast, EventFrame } from './event-frames.ts'
+import type { Role } from './roles.ts'
+
+/**
+ * The oldest supported protocol version, and the version that introduced each feature:
+ * - 2: payloads of `update`, `chunk`, `changes` and `upload` may be deflated.
+ * - 3: `subscribed` reports lost changes, which the client uploads again. `subscribe` says whether to deflate.
+ * - 4: short bundles in `update` and `changes`, if `subscribe` opts in. `auth` for long and renewed credentials. The
+ *   `access`, `list` and `authors` frames. List queries in `subscribe`.
+ * - 5: the credential in `auth` may have 16 KiB instead of 8.
+ * - 6: lost changes may be uploaded as a history instead of a snapshot. A position in `subscribe` may include a version
+ *   vector. `access` says whether the client has changes that the server is missing.
+ * - 7: one-off events: `broadcast`, `event` and `dropped`.
+ */
+export const protocolVersions = {
+  oldest: 1,
+  deflating: 2,
+  recovering: 3,
+  shortening: 4,
+  permitting: 4,
+  longCredentials: 5,
+  histories: 6,
+  comparing: 6,
+  events: 7,
+  owning: 7,
+} as const
+
+/** Bit flags of required features. A side that receives an unknown bit closes the connection. */
+export const features = {
+  none: 0,
+  /** In `hello`: the credential follows in `auth`. Since version 4. */
+  auth: 1,
+} as const
+
+export const kinds = {
+  hello: 0x01,
+  subscribe: 0x02,
+  changes: 0x03,
+  presence: 0x04,
+  unsubscribe: 0x05,
+  credit: 0x06,
+  ping: 0x07,
+  pong: 0x08,
+  upload: 0x09,
+  auth: 0x0a,
+  list: 0x0b,
+  broadcast: 0x0c,
+  welcome: 0x41,
+  subscribed: 0x42,
+  update: 0x43,
+  chunk: 0x44,
+  synced: 0x45,
+  ack: 0x46,
+  refused: 0x47,
+  peers: 0x48,
+  closed: 0x49,
+  goodbye: 0x4a,
+  access: 0x4b,
+  listed: 0x4c,
+  authors: 0x4d,
+  event: 0x4e,
+  dropped: 0x4f,
+} as const
+
+/** Identifies the client. Must be the first frame of a connection, and arrive within `helloMsMax`. */
+export interface Hello {
+  readonly kind: 'hello'
+  /** Versions of the protocol that the client speaks. */
+  readonly versions: readonly [min: number, max: number]
+  readonly features: number
+  readonly tenant: string
+  /** The replica that writes through this connection. */
+  readonly node: string
+  /** API key or token; empty where none is needed. */
+  readonly credential: string
+  /** Name and version of the software, for the log. */
+  readonly agent: string
+}
+
+/** Carries a credential too long for `hello`, or renews the same subject's credential before it expires. */
+export interface Auth {
+  readonly kind: 'auth'
+  readonly credential: string
+}
+
+export interface Welcome {
+  readonly kind: 'welcome'
+  readonly version: number
+  readonly features: number
+  /** Identifies the server's store. Log positions are valid only within it. */
+  readonly storeId: string
+  /** Identifies this connection in logs and in presence. */
+  readonly session: string
+  /** The server's clock, microseconds since 1970. */
+  readonly serverMicros: number
+  readonly frameBytesMax: number
+  /** The client must send a frame at least this often. */
+  readonly heartbeatMs: number
+  /** The subject of the client's credential; empty if it has none. Absent before version 4. */
+  readonly subject?: string
+}
+
+/** Describes how much of a document the client already has. */
+export type From =
+  | { readonly by: 'nothing' }
+  /** The client has all changes up to a log position. */
+  | {
+      readonly by: 'position'
+      readonly storeId: string
+      readonly incarnation: string
+      readonly version: number
+      /** The client's version vector, used to check that the log is still the one it read. Since version 6. */
+      readonly entries?: readonly (readonly [string, number])[]
+    }
+  | {
+      readonly by: 'vector'
+      readonly incarnation: string
+      readonly entries: readonly (readonly [string, number])[]
+      /** Whether the client's last known role is `owner`. Since version 7. */
+      readonly owns?: boolean | undefined
+    }
+
+/** Where to resume a transfer that was interrupted by a lost connection. */
+export interface Resume {
+  readonly transfer: string
+  readonly offset: number
+}
+
+export interface Subscribe {
+  readonly kind: 'subscribe'
+  /** Number of the request, chosen by the client. */
+  readonly request: number
+  readonly id: string
+  /** The document type. If the document does not exist, the first change creates it with this type. */
+  readonly type: string
+  /** The client's actor, whose changes are not echoed back. Empty for a read-only client. */
+  readonly actor: string
+  /** Bytes that the server may send before it must wait for `credit`. */
+  readonly window: number
+  readonly from: From
+  readonly resume: Resume | undefined
+  /** Whether the server may deflate payloads. Absent before version 3, where the version implies it. */
+  readonly deflates?: boolean
+  /** Whether the client accepts short bundles. Absent before version 4. */
+  readonly shortens?: boolean
+  /** Subscribes to a document list with this query (`../../lists/list-query.ts`). `id` is then an id prefix. */
+  readonly query?: string
+}
+
+/** The last change by the subscriber's actor that the server has stored. */
+export interface Known {
+  /** The last stored counter. The client must send all later changes. */
+  readonly known: number
+  /** The chain check of that last change, or 0 if there is none. Detects a copied client that wrote another. */
+  readonly knownCheck: number
+}
+
+export interface Subscribed extends Known {
+  readonly kind: 'subscribed'
+  readonly request: number
+  /** Identifies the document in later frames on this connection. */
+  readonly handle: number
+  /** Empty while the document does not exist. */
+  readonly incarnation: string
+  readonly version: number
+  /** The granted flow-control window: no more than requested, but at least one frame. */
+  readonly window: number
+  /** Whether the server lost changes it had sent this client, and accepts a snapshot of them. Since version 3. */
+  readonly isLacking?: boolean
+}
+
+export interface Changes {
+  readonly kind: 'changes'
+  readonly handle: number
+  /** Sequence number of the batch, counted per connection and document. */
+  readonly batch: number
+  /** Requests an additional acknowledgement on receipt, before the batch is stored. */
+  readonly tellReceived: boolean
+  /** Restarts sending after a refusal. Batches between the refused one and this one are ignored. */
+  readonly restart: boolean
+  /** A bundle of changes, or a snapshot that restores changes the server has lost. */
+  readonly payload: Uint8Array
+}
+
+/** Part of a batch that is too large for a frame. Parts are sent in order, one batch at a time per connection. */
+export interface Upload extends Omit<Changes, 'kind'> {
+  readonly kind: 'upload'
+  readonly total: number
+  readonly offset: number
+}
+
+/** The sender's presence, such as cursor, name and colour. Never stored. An empty state removes it. */
+export interface Presence {
+  readonly kind: 'presence'
+  readonly handle: number
+  readonly state: Uint8Array
+}
+
+export interface Unsubscribe {
+  readonly kind: 'unsubscribe'
+  readonly handle: number
+}
+
+/** Flow control: the total bytes of a document that the client has consumed since it subscribed. */
+export interface Credit {
+  readonly kind: 'credit'
+  readonly handle: number
+  readonly bytes: number
+}
+
+export interface Ping {
+  readonly kind: 'ping' | 'pong'
+  readonly nonce: number
+}
+
+/** All changes between the previous update and `version`, as a bundle or snapshot. */
+export interface Update {
+  readonly kind: 'update'
+  readonly handle: number
+  readonly version: number
+  readonly payload: Uint8Array
+}
+
+/** Part of an update that is too large for a frame. */
+export interface Chunk {
+  readonly kind: 'chunk'
+  readonly handle: number
+  readonly version: number
+  /** Names the transfer, so that it can be resumed. */
+  readonly transfer: string
+  readonly total: number
+  readonly offset: number
+  readonly payload: Uint8Array
+}
+
+/** Signals that the client has been sent all changes that existed when it subscribed. */
+export interface Synced {
+  readonly kind: 'synced'
+  readonly handle: number
+  readonly version: number
+}
+
+export type AckLevel = 'received' | 'stored'
+
+/** Cumulative acknowledgement: all batches up to `batch`, except refused ones, have reached `level`. */
+export interface Ack {
+  readonly kind: 'ack'
+  readonly handle: number
+  readonly batch: number
+  readonly level: AckLevel
+  /** The log version up to which the client has every change, including its own. 0 for level `received`. */
+  readonly version: number
+}
+
+/** Reports that a batch was refused in whole or in part or, if `batch` is 0, that a subscription was refused. */
+export interface Refused {
+  readonly kind: 'refused'
+  /** The document handle or, for a refused subscription, the request number. */
+  readonly handle: number
+  readonly batch: number
+  /** Number of leading changes in the batch that were stored. */
+  readonly accepted: number
+  readonly code: string
+  readonly message: string
+  readonly retryAfterMs: number
+  readonly serverMicros: number
+}
+
+/** Presence updates from other clients. An empty state means that the client has left. */
+export interface Peers {
+  readonly kind: 'peers'
+  readonly handle: number
+  readonly peers: readonly { readonly session: string; readonly node: string; readonly state: Uint8Array }[]
+}
+
+/** The subscription ended. */
+export interface Closed {
+  readonly kind: 'closed'
+  readonly handle: number
+  readonly code: string
+  readonly message: string
+}
+
+/** Overrides the role's write permission for one root field. */
+export interface FieldAccess {
+  readonly name: string
+  readonly mayWrite: boolean
+}
+
+/** A client's permissions in a document. */
+export interface AccessState {
+  readonly role: Role
+  readonly fields: readonly FieldAccess[]
+  /** A human-readable explanation of where the role comes from. */
+  readonly reason: string
+  /** A human-readable notice, present while the client has changes that the server has lost. Since version 6. */
+  readonly lacking?: string | undefined
+}
+
+/** The client's current permissions in a document. Sent after `subscribed` and whenever they change. */
+export interface Access extends AccessState {
+  readonly kind: 'access'
+  readonly handle: number
+}
+
+/** Subscribes the connection to the list of documents that it may open. Repeating it resends the whole list. */
+export interface List {
+  readonly kind: 'list'
+}
+
+/** A document that the client may open. The role is `none` if access was revoked or the document was deleted. */
+export interface ListedDocument {
+  readonly id: string
+  readonly type: string
+  readonly role: Role
+}
+
+/** The document list or an update to it. May span several frames. */
+export interface Listed {
+  readonly kind: 'listed'
+  /** Whether this frame starts a complete list, which replaces the previous one. */
+  readonly isFirst: boolean
+  /** Whether this is the last frame of the list or update. */
+  readonly isLast: boolean
+  readonly documents: readonly ListedDocument[]
+  /** The reason why the list was refused; empty otherwise. */
+  readonly refusal: string
+}
+
+/** Announces a disconnect. The client should reconnect after `retryAfterMs` plus a random part of `windowMs`. */
+export interface Goodbye {
+  readonly kind: 'goodbye'
+  readonly code: string
+  readonly message: string
+  readonly retryAfterMs: number
+  readonly windowMs: number
+}
+
+export type ClientFrame = Hello | Auth | Subscribe | Changes | Upload | Presence | Unsubscribe | Credit | Ping | List
+export type ServerFrame =
+  | Welcome
+  | Subscribed
+  | Update
+  | Chunk
+  | Synced
+  | Ack
+  | Refused
+  | Peers
+  | Closed
+  | Goodbye
+  | Ping
+/** Attributes an actor's changes, starting at counter `first`, to an author. */
+export interface AuthorName {
+  readonly actor: string
+  readonly first: number
+  /** `user:ID` or `node:NAME`; empty if the server does not know the author. */
+  readonly who: string
+}
+
+/** Announces the authors of changes. Sent before the changes themselves. */
+export interface Authors {
+  readonly kind: 'authors'
+  readonly handle: number
+  readonly authors: readonly AuthorName[]
+}
+
+/** Server frames added after version 3. Kept out of `ServerFrame` so that existing code still compiles. */
+export type LaterServerFrame = Access | Listed | Authors
+export type Frame = ClientFrame | ServerFrame | LaterServerFrame | Broadcast | EventFrame
