@@ -157,3 +157,7 @@ test('puts the footer of a table last', () => {
   const { content } = fromHtml('<table><thead><tr><th>head<tfoot><tr><td>total<tbody><tr><td>row</table>')
   expect(toMarkdown({ content }).match(/\w+/g)).toEqual(['head', 'row', 'total'])
 })
+
+test.each(['<h1><pre>x</pre></h1>', '<h1><div><h2>x</h2></div></h1>'])('%s keeps its text', (html) => {
+  expect(fromHtml(html).content).toMatchObject([{ type: 'heading', content: [text('x')] }])
+})

@@ -133,9 +133,10 @@ class Ring implements KeyRing {
   async #load(): Promise<void> {
     const { store } = this.#options
     // Read the marker before the keys, so that the next refresh detects a change made in between.
-    this.#changed = await store.value(CHANGED)
+    const changed = await store.value(CHANGED)
     const keys = (await store.values(PREFIX)).map(({ value }) => JSON.parse(value) as StoredKey)
     this.#keys = new Map(keys.map((key) => [key.id, key]))
+    this.#changed = changed
     this.#awaitExpiry()
   }
 

@@ -1,6 +1,7 @@
 /** Locates and opens file storage. Files are stored next to the documents unless a separate URL is given. */
 import { resolve } from 'node:path'
 import type { FileStore } from '@joinery/sync'
+import { quoteUrl } from './quote-url.ts'
 import { formatStoreUrl, type PostgresUrl, parseStoreUrl, type StoreUrl, StoreUrlError } from './url.ts'
 
 export type FilesUrl =
@@ -38,7 +39,7 @@ export function parseFilesUrl(text: string): FilesUrl {
   if (scheme === 'folder' && rest !== '') return { kind: 'folder', path: resolve(rest) }
   if (scheme === 's3') return parseS3(text)
   if (scheme !== undefined && scheme !== 'folder' && scheme !== 'memory') return filesBeside(parseStoreUrl(text))
-  return refuse(`${JSON.stringify(text)} is not a place for files`)
+  return refuse(`${quoteUrl(text)} is not a place for files`)
 }
 
 /** Formats a location in the syntax of `parseFilesUrl`, without passwords. */
@@ -56,13 +57,13 @@ const PREFIX = /^(\/[\w.-]+)*\/?$/
 const ENDPOINT = /^https?:\/\/[^/]+(\/[\w.~-]+)*\/?$/
 
 function parseS3(text: string): FilesUrl {
-  const url = URL.canParse(text) ? new URL(text) : refuse(`${JSON.stringify(text)} is not the address of a bucket`)
+  const url = URL.canParse(text) ? new URL(text) : refuse(`${quoteUrl(text)} is not the address of a bucket`)
   const { hostname: bucket, pathname, searchParams } = url
   const { endpoint, region, ...others } = Object.fromEntries(searchParams)
   const isKnown = NAME.test(bucket) && PREFIX.test(pathname) && Object.keys(others).length === 0
   if (!isKnown || url.username !== '') refuse('a bucket is s3://BUCKET/PREFIX?endpoint=URL&region=NAME, without a key')
   if (endpoint !== undefined && !ENDPOINT.test(endpoint)) {
-    refuse(`expected an endpoint such as https://storage.example.com/s3, got ${JSON.stringify(endpoint)}`)
+    refuse(`expected an endpoint such as https://storage.example.com/s3, got ${quoteUrl(endpoint)}`)
   }
   const prefix = pathname.replaceAll(/^\/|\/$/g, '')
   return {

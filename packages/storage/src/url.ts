@@ -1,6 +1,7 @@
 /** Parses and opens store URLs: `sqlite:PATH`, `leveldb:DIR`, `postgres://…` and `memory:`. */
 import { resolve } from 'node:path'
 import type { Store } from '@joinery/sync'
+import { quoteUrl } from './quote-url.ts'
 
 export type StoreUrl =
   | { readonly kind: 'memory' }
@@ -23,7 +24,7 @@ export const defaultStoreUrl = 'sqlite:joinery.sqlite'
 const ADVICE =
   'Use sqlite:PATH for a file, leveldb:DIR for a directory, postgres://USER@HOST/DATABASE for a database, or memory: for what does not last.'
 
-/** Thrown for an invalid store URL. The message does not quote the password of a PostgreSQL URL. */
+/** Thrown for an invalid store URL. The message never quotes a password. */
 export class StoreUrlError extends Error {
   override readonly name = 'StoreUrlError'
   readonly code = 'STORE_URL_INVALID'
@@ -36,7 +37,7 @@ export function parseStoreUrl(text: string): StoreUrl {
   const [, scheme, rest = ''] = /^([a-z][a-z0-9+.-]*):(.*)$/is.exec(text) ?? []
   switch (scheme) {
     case undefined:
-      throw new StoreUrlError(`${JSON.stringify(text)} is not a store`)
+      throw new StoreUrlError(`${quoteUrl(text)} is not a store`)
     case 'memory':
       throw new StoreUrlError('memory: takes nothing after the colon')
     case 'sqlite':

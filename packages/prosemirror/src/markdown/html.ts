@@ -82,9 +82,11 @@ function blocksOf(element: Dom.Element, marks: readonly RichMark[], depth: numbe
 /** Editors write an empty paragraph for an empty line. */
 const orEmpty = (blocks: RichNode[]): RichNode[] => (blocks.length > 0 ? blocks : [{ type: 'paragraph' }])
 
+const TEXT_BLOCKS = new Set(['paragraph', 'heading', 'code_block'])
+
 /** Flattens blocks into inline content separated by hard breaks, for example for a heading. */
 function lineOf(blocks: readonly RichNode[]): RichNode[] {
-  const lines = blocks.map(({ type, content = [] }) => (type === 'paragraph' ? content : lineOf(content)))
+  const lines = blocks.map(({ type, content = [] }) => (TEXT_BLOCKS.has(type) ? content : lineOf(content)))
   return lines.flatMap((each, i) => (i === 0 ? each : [{ type: 'hard_break' }, ...each]))
 }
 

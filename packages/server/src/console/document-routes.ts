@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { callerFor, tenantFor } from '../access/viewer.ts'
 import { stateOf } from '../documents/attributes.ts'
 import { ServerError } from '../errors.ts'
+import { pageOf } from '../http/page-of.ts'
 import type { DocumentPage, DocumentRow } from './answers.ts'
 import type { ConnectionList } from './connections.ts'
 import { addConsoleEndpoint, type ConsoleEndpoints } from './endpoint.ts'
@@ -33,7 +34,7 @@ export function addDocumentRoutes(to: ConsoleEndpoints, connections: ConnectionL
     query: z.strictObject({ tenant, q: z.string().default(''), cursor: z.string().optional() }),
     async handle({ viewer, query: { q, cursor, ...query } }): Promise<DocumentPage> {
       const caller = callerFor(viewer, tenantFor(viewer, query.tenant))
-      const found = await findDocuments(service, caller, { text: q, cursor })
+      const found = await pageOf(() => findDocuments(service, caller, { text: q, cursor }))
       return { ...found, documents: await rowsOf(caller.tenant, found.documents) }
     },
   })

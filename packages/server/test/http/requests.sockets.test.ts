@@ -129,6 +129,7 @@ describe('queries', () => {
     '/v1/docs?limt=1',
     '/v1/docs?prefix=a&prefix=b',
     '/v1/docs?cursor=nonsense',
+    '/v1/access/closed?cursor=nonsense',
     '/v1/docs/a?ids=yes',
     '/v1/docs/a?snapshot=true',
     '/v1/docs/a/ops?since=-1',

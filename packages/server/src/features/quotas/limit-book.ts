@@ -55,7 +55,8 @@ export class LimitBook {
   block(tenant: string, isBlocked: boolean): Promise<void> {
     return this.#values.change(tenant, (before) => {
       const { connections, operationsPerSecond, beforeBlock, ...others } = parse(before)
-      if (!isBlocked) return textOf({ ...others, ...beforeBlock })
+      const wasBlocked = connections === 0 && operationsPerSecond === 0
+      if (!isBlocked) return wasBlocked ? textOf({ ...others, ...beforeBlock }) : before
       // The cast is safe because `JSON.stringify` omits undefined values.
       const had = beforeBlock ?? ({ connections, operationsPerSecond } as LimitSettings)
       return textOf({ ...others, connections: 0, operationsPerSecond: 0, beforeBlock: had })

@@ -1,6 +1,7 @@
 /** Endpoints for a tenant's access rules. */
 import { z } from '@hono/zod-openapi'
 import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
+import { pageOf } from '../../http/page-of.ts'
 import { closedList, explanation, ruleList } from '../../http/schemas/answers.ts'
 import { noQuery, pattern } from '../../http/schemas/requests.ts'
 import { rule, who } from './rule-schemas.ts'
@@ -61,7 +62,7 @@ export function addRuleRoutes(to: Endpoints, access: TenantAccess): void {
     query: z.strictObject({ documents: pattern(limits).optional(), cursor: z.string().optional() }),
     answers: { 200: { description: 'The documents with their remaining and suspended roles.', schema: closedList } },
     refusals: [],
-    handle: async ({ caller, query }) => ({ status: 200, body: await access.closed(caller, query) }),
+    handle: async ({ caller, query }) => ({ status: 200, body: await pageOf(() => access.closed(caller, query)) }),
   })
   addEndpoint(to, {
     method: 'get',
