@@ -10,7 +10,7 @@ const SHORT: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t'
 const escaped = (control: string): string =>
   SHORT[control] ?? `\\u${control.charCodeAt(0).toString(16).padStart(4, '0')}`
 
-/** Escapes all control characters, so that the text stays within one line and one column. */
+/** Escapes all control characters, so that the text stays within one cell of a table. */
 export function printable(text: string): string {
   return text.replace(CONTROLS, escaped)
 }

@@ -1,6 +1,6 @@
 /**
- * Restores content from an earlier version with undo's markers (`kernel/lists/restored.ts`, `map/restorations.ts`), so that
- * undoing its deletion does not duplicate it. `source` is always the same container at that earlier version.
+ * Restores content from an earlier version with undo's markers (`kernel/lists/restored.ts`, `map/restorations.ts`), so
+ * that undoing its deletion does not duplicate it. `source` is always the same container at that earlier version.
  */
 import { dotActor, dotCounter } from './causality/dot.ts'
 import { type Content as Assigned, assignElement, COPIES_MAX } from './kernel/lists/assign.ts'

@@ -4,19 +4,18 @@ import { fileURLToPath } from 'node:url'
 
 const root = fileURLToPath(new URL('../../../', import.meta.url))
 
-/** `packages/NAME/src/FILE`, or in a folder below it or in `features`, for every package that has it. */
+/** `packages/NAME/src/FILE`, or in any folder below it, for every package that has it. */
 export function sources(file: string): string[] {
   const names = readdirSync(`${root}packages`).sort((a, b) => order(a) - order(b) || (a < b ? -1 : 1))
   return names.flatMap((name) => inFolders(`packages/${name}/src`, file))
 }
 
-/** The file in a folder, in the folders right below it, and in those of its features. */
+/** The folder's own file comes first. */
 function inFolders(folder: string, file: string): string[] {
-  const below = readdirSync(root + folder, { withFileTypes: true }).filter((entry) => entry.isDirectory())
-  const features = existsSync(`${root}${folder}/features`) ? readdirSync(`${root}${folder}/features`) : []
-  const names = [...below.map(({ name }) => name), ...features.map((name) => `features/${name}`)]
-  const paths = [`${folder}/${file}`, ...names.map((name) => `${folder}/${name}/${file}`).sort()]
-  return paths.filter((path) => existsSync(root + path))
+  const below = readdirSync(root + folder, { recursive: true, encoding: 'utf8' }).filter((path) =>
+    path.endsWith(`/${file}`),
+  )
+  return [file, ...below.sort()].map((path) => `${folder}/${path}`).filter((path) => existsSync(root + path))
 }
 
 function order(name: string): number {
@@ -189,5 +188,5 @@ export function referencePage(
 
 /** `packages/storage/src/sqlite/limits.ts` is `storage/sqlite`. */
 function headingOf(source: string): string {
-  return source.replace(/^packages\/|\/src|\/(errors|limits)?\.ts$|\.ts$/g, '')
+  return source.replace(/^packages\/|\/src(\/features|\/client)?|\/wire|\/(errors|limits)?\.ts$|\.ts$/g, '')
 }

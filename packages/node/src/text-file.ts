@@ -17,8 +17,8 @@ export function decodeText(bytes: Uint8Array): string {
 }
 
 /**
- * Decodes a secret or certificate. Secrets of random bytes must keep decoding as UTF-8 for compatibility, so UTF-16 is
- * only recognized by its byte order mark. Throws `EncodingError` for invalid UTF-16.
+ * Decodes a secret or certificate. UTF-16 is recognized only by its byte order mark, because guessing could change the
+ * value of an existing binary secret. Throws `EncodingError` for invalid UTF-16.
  */
 export function secretText(bytes: Buffer): string {
   const [first, second] = bytes

@@ -93,7 +93,7 @@ export type {
   WebhookTrial,
 } from './features/webhooks/types.ts'
 export { foldStore } from './fold-store.ts'
-export { type App } from './http/app.ts'
+export type { App } from './http/app.ts'
 export {
   type KeyOptions,
   type KeyRecord,

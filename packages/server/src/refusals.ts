@@ -1,7 +1,7 @@
 /** All refusals of the centre, by code. Features have their own tables. */
 import { ConditionError, conditionErrors, type ErrorEntry, type Refusal, type RefusalOptions } from '@joinery/http'
 import { DamageError, damageErrors } from './damage/errors.ts'
-import { QuotaError, quotaErrors } from './documents/excess.ts'
+import { QuotaError, quotaErrors } from './documents/errors.ts'
 import { errorTable, ServerError, type ServerErrorCode } from './errors.ts'
 import { VersionError, versionErrors } from './version-errors.ts'
 

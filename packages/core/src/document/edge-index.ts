@@ -33,7 +33,7 @@ export function endsOf(id: string): Ends | undefined {
   return from && to && own.length < 2 ? { from, to } : undefined
 }
 
-/** Only this file observes the edges of a graph. */
+/** The observer on a graph's map of edges, which keeps their index up to date. */
 interface EdgeObserver extends KeyObserver {
   readonly index: EdgeIndex
 }

@@ -12,8 +12,9 @@
  * A cursor caches the last span and the number of visible ids before it. In editing traces, 96% of edits extend a run
  * and 90% are within 64 characters of the previous edit, so most calls find their span at or near the cursor.
  *
- * Not implemented here: FugueMax (its stronger guarantee costs another origin per run), moves (see `kernel/lists/moves.ts`),
- * and purging tombstones (unsound while another replica may still insert next to one; a deleted run costs O(1)).
+ * Not implemented here: FugueMax (its stronger guarantee costs another origin per run), moves (see
+ * `kernel/lists/moves.ts`), and purging tombstones (unsound while another replica may still insert next to one; a
+ * deleted run costs O(1)).
  *
  * Callers must pass known parents and new ids; violations throw where they are cheap to detect. Visitors must not call
  * back into the sequence.

@@ -112,10 +112,10 @@ async function fetchText(url: string, closed: AbortSignal | undefined): Promise<
 function statusError(url: string, { status, headers }: Response): Error {
   if (status >= 500 || status === 408 || status === 429) {
     const retryAfterMs = parseRetryAfter(headers.get('retry-after'), Date.now())
-    return new KeySetUnavailable(url, `it returned HTTP ${status}`, retryAfterMs)
+    return new KeySetUnavailable(url, `it answered ${status}`, retryAfterMs)
   }
   const location = headers.get('location')
-  if (location === null || !URL.canParse(location, url)) return wrong(url, `returned HTTP ${status}`)
+  if (location === null || !URL.canParse(location, url)) return wrong(url, `answered ${status}`)
   return wrong(url, `redirects to ${shown(new URL(location, url).href)}, and redirects are not followed`)
 }
 

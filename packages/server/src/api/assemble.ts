@@ -64,7 +64,7 @@ interface Parts extends ServiceParts {
 }
 
 export function assemble(options: BaseServiceOptions): Parts {
-  const { actor, nowMs, observer, onWarning, audit, lease } = options
+  const { actor, newIncarnation, nowMs, observer, onWarning, audit, lease } = options
   const { scheduler = nodeScheduler(nowMs) } = options
   const limits = { ...serviceLimits, ...options.limits }
   const sessions = { ...sessionLimits, ...options.sessionLimits }
@@ -84,7 +84,7 @@ export function assemble(options: BaseServiceOptions): Parts {
   const transfers = new TransferCache({ ...transferLimits, nowMs: () => scheduler.nowMs() })
   const presence = new Budget(sessions.presenceTotalBytesMax, sessions.presenceTenantBytesMax)
   const shared = { ...context, limits: sessions, scheduler, gate, transfers, presence, lease }
-  const newDocument = (incarnation = options.newIncarnation()): Doc => new Doc({ actor, incarnation, ...RESIDENT })
+  const newDocument = (incarnation = newIncarnation()): Doc => new Doc({ actor, incarnation, ...RESIDENT })
   const previews = new Previews({
     newDocument,
     registry: { load: (key) => registry.load(key), locked: (key, task) => registry.locked(key, task) },
@@ -111,24 +111,9 @@ export function assemble(options: BaseServiceOptions): Parts {
   const committer = new Committer({ ...context, registry, turns, compactor })
   const examined = { ...context, store: options.store, sessionLimits: sessions }
   const damage: DamagedDocuments = new DamagedDocuments({ ...examined, registry, gate, scheduler })
-  const live = new ReleasedLiveDocuments({
-    ...shared,
-    registry,
-    compactor,
-    damage,
-    onWarning,
-    storeId: store.identity.storeId,
-  })
+  const live = new ReleasedLiveDocuments({ ...shared, registry, compactor, damage, storeId: store.identity.storeId })
   const reader = new Reader({ ...context, registry, loader, pasts, scheduler, gate })
-  const writer = new Writer({
-    ...context,
-    actor,
-    newIncarnation: options.newIncarnation,
-    gate,
-    pasts,
-    previews,
-    committer,
-  })
+  const writer = new Writer({ ...context, actor, newIncarnation, gate, pasts, previews, committer })
   const endSweeps = sweepEach([registry, pastStates, transfers, compactor, damage], scheduler, idleMsMax / SWEEPS)
   const unwatch = followOtherServers({ store: watched, registry, turns, peers, hooks, onWarning })
   const ends = [endSweeps, unwatch, permissions.rules.watch((tenant) => registry.reviewAccess(tenant)), damage.watch()]
@@ -136,25 +121,9 @@ export function assemble(options: BaseServiceOptions): Parts {
     for (const end of ends) end()
     hooks.stop()
   }
-  return {
-    ...context,
-    unobservedStore: watched,
-    scheduler,
-    sessionLimits: sessions,
-    presence,
-    gate,
-    loader,
-    previews,
-    registry,
-    compactor,
-    committer,
-    reader,
-    live,
-    writer: writesOf(writer, peers),
-    peers,
-    damage,
-    stop,
-  }
+  const resources = { ...context, unobservedStore: watched, scheduler, sessionLimits: sessions, presence, gate }
+  const documents = { loader, previews, registry, compactor, committer, reader, live, damage }
+  return { ...resources, ...documents, writer: writesOf(writer, peers), stop }
 }
 
 function compactorOf(context: ServiceContext, registry: DocumentRegistry): Compactor {

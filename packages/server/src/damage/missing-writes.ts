@@ -6,7 +6,7 @@ import { unlessDamaged } from './watched-store.ts'
 
 export function warnOfMissingWrites({ identity: { missingSteps } }: Store, logger: Pick<Logger, 'warn'>): void {
   if (missingSteps === undefined) return
-  const advice = 'run joinery verify for repair instructions'
+  const advice = 'joinery verify says what to do'
   logger.warn(
     { missingSteps, advice },
     'the store lacks acknowledged writes: it is an older copy, or the disk has lost them',

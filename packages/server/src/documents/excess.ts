@@ -1,21 +1,7 @@
 /** Creates the errors returned when a tenant exceeds a limit. */
 
-import { type RefusalClass, refusalClass } from '@joinery/http'
 import { quotaExceeded, SessionRefusal } from '@joinery/sync'
-
-/** A separate table, because released programs list all codes of `ServerErrorCode`. */
-export const quotaErrors = {
-  QUOTA_EXCEEDED: {
-    status: 429,
-    title: 'The tenant has used up a limit',
-    advice: 'Delete documents, or ask whoever runs the server to raise the limit.',
-  },
-}
-
-export type QuotaErrorCode = keyof typeof quotaErrors
-
-export const QuotaError: RefusalClass<'QuotaError', QuotaErrorCode> = refusalClass('QuotaError', quotaErrors)
-export type QuotaError = InstanceType<typeof QuotaError>
+import { QuotaError } from './errors.ts'
 
 export interface Excess {
   readonly limit: string

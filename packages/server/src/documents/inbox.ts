@@ -289,7 +289,7 @@ export class Inbox {
 
   #warnOfClosing(): void {
     const { tenant, id } = this.#document.key
-    const message = `the document ${JSON.stringify(id)} of tenant ${JSON.stringify(tenant)} was recovered with its roles suspended`
+    const message = `the document ${JSON.stringify(id)} of tenant ${JSON.stringify(tenant)} came back closed to people`
     this.#options.onWarning?.(message, new Error('a restore may have rolled back its roles: see joinery access closed'))
   }
 

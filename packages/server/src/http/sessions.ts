@@ -281,10 +281,7 @@ async function principalOf(
 ): Promise<Principal> {
   if (load.draining) throw new SessionRefusal('shutting_down', 'the server stops', { retryAfterMs: 1000 })
   if (!isUsableText(tenant, limits.tenantIdBytesMax) || !isUsableText(node, limits.nodeIdBytesMax)) {
-    throw new SessionRefusal(
-      'malformed',
-      `tenant and node must be printable text of at most ${limits.tenantIdBytesMax} and ${limits.nodeIdBytesMax} bytes`,
-    )
+    throw new SessionRefusal('malformed', 'tenant and node are usable text of at most 128 bytes')
   }
   try {
     const admitted = await access.admit({ tenant, node, key: credential === '' ? undefined : credential }, sender)

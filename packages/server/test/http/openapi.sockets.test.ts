@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { conditionErrors } from '@joinery/http'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { quotaErrors } from '../../src/documents/excess.ts'
+import { quotaErrors } from '../../src/documents/errors.ts'
 import { errorTable } from '../../src/errors.ts'
 import { fileErrors } from '../../src/features/files/errors.ts'
 import { webhookErrors } from '../../src/features/webhooks/errors.ts'

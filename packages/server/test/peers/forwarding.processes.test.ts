@@ -79,7 +79,7 @@ test('a write over HTTP is carried out once, with its conditions and refusals', 
 test('a revert to an unknown version is refused alike by the home and through another server', async () => {
   const servers = await connectedServers(postgres.url, patient)
   const [mine] = callers('reverting')
-  await servers[0].service.put(mine, 'plan', { type: 'doc', value: { title: 'Soup' } })
+  await servers[0].service.put(mine, 'plan', { type: 'doc', value: { title: { type: 'lww', value: 'Soup' } } })
   for (const { service } of servers) {
     const reverted = service.ops(mine, 'plan', {
       type: 'doc',

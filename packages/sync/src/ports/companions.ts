@@ -2,7 +2,7 @@
  * Companions are stored documents that belong to another document, such as its named versions. They are copied with it,
  * and no client can reach them: their tenant begins with a control character, which every interface refuses.
  *
- * That tenant sorts before all others, so a copy of a store in use has no companion that is newer than its document.
+ * That tenant sorts before all others, so a live backup reads companions first: none is newer than its document.
  */
 import type { DocumentKey } from './store.ts'
 

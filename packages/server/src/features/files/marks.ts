@@ -46,7 +46,7 @@ export async function writeMark(files: FileStore, storeId: string, role: Role, r
   await files.write(`${MARKS}${role}-${digest(storeId)}`, Buffer.from(text))
 }
 
-/** Whether no other store has ever marked this file store. */
+/** Returns true if only this document store has ever used the file storage. */
 export async function isOnlyUser(files: FileStore, storeId: string): Promise<boolean> {
   for (const mark of await readMarks(files)) {
     if (mark.role === 'fork' || !isMarkOf(mark, storeId)) return false

@@ -54,7 +54,7 @@ interface Series {
   refusedAt: number
   /** The last batch that was stored. */
   stored: number
-  /** Expands short bundles, using the changes that the client has sent since its last start or restart. */
+  /** Decodes changes that are encoded relative to earlier ones. Reset when the client restarts sending. */
   restorer: ShortBundleReader
 }
 
