@@ -24,8 +24,8 @@ export const historicalBugs: readonly HistoricalBug[] = [
     system: 'Riak KV #1094, #679',
     what: 'A node sends its changes before they are durable, loses them in a crash, and reuses their dots.',
     file: `${replication}/documents/write-queue.ts`,
-    find: '    this.writeNext(replica)\n  }\n\n  /** Gives the next write',
-    replace: '    this.#onDurable(replica, parts)\n    this.writeNext(replica)\n  }\n\n  /** Gives the next write',
+    find: '    this.writeNext(replica)\n  }\n\n  /** Issues a replica',
+    replace: '    this.#onDurable(replica, parts)\n    this.writeNext(replica)\n  }\n\n  /** Issues a replica',
     history: { seed: 1, scenario: 'crashes' },
   },
   {
