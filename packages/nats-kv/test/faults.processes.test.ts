@@ -270,6 +270,14 @@ it.each([
   await expect(reading).rejects.toMatchObject({ code: 'NATS_KV_UNREACHABLE' })
 })
 
+it('a lost connection is not reported as a missing bucket', async () => {
+  await withConnection({ servers: a.server.url }, async (site) => {
+    await expect(openBucket(site, 'absent')).rejects.toMatchObject({ code: 'NATS_KV_BUCKET_MISSING' })
+    await site.close()
+    await expect(openBucket(site, 'config')).rejects.toMatchObject({ code: 'NATS_KV_UNREACHABLE' })
+  })
+})
+
 describe('an agent', () => {
   it('does not start for a bucket with a running agent', async () => {
     await expect(startAgent(agentOptions(a.server))).rejects.toMatchObject({ code: 'NATS_KV_AGENT_RUNS' })

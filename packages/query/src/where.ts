@@ -74,8 +74,10 @@ function comparisonOf(field: string, name: string, value: unknown): Expression {
     case 'startsWith':
       if (typeof value !== 'string') refuse(`startsWith of ${field} needs text`)
       return inRanges(field, field === 'id' ? [beginningWith(value)] : textsAndDatesLike(value))
-    case 'exists':
-      return value === false ? { type: 'not', part: { type: 'has', field } } : { type: 'has', field }
+    case 'exists': {
+      const part: Expression = field === 'id' ? inRanges(field, [{}]) : { type: 'has', field }
+      return value === false ? { type: 'not', part } : part
+    }
     default:
       return refuse(`${field} has the unknown comparison ${JSON.stringify(name)}`)
   }

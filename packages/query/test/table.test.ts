@@ -46,6 +46,8 @@ test.each<[string, Where<Task>]>([
   ['4', { status: { startsWith: 'w' } }],
   ['23', { id: { from: '2', to: '3' } }],
   ['14', { id: ['1', '4'] }],
+  ['1234', { id: { exists: true } }],
+  ['', { id: { exists: false } }],
   ['12', 'status:open'],
   ['1', [{ status: 'open' }, 'money']],
 ])('%s: %j', (ids, where) => {

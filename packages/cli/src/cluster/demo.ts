@@ -186,7 +186,7 @@ function announced(name: string, child: ChildProcess): Promise<string> {
 }
 
 async function stopNode({ child }: DemoNode): Promise<void> {
-  if (child.exitCode !== null) return
+  if (child.exitCode !== null || child.signalCode !== null) return
   const exited = new Promise<void>((resolve) => void child.once('exit', () => resolve()))
   child.kill('SIGTERM')
   await exited

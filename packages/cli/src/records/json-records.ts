@@ -100,14 +100,9 @@ function* valuesIn(text: string, depth: 0 | 1): Generator<Span> {
 function lineCounter(text: string): (at: number) => number {
   const ends = /\r\n?|\n/g
   let line = 1
+  let end = ends.exec(text)
   return (at) => {
-    for (let end = ends.exec(text); end !== null; end = ends.exec(text)) {
-      if (end.index >= at) {
-        ends.lastIndex = end.index
-        break
-      }
-      line += 1
-    }
+    for (; end !== null && end.index < at; end = ends.exec(text)) line += 1
     return line
   }
 }

@@ -38,7 +38,7 @@ export function splitTls(url: string, variables: Variables = process.env, home: 
 function encryptionsOf(given: Variables, variables: Variables, home: string): readonly Encryption[] {
   const named = given.sslmode ?? ofDriver(given.ssl) ?? (variables.PGSSLMODE || undefined)
   // `no-verify` is specific to the `pg` driver.
-  if (named === 'no-verify') return [{ rejectUnauthorized: false }]
+  if (named === 'no-verify') return [{ rejectUnauthorized: false, ...identity(given, variables, home) }]
   const root = given.sslrootcert || variables.PGSSLROOTCERT || existing(home, 'root.crt')
   const mode = named ?? (root === 'system' ? 'verify-full' : 'prefer')
   if (!isMode(mode)) throw new StoreError('STORE_ARGUMENT', `sslmode must be one of ${modes.join(', ')}`)
