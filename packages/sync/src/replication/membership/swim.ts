@@ -13,11 +13,9 @@ import { Awareness } from './awareness.ts'
 import type { Membership } from './membership.ts'
 import { NewsQueue } from './news-queue.ts'
 import { HEARSAY_STEP, isGone, replaces } from './news-rules.ts'
-import { Suspicion } from './suspicion.ts'
 
 interface Member {
   news: MemberNews
-  suspicion: Suspicion | undefined
   sinceMs: number
   /** When the member was last notified that it is considered dead. */
   toldMs: number
@@ -33,6 +31,9 @@ interface Probe {
 const HELPERS = 3
 /** Members per message when sending the member list. */
 const PAGE = 128
+/** Probe intervals that a suspect has to refute, in a cluster of up to ten members. */
+const SUSPICION_PROBES = 24
+
 export class Swim implements Membership {
   readonly #context: Context
   readonly #members = new Map<NodeId, Member>()
@@ -53,7 +54,7 @@ export class Swim implements Membership {
     this.#context = context
     const { node, region, address = '' } = context.options
     const news: MemberNews = { node, region, address, incarnation: 0, state: 'alive' }
-    this.#members.set(node, { news, suspicion: undefined, sinceMs: 0, toldMs: 0 })
+    this.#members.set(node, { news, sinceMs: 0, toldMs: 0 })
     this.#news.add(news)
   }
 
@@ -202,12 +203,13 @@ export class Swim implements Membership {
     if (member?.news.state === 'alive') this.#take(this.#self.node, { ...member.news, state: 'suspect' })
   }
 
-  #endSuspicion(node: NodeId, suspicion: Suspicion): void {
-    const member = this.#members.get(node)
-    if (member?.suspicion !== suspicion) return
-    if (suspicion.endMs > this.#context.nowMs)
-      this.#timers.add(suspicion.endMs, () => this.#endSuspicion(node, suspicion))
-    else this.#take(this.#self.node, { ...member.news, state: 'dead' })
+  /** Confirmations do not shorten the timeout: an update does not say whether its sender has probed the suspect. */
+  #awaitRefutation(news: MemberNews): void {
+    const { nowMs, limits } = this.#context
+    const timeoutMs = SUSPICION_PROBES * Math.max(1, Math.log10(this.#members.size)) * limits.probeMs
+    this.#timers.add(nowMs + timeoutMs, () => {
+      if (this.#members.get(news.node)?.news === news) this.#take(this.#self.node, { ...news, state: 'dead' })
+    })
   }
 
   /** Applies an update about a member. Duplicate and outdated updates are ignored. */
@@ -221,10 +223,6 @@ export class Swim implements Membership {
       if (this.#members.size >= this.#context.limits.membersMax || news.state === 'dead' || news.state === 'left')
         return
       this.#set(news)
-      return
-    }
-    if (news.state === 'suspect' && member.news.state === 'suspect' && news.incarnation === member.news.incarnation) {
-      member.suspicion?.confirm(by)
       return
     }
     if (replaces(by, news, member.news)) this.#set(news)
@@ -247,11 +245,10 @@ export class Swim implements Membership {
   }
 
   #set(news: MemberNews): void {
-    const { nowMs, limits } = this.#context
+    const { nowMs } = this.#context
     const before = this.#members.get(news.node)
-    const suspicion = news.state === 'suspect' ? new Suspicion(nowMs, limits.probeMs, this.#members.size) : undefined
-    this.#members.set(news.node, { news, suspicion, sinceMs: nowMs, toldMs: Number.NEGATIVE_INFINITY })
-    if (suspicion !== undefined) this.#timers.add(suspicion.endMs, () => this.#endSuspicion(news.node, suspicion))
+    this.#members.set(news.node, { news, sinceMs: nowMs, toldMs: Number.NEGATIVE_INFINITY })
+    if (news.state === 'suspect') this.#awaitRefutation(news)
     this.#news.add(news)
     const { node, state, region, address } = news
     const isSame = before?.news.state === state && before.news.region === region
