@@ -2,7 +2,7 @@
  * Who uses this page, if the server has people (`joinery serve --demo-people`). Each tab can have another person, so
  * that one can try sharing alone.
  */
-import type { Person } from './model/people.ts'
+import type { Person } from './model/schema.ts'
 
 export interface Account extends Person {
   readonly id: string

@@ -21,6 +21,7 @@ import { presentOrigin } from './files/origin.ts'
 import { FileOwner } from './files/owner.ts'
 import { idOf } from './files/selection.ts'
 import { sendAgainIfGone } from './files/send-again.ts'
+import type { FileValue } from './files/storage.ts'
 import { type FileKey, type FileStorage, memoryFileStorage, nameOfKey } from './files/storage.ts'
 import { Transfer } from './files/transfer.ts'
 import { trimFiles } from './files/trim.ts'
@@ -31,14 +32,14 @@ import type {
   FileDetails,
   Files,
   FilesOptions,
-  FileValue,
   ReadOptions,
   Uploads,
 } from './files/types.ts'
 import { UploadQueue } from './files/uploads.ts'
 import { storageError } from './local/storage-error.ts'
 
-export type { FileDetails, Files, FilesOptions, FileValue, ReadOptions, Upload, Uploads } from './files/types.ts'
+export type { FileValue } from './files/storage.ts'
+export type { FileDetails, Files, FilesOptions, ReadOptions, Upload, Uploads } from './files/types.ts'
 export { defaultFileLimits, type FileLimits, type FileStorage }
 
 const opened = new WeakMap<Client, ClientFiles>()

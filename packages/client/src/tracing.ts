@@ -1,7 +1,9 @@
 /** Traces of edits for OpenTelemetry: from the key press on one device to the screen of another. */
+
 import { type ChangeHeader, isSnapshot, openChange, readBundle, replicaOf } from '@joinery/core'
 import { isRecorded, spanIdOf, traceOf } from '@joinery/transport/edit-trace'
 import { type SendSpans, type Span, SpanExporter } from '@joinery/transport/span-exporter'
+import type { EditObserver } from './client/context.ts'
 import { partsOf } from './client/parts.ts'
 import type { Client } from './client/types.ts'
 
@@ -61,10 +63,10 @@ export function traceEdits(client: Client, options: TraceEditsOptions): EditTrac
       attributes: { 'joinery.tenant': tenant, 'joinery.document': document, 'joinery.node': nodeId },
     })
   }
-  context.edits = {
+  const observer: EditObserver = {
     stored(document, changes) {
       const endMicros = nowMicros()
-      for (const bytes of changes) {
+      for (const { bytes } of changes) {
         const { header } = openChange(bytes)
         record(header, document, { startMicros: header.timeMicros, endMicros })
       }
@@ -82,10 +84,11 @@ export function traceEdits(client: Client, options: TraceEditsOptions): EditTrac
       })
     },
   }
+  context.observers.add(observer)
   return {
     flush: () => exporter.flush(),
     close() {
-      delete context.edits
+      context.observers.delete(observer)
       return exporter.close()
     },
   }

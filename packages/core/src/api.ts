@@ -88,7 +88,8 @@ export { defineMigration, isMigration, type Migration, type MigrationStep } from
 export { defineSeed, isSeed, type Seed } from './document/seed.ts'
 export { SchemaDoc } from './document/doc.ts'
 export { changedFields, type FieldName } from './document/change-fields.ts'
-export { type PlacedBlock, type RichDocument, RichText, type RichTextOptions } from './rich/rich-text.ts'
+export { type RichDocument, RichText, type RichTextOptions } from './rich/rich-text.ts'
+export type { PlacedBlock } from './rich/blocks.ts'
 export { Doc } from './document/full-doc.ts'
 
 export type { Dot } from './causality/dot.ts'

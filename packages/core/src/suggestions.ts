@@ -3,9 +3,9 @@ import type { RichText } from './rich/rich-text.ts'
 import { type Suggester, Suggesting } from './rich/suggest/suggesting.ts'
 import { Suggestions } from './rich/suggest/suggestions.ts'
 
-export type { Replaced, ReplaceOptions } from './rich/suggest/replace.ts'
 export type { Suggester, Suggesting } from './rich/suggest/suggesting.ts'
 export type { SuggestedPart, Suggestion, Suggestions } from './rich/suggest/suggestions.ts'
+export type { Replaced, ReplaceOptions } from './rich/suggest/types.ts'
 
 /** Returns the suggestions in a text. Accept or reject them inside `doc.change()`. */
 export function suggestions(text: RichText): Suggestions {

@@ -98,7 +98,6 @@ export { TokenBucket } from './session/server/token-bucket.ts'
 export { type Compression, Packer } from './session/wire/compression.ts'
 export { decodeClientFrame, decodeServerFrame, encodeFrame } from './session/wire/frame-codec.ts'
 export type {
-  AccessState,
   AckLevel,
   AuthorName,
   ClientFrame,
@@ -114,8 +113,10 @@ export type {
   Subscribe,
   Welcome,
 } from './session/wire/frames.ts'
-export { features, kinds, protocolVersions } from './session/wire/frames.ts'
+export { features, kinds } from './session/wire/frames.ts'
 export { credentialBytesMax, type SessionLimits, sessionLimits, textBytesMax } from './session/wire/limits.ts'
 export type { Link, LinkClose, Scheduler } from './session/wire/link.ts'
 export { quotaExceeded, type RefusalCode, refusalCodes, SessionRefusal } from './session/wire/refusal.ts'
+export type { AccessState } from './session/wire/roles.ts'
 export { everythingAllowed, includesRole, type Role, roles, strongestRole } from './session/wire/roles.ts'
+export { protocolVersions } from './session/wire/versions.ts'

@@ -8,3 +8,4 @@ export { companionPrefix, companionTenant, isCompanionTenant, ownerOf } from './
 export { missingStepsValue } from './ports/own-values.ts'
 export { parseRetryAfter } from './retry-after.ts'
 export type { EventFrame, SentEvent } from './session/wire/event-frames.ts'
+export { supports } from './session/wire/versions.ts'

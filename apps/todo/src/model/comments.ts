@@ -1,7 +1,6 @@
 import type { ListRoot } from './items.ts'
-import { type Person, readPerson } from './people.ts'
-
-export type Comment = Person & { readonly text: string }
+import { readPerson } from './people.ts'
+import type { Comment } from './schema.ts'
 
 /** The comments on a list, oldest first. */
 export function commentsOf(root: ListRoot): Comment[] {

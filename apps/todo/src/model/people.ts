@@ -1,13 +1,8 @@
 /** The people who use a list. */
 
 import type { ListRoot } from './items.ts'
+import type { Person } from './schema.ts'
 import { truncate } from './truncate.ts'
-
-export type Person = {
-  readonly name: string
-  /** Index in the colour palette. */
-  readonly colour: number
-}
 
 export type Member = Person & { readonly id: string }
 

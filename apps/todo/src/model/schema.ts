@@ -3,7 +3,6 @@
  * document with its lists. The details of an item are in maps, so that the HTTP API can write them as well.
  */
 import { defineSchema, defineSeed, list, lww, orMap, orSet } from '@joinery/core'
-import type { Comment } from './comments.ts'
 
 /**
  * - `items`: the ids of the items in the list. Adding wins over concurrent removing, and every edit adds the item
@@ -35,3 +34,11 @@ export const homeSchema = defineSchema({ lists: orMap() })
 
 export type ListFields = (typeof listSchema)['fields']
 export type HomeFields = (typeof homeSchema)['fields']
+
+export type Person = {
+  readonly name: string
+  /** Index in the colour palette. */
+  readonly colour: number
+}
+
+export type Comment = Person & { readonly text: string }

@@ -1,5 +1,6 @@
 import type { ReactElement } from 'react'
-import { initialsOf, type Person } from '../model/people.ts'
+import { initialsOf } from '../model/people.ts'
+import type { Person } from '../model/schema.ts'
 
 interface AvatarProps {
   readonly person: Person

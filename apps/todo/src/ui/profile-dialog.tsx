@@ -1,5 +1,6 @@
 import { type FormEvent, type ReactElement, useState } from 'react'
-import { COLOURS, type Person } from '../model/people.ts'
+import { COLOURS } from '../model/people.ts'
+import type { Person } from '../model/schema.ts'
 import { Avatar } from './avatar.tsx'
 import { Dialog } from './dialog.tsx'
 

@@ -1,6 +1,6 @@
 import { type ReactElement, useState } from 'react'
 import { account } from '../account.ts'
-import type { Person } from '../model/people.ts'
+import type { Person } from '../model/schema.ts'
 import { AccountDialog } from './account-dialog.tsx'
 import { Avatar } from './avatar.tsx'
 import { IconButton } from './icon-button.tsx'

@@ -2,8 +2,8 @@ import type { LiveDoc } from '@joinery/client'
 import { useCallback, useRef } from 'react'
 import { userId } from '../device.ts'
 import type { ListRoot } from '../model/items.ts'
-import { isKnown, join, type Person } from '../model/people.ts'
-import type { ListFields } from '../model/schema.ts'
+import { isKnown, join } from '../model/people.ts'
+import type { ListFields, Person } from '../model/schema.ts'
 import { useToast } from './toast.tsx'
 
 export type Act = (change: (root: ListRoot) => void, how?: 'typing') => void

@@ -17,19 +17,16 @@ import type { ClientOptions } from './types.ts'
 /** Observes changes exchanged with the server. */
 export interface EditObserver {
   /** Called when the server has stored local changes. */
-  stored(document: string, changes: readonly Uint8Array[]): void
+  stored(document: string, changes: readonly { readonly bytes: Uint8Array }[]): void
   /** Called after an update from the server has been applied. */
   received(document: string, payload: Uint8Array): void
 }
 
 /** The part of a sync session that documents and features use. */
-export type Session = Pick<
-  SyncSession,
-  'online' | 'welcome' | 'storeId' | 'shortens' | 'add' | 'unfollow' | 'retry' | 'send'
->
+export type Session = Pick<SyncSession, 'online' | 'welcome' | 'storeId' | 'add' | 'unfollow' | 'retry' | 'send'>
 
 export interface ClientContext {
-  edits?: EditObserver
+  readonly observers: Set<EditObserver>
   readonly tenant: string
   readonly turn: Turn
   /** The storage scope for this tenant and the current user. */

@@ -10,7 +10,7 @@ export class Listeners<A extends readonly unknown[]> {
     return () => this.#all.delete(own)
   }
 
-  tell(...args: A): void {
+  emit(...args: A): void {
     for (const listener of [...this.#all]) callSafely(() => listener(...args))
   }
 
@@ -61,7 +61,7 @@ export class Watched<T extends object> {
       const { value } = this
       if (value === this.#told) return
       this.#told = value
-      this.#listeners.tell()
+      this.#listeners.emit()
     })
   }
 

@@ -74,6 +74,7 @@ export class LiveClient implements Client {
       get session() {
         return backend().session
       },
+      observers: new Set(),
       sessionAfter: (full) => backend().sessionAfter(full),
       replica: (options) => backend().replica(options),
       host,
@@ -124,7 +125,7 @@ export class LiveClient implements Client {
 
   async delete(id: string): Promise<void> {
     await this.backend.request(({ deleteDocument }, options) => deleteDocument(id, options))
-    this.documents.removed.tell(id, true)
+    this.documents.removed.emit(id, true)
   }
 
   async forget(id: string, options?: ForgetOptions): Promise<void> {

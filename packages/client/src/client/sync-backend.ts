@@ -53,7 +53,7 @@ export class SyncBackend implements Backend {
       subject,
       onSubject: (named) => user.is(named),
       onChange: () => client.touch(true),
-      onListed: (listed) => client.listed.tell(listed),
+      onListed: (listed) => client.listed.emit(listed),
     })
     this.#forgetIdle().catch(() => {
       // The next client tries again, and a storage that cannot be read is reported when a document is opened.

@@ -1,8 +1,10 @@
 /** One client connection. Obtains a key, connects, and reconnects with a new key if the server rejects it. */
+
 import { encodeUtf8 } from '@joinery/core'
 import type { Host } from '@joinery/http-client/common'
 import { ClientError } from '@joinery/http-client/common'
-import { credentialBytesMax, protocolVersions, type Scheduler, type SyncSession, textBytesMax } from '@joinery/sync'
+import { credentialBytesMax, type Scheduler, type SyncSession, textBytesMax } from '@joinery/sync'
+import { supports } from '@joinery/sync/internal'
 import { connectWebSocket, type WebSocketConnection } from '@joinery/transport/websocket'
 import type { LiveLimits } from '../client/limits.ts'
 import type { OpenSharedSocket, Tabs } from '../client/storage-provider.ts'
@@ -84,7 +86,7 @@ export class Connection {
   /** Schedules renewal of the token before it expires. The renewal code is loaded on demand. */
   async #renew(auth: AskKey): Promise<void> {
     const { session, key } = this.#options
-    if ((session.welcome?.version ?? 0) < protocolVersions.shortening) return
+    if (!supports(session.welcome, 'auth')) return
     const code = await import('./renewal.ts').catch(() => {
       // Without renewal, the session ends when its token expires, and the next connection gets a new one.
       return undefined

@@ -102,7 +102,7 @@ export class Documents {
     const opened = { document, schema, options, count: 0 }
     this.#documents.set(id, opened)
     this.living.add(document)
-    this.begun.tell(document)
+    this.begun.emit(document)
     return opened
   }
 
@@ -121,7 +121,7 @@ export class Documents {
       const isWaiting = pending > 0 && connection !== 'refused' && this.#options.isDurable()
       if (isWaiting) this.#unsent.set(id, { schema, options, pending })
       else this.#unsent.delete(id)
-      this.ended.tell(document, isWaiting)
+      this.ended.emit(document, isWaiting)
       this.#options.onStatus()
       this.#send()
     })
@@ -201,7 +201,7 @@ export class Documents {
       id,
       over.then(() => void this.#unsent.delete(id)),
     )
-    this.removed.tell(id)
+    this.removed.emit(id)
   }
 
   /** Whether a document that was closed is still writing, or is being forgotten. */

@@ -12,7 +12,7 @@ import { facadeOf } from '@joinery/http-client/internal'
 import { protocolVersions } from '@joinery/sync'
 import type { EventFrame, SentEvent } from '@joinery/sync/internal'
 import { Listeners } from '../client/listeners.ts'
-import { type DocumentParts, partsOfDocument } from '../client/parts.ts'
+import { type DocumentParts, partsOfDocument } from './parts.ts'
 import type { Sendable } from './presence-types.ts'
 import type { LiveDoc } from './types.ts'
 
@@ -125,7 +125,7 @@ class EventChannel implements DocumentEvents {
 
   #deliver({ payload, who, node, session }: SentEvent): void {
     const data = decodeEvent(payload)
-    if (data !== undefined) this.#listeners.tell({ data, who: who || undefined, node, session })
+    if (data !== undefined) this.#listeners.emit({ data, who: who || undefined, node, session })
   }
 }
 

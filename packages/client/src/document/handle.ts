@@ -9,7 +9,6 @@ import { selectPath, selectWith } from '../binding/select.ts'
 import type { ReplicaOptions } from '../client/context.ts'
 import { onHide } from '../client/host.ts'
 import { Listeners, Watched } from '../client/listeners.ts'
-import { type DocumentParts, exposeDocument } from '../client/parts.ts'
 import type { DocReplica, OpenStorage } from '../client/storage-provider.ts'
 import type { Turn } from '../connection/device-user.ts'
 import { undoName } from '../local/records.ts'
@@ -17,6 +16,7 @@ import { DocumentAccess } from './access.ts'
 import { Loaded } from './loaded.ts'
 import { refusedEditsOf, undoOf } from './members.ts'
 import { loadMigrator, type MigrationState, typesOfMigrations } from './migrations.ts'
+import { type DocumentParts, exposeDocument } from './parts.ts'
 import { PresenceState } from './presence.ts'
 import type { DocPresence } from './presence-types.ts'
 import { Replicas } from './replicas.ts'
@@ -93,8 +93,8 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
         this.#undoHistory?.changed(gone)
         if (event.change?.isRestore) this.#undoHistory?.restored(this.#replica)
         // Changes that listeners make in response join the same undo step.
-        if (event.origin === 'local') this.#undoHistory?.as('joined', () => this.#events.tell(event))
-        else this.#events.tell(event)
+        if (event.origin === 'local') this.#undoHistory?.as('joined', () => this.#events.emit(event))
+        else this.#events.emit(event)
         this.#undoHistory?.repair(this, this.#replica)
       },
       onStatus: () => this.touch(),
@@ -191,10 +191,10 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
   }
 
   select<T>(what: Path | ((root: RootFields<S>) => T), listener: (value: never) => void): () => void {
-    const tell = listener as (value: unknown) => void
+    const emit = listener as (value: unknown) => void
     this.#readers ??= new Readers(this)
-    if (typeof what === 'function') return selectWith(this.#readers, what, tell)
-    return selectPath(this.#readers, () => this.#replica.doc, what, tell)
+    if (typeof what === 'function') return selectWith(this.#readers, what, emit)
+    return selectPath(this.#readers, () => this.#replica.doc, what, emit)
   }
 
   get undo(): DocUndo {
@@ -295,7 +295,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     this.#migrator?.close()
     this.#migrator = undefined
     if (this.#migrations !== undefined) this.migrate(this.#migrations)
-    this.#events.tell({ origin: 'reset', patches: [] })
+    this.#events.emit({ origin: 'reset', patches: [] })
     this.touch()
   }
 

@@ -154,7 +154,7 @@ export class PresenceState implements DocPresence {
   #tell(): void {
     if (this.#others.size === 0 && this.#heard.size === 0) return
     this.#others = new Map([...this.#heard].map(([session, { peer }]) => [session, peer]))
-    this.#listeners.tell()
+    this.#listeners.emit()
   }
 }
 

@@ -148,7 +148,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   sow(seed: Seed): void {
-    this.#copy.sow(seed)
+    this.#copy.showSeed(seed)
   }
 
   broadcast(id: string, payload: Uint8Array): void {

@@ -65,9 +65,9 @@ export class Replicas<S extends FieldSpecs> {
   #open(context: ClientContext, after: Promise<void> | undefined): DocReplica<S> {
     const { onChange, onStatus, onPeers, onEvent } = this.#options
     const ifShown =
-      <A extends unknown[]>(tell?: (...args: A) => void) =>
+      <A extends unknown[]>(emit?: (...args: A) => void) =>
       (...args: A): void => {
-        if (this.context === context) tell?.(...args)
+        if (this.context === context) emit?.(...args)
       }
     const options: ReplicaOptions<S> = {
       ...this.#options,

@@ -116,28 +116,25 @@ export class Subscription<S extends FieldSpecs> {
       {
         onPeers,
         onEvent,
-        onAuthors: (authors) => this.#copy.named(authors),
+        onAuthors: (authors) => this.#copy.onAuthors(authors),
         onAccess: (access) => {
           // Forget a refused recovery, so that it is tried again if the user later becomes an owner.
           if (access.role !== 'owner') this.#recovery.refusedBy = undefined
           this.#events.onAccess(access)
         },
         onStatus: this.#events.onStatus,
-        onKnown: (last) => this.#copy.known(last),
+        onKnown: (last) => this.#copy.onKnown(last),
         onStored: (changes) => {
           this.#foundIn(this.#session.storeId)
           this.#events.onStored()
-          this.#copy.stored(new Set(changes.map(nameOf)))
-          context.edits?.stored(
-            id,
-            changes.map(({ bytes }) => bytes),
-          )
+          this.#copy.onStored(new Set(changes.map(nameOf)))
+          for (const observer of context.observers) observer.stored(id, changes)
         },
         onHeld: this.#events.onHeld,
         onUpdate: (payload, to) => {
           this.#foundIn(to.storeId)
-          this.#copy.received(payload, to)
-          context.edits?.received(id, payload)
+          this.#copy.onUpdate(payload, to)
+          for (const observer of context.observers) observer.received(id, payload)
         },
         onServerTime: (micros) => context.clock.observe(micros),
         onUnwelcome: () => this.#recovery.refused(),

@@ -9,7 +9,7 @@ import {
   type WireRequest,
 } from '@joinery/http-client/internal'
 import { loadLater } from '../client/load-later.ts'
-import { partsOfDocument } from '../client/parts.ts'
+import { partsOfDocument } from './parts.ts'
 import type { OpenDoc } from './types.ts'
 
 /**

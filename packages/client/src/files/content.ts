@@ -1,7 +1,8 @@
 /** Hashing, MIME type filtering and validation of files. */
 import { sha256 } from '@joinery/core/sha256'
 import { refuse } from '@joinery/http-client/common'
-import type { FileContent, FileValue } from './types.ts'
+import type { FileValue } from './storage.ts'
+import type { FileContent } from './types.ts'
 
 interface Platform {
   readonly crypto?: { readonly subtle?: { digest(name: 'SHA-256', bytes: Uint8Array): Promise<ArrayBuffer> } }

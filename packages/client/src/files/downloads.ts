@@ -1,9 +1,10 @@
 /** Reads files from this device or the server. Several readers of one file share a download. */
 import { ClientError } from '@joinery/http-client/common'
 import { hashOf } from './content.ts'
+import type { FileValue } from './storage.ts'
 import { type FileKey, nameOfKey } from './storage.ts'
 import { refusalOf, type Transfer } from './transfer.ts'
-import type { FileValue, ReadOptions } from './types.ts'
+import type { ReadOptions } from './types.ts'
 
 interface Download {
   readonly key: FileKey

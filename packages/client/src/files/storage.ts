@@ -1,5 +1,4 @@
 /** The interface for local file storage, and an in-memory implementation. */
-import type { FileValue } from './types.ts'
 
 /** Identifies a local file. Content used in two documents is stored twice, since permissions are per document. */
 export interface FileKey {
@@ -81,6 +80,17 @@ export interface FileTabs {
 
 /** Caches key names, which the queue needs for all files after every change. */
 const names = new WeakMap<FileKey, string>()
+
+/** A reference to a file. It is plain JSON and can be stored in any field. */
+export type FileValue = {
+  /** SHA-256 of the content, hexadecimal. */
+  readonly hash: string
+  readonly size: number
+  /** Media type, such as `image/png`. */
+  readonly type: string
+  /** The file name, or an empty string. */
+  readonly name: string
+}
 
 export function nameOfKey(key: FileKey): string {
   const name = names.get(key) ?? JSON.stringify([key.scope, key.document, key.hash])

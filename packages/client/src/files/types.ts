@@ -1,18 +1,8 @@
 /** The public types for files and images attached to documents. */
+
 import type { ClientError } from '@joinery/http-client/common'
 import type { FileLimits } from './limits.ts'
-import type { FileStorage } from './storage.ts'
-
-/** A reference to a file. It is plain JSON and can be stored in any field. */
-export type FileValue = {
-  /** SHA-256 of the content, hexadecimal. */
-  readonly hash: string
-  readonly size: number
-  /** Media type, such as `image/png`. */
-  readonly type: string
-  /** The file name, or an empty string. */
-  readonly name: string
-}
+import type { FileStorage, FileValue } from './storage.ts'
 
 export type FileContent = Blob | ArrayBuffer | ArrayBufferView
 

@@ -207,8 +207,8 @@ export class EarlyReplica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   sow(seed: Seed): void {
-    const shown = this.#next ?? this.#copy
-    shown.sow?.(seed)
+    if (this.#next) this.#next.sow?.(seed)
+    else this.#copy.showSeed(seed)
   }
 
   unkept(): readonly ParkedEdit[] {

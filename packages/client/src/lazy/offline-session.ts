@@ -7,7 +7,6 @@ export class OfflineSession implements Session {
   readonly online = false
   readonly welcome: undefined
   readonly storeId = ''
-  readonly shortens = false
   readonly followed: Set<Followed> = new Set()
 
   add(followed: Followed): void {

@@ -1,8 +1,10 @@
 /** A live list: the server's rows, or the cached rows when offline, with local edits applied on top. */
+
 import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import { LiveQuery, QueryError, type Where } from '@joinery/query'
 import { type ListQuery, type ListUpdate, RemoteList } from '@joinery/sync'
+import { supports } from '@joinery/sync/internal'
 import { Watched } from '../client/listeners.ts'
 import type { DocumentList, ListItem, PlainField } from './collection-types.ts'
 import type { KeptDocuments } from './kept-documents.ts'
@@ -98,7 +100,7 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
       else this.#touch()
     }
     const remote = new RemoteList(
-      { prefix, query, isServed: () => context.session.shortens },
+      { prefix, query, isServed: () => supports(context.session.welcome, 'lists') },
       { onUpdate: (update) => this.#take(update), onStatus },
     )
     return remote

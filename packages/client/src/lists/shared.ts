@@ -2,6 +2,7 @@
 
 import { facadeOf } from '@joinery/http-client/internal'
 import type { Listed, ListedDocument, Role } from '@joinery/sync'
+import { supports } from '@joinery/sync/internal'
 import { Watched } from '../client/listeners.ts'
 import { type ClientParts, partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
@@ -99,7 +100,7 @@ class SharedList implements SharedDocuments {
     if (welcome === undefined && this.#state.isLive) this.#set({ isLive: false })
     if (welcome?.session === this.#asked) return
     this.#asked = welcome?.session
-    if (session.shortens) session.send({ kind: 'list' })
+    if (supports(session.welcome, 'lists')) session.send({ kind: 'list' })
   }
 
   #take({ isFirst, isLast, documents, refusal }: Listed): void {

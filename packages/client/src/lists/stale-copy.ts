@@ -5,8 +5,8 @@
 import { type Container, CoreError, isSeedActor, tags } from '@joinery/core'
 import { tagOf } from '@joinery/core/internal'
 import type { ListQuery, PlainValue } from '@joinery/sync'
-import { partsOfDocument } from '../client/parts.ts'
 import type { Document } from '../document/documents.ts'
+import { partsOfDocument } from '../document/parts.ts'
 import { storedVersion } from '../local/replica-state.ts'
 import { type Shown, shownDocument } from './shown-fields.ts'
 

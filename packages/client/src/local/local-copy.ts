@@ -2,6 +2,7 @@
  * The local copy of a document: its current state, its pending changes, and their persistence. A change is stored
  * before it is sent, except during a burst (see `WriteBehind`). Updates from the server go into the same log.
  */
+
 import {
   type Actor,
   CoreError,
@@ -22,6 +23,7 @@ import { mayWrite } from '../document/access.ts'
 import { ChangeAuthors } from '../document/change-authors.ts'
 import type { LiveDocEvent } from '../document/types.ts'
 import { refusedError } from '../recovery/refused-error.ts'
+import type { CopyObserver } from './copy-observer.ts'
 import { lackingIn, withLeft } from './left-behind.ts'
 import { isSynced, type LoadedReplica, noteOpening } from './load.ts'
 import type { LogWriter } from './log-writer.ts'
@@ -39,18 +41,6 @@ export interface PersistenceDelegate {
   /** The number of edits from a replaced state that are not written yet. */
   readonly parkedCount: number
   write(change: LocalChange): void
-}
-
-/** Observes the copy in order to notify other tabs. */
-export interface CopyObserver<S extends FieldSpecs> {
-  /** Whether another tab has the document open. */
-  isShared(): boolean
-  written(changes: readonly LocalChange[]): void
-  received(payload: Uint8Array): void
-  stored(names: ReadonlySet<string>): void
-  named(authors: readonly AuthorName[]): void
-  /** Called once a replacement state has been written. */
-  replaced(state: ReplicaState<S>, before: ReplicaState<S>): void
 }
 
 const RESET: LiveDocEvent = { origin: 'reset', patches: [] }
@@ -75,7 +65,7 @@ export class LocalCopy<S extends FieldSpecs> {
   delegate: PersistenceDelegate | undefined
   /** Decides when the log is written. Set only in browsers. */
   behind: WriteBehind<S> | undefined
-  observer: CopyObserver<S> | undefined
+  readonly observers: Set<CopyObserver<S>> = new Set()
   /** Injected by the replica that stores the copy, so that a page can show the copy before that code loads. */
   LogWriter: typeof LogWriter | undefined
   storedAtMs: number | undefined
@@ -284,7 +274,7 @@ export class LocalCopy<S extends FieldSpecs> {
   }
 
   /** Shows a seed in a document that was opened without one, provided that it is empty. */
-  sow(seed: Seed): void {
+  showSeed(seed: Seed): void {
     this.#seed = seed
     const state = this.#state
     if (state.doc.version().size > 0) return
@@ -293,14 +283,14 @@ export class LocalCopy<S extends FieldSpecs> {
   }
 
   /** Queues the seed as an ordinary pending change. */
-  plant(state: ReplicaState<S> = this.#state): void {
+  queueSeed(state: ReplicaState<S> = this.#state): void {
     const { seed } = state
     state.seed = undefined
     if (seed !== undefined) this.#add(state, seed)
   }
 
   #add(state: ReplicaState<S>, bytes: Uint8Array): void {
-    if (state.seed !== undefined) this.plant(state)
+    if (state.seed !== undefined) this.queueSeed(state)
     const change = localChange(bytes, this.#nextOrder(), 'made')
     state.pending.push(change)
     this.#write(change)
@@ -326,8 +316,8 @@ export class LocalCopy<S extends FieldSpecs> {
     this.dropWrittenAhead(changes)
     for (const change of changes) if (change.state === 'made') change.state = 'written'
     if (state === this.#state) {
-      if (this.isEntering) this.#tellReplaced()
-      else if (changes.length > 0) this.observer?.written(changes)
+      if (this.isEntering) this.#emitReplaced()
+      else if (changes.length > 0) for (const observer of this.observers) observer.written(changes)
       state.remote?.send()
     }
     this.#options.onStatus()
@@ -403,13 +393,13 @@ export class LocalCopy<S extends FieldSpecs> {
       before.pending.filter((change) => !names.has(nameOf(change))),
     )
     this.#options.onStatus()
-    if (isWritten || names.size === 0) this.#tellReplaced()
+    if (isWritten || names.size === 0) this.#emitReplaced()
   }
 
-  #tellReplaced(): void {
+  #emitReplaced(): void {
     const before = this.#before
     this.#before = undefined
-    if (before !== undefined) this.observer?.replaced(this.#state, before)
+    if (before !== undefined) for (const observer of this.observers) observer.replaced(this.#state, before)
   }
 
   /** Whether a replacement state is still being written. Other tabs are notified only afterwards. */
@@ -441,7 +431,7 @@ export class LocalCopy<S extends FieldSpecs> {
   }
 
   /** Called on each new connection with the last counter of this actor that the server has stored. */
-  known(last: number): void {
+  onKnown(last: number): void {
     const { actor, pending } = this.#state
     this.#drop(pending.filter((change) => change.actor === actor.id && change.last <= last))
     if (last > 0) this.#state.synced = true
@@ -451,13 +441,13 @@ export class LocalCopy<S extends FieldSpecs> {
   }
 
   /** Records author names reported by the server. */
-  named(authors: readonly AuthorName[]): void {
+  onAuthors(authors: readonly AuthorName[]): void {
     this.authors.add(authors)
-    this.observer?.named(authors)
+    for (const observer of this.observers) observer.named(authors)
   }
 
   /** Removes changes that the server has acknowledged from the pending list. */
-  stored(names: ReadonlySet<string>): void {
+  onStored(names: ReadonlySet<string>): void {
     const state = this.#state
     this.#drop(state.pending.filter((change) => names.has(nameOf(change))))
     if (state.refusal === undefined || state.pending.length > 0) return
@@ -476,7 +466,7 @@ export class LocalCopy<S extends FieldSpecs> {
     const storedAtMs = this.#options.context.host.nowMs()
     this.storedAtMs = storedAtMs
     this.waiters.settle(state.pending[0]?.order)
-    this.observer?.stored(new Set(stored.map(nameOf)))
+    for (const observer of this.observers) observer.stored(new Set(stored.map(nameOf)))
     const log = this.#log
     log?.mark({ storedAtMs, ...withStored(log.record, state.actor.id, stored) })
     // Save now: changes that appear never to have been synced would be replayed into a later incarnation.
@@ -485,9 +475,9 @@ export class LocalCopy<S extends FieldSpecs> {
   }
 
   /** Stores an update from the server after it has been applied. */
-  received(payload: Uint8Array, position: Position): void {
+  onUpdate(payload: Uint8Array, position: Position): void {
     this.#state.synced = true
-    this.observer?.received(payload)
+    for (const observer of this.observers) observer.received(payload)
     this.#writeUpdate(payload.slice(), position)
   }
 

@@ -1,7 +1,14 @@
 /** Exponential backoff for storage and connection retries. */
+
+import type { Host } from '@joinery/http-client/common'
 import { backoffMs, equalJitter } from '@joinery/sync/backoff'
-import type { ClientContext } from '../client/context.ts'
 import type { LiveLimits } from '../client/limits.ts'
+
+export interface Timing {
+  readonly host: Host
+  readonly limits: LiveLimits
+}
+
 import { storageError } from './storage-error.ts'
 
 export function storageWaitMs(limits: LiveLimits, failures: number): number {
@@ -9,7 +16,7 @@ export function storageWaitMs(limits: LiveLimits, failures: number): number {
 }
 
 /** Returns the reconnect delay, with jitter so that clients disconnected together do not return together. */
-export function connectWaitMs({ host, limits }: Pick<ClientContext, 'host' | 'limits'>, failures: number): number {
+export function connectWaitMs({ host, limits }: Timing, failures: number): number {
   const waitMs = backoffMs(failures, { minMs: limits.connectRetryMsMin, maxMs: limits.connectRetryMsMax })
   return equalJitter(waitMs, (bound) => host.random() * bound)
 }
@@ -18,7 +25,7 @@ export function connectWaitMs({ host, limits }: Pick<ClientContext, 'host' | 'li
 export async function retryUntil(
   isOver: () => boolean,
   run: () => Promise<void>,
-  { host, limits, onStorageError }: Pick<ClientContext, 'host' | 'limits' | 'onStorageError'>,
+  { host, limits, onStorageError }: Timing & { readonly onStorageError: (error: unknown) => void },
 ): Promise<void> {
   for (let failures = 0; ; failures += 1) {
     try {

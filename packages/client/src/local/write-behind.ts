@@ -4,14 +4,16 @@
  * Writes are deferred only during a burst. The stored record then marks the actor as retired, so that its dots are not
  * reused if the page closes or the power fails.
  */
+
 import { CoreError, type FieldSpecs } from '@joinery/core'
 import type { Position } from '@joinery/sync'
-import type { ReplicaOptions } from '../client/context.ts'
 import { onHide } from '../client/host.ts'
 import type { WriteAhead } from '../client/storage-provider.ts'
-import type { LocalCopy } from './local-copy.ts'
+import type { CopyObserver } from './copy-observer.ts'
 import type { LogWriter } from './log-writer.ts'
 import { type LocalChange, unwritten } from './pending-changes.ts'
+import type { ReplicaState } from './replica-state.ts'
+import type { Timing } from './retry.ts'
 import { OWN, writePosition } from './stored-log.ts'
 import type { UnwrittenUpdates } from './unwritten-updates.ts'
 
@@ -23,8 +25,15 @@ export interface PageWriteAhead extends WriteAhead {
   writeBehind?<S extends FieldSpecs>(tenant: string, id: string, options: WriteBehindOptions<S>): WriteBehind<S>
 }
 
-interface WriteBehindOptions<S extends FieldSpecs> extends Pick<ReplicaOptions<S>, 'context' | 'onStatus'> {
-  readonly copy: LocalCopy<S>
+interface WriteBehindOptions<S extends FieldSpecs> {
+  readonly context: Timing
+  readonly copy: {
+    readonly state: ReplicaState<S>
+    readonly isEntering: boolean
+    readonly observers: ReadonlySet<CopyObserver<S>>
+    takeLeftBehind(): void
+  }
+  readonly onStatus: () => void
   readonly log: LogWriter
 }
 
@@ -81,7 +90,8 @@ export class WriteBehind<S extends FieldSpecs> {
     const { copy, log } = this.#options
     const isKept = this.#interim.put(change) && this.#keepUpdates()
     const isNext = copy.state.pending.at(-2)?.state !== 'made' && change.actor === log.record.actor
-    if (isKept && isNext && !copy.observer?.isShared() && this.#joinBurst()) this.#sendAhead(change)
+    const isShared = [...copy.observers].some((observer) => observer.isShared())
+    if (isKept && isNext && !isShared && this.#joinBurst()) this.#sendAhead(change)
     else void log.write()
     // Check again later: a listener's edit arrives here before the update that triggered it.
     queueMicrotask(() => this.#keepUpdates() || log.write())

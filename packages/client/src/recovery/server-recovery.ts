@@ -1,7 +1,9 @@
 /** Resends document data that the server has lost, for example after a restore from backup. */
+
 import { CoreError, type FieldSpecs, type VersionVector } from '@joinery/core'
 import { partsAt } from '@joinery/core/internal'
-import { protocolVersions, type StoredThere, type SyncSession } from '@joinery/sync'
+import type { StoredThere, SyncSession } from '@joinery/sync'
+import { supports } from '@joinery/sync/internal'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { baseOf, storedVersion } from '../local/replica-state.ts'
 import { earliestBaseOf } from './earliest-base.ts'
@@ -33,7 +35,7 @@ export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
 
   history(): readonly Uint8Array[] | undefined {
     const { storeId, welcome } = this.#session
-    if (this.refusedBy === storeId || (welcome?.version ?? 0) < protocolVersions.histories) return undefined
+    if (this.refusedBy === storeId || !supports(welcome, 'histories')) return undefined
     try {
       return partsAt(this.#copy.state.doc, this.version())
     } catch (error) {

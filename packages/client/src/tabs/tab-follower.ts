@@ -107,7 +107,7 @@ export class TabFollower<S extends FieldSpecs> {
         this.writer.settle(said.names)
         break
       case 'stored':
-        this.#copy.stored(new Set(said.names))
+        this.#copy.onStored(new Set(said.names))
         break
       case 'discarded':
         this.#discarded = said

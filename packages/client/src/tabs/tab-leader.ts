@@ -17,6 +17,7 @@ import type { Host } from '@joinery/http-client/common'
 import type { Peers } from '@joinery/sync'
 import type { EventFrame } from '@joinery/sync/internal'
 import type { Replica } from '../document/replica.ts'
+import type { CopyObserver } from '../local/copy-observer.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { editIdOf, type LocalChange, nameOf, unwritten } from '../local/pending-changes.ts'
 import type { ParkedEdit } from '../local/records.ts'
@@ -59,6 +60,7 @@ export class TabLeader<S extends FieldSpecs> {
   #written: LocalChange[] = []
   #scheduled = false
   #cancelStatus: (() => void) | undefined
+  readonly #observer: CopyObserver<S>
   readonly #unlisten: () => void
 
   constructor(options: TabLeaderOptions<S>) {
@@ -66,7 +68,7 @@ export class TabLeader<S extends FieldSpecs> {
     const { bus, topic, copy } = options
     this.#unlisten = bus.on<ToLeader>(topic, (said, from) => this.#take(said, from))
     bus.whenFree(`early/${topic}`, () => this.#takeLeftBehind())
-    copy.observer = {
+    this.#observer = {
       isShared: () => this.#followers.size > 0,
       written: (changes) => {
         this.#written.push(...changes)
@@ -90,6 +92,7 @@ export class TabLeader<S extends FieldSpecs> {
         for (const [tab] of this.#followers) this.#state(tab, state.actor.id === before.actor.id)
       },
     }
+    copy.observers.add(this.#observer)
   }
 
   get #name(): string {
@@ -148,7 +151,7 @@ export class TabLeader<S extends FieldSpecs> {
   close(): void {
     this.#tell()
     this.#cancelStatus?.()
-    this.#options.copy.observer = undefined
+    this.#options.copy.observers.delete(this.#observer)
   }
 
   #take(said: ToLeader, from: string): void {
@@ -269,7 +272,7 @@ export class TabLeader<S extends FieldSpecs> {
       const name = nameOfChange(bytes)
       const { actor, first, length } = openChange(bytes).header
       const isSeed = isSeedActor(actor)
-      if (isSeed) copy.plant()
+      if (isSeed) copy.queueSeed()
       const writer = this.#followers.get(from)
       const isKnown = copy.state.doc.known(actor) >= first + length - 1
       // Changes by a tab's previous actor are already applied; the tab only needs their confirmation.

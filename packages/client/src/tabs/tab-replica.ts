@@ -171,7 +171,7 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   sow(seed: Seed): void {
-    this.#copy.sow(seed)
+    this.#copy.showSeed(seed)
   }
 
   broadcast(id: string, payload: Uint8Array): void {
@@ -318,6 +318,9 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
   /** Starts serving the document to the other tabs. */
   #share(replica: Replica<S>): void {
     if (this.#closed) return
+    // A tab that began without storage already has a leader.
+    this.#tabLeader?.stopTaking()
+    this.#tabLeader?.close()
     this.#tabLeader = new TabLeader<S>({
       bus: this.#bus,
       host: this.#options.context.host,

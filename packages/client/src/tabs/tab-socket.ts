@@ -64,20 +64,20 @@ export class TabSockets {
     const shared = this.#shared
     const listeners: (readonly [type: string, run: (event: { readonly data: unknown }) => void])[] = []
     let state = CONNECTING
-    const tell = (event: string, data?: unknown): void => {
+    const emit = (event: string, data?: unknown): void => {
       for (const [type, run] of listeners) if (type === event) run({ data })
     }
     const take = (step: Step): void => {
       if (step.op === 'frame') {
         // Give each message its own buffer, as native WebSockets do.
-        if (state === OPEN) tell('message', step.bytes.slice().buffer)
+        if (state === OPEN) emit('message', step.bytes.slice().buffer)
       } else if (step.op === 'opened') {
         if (state !== CONNECTING) return
         state = OPEN
-        tell('open')
+        emit('open')
       } else if (this.#sockets.delete(socket)) {
         state = CLOSED
-        tell('close')
+        emit('close')
       }
     }
     this.#sockets.set(socket, take)

@@ -33,7 +33,6 @@ import type {
 } from './doc-types.ts'
 import { findContainer, tagsOf } from './find.ts'
 import { PAST_ACTOR, patchesOf, replay } from './history.ts'
-import { partsAt } from './parts-at.ts'
 import { type ChainEntry, NO_ACTOR } from './past.ts'
 import { Replica } from './replica.ts'
 import { type FieldSpecs, type Fields, type JsonOf, type Schema, struct, typesIn } from './schema.ts'
@@ -316,4 +315,16 @@ function observe(site: ContainerSite, observed: Observed): void {
   const { actors } = site
   site.observes = (dot) => observed.sees({ actor: actors.id(dotActor(dot)), counter: dotCounter(dot) })
   if (observed.find !== undefined) site.twin = (container) => observed.find?.(container)
+}
+
+/**
+ * Returns a document at a version, as read-only parts for `load`. Unlike a snapshot, they may contain unknown types.
+ * Throws `CORE_PRECONDITION_FAILED` if the version is unknown or older than the log.
+ */
+export function partsAt<S extends FieldSpecs, J extends JsonValue>(
+  doc: SchemaDoc<S, J>,
+  version: VersionVector,
+): readonly Uint8Array[] {
+  const { history } = doc[$.replica]
+  return [...history.base, ...history.changesUpTo(version)]
 }

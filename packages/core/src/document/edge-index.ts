@@ -7,7 +7,7 @@ import * as $ from '../kernel/members.ts'
 import { compareWrites } from '../kernel/registers/writes.ts'
 import type { KeyObserver } from '../types/keyed-values.ts'
 import type { OrMap } from '../types/or-map.ts'
-import { type Arrow, arrowsInTheWay, isReached, type Neighbours, nodesNearCircles } from './circles.ts'
+import { type Arrow, arrowsInTheWay, isReached, type Neighbours, nodesNearCycles } from './cycles.ts'
 import { isOthersEdge, revertPin } from './graph-undo.ts'
 
 /** The nodes that an edge connects. */
@@ -53,9 +53,9 @@ export class EdgeIndex {
   /** Edges that are hidden because they would form a cycle. */
   #inTheWay: ReadonlySet<string> = new Set()
   /** Nodes on or between cycles. Changes elsewhere cannot affect which edges are hidden. */
-  #nearCircles: ReadonlySet<string> = new Set()
-  /** Whether a node in `#nearCircles`, or an edge between two such nodes, has changed. */
-  #areCirclesOld = false
+  #nearCycles: ReadonlySet<string> = new Set()
+  /** Whether a node in `#nearCycles`, or an edge between two such nodes, has changed. */
+  #areCyclesOld = false
 
   private constructor(nodes: OrMap, edges: OrMap, acyclic: boolean) {
     this.#nodes = nodes
@@ -87,7 +87,7 @@ export class EdgeIndex {
   #edgeChanged(id: string, isPresence: boolean): void {
     if (this.#isEmpty) return
     if (isPresence) this.#changed.add(id)
-    if (this.#nearCircles.size > 0) this.#areCirclesOld ||= this.#isNearCircles(id)
+    if (this.#nearCycles.size > 0) this.#areCyclesOld ||= this.#isNearCycles(id)
   }
 
   /** The edges that begin at a node. */
@@ -145,9 +145,9 @@ export class EdgeIndex {
     }
   }
 
-  #isNearCircles(id: string): boolean {
+  #isNearCycles(id: string): boolean {
     const ends = endsOf(id)
-    return ends !== undefined && this.#nearCircles.has(ends.from) && this.#nearCircles.has(ends.to)
+    return ends !== undefined && this.#nearCycles.has(ends.from) && this.#nearCycles.has(ends.to)
   }
 
   /** Whether both endpoints of an edge exist and the edge is not hidden to break a cycle. */
@@ -162,12 +162,12 @@ export class EdgeIndex {
 
   #refresh(): void {
     if (this.#isEmpty) this.#begin()
-    else if (this.#changed.size + this.#changedNodes.size === 0 && !this.#areCirclesOld) return
+    else if (this.#changed.size + this.#changedNodes.size === 0 && !this.#areCyclesOld) return
     const fresh = [...this.#changed].filter((id) => this.#place(id))
     this.#changed.clear()
-    for (const node of this.#changedNodes) this.#areCirclesOld ||= this.#nearCircles.has(node)
-    if (this.#acyclic) this.#findCircles([...fresh, ...this.#ofChangedNodes()])
-    this.#areCirclesOld = false
+    for (const node of this.#changedNodes) this.#areCyclesOld ||= this.#nearCycles.has(node)
+    if (this.#acyclic) this.#findCycles([...fresh, ...this.#ofChangedNodes()])
+    this.#areCyclesOld = false
   }
 
   #begin(): void {
@@ -176,7 +176,7 @@ export class EdgeIndex {
     this.#isEmpty = false
     for (const ids of [this.#from, this.#to, this.#changed, this.#changedNodes]) ids.clear()
     for (const id of edges) this.#place(id)
-    this.#areCirclesOld = true
+    this.#areCyclesOld = true
   }
 
   /** Updates the index entries of an edge. Returns whether the edge exists. */
@@ -204,17 +204,17 @@ export class EdgeIndex {
   }
 
   /** @param fresh edges that were not visible before. */
-  #findCircles(fresh: readonly string[]): void {
-    const isSimple = !this.#areCirclesOld && fresh.length <= SINGLY_MAX
-    if (isSimple && !fresh.some((id) => this.#closesCircle(id))) return
-    this.#nearCircles = nodesNearCircles(this.#nodes.keys(), this.#neighbours())
-    const leaving = [...this.#nearCircles].flatMap((node) => [...(this.#from.get(node) ?? [])])
+  #findCycles(fresh: readonly string[]): void {
+    const isSimple = !this.#areCyclesOld && fresh.length <= SINGLY_MAX
+    if (isSimple && !fresh.some((id) => this.#closesCycle(id))) return
+    this.#nearCycles = nodesNearCycles(this.#nodes.keys(), this.#neighbours())
+    const leaving = [...this.#nearCycles].flatMap((node) => [...(this.#from.get(node) ?? [])])
     // Newer edges take priority, so the oldest edge of a cycle is hidden.
-    const near = leaving.filter((id) => this.#isNearCircles(id)).sort((a, b) => this.#compareAge(a, b))
+    const near = leaving.filter((id) => this.#isNearCycles(id)).sort((a, b) => this.#compareAge(a, b))
     this.#inTheWay = arrowsInTheWay(near.map((id): Arrow => ({ id, ...(endsOf(id) as Ends) })))
   }
 
-  #closesCircle(id: string): boolean {
+  #closesCycle(id: string): boolean {
     const { from, to } = endsOf(id) as Ends
     return this.#isWhole(id) && isReached(to, from, this.#neighbours())
   }

@@ -3,18 +3,22 @@
  * document at a time would recompile everything for each. Two small documents are kept alive to prevent this. They
  * contain no maps or sets, because keeping those alive slows down changes to other maps and sets.
  */
+
 import { actorId, replicaId } from '../causality/actor.ts'
 import { HybridClock } from '../causality/hybrid-clock.ts'
 import type { Spec } from '../kernel/spec.ts'
-import type { Doc } from './full-doc.ts'
-import { defineSchema, lww, pnCounter, text } from './schema.ts'
+import type { SchemaDoc } from './doc.ts'
+import type { NewDocOptions } from './doc-types.ts'
+import { defineSchema, type FieldSpecs, lww, pnCounter, text } from './schema.ts'
 
 const SCHEMA = defineSchema({ text: text(), value: lww<number>(), count: pnCounter() })
 
 /** A realistic time instead of 0: engines store small integers differently, and code for both forms is slower. */
 const WALL_MS = 1_700_000_000_000
 
-type Root = Doc<typeof SCHEMA.fields>['root']
+type DocClass = new <S extends FieldSpecs>(options: NewDocOptions<S>) => SchemaDoc<S>
+type Doc = SchemaDoc<typeof SCHEMA.fields>
+type Root = Doc['root']
 
 type Edit = (root: Root) => void
 
@@ -28,7 +32,7 @@ const EDITS: readonly (readonly [keyof Root, Edit])[] = [
 ]
 
 interface Living {
-  readonly docs: readonly [Doc<typeof SCHEMA.fields>, Doc<typeof SCHEMA.fields>]
+  readonly docs: readonly [Doc, Doc]
   /** The warm-up edits that have not run yet. */
   readonly left: Set<(typeof EDITS)[number]>
 }
@@ -42,7 +46,7 @@ let playing = false
  * @param Type the `Doc` class, passed in to avoid a circular import.
  * @param schema the new document's schema. Warming up types outside it would make its own types up to twice as slow.
  */
-export function keepCompiled(Type: typeof Doc, schema: Spec | undefined): void {
+export function keepCompiled(Type: DocClass, schema: Spec | undefined): void {
   if (playing || living?.left.size === 0) return
   const next = nextEdit(living?.left ?? EDITS, schema)
   if (next === undefined) return

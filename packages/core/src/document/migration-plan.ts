@@ -2,7 +2,6 @@
  * Migration internals used by the client SDK. They are attached to the migration object, so that bundlers can drop them
  * from applications without migrations.
  */
-import type { Migration } from './migration.ts'
 import type { Versioned } from './migration-marks.ts'
 
 /** An empty change that is applied to a document once. */
@@ -26,6 +25,6 @@ export interface MigrationPlan {
 export const PLAN: unique symbol = Symbol.for('joinery.plan')
 
 /** Returns undefined if the migration was not created by `defineMigration`. */
-export function planOf(migration: Migration): MigrationPlan | undefined {
+export function planOf(migration: object): MigrationPlan | undefined {
   return (migration as { readonly [PLAN]?: MigrationPlan })[PLAN]
 }

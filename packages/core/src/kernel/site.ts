@@ -10,7 +10,6 @@ import type { CausalContext } from '../causality/causal-context.ts'
 import type { HybridClock } from '../causality/hybrid-clock.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
-import type { OnRead } from '../reads/root-fields.ts'
 import type { Copies } from './copies.ts'
 import type { Patch } from './patch.ts'
 import { SELF } from './self.ts'
@@ -68,8 +67,8 @@ export class Site {
   joint: SharedEdits | undefined
   /** The patches of the current change. Only set if there are subscribers. */
   patches: Patch[] | undefined
-  /** Set while a selector runs. @internal */
-  onRead: OnRead | undefined
+  /** Set by `observe` while a selector runs. @internal */
+  onRead: ((record: object, field?: object, handle?: unknown, spec?: object) => unknown) | undefined
   #mentioned: Set<number> | undefined
   #selves: Set<number> | undefined
   /** The timestamp of the current change, assigned on first use. */

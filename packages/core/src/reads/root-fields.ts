@@ -35,10 +35,10 @@ export function observe<T>(root: object, run: () => T, keys: Set<string>, onRead
   const { site } = top[$.place]
   const outer = site.onRead
   let isRootRead = false
-  site.onRead = (record, ...field) => {
-    isRootRead ||= record === top
-    return onRead(record, ...field)
-  }
+  site.onRead = ((...read: Parameters<OnRead>) => {
+    isRootRead ||= read[0] === top
+    return onRead(...read)
+  }) as typeof outer
   try {
     return run()
   } finally {

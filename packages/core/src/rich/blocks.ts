@@ -57,6 +57,12 @@ export const fromUnits = (units: string): string => units.replaceAll(BREAK, '\n'
 /** Whether one string is a code block's line break and the other is an embed, the form of a hard break. */
 export const areBreaks = (a: string, b: string): boolean => (a === BREAK && b === EMBED) || (a === EMBED && b === BREAK)
 
+/** A block with the positions at which its text begins and ends. */
+export interface PlacedBlock extends Block {
+  readonly from: number
+  readonly to: number
+}
+
 /** Parses a node's type and attributes from untrusted data. Returns undefined if they are malformed. */
 export function readHead(value: JsonValue | undefined): Required<NodeHead> | undefined {
   const { type, attrs } = (value ?? {}) as { readonly type?: unknown; readonly attrs?: unknown }

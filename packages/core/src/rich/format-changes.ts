@@ -2,7 +2,7 @@
 import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { type Block, PARAGRAPH, type Run } from './blocks.ts'
-import type { Wanted } from './format-writer.ts'
+import type { Wanted } from './formats.ts'
 import { BLOCK, EMBEDDED, MARKS, TYPE } from './names.ts'
 import type { StoredBlock } from './stored-blocks.ts'
 

@@ -9,25 +9,15 @@ import { SELF } from '../kernel/site.ts'
 import { pushTo } from '../lists.ts'
 import type { OrMap } from '../types/or-map.ts'
 import { MARKER, MARKER_BEFORE } from './blocks.ts'
-import type { Format } from './formats.ts'
+import type { Format, Wanted } from './formats.ts'
 import { typeHistory } from './merge/empty-blocks.ts'
 import { isSource } from './merge/inherited.ts'
-import { historyOf, unchangedAttributes, type Value } from './merge/values.ts'
+import { historyOf, unchangedAttributes } from './merge/values.ts'
 import { INSIDE, isMark, TYPE } from './names.ts'
 import type { RichIndex } from './rich-index.ts'
 import { coveredBy } from './runs.ts'
 import { tableHistory } from './tables/in-table.ts'
 import { isReproducible } from './units.ts'
-
-/** A format value to apply to a range. */
-export interface Wanted extends Value {
-  /** The start index; -1 includes the first block's implicit start marker. */
-  readonly from: number
-  /** The end index, exclusive. */
-  readonly to: number
-  /** Whether to backdate the write where possible, so that a format restored by undo wins over it. */
-  readonly yields?: boolean | undefined
-}
 
 const authorOf = (key: string): string => key.split('.')[1] as string
 

@@ -39,6 +39,18 @@ export interface Format {
 /** The anchor for the start or end of the whole text. */
 const OUTSIDE = ''
 
+export type Value = Pick<Format, 'name' | 'value' | 'history'>
+
+/** A format value to apply to a range. */
+export interface Wanted extends Value {
+  /** The start index; -1 includes the first block's implicit start marker. */
+  readonly from: number
+  /** The end index, exclusive. */
+  readonly to: number
+  /** Whether to backdate the write where possible, so that a format restored by undo wins over it. */
+  readonly yields?: boolean | undefined
+}
+
 /** Encodes anchors as `>` (before) or `<` (after), the character's counter, and its author if not the format's. */
 export class Anchors {
   readonly #text: Text

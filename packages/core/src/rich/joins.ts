@@ -4,9 +4,10 @@
  * mechanism, which avoids duplicates if several editors do so.
  */
 import * as $ from '../kernel/members.ts'
+import type { PlacedBlock } from './blocks.ts'
 import { MARKER } from './blocks.ts'
 import { RichIndex } from './rich-index.ts'
-import type { PlacedBlock, RichText } from './rich-text.ts'
+import type { RichText } from './rich-text.ts'
 import { cellsAround } from './tables/grid.ts'
 
 const REMEMBERED_MAX = 200

@@ -15,7 +15,16 @@ import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
 import type { Text } from '../types/text.ts'
 import { BlockWriter, type WriteOptions } from './block-writer.ts'
-import { type Attributes, type Block, EMBED, headOf, type Marks, type NodeHead, type Wrapper } from './blocks.ts'
+import {
+  type Attributes,
+  type Block,
+  EMBED,
+  headOf,
+  type Marks,
+  type NodeHead,
+  type PlacedBlock,
+  type Wrapper,
+} from './blocks.ts'
 import { FormatWriter } from './format-writer.ts'
 import type { Format } from './formats.ts'
 import { EMBEDDED, INSERTED, isMark, REMOVED } from './names.ts'
@@ -43,12 +52,6 @@ export interface RichTextOptions {
   readonly marks?: Readonly<Record<string, MarkKind>>
   /** Additional inline node types. */
   readonly inline?: readonly string[]
-}
-
-/** A block with the positions at which its text begins and ends. */
-export interface PlacedBlock extends Block {
-  readonly from: number
-  readonly to: number
 }
 
 interface StoredParts extends RichParts {

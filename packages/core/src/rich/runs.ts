@@ -4,8 +4,8 @@ import type { JsonValue } from '../codec/json.ts'
 import { firstWhere } from '../search.ts'
 import type { Text } from '../types/text.ts'
 import { EMBED, fromUnits, type Marks, type NodeHead, type Run, readEmbed } from './blocks.ts'
-import { byAge, type Format } from './formats.ts'
-import { mergeValues, type Value } from './merge/values.ts'
+import { byAge, type Format, type Value } from './formats.ts'
+import { mergeValues } from './merge/values.ts'
 import { EMBEDDED, isMark } from './names.ts'
 
 export interface Range {

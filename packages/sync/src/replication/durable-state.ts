@@ -5,17 +5,16 @@
 import type { Documents } from './documents/documents.ts'
 import { hashText } from './hash64.ts'
 import type { IncarnationKey } from './messages/messages.ts'
-import type { NodeEngine } from './node-engine.ts'
 
 /** Kept outside `NodeEngine` because applications may have implemented that type. */
-const documentsOf = new WeakMap<NodeEngine, Documents>()
+const documentsOf = new WeakMap<object, Documents>()
 
-export function registerDocuments(engine: NodeEngine, documents: Documents): void {
+export function registerDocuments(engine: object, documents: Documents): void {
   documentsOf.set(engine, documents)
 }
 
 /** Returns an id that is equal for equal states. Undefined if writes are pending or the stored state is unknown. */
-export function durableState(engine: NodeEngine, key: IncarnationKey): string | undefined {
+export function durableState(engine: object, key: IncarnationKey): string | undefined {
   const replica = documentsOf.get(engine)?.index.peek(key)
   if (replica?.digestItem === undefined || replica.tombstone !== undefined || replica.wasEvicted) return undefined
   const isSettled = replica.staged.length === 0 && replica.writing === undefined && !replica.damaged

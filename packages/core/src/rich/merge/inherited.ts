@@ -4,8 +4,8 @@
  */
 import { isSameJson } from '../../codec/difference.ts'
 import { isArray } from '../../codec/json-shapes.ts'
+import type { Value } from '../formats.ts'
 import { membersOf } from './attributes.ts'
-import type { Value } from './values.ts'
 
 const inherits = ({ history }: Value, name: string): boolean =>
   isArray(history?.inherited) && history.inherited.includes(name)

@@ -5,14 +5,11 @@ import type { JsonValue } from '../../codec/json.ts'
 import { isObject } from '../../codec/json-shapes.ts'
 import type { Site } from '../../kernel/site.ts'
 import type { Attributes } from '../blocks.ts'
-import type { Wanted } from '../format-writer.ts'
-import type { Format } from '../formats.ts'
+import type { Format, Value, Wanted } from '../formats.ts'
 import { EMBEDDED, isMark } from '../names.ts'
 import { maxima, membersOf, mergeAttributes, type Timed, timesAfter } from './attributes.ts'
 import { hasSameAttribute, withInherited } from './inherited.ts'
 import { contentOf, editContent, type InlineContent, idsOf, mergeContent, readContent } from './inline-content.ts'
-
-export type Value = Pick<Format, 'name' | 'value' | 'history'>
 
 const timed = ({ name, value, history }: Value): Timed => ({
   attrs: membersOf(name === EMBEDDED ? membersOf(value).attrs : value),

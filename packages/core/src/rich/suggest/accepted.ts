@@ -2,9 +2,8 @@
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { isObject } from '../../codec/json-shapes.ts'
-import type { NodeHead } from '../blocks.ts'
+import type { NodeHead, PlacedBlock } from '../blocks.ts'
 import { membersOf } from '../merge/attributes.ts'
-import type { PlacedBlock } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
 
 type Value = JsonValue | undefined

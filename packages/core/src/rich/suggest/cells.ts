@@ -1,8 +1,8 @@
 /** Suggestions for table rows and columns. Their cells may not be adjacent in the text, so each gets its own range. */
 import type { PlannedWrite } from '../block-writer.ts'
-import type { Block } from '../blocks.ts'
+import type { Block, PlacedBlock } from '../blocks.ts'
 import { INSERTED, STRUCK } from '../names.ts'
-import type { PlacedBlock, RichText } from '../rich-text.ts'
+import type { RichText } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
 import { covers, joinRanges, suggestedRanges } from '../suggested.ts'
 import { outlineOf } from '../tables/edit.ts'
@@ -10,8 +10,8 @@ import { type Cell, gridsIn, isTable } from '../tables/grid.ts'
 import { type CellEdit, cellEdit } from './cell-edit.ts'
 import { TO_BE_SETTLED } from './follow-up-paths.ts'
 import { isMove, OwnFormatting } from './own-formatting.ts'
-import type { Replaced } from './replace.ts'
 import { StoredSuggestions, type SuggestionValue } from './stored.ts'
+import type { Replaced } from './types.ts'
 
 const rangeOf = ({ from, to }: PlacedBlock): Range => ({ start: Math.max(0, from - 1), end: to })
 

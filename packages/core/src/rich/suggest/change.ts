@@ -2,11 +2,11 @@
 import { isSameJson, textDifference } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { compareUtf8 } from '../../codec/utf8.ts'
+import type { PlacedBlock } from '../blocks.ts'
 import { type Block, EMBED, MARKER, type Marks, type NodeHead, toUnits, unitsOf } from '../blocks.ts'
-import type { PlacedBlock } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
 import type { NamedWrapper } from './containers.ts'
-import type { ReplaceOptions } from './replace.ts'
+import type { ReplaceOptions } from './types.ts'
 
 /** A block whose containers all have ids. */
 export interface NamedBlock extends Block {

@@ -1,30 +1,22 @@
 /** Suggested in-place changes to a container: new attributes, or merging or splitting a table cell. */
+
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
-import { isArray } from '../../codec/json-shapes.ts'
-import { type Attributes, type Block, headOf, isSameHead, unitsOf, type Wrapper } from '../blocks.ts'
+import type { PlacedBlock } from '../blocks.ts'
+import { type Block, headOf, isSameHead, unitsOf, type Wrapper } from '../blocks.ts'
 import { membersOf } from '../merge/attributes.ts'
 import { RichIndex } from '../rich-index.ts'
-import type { PlacedBlock, RichText } from '../rich-text.ts'
+import type { RichText } from '../rich-text.ts'
 import { cellsAround, gridsIn, spanOf } from '../tables/grid.ts'
 import { chooseLabel, writeLabels } from '../tables/label-writer.ts'
-import { type Label, type PreviewedCell, readLabel } from '../tables/labels.ts'
+import type { PreviewedCell } from '../tables/labels.ts'
 import { labelIn } from '../tables/lines.ts'
 import { acceptedValue } from './accepted.ts'
 import { isItem, type NamedWrapper, nameContainers, withoutChangedIds } from './containers.ts'
 import { isMove, type OwnFormatting } from './own-formatting.ts'
 import { withBorder } from './ranges.ts'
-import type { SuggestionValue } from './stored.ts'
-import type { SurroundedBlock } from './suggesting.ts'
-
-export interface ContainerChange {
-  readonly ref: string
-  /** The attributes that the author saw, and those that are suggested. */
-  readonly was?: Attributes
-  readonly attrs?: Attributes
-  /** The rows and columns that the cell should span. */
-  readonly label?: Label | undefined
-}
+import type { ContainerChange, SuggestionValue } from './stored.ts'
+import type { SurroundedBlock } from './types.ts'
 
 /** Older releases ignore `changes`, and move the block into the containers in `inside` instead. */
 interface ChangedBlock extends SurroundedBlock {
@@ -176,14 +168,4 @@ export function acceptChange({ parts }: RichText, change: ContainerChange): void
   if (!present) return
   if (change.label) chooseLabel(parts.containers, present, change.label)
   else containers.update(present.ref, changedContainer(present, change), parent?.ref)
-}
-
-/** Parses container changes from untrusted data, skipping malformed entries. */
-export function readChanges(value: JsonValue | undefined): ContainerChange[] | undefined {
-  if (!isArray(value)) return undefined
-  return value
-    .map(membersOf)
-    .flatMap(({ ref, was, attrs, label }) =>
-      typeof ref === 'string' ? { ref, was: membersOf(was), attrs: membersOf(attrs), label: readLabel(label) } : [],
-    )
 }

@@ -3,8 +3,8 @@
  * containers that an edit intends, given the same user's earlier suggestions.
  */
 import { difference } from '../../codec/difference.ts'
+import type { PlacedBlock } from '../blocks.ts'
 import { isSameHead, MARKER, type Wrapper } from '../blocks.ts'
-import type { PlacedBlock } from '../rich-text.ts'
 import { cellsAround, isTable } from '../tables/grid.ts'
 import type { Change, NamedBlock } from './change.ts'
 import { hasChanges, withChanges } from './container-changes.ts'

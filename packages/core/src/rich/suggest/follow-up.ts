@@ -2,11 +2,13 @@
  * An editor displays text without its suggested formatting, so edits do not reflect that formatting. These functions
  * combine an edit with the same user's earlier suggestions.
  */
+
 import { isSameJson } from '../../codec/difference.ts'
+import type { PlacedBlock } from '../blocks.ts'
 import { isSameHead, type NodeHead, type Wrapper } from '../blocks.ts'
 import { membersOf } from '../merge/attributes.ts'
 import { MARKS } from '../names.ts'
-import type { PlacedBlock, RichText } from '../rich-text.ts'
+import type { RichText } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
 import { joinRanges, without } from '../suggested.ts'
 import { acceptedValue } from './accepted.ts'
@@ -16,9 +18,18 @@ import { ANY_SCHEMA } from './editor-schema.ts'
 import { hasSameTypes, isIndentation } from './follow-up-paths.ts'
 import { isMove, type OwnFormatting } from './own-formatting.ts'
 import { cut, isWithin, withBorder } from './ranges.ts'
-import type { ReplaceOptions, Writers } from './replace.ts'
+import type { ReplaceOptions, SuggestedEdits } from './types.ts'
 
 const rangeOf = ({ from, to }: MarkChange): Range => ({ start: from, end: to })
+
+/** The objects that write one user's suggestions. All their positions are indices in the stored text. */
+export interface Writers {
+  readonly text: RichText
+  readonly by: SuggestedEdits
+  readonly own: OwnFormatting
+  /** Returns the id that the new parts of this edit share. */
+  readonly editId: () => string
+}
 
 export function suggestMark({ text, by, own }: Writers, change: MarkChange): void {
   const { from, to, name, was, value } = change

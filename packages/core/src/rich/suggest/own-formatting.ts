@@ -1,11 +1,12 @@
 /** One user's pending suggestions for marks, block types and containers. */
+
+import type { PlacedBlock } from '../blocks.ts'
 import { FORMATTED, STRUCK } from '../names.ts'
-import type { PlacedBlock } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
 import { covers, suggestedRanges } from '../suggested.ts'
 import { cut } from './ranges.ts'
 import type { StoredPart, StoredSuggestions, SuggestionValue } from './stored.ts'
-import type { SurroundedBlock } from './suggesting.ts'
+import type { SurroundedBlock } from './types.ts'
 
 type IsMeant = (value: SuggestionValue) => boolean
 

@@ -1,27 +1,19 @@
 /** Splits an edit that touches several places into separate suggestions, so the text between is not rewritten. */
+
 import { difference, textDifference } from '../../codec/difference.ts'
+import type { PlacedBlock } from '../blocks.ts'
 import { type Block, MARKER, sliceRuns, unitsOf } from '../blocks.ts'
 import { STRUCK } from '../names.ts'
 import { RichIndex } from '../rich-index.ts'
-import type { PlacedBlock, RichText } from '../rich-text.ts'
+import type { RichText } from '../rich-text.ts'
 import { suggestedRanges, without } from '../suggested.ts'
 import { outlineOf } from '../tables/edit.ts'
 import { isTable } from '../tables/grid.ts'
 import { nameContainers } from './containers.ts'
+import type { Writers } from './follow-up.ts'
 import { cut } from './ranges.ts'
-import { type Replaced, type ReplaceOptions, suggestBlocks, type Writers } from './replace.ts'
-
-/** A position relative to the first edited block. Offset 0 is before the block, including its type. */
-export interface Place {
-  readonly block: number
-  readonly offset: number
-}
-
-/** A pair of corresponding positions in the current and the wanted blocks, next to unchanged content. */
-export interface Cut {
-  readonly present: Place
-  readonly wanted: Place
-}
+import { suggestBlocks } from './replace.ts'
+import type { Cut, Place, Replaced, ReplaceOptions } from './types.ts'
 
 type Side = keyof Cut
 type Piece = readonly [from: Cut, to: Cut]

@@ -1,5 +1,5 @@
 /** Set operations on ranges of the stored text. */
-import type { PlacedBlock } from '../rich-text.ts'
+import type { PlacedBlock } from '../blocks.ts'
 import type { Range } from '../runs.ts'
 
 /** Returns the range of a block's text, including the boundary before it. */

@@ -1,55 +1,19 @@
 /** Converts an editor's block edits into suggestions. */
+
+import type { PlacedBlock } from '../blocks.ts'
 import { type Block, EMBED, isSameHead, MARKER, type Run } from '../blocks.ts'
 import { RichIndex } from '../rich-index.ts'
-import type { PlacedBlock, RichText } from '../rich-text.ts'
+import type { RichText } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
 import { cellsAround } from '../tables/grid.ts'
 import { bordersIn, type Change, compare, type NamedBlock, type Pair, type Unit } from './change.ts'
 import { isSamePath, type NamedWrapper, nameContainers, withoutChangedIds } from './containers.ts'
-import { ANY_SCHEMA, type EditorSchema } from './editor-schema.ts'
-import { keepOnlyLater, suggestedHead, suggestHead, suggestMark, withdrawRepeated } from './follow-up.ts'
+import { ANY_SCHEMA } from './editor-schema.ts'
+import { keepOnlyLater, suggestedHead, suggestHead, suggestMark, type Writers, withdrawRepeated } from './follow-up.ts'
 import { type Destination, destinationsOf, TO_BE_SETTLED } from './follow-up-paths.ts'
 import { isMove, type OwnFormatting } from './own-formatting.ts'
-import type { Cut, Place } from './pieces.ts'
 import { withBorder } from './ranges.ts'
-import type { Suggesting } from './suggesting.ts'
-
-/** The objects that write one user's suggestions. All their positions are indices in the stored text. */
-export interface Writers {
-  readonly text: RichText
-  readonly by: Suggesting
-  readonly own: OwnFormatting
-  /** Returns the id that the new parts of this edit share. */
-  readonly editId: () => string
-}
-
-export interface ReplaceOptions {
-  /** The first changed position, if known. */
-  readonly at?: number | undefined
-  /** The caret before the edit, if nothing was selected. Distinguishes backward from forward deletion. */
-  readonly caret?: number | undefined
-  /** Whether the editor supports a node or mark type. Unsupported types are not treated as deleted. */
-  readonly knows: (type: string) => boolean
-  /** The points at which the edit can be split. By default, the whole changed range is replaced. */
-  readonly cuts?: readonly Cut[]
-  /** The caret's position in the wanted blocks, used when the edit is split. */
-  readonly caretAfter?: Place | undefined
-  /** The editor's schema constraints. By default, everything is allowed. */
-  readonly schema?: EditorSchema
-}
-
-export interface Replaced {
-  /** The new caret position; undefined if only formatting changed. */
-  readonly caret: number | undefined
-  /** The range that the editor removed, but that remains in the text as a suggested deletion. */
-  readonly hidden?: { readonly from: number; readonly to: number }
-  /** The sorted indices of the blocks that the editor removed, but that remain in the text. */
-  readonly hiddenBlocks?: readonly number[]
-  /** Whether the edit was split into pieces. If so, `caret` is `caretAfter` as an index in the stored text. */
-  readonly isDivided?: boolean
-  /** Why nothing was suggested. */
-  readonly refused?: string
-}
+import type { Replaced, ReplaceOptions } from './types.ts'
 
 const refusal = (refused: string): Replaced => ({ caret: undefined, refused })
 

@@ -5,22 +5,23 @@
 
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
-import { isObject } from '../../codec/json-shapes.ts'
+import { isArray, isObject } from '../../codec/json-shapes.ts'
 import * as $ from '../../kernel/members.ts'
 import { SELF } from '../../kernel/site.ts'
 import { pushTo } from '../../lists.ts'
 import { shortName } from '../../types/new-ids.ts'
-import { type NodeHead, readHead, type Wrapper } from '../blocks.ts'
+import { type Attributes, type NodeHead, readHead, type Wrapper } from '../blocks.ts'
 import { FormatWriter } from '../format-writer.ts'
 import type { Format } from '../formats.ts'
 import { homeOf } from '../gaps.ts'
+import { membersOf } from '../merge/attributes.ts'
 import { FORMATTED, INSERTED, INSIDE, REMOVED, STRUCK } from '../names.ts'
 import { RichIndex } from '../rich-index.ts'
 import type { RichText } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
 import { covers, joinRanges, rangesOf, suggestedCells } from '../suggested.ts'
+import { type Label, readLabel } from '../tables/labels.ts'
 import { suggestedLines } from '../tables/suggested-lines.ts'
-import { type ContainerChange, readChanges } from './container-changes.ts'
 import { makePath, type NamedWrapper, presentPath, readPath } from './containers.ts'
 
 /** The stored value of a suggestion's format. */
@@ -49,6 +50,15 @@ export interface StoredPart {
   readonly id: string
   readonly value: SuggestionValue
   readonly ranges: readonly Range[]
+}
+
+export interface ContainerChange {
+  readonly ref: string
+  /** The attributes that the author saw, and those that are suggested. */
+  readonly was?: Attributes
+  readonly attrs?: Attributes
+  /** The rows and columns that the cell should span. */
+  readonly label?: Label | undefined
 }
 
 /** The formats of a rich text that are suggestions. */
@@ -192,4 +202,14 @@ function readValue(value: JsonValue): SuggestionValue | undefined {
     ...(isObject(cells) && { cells: { ...cells, hasFirst: cells.hasFirst === true } }),
     ...(path && { inside: path, changes: readChanges(changes) }),
   }
+}
+
+/** Parses container changes from untrusted data, skipping malformed entries. */
+export function readChanges(value: JsonValue | undefined): ContainerChange[] | undefined {
+  if (!isArray(value)) return undefined
+  return value
+    .map(membersOf)
+    .flatMap(({ ref, was, attrs, label }) =>
+      typeof ref === 'string' ? { ref, was: membersOf(was), attrs: membersOf(attrs), label: readLabel(label) } : [],
+    )
 }

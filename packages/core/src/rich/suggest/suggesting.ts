@@ -5,10 +5,11 @@ import type { JsonValue } from '../../codec/json.ts'
 import { isObject } from '../../codec/json-shapes.ts'
 import { refuse } from '../../errors.ts'
 import * as $ from '../../kernel/members.ts'
+import type { PlacedBlock } from '../blocks.ts'
 import { type Block, isSameHead, type Marks, type NodeHead, type Wrapper } from '../blocks.ts'
 import { INSERTED, STRUCK } from '../names.ts'
 import type { Positions } from '../positions.ts'
-import type { PlacedBlock, RichText } from '../rich-text.ts'
+import type { RichText } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
 import { joinRanges, without } from '../suggested.ts'
 import { typeAt } from '../type-at.ts'
@@ -19,8 +20,8 @@ import { isSamePath, type NamedWrapper, nameContainers } from './containers.ts'
 import { isMove, OwnFormatting } from './own-formatting.ts'
 import { suggestPieces } from './pieces.ts'
 import { cut, isWithin } from './ranges.ts'
-import type { Replaced, ReplaceOptions } from './replace.ts'
 import { type StoredPart, StoredSuggestions, type SuggestionValue } from './stored.ts'
+import type { Replaced, ReplaceOptions, SurroundedBlock } from './types.ts'
 
 /** The author and time of a suggestion. */
 export interface Suggester {
@@ -28,12 +29,6 @@ export interface Suggester {
   readonly by: string
   /** Milliseconds since 1970. */
   readonly atMs: number
-}
-
-/** A block and the containers to move it into. */
-export interface SurroundedBlock {
-  readonly block: PlacedBlock
-  readonly inside: readonly NamedWrapper[]
 }
 
 export class Suggesting {

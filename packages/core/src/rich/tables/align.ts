@@ -1,16 +1,17 @@
 /** Reorders table rows and columns before `set()` diffs blocks, or a moved column would look like edits to all rows. */
+
 import { pushTo } from '../../lists.ts'
 import { type Block, MARKER, unitsOf } from '../blocks.ts'
-import type { RichText } from '../rich-text.ts'
 import { isReproducible } from '../units.ts'
 import { editTables } from './edit.ts'
 import { type Axis, byAxis, type Cell, COLUMNS, type Grid, gridOf, ROWS, type Table, tablesIn } from './grid.ts'
 import { writeArranged } from './settle.ts'
+import type { StoredBlocks } from './view.ts'
 
 type Pair = readonly [present: Cell, wanted: Cell]
 
 /** Reorders rows and columns to match the wanted blocks. Must be called after `settleTables`. */
-export function alignTables(text: RichText, wanted: readonly Block[]): void {
+export function alignTables(text: StoredBlocks, wanted: readonly Block[]): void {
   const targets = tablesIn(wanted).map((table) => uniqueCells(gridOf(table)))
   if (targets.length === 0 || isReproducible(text.parts.text)) return
   const present = text.blocks().map((block, source) => ({ ...block, source }))

@@ -2,12 +2,11 @@
 
 import { unrecorded } from '../../kernel/container.ts'
 import type { Block } from '../blocks.ts'
-import type { RichText } from '../rich-text.ts'
 import { isReproducible } from '../units.ts'
 import { cellsAround, gridsIn, spanOf } from './grid.ts'
 import { writeLabels } from './label-writer.ts'
 import { columnsKey, deletedKey, type Label, needsArranging } from './labels.ts'
-import { arrangementOf } from './view.ts'
+import { arrangementOf, type StoredBlocks } from './view.ts'
 
 const NO_LINES: Label = [[], []]
 
@@ -18,7 +17,7 @@ export function outlineOf(blocks: readonly Block[]): string {
 
 /** Runs a write that replaces blocks, and updates the table labels. `settleTables` must have been called. */
 export function editTables(
-  text: RichText,
+  text: StoredBlocks,
   present: readonly Block[],
   wanted: readonly Block[],
   write: () => void,
@@ -50,7 +49,7 @@ export function editTables(
 }
 
 /** Disables labels that disagree with the stored layout, so that tables appear exactly as passed to `set()`. */
-export function overrideLabels(text: RichText): void {
+export function overrideLabels(text: StoredBlocks): void {
   const { containers } = text.parts
   if (isReproducible(containers) || !arrangementOf(text)) return
   for (const grid of gridsIn(text.blocks()))

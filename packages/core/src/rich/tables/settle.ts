@@ -1,22 +1,22 @@
 /** Writes the computed table layout back to the document. This has no visible effect, so it is not undoable. */
+
 import { unrecorded } from '../../kernel/container.ts'
 import type { PlannedWrite } from '../block-writer.ts'
 import type { Block } from '../blocks.ts'
 import { type Gap, type Plan, removalOf, reordering } from '../gaps.ts'
-import type { RichText } from '../rich-text.ts'
 import { isReproducible } from '../units.ts'
 import { gridsIn } from './grid.ts'
 import { writeLabels } from './label-writer.ts'
 import { columnsKey } from './labels.ts'
-import { type ArrangedBlock, arrangementOf } from './view.ts'
+import { type ArrangedBlock, arrangementOf, type StoredBlocks } from './view.ts'
 
 /** Makes the stored blocks match `arrangedView`. Must be called inside a change. */
-export function settleTables(text: RichText): void {
+export function settleTables(text: StoredBlocks): void {
   unrecorded(text.parts.containers, () => storeArrangement(text))
 }
 
 /** Like `settleTables`, but as part of the undo step. Used after an edit that changed only labels. */
-export function storeArrangement(text: RichText): void {
+export function storeArrangement(text: StoredBlocks): void {
   const { containers } = text.parts
   const wanted = arrangementOf(text)
   if (!wanted || isReproducible(containers)) return
@@ -25,7 +25,7 @@ export function storeArrangement(text: RichText): void {
     if (grid.isWhole && grid.rows.some((row) => containers.has(columnsKey(row)))) writeLabels(containers, grid)
 }
 
-export function writeArranged(text: RichText, wanted: readonly ArrangedBlock[]): void {
+export function writeArranged(text: StoredBlocks, wanted: readonly ArrangedBlock[]): void {
   const present = text.blocks()
   const options: PlannedWrite = { plan: planFor(present, wanted), namesContainers: true }
   text.replace(0, present.length, wanted, options)

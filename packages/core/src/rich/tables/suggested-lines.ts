@@ -1,8 +1,7 @@
 /** Finds the rows or columns of a cell suggestion, to which others may have added cells since. */
 import type { OrMap } from '../../types/or-map.ts'
-import type { Block } from '../blocks.ts'
+import type { Block, PlacedBlock } from '../blocks.ts'
 import { RichIndex, type RichParts } from '../rich-index.ts'
-import type { PlacedBlock } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
 import { covers, leaveOut, type SuggestedCells } from '../suggested.ts'
 import { arrangeTables } from './arrange.ts'

@@ -1,9 +1,10 @@
 /** A view of a text's blocks with tables laid out by their labels, as editors display them. */
+
 import type { OrMap } from '../../types/or-map.ts'
-import type { Block } from '../blocks.ts'
+import type { WriteOptions } from '../block-writer.ts'
+import type { Block, PlacedBlock } from '../blocks.ts'
 import { REMOVED } from '../names.ts'
-import { RichIndex } from '../rich-index.ts'
-import type { PlacedBlock, RichText } from '../rich-text.ts'
+import { RichIndex, type RichParts } from '../rich-index.ts'
 import type { StoredBlock } from '../stored-blocks.ts'
 import { arrangeTables } from './arrange.ts'
 import { LABELLED } from './labels.ts'
@@ -11,8 +12,18 @@ import { LABELLED } from './labels.ts'
 /** A displayed block. Empty filler cells are not stored, and so have no positions. */
 type ShownBlock = Block & Partial<PlacedBlock>
 
-export interface BlockView extends Pick<RichText, 'versions' | 'structure' | 'blockAt'> {
+export interface BlockView {
+  readonly versions: readonly object[]
+  readonly structure: object
+  blockAt(position: number): number
   slice(first: number, end: number): ShownBlock[]
+}
+
+/** The part of `RichText` that tables use. */
+export interface StoredBlocks extends BlockView {
+  readonly parts: RichParts
+  blocks(): PlacedBlock[]
+  replace(first: number, end: number, wanted: readonly Block[], options: WriteOptions): unknown
 }
 
 export interface ArrangedBlock extends Block {
@@ -60,11 +71,11 @@ const shownIndex = (blocks: readonly ArrangedBlock[], stored: number): number =>
   blocks.findIndex(({ source }) => source === stored)
 
 /** Returns the blocks with their tables laid out, or undefined if all tables are displayed as stored. */
-export function arrangementOf(text: RichText): Arrangement {
+export function arrangementOf(text: StoredBlocks): Arrangement {
   return upToDate(text)?.blocks
 }
 
-function upToDate({ parts }: RichText): Cached | undefined {
+function upToDate({ parts }: StoredBlocks): Cached | undefined {
   if (!parts.containers.has(LABELLED)) return undefined
   const index = RichIndex.of(parts)
   const [known, state] = [cache.get(index), stateOf(index)]
@@ -87,7 +98,7 @@ function arrangeAll(index: RichIndex, containers: OrMap): Omit<Cached, 'state'> 
   return arranged === stored ? { blocks: undefined, versions: [] } : { blocks: arranged, versions: index.versions() }
 }
 
-export function arrangedView(text: RichText): BlockView {
+export function arrangedView(text: StoredBlocks): BlockView {
   const known = upToDate(text)
   if (!known?.blocks) return text
   const { blocks, state } = known

@@ -5,23 +5,13 @@
 
 import { CoreError, encodeBundle } from '@joinery/core'
 import type { EventFrame } from '../wire/event-frames.ts'
-import type {
-  AccessState,
-  AuthorName,
-  Chunk,
-  From,
-  Known,
-  Peers,
-  Refused,
-  Subscribe,
-  Subscribed,
-  Update,
-} from '../wire/frames.ts'
-import { protocolVersions } from '../wire/frames.ts'
+import type { AuthorName, Chunk, From, Known, Peers, Refused, Subscribe, Subscribed, Update } from '../wire/frames.ts'
 import { encodeHistory } from '../wire/history-payload.ts'
 import { recoveryBytesMax, vectorEntriesMax } from '../wire/limits.ts'
 import { type RefusalCode, refusalOf, SessionRefusal } from '../wire/refusal.ts'
+import type { AccessState } from '../wire/roles.ts'
 import { everythingAllowed } from '../wire/roles.ts'
+import { protocolVersions, supports } from '../wire/versions.ts'
 import { LogPosition } from './log-position.ts'
 import { compareHistory } from './own-history.ts'
 import { PartialDocument } from './partial-document.ts'
@@ -147,7 +137,7 @@ export class RemoteDocument {
 
   /** Sends a one-off event if connected to a server that supports events. `onEvent` gets the response. */
   broadcast(id: string, payload: Uint8Array): void {
-    if (this.#handle > 0 && (this.#session?.welcome?.version ?? 0) >= protocolVersions.events) {
+    if (this.#handle > 0 && supports(this.#session?.welcome, 'events')) {
       this.#session?.send({ kind: 'broadcast', handle: this.#handle, id, payload })
     }
   }
@@ -193,7 +183,7 @@ export class RemoteDocument {
     this.#session = session
     this.#handle = frame.handle
     // Servers before version 4 send no `access` frame.
-    if (!session.shortens) this.#events.onAccess?.(everythingAllowed)
+    if (!supports(session.welcome, 'permitting')) this.#events.onAccess?.(everythingAllowed)
     this.#incarnationThere = frame.incarnation
     this.#known = frame
     this.#receiver.begin(frame.window)

@@ -3,7 +3,6 @@ import type { Actor, SchemaDoc, VersionVector } from '@joinery/core'
 import type { Packer } from '../wire/compression.ts'
 import type { EventFrame } from '../wire/event-frames.ts'
 import type {
-  AccessState,
   AuthorName,
   Changes,
   Chunk,
@@ -16,6 +15,7 @@ import type {
   Update,
 } from '../wire/frames.ts'
 import type { RefusalCode, SessionRefusal } from '../wire/refusal.ts'
+import type { AccessState } from '../wire/roles.ts'
 import type { Outgoing, PendingChange } from './send-window.ts'
 
 /** The session interface that a document depends on. */

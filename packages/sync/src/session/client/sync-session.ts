@@ -2,6 +2,7 @@
  * The client side of the sync protocol: many documents over one connection, across reconnects. It does no I/O: the
  * transport calls `connected`, `receive` and `disconnected`, and reads the reconnect delay from `retryInMs`.
  */
+
 import { encodeUtf8 } from '@joinery/core'
 import { type BackoffRange, backoffMs, equalJitter } from '../../backoff.ts'
 import type { Packer } from '../wire/compression.ts'
@@ -21,7 +22,6 @@ import {
   type LaterServerFrame,
   type Listed,
   type Peers,
-  protocolVersions,
   type Refused,
   type ServerFrame,
   type Subscribed,
@@ -38,6 +38,7 @@ import {
 } from '../wire/limits.ts'
 import type { Link, Scheduler } from '../wire/link.ts'
 import { type RefusalCode, SessionRefusal } from '../wire/refusal.ts'
+import { protocolVersions, supports } from '../wire/versions.ts'
 import { LinkWatch } from './link-watch.ts'
 import type { DocumentSession, Followed } from './remote-types.ts'
 
@@ -137,12 +138,12 @@ export class SyncSession implements DocumentSession {
 
   /** Present if the server accepts deflated payloads. */
   get packer(): Packer | undefined {
-    return (this.#welcome?.version ?? 0) >= protocolVersions.deflating ? this.#packer : undefined
+    return supports(this.#welcome, 'deflating') ? this.#packer : undefined
   }
 
   /** Whether the server accepts short bundles. */
   get shortens(): boolean {
-    return (this.#welcome?.version ?? 0) >= protocolVersions.shortening
+    return supports(this.#welcome, 'shortening')
   }
 
   get frameBytesMax(): number {

@@ -1,7 +1,8 @@
 /** The server side of the handshake. The first frame identifies the client; others are queued until `welcome`. */
-import { features, type Hello, protocolVersions } from '../wire/frames.ts'
+import { features, type Hello } from '../wire/frames.ts'
 import type { SessionLimits } from '../wire/limits.ts'
 import { SessionRefusal } from '../wire/refusal.ts'
+import { protocolVersions } from '../wire/versions.ts'
 import type { Principal } from './ports.ts'
 
 export class Greeting {
@@ -48,7 +49,7 @@ export class Greeting {
     const [min, max] = hello.versions
     const { oldest } = protocolVersions
     const version = Math.min(max, this.#newest)
-    const known = version >= protocolVersions.shortening ? features.auth : features.none
+    const known = version >= protocolVersions.auth ? features.auth : features.none
     if (min > this.#newest || max < oldest || (hello.features & ~known) !== 0) {
       throw new SessionRefusal('unsupported_version', `this server speaks versions ${oldest} to ${this.#newest}`)
     }

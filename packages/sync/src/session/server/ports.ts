@@ -1,8 +1,8 @@
 /** The interfaces through which a server session accesses its host's documents. */
 
-import type { AccessState, From, Hello, Known, Listed, Subscribe } from '../wire/frames.ts'
+import type { From, Hello, Known, Listed, Subscribe } from '../wire/frames.ts'
 import type { SessionRefusal } from '../wire/refusal.ts'
-import type { Role } from '../wire/roles.ts'
+import type { AccessState, Role } from '../wire/roles.ts'
 import type { AuthorBoard } from './author-board.ts'
 import type { Feed } from './feed.ts'
 import type { PresenceBoard } from './presence-board.ts'

@@ -6,10 +6,11 @@
 import type { Packer } from '../wire/compression.ts'
 import type { Broadcast } from '../wire/event-frames.ts'
 import { encodeFrame, readClientFrame } from '../wire/frame-codec.ts'
-import { type ClientFrame, type Frame, features, type Hello, protocolVersions, type Subscribe } from '../wire/frames.ts'
+import { type ClientFrame, type Frame, features, type Hello, type Subscribe } from '../wire/frames.ts'
 import { inflatedFrameBytes, listFrames, renewalFrames, type SessionLimits, sessionLimits } from '../wire/limits.ts'
 import type { Link, LinkClose, Scheduler } from '../wire/link.ts'
 import { quotaExceeded, type RefusalCode, SessionRefusal } from '../wire/refusal.ts'
+import { protocolVersions, supports } from '../wire/versions.ts'
 import { Batches, type BatchOwner, type RefusedBatch } from './batches.ts'
 import type { Budget } from './budget.ts'
 import { Greeting } from './greeting.ts'
@@ -113,23 +114,23 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
   }
 
   get packer(): Packer | undefined {
-    return this.#greeting.version >= protocolVersions.deflating ? this.#options.packer : undefined
+    return supports(this.#greeting, 'deflating') ? this.#options.packer : undefined
   }
 
   get recovers(): boolean {
-    return this.#greeting.version >= protocolVersions.recovering
+    return supports(this.#greeting, 'recovering')
   }
 
   get tellsAccess(): boolean {
-    return this.#greeting.version >= protocolVersions.permitting
+    return supports(this.#greeting, 'permitting')
   }
 
   get tellsLacking(): boolean {
-    return this.#greeting.version >= protocolVersions.comparing
+    return supports(this.#greeting, 'comparing')
   }
 
   get takesEvents(): boolean {
-    return this.#greeting.version >= protocolVersions.events
+    return supports(this.#greeting, 'events')
   }
 
   get hasEnded(): boolean {
@@ -255,7 +256,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
 
   /** Replaces the client's credential. Tabs that share a connection may send several at once; the last one wins. */
   #renew(hello: Hello): void {
-    if (this.host.renew === undefined || this.#greeting.version < protocolVersions.shortening) {
+    if (this.host.renew === undefined || !supports(this.#greeting, 'auth')) {
       throw new SessionRefusal('malformed', 'credentials are not renewed here')
     }
     this.#frames.spend(renewalFrames)
@@ -345,7 +346,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
 
   /** Maps a refusal code to one that the client's protocol version supports. */
   #known(code: RefusalCode): RefusalCode {
-    const isKnown = code !== quotaExceeded || this.#greeting.version >= protocolVersions.permitting
+    const isKnown = code !== quotaExceeded || supports(this.#greeting, 'permitting')
     return isKnown ? code : 'rate_limited'
   }
 

@@ -4,31 +4,7 @@
  */
 
 import type { Broadcast, EventFrame } from './event-frames.ts'
-import type { Role } from './roles.ts'
-
-/**
- * The oldest supported protocol version, and the version that introduced each feature:
- * - 2: payloads of `update`, `chunk`, `changes` and `upload` may be deflated.
- * - 3: `subscribed` reports lost changes, which the client uploads again. `subscribe` says whether to deflate.
- * - 4: short bundles in `update` and `changes`, if `subscribe` opts in. `auth` for long and renewed credentials. The
- *   `access`, `list` and `authors` frames. List queries in `subscribe`.
- * - 5: the credential in `auth` may have 16 KiB instead of 8.
- * - 6: lost changes may be uploaded as a history instead of a snapshot. A position in `subscribe` may include a version
- *   vector. `access` says whether the client has changes that the server is missing.
- * - 7: one-off events: `broadcast`, `event` and `dropped`.
- */
-export const protocolVersions = {
-  oldest: 1,
-  deflating: 2,
-  recovering: 3,
-  shortening: 4,
-  permitting: 4,
-  longCredentials: 5,
-  histories: 6,
-  comparing: 6,
-  events: 7,
-  owning: 7,
-} as const
+import type { AccessState, Role } from './roles.ts'
 
 /** Bit flags of required features. A side that receives an unknown bit closes the connection. */
 export const features = {
@@ -284,22 +260,6 @@ export interface Closed {
   readonly handle: number
   readonly code: string
   readonly message: string
-}
-
-/** Overrides the role's write permission for one root field. */
-export interface FieldAccess {
-  readonly name: string
-  readonly mayWrite: boolean
-}
-
-/** A client's permissions in a document. */
-export interface AccessState {
-  readonly role: Role
-  readonly fields: readonly FieldAccess[]
-  /** A human-readable explanation of where the role comes from. */
-  readonly reason: string
-  /** A human-readable notice, present while the client has changes that the server has lost. Since version 6. */
-  readonly lacking?: string | undefined
 }
 
 /** The client's current permissions in a document. Sent after `subscribed` and whenever they change. */

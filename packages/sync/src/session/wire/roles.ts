@@ -1,9 +1,23 @@
-import type { AccessState } from './frames.ts'
-
 /** Document roles from weakest to strongest. Each includes the permissions of those before it. */
 export const roles = ['none', 'reader', 'commenter', 'writer', 'owner'] as const
 
 export type Role = (typeof roles)[number]
+
+/** Overrides the role's write permission for one root field. */
+export interface FieldAccess {
+  readonly name: string
+  readonly mayWrite: boolean
+}
+
+/** A client's permissions in a document. */
+export interface AccessState {
+  readonly role: Role
+  readonly fields: readonly FieldAccess[]
+  /** A human-readable explanation of where the role comes from. */
+  readonly reason: string
+  /** A human-readable notice, present while the client has changes that the server has lost. Since version 6. */
+  readonly lacking?: string | undefined
+}
 
 export function includesRole(role: Role, needed: Role): boolean {
   return roles.indexOf(role) >= roles.indexOf(needed)

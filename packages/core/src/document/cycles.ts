@@ -57,7 +57,7 @@ function* explore(seen: Set<string>, next: Next): Generator<string, undefined> {
 }
 
 /** Returns the nodes on cycles or on paths between cycles. O(nodes + edges). */
-export function nodesNearCircles(nodes: Iterable<string>, { after, before }: Neighbours): Set<string> {
+export function nodesNearCycles(nodes: Iterable<string>, { after, before }: Neighbours): Set<string> {
   const left = new Set(nodes)
   for (const next of [after, before]) dropSources(left, next)
   return left

@@ -1,0 +1,59 @@
+/** The values that editors and the steps of a suggestion exchange. */
+
+import type { PlacedBlock } from '../blocks.ts'
+import type { RichText } from '../rich-text.ts'
+import type { NamedWrapper } from './containers.ts'
+import type { EditorSchema } from './editor-schema.ts'
+
+/** A pair of corresponding positions in the current and the wanted blocks, next to unchanged content. */
+export interface Cut {
+  readonly present: Place
+  readonly wanted: Place
+}
+
+/** A position relative to the first edited block. Offset 0 is before the block, including its type. */
+export interface Place {
+  readonly block: number
+  readonly offset: number
+}
+
+export interface Replaced {
+  /** The new caret position; undefined if only formatting changed. */
+  readonly caret: number | undefined
+  /** The range that the editor removed, but that remains in the text as a suggested deletion. */
+  readonly hidden?: { readonly from: number; readonly to: number }
+  /** The sorted indices of the blocks that the editor removed, but that remain in the text. */
+  readonly hiddenBlocks?: readonly number[]
+  /** Whether the edit was split into pieces. If so, `caret` is `caretAfter` as an index in the stored text. */
+  readonly isDivided?: boolean
+  /** Why nothing was suggested. */
+  readonly refused?: string
+}
+
+export interface ReplaceOptions {
+  /** The first changed position, if known. */
+  readonly at?: number | undefined
+  /** The caret before the edit, if nothing was selected. Distinguishes backward from forward deletion. */
+  readonly caret?: number | undefined
+  /** Whether the editor supports a node or mark type. Unsupported types are not treated as deleted. */
+  readonly knows: (type: string) => boolean
+  /** The points at which the edit can be split. By default, the whole changed range is replaced. */
+  readonly cuts?: readonly Cut[]
+  /** The caret's position in the wanted blocks, used when the edit is split. */
+  readonly caretAfter?: Place | undefined
+  /** The editor's schema constraints. By default, everything is allowed. */
+  readonly schema?: EditorSchema
+}
+
+/** A block and the containers to move it into. */
+export interface SurroundedBlock {
+  readonly block: PlacedBlock
+  readonly inside: readonly NamedWrapper[]
+}
+
+/** The basic edits of `Suggesting`, from which a replacement is composed. */
+export interface SuggestedEdits extends Pick<RichText, 'insert' | 'mark' | 'setBlocks'> {
+  delete(position: number, count: number): number
+  putInto(blocks: readonly SurroundedBlock[]): void
+  hasInserted(block: Pick<PlacedBlock, 'from'>): boolean
+}
