@@ -1,4 +1,4 @@
-/** `joinery serve`: assembles store, service and server, and stops them in order. */
+/** `joinery serve`: runs a server with the options of the command line. */
 import { tryAddress } from '@joinery/http'
 import {
   type AuditFile,
@@ -6,13 +6,11 @@ import {
   type JoineryServer,
   LoadRecorder,
   openAuditFile,
-  openBackend,
-  openControl,
   serverMetrics,
 } from '@joinery/server'
-import { openServedFiles } from '@joinery/server/internal'
-import { filesBeside, parseFilesUrl } from '@joinery/storage/files'
-import { formatStoreUrl, openStore, parseStoreUrl, type StoreUrl, storePath } from '@joinery/storage/url'
+import { type OpenServer, openServer } from '@joinery/server/internal'
+import { parseFilesUrl } from '@joinery/storage/files'
+import { formatStoreUrl, parseStoreUrl, type StoreUrl } from '@joinery/storage/url'
 import { startCompanion } from './companion.ts'
 import { consoleFolder } from './console.ts'
 import { DEMO_TENANT, demoSite, seedDemo } from './demo/demo.ts'
@@ -21,7 +19,6 @@ import { type DemoPeople, demoPeople } from './demo/people.ts'
 import type { Environment } from './environment.ts'
 import { UsageError } from './failure.ts'
 import { type FileFlags, fileLimitsOf } from './file-flags.ts'
-import { rememberFilesPlace } from './files-place.ts'
 import type { HttpOptions } from './http-flags.ts'
 import { createLog } from './log.ts'
 import { withLog } from './log-metrics.ts'
@@ -67,7 +64,7 @@ export interface ServeOptions extends HttpOptions, TokenFlags, FileFlags, PeerFl
 /** Runs the server until it stops, and returns the exit status: 0 for a clean stop with all requests completed. */
 export async function serve(options: ServeOptions, environment: Environment): Promise<number> {
   const url = parseStoreUrl(options.store)
-  const filesUrl = options.files === undefined ? filesBeside(url) : parseFilesUrl(options.files)
+  const files = options.files === undefined ? undefined : { url: parseFilesUrl(options.files) }
   const tls = await readTls(options)
   const people = demoPeopleOf(options, environment)
   const tokens = people?.tokens ?? (await readTokenOptions(options))
@@ -80,22 +77,19 @@ export async function serve(options: ServeOptions, environment: Environment): Pr
   await tryAddress(options.addr)
   const network = await peerNetwork(options, url, environment)
   const audit = options.audit === undefined ? undefined : await openAudit(options.audit, nowMs)
-  const store = await openStore(url)
-  const files = await openServedFiles(filesUrl, variables).catch(async (error: unknown) => {
-    await store.close()
-    throw error
-  })
+  let opened: OpenServer | undefined
   try {
     const load = new LoadRecorder({ metrics: withLog(serverMetrics(), stderr), nowMs })
     const { metrics } = load
-    const history = defined({ historyVersionsMin: options.keepHistory, compactionMsMin: options.compactEvery })
-    const historyLimits = defined({ checkpointKeptMs: options.keepHistoryDays && options.keepHistoryDays * DAY_MS })
-    const filing = { files, fileLimits: fileLimitsOf(options), privateWebhooks: options.privateWebhooks }
-    const parts = { store, logger, metrics, random, nowMs, policy, audit, network, traces }
-    const backend = await openBackend({ ...parts, ...filing, limits: history, historyLimits })
-    const { keys, service, tenantLimits } = backend
-    await rememberFilesPlace(store, { url, filesUrl, logger, variables })
-    service.files?.check?.()
+    const parts = { store: { url }, files, variables, logger, metrics, random, nowMs, policy, audit, network, traces }
+    opened = await openServer({
+      ...parts,
+      limits: defined({ historyVersionsMin: options.keepHistory, compactionMsMin: options.compactEvery }),
+      historyLimits: defined({ checkpointKeptMs: options.keepHistoryDays && options.keepHistoryDays * DAY_MS }),
+      fileLimits: fileLimitsOf(options),
+      privateWebhooks: options.privateWebhooks,
+    })
+    const { store, keys, service } = opened
     if (options.demo && (await seedDemo(service, store))) logger.info('created the list of the sample application')
     if (options.demo) await movePageTree(service, store, DEMO_TENANT)
     await people?.seed(service, store)
@@ -116,24 +110,19 @@ export async function serve(options: ServeOptions, environment: Environment): Pr
       console: options.console === 'off' ? undefined : { folder: consoleFolder, store, load, network },
       site: options.demo ? { ...demoSite, made: { '/people.json': () => people?.list(keys) ?? [] } } : undefined,
     })
-    const socket = await openControl(storePath(url), { keys, tenantLimits, store, service, logger, now: nowMs })
     announce(server, url, options, environment)
-    if (url.kind === 'memory') logger.warn('the store is in memory: all documents are lost when the server stops')
     logger.info({ url: server.url, loopbackOnly: server.loopbackOnly, storeId: store.identity.storeId }, 'listening')
     const stopChecks = boundYoungGeneration()
     const companion = options.command && startCompanion(options.command, server.url, environment)
     const code = await Promise.race([stop, storeLoss(store, logger), companion?.ended ?? stop])
     await companion?.stop()
     const clean = await server.close()
-    backend.close()
     stopChecks()
-    await socket?.close()
+    await opened.close()
     logger.info({ clean }, 'stopped')
     return clean ? code : 1
   } finally {
-    await network?.close()
-    await files.close()
-    await store.close()
+    await opened?.close()
     await audit?.close()
   }
 }
@@ -143,8 +132,8 @@ function demoPeopleOf(options: ServeOptions, { random, nowMs }: Environment): De
   if (!options.demo) throw new UsageError('--demo-people needs --demo', 'Add --demo.')
   if (options.insecure || options.jwks !== undefined || options.jwtSecretFile !== undefined) {
     throw new UsageError(
-      '--demo-people lets everybody be anybody',
-      'Leave out --insecure and the options for tokens of a real sign-in service, or --demo-people.',
+      '--demo-people lets everybody be anybody, so it is only for local demonstrations',
+      'Do not combine it with --insecure, --jwks or --jwt-secret-file.',
     )
   }
   return demoPeople({ random, nowMs })

@@ -23,12 +23,7 @@ export function stopRequest({ onSignal, exit, stdout }: Environment, logger: Log
 }
 
 /** Resolves with 1 when the store becomes unwritable until reopened, so that a supervisor restarts the process. */
-export async function storeLoss({ identity, lost }: Store, logger: Logger): Promise<number> {
-  const { missingSteps } = identity
-  if (missingSteps !== undefined) {
-    const message = 'the store lacks acknowledged writes: it is an older copy, or the disk has lost them'
-    logger.warn({ missingSteps }, message)
-  }
+export async function storeLoss({ lost }: Store, logger: Logger): Promise<number> {
   const reason = await (lost ?? new Promise<never>(() => {}))
   logger.fatal(
     { failure: shownFailure(reason) },

@@ -19,6 +19,7 @@ import type { HistoryLimits } from './features/history/limits.ts'
 import { openHistory } from './features/history/open-history.ts'
 import { openQuotas } from './features/quotas/open-quotas.ts'
 import type { LimitAdmin } from './features/quotas/types.ts'
+import type { ApplicationTracer } from './features/tracing/application-spans.ts'
 import { EditTracer, type TraceOptions } from './features/tracing/edit-tracer.ts'
 import type { WebhookLimits } from './features/webhooks/limits.ts'
 import { openWebhooks } from './features/webhooks/open-webhooks.ts'
@@ -47,6 +48,8 @@ export interface BackendOptions {
   readonly historyLimits?: Partial<HistoryLimits> | undefined
   /** Sends traces of edits to an OpenTelemetry collector. */
   readonly traces?: TraceOptions | undefined
+  /** Records writes in the application's own traces. Pass `trace.getTracer('joinery')` from `@opentelemetry/api`. */
+  readonly tracer?: ApplicationTracer | undefined
   /** Allows webhooks to call this machine and private networks. */
   readonly privateWebhooks?: boolean | undefined
   readonly webhookLimits?: Partial<WebhookLimits> | undefined
@@ -100,6 +103,7 @@ export async function openBackend(options: BackendOptions): Promise<Backend> {
     new AccessLease({ reads, requireFinished: () => requireFinished(store), nowMs: () => performance.now() })
   const service = createDocumentService({
     tracer,
+    applicationTracer: options.tracer,
     quotas,
     webhooks,
     rules,
@@ -147,7 +151,7 @@ function refreshShared(
   const refresh = (): void => {
     for (const [what, read] of Object.entries(shared)) {
       read().catch((error: unknown) => {
-        logger.warn({ failure: shownFailure(error) }, `${what} could not be read: they stay as they were`)
+        logger.warn({ failure: shownFailure(error) }, `${what} could not be read: keeping the previous values`)
       })
     }
   }

@@ -4,6 +4,7 @@ import type { ServiceParts } from './api/assemble.ts'
 import { createService } from './api/service.ts'
 import type { BaseServiceOptions } from './api/service-options.ts'
 import type { BaseService } from './base-service.ts'
+import { SnapshotThread } from './compaction/snapshot-thread.ts'
 import type { ReleasedLiveDocuments } from './documents/released-live.ts'
 import type { Feature } from './feature.ts'
 import { filesFeature } from './features/files/feature.ts'
@@ -20,6 +21,7 @@ import type { TenantQuotas } from './features/quotas/types.ts'
 import { sharingFeature } from './features/sharing/feature.ts'
 import type { People } from './features/sharing/people.ts'
 import type { DocumentAccess, DocumentInvitations, TenantAccess } from './features/sharing/types.ts'
+import { type ApplicationTracer, applicationSpansFeature } from './features/tracing/application-spans.ts'
 import type { EditTracer } from './features/tracing/edit-tracer.ts'
 import { tracingFeature } from './features/tracing/feature.ts'
 import { webhooksFeature } from './features/webhooks/feature.ts'
@@ -36,6 +38,8 @@ export interface DocumentServiceOptions extends BaseServiceOptions {
   readonly webhooks?: Webhooks
   /** Records traces of edits. */
   readonly tracer?: EditTracer | undefined
+  /** Records writes in the application's own traces. */
+  readonly applicationTracer?: ApplicationTracer | undefined
   /** Storage for files attached to documents. If omitted, files are disabled. */
   readonly files?: FileOptions | undefined
   /** Creates the feature that keeps versions after log compaction. If omitted, none are kept. */
@@ -69,10 +73,11 @@ export const builtInFeatures: readonly Feature<DocumentServiceOptions, Partial<D
   webhooksFeature,
   quotasFeature,
   tracingFeature,
+  applicationSpansFeature,
 ]
 
 export function createDocumentService(
   options: DocumentServiceOptions,
 ): DocumentService & { readonly live: ReleasedLiveDocuments } {
-  return createService(options, builtInFeatures)
+  return createService({ ...options, snapshotBuilder: new SnapshotThread(options.onWarning) }, builtInFeatures)
 }

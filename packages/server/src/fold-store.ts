@@ -1,6 +1,8 @@
 /** Compacts the history in a store that no server has open. */
+
 import { requireFinished, type Store } from '@joinery/sync'
 import type { Folded, FoldOptions } from './base-service.ts'
+import { SnapshotThread } from './compaction/snapshot-thread.ts'
 import { Compactor } from './documents/compactor.ts'
 import { foldAll } from './documents/fold-all.ts'
 import { serviceLimits } from './documents/limits.ts'
@@ -32,6 +34,7 @@ export async function foldStore(
     keptVersions,
     limits: serviceLimits,
     nowMs,
+    snapshotBuilder: new SnapshotThread(undefined),
     onDone: () => {},
     onFailed: () => {},
     onWarning: undefined,

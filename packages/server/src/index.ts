@@ -2,6 +2,7 @@ export { type ControlSocket, controlSocketPath } from '@joinery/control'
 export { nodeScheduler } from '@joinery/transport/scheduler'
 export type { Access, Claim } from './access/access.ts'
 export type { Authenticate, Identity } from './access/authenticate.ts'
+export type { KeyRecord, KeyScope } from './access/key-record.ts'
 export type { TokenOptions } from './access/token-options.ts'
 export { documentShown } from './api/document-shown.ts'
 export type { AppOptions } from './app.ts'
@@ -56,13 +57,12 @@ export {
   copyFiles,
   type DamagedFile,
   type FilePiece,
-  type FileScope,
   folderOfScope,
   hasFiles,
   isEndOfFile,
   readFiles,
 } from './features/files/saved-files.ts'
-export type { Collected, DocumentFiles, FileState, FileUpload, OpenFile } from './features/files/types.ts'
+export type { Collected, DocumentFiles, FileScope, FileState, FileUpload, OpenFile } from './features/files/types.ts'
 export type { HistoryLimits } from './features/history/limits.ts'
 export type { HistoryAnswer, HistoryEntry } from './features/history/types.ts'
 export type { DocumentVersions, KeptVersion, VersionsAnswer } from './features/history/version-types.ts'
@@ -96,10 +96,8 @@ export { foldStore } from './fold-store.ts'
 export type { App } from './http/app.ts'
 export {
   type KeyOptions,
-  type KeyRecord,
   type KeyRing,
   type KeyRingOptions,
-  type KeyScope,
   type KeyVerdict,
   type NewKey,
   openKeyRing,

@@ -21,9 +21,10 @@ export {
   missingFiles,
   withdrawAnnouncedFiles,
 } from './features/files/expected-files.ts'
-export { openServedFiles } from './features/files/open-served.ts'
+export { mayHaveFiles } from './features/files/open-served.ts'
 export { type FilesOwner, filesOwner, markFiles, standingOf } from './features/files/ownership.ts'
 export { writePiece } from './features/files/saved-files.ts'
 export { endServicePeriod } from './features/files/service-period.ts'
 export { restoredInvitations } from './features/sharing/restored-invitations.ts'
 export { countWebhooks } from './features/webhooks/webhook-book.ts'
+export { type OpenServer, openServer } from './open-server.ts'

@@ -4,35 +4,13 @@
  *
  * Revoked and expired keys keep their records. Otherwise removing the last key would turn off authentication.
  */
+
 import { createHash, timingSafeEqual } from 'node:crypto'
-import type { Role, Store } from '@joinery/sync'
+import type { Store } from '@joinery/sync'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
+import type { KeyRecord, KeyScope } from './access/key-record.ts'
 import { type AuditedCaller, type AuditLog, audited, auditedRevocation } from './audit/audit.ts'
 import { unlessDamaged } from './damage/watched-store.ts'
-
-/** Restrictions on a key. A key without any has full access to its tenant's documents and never expires. */
-export interface KeyScope {
-  /** The key's role in documents that grant its holder no other role. */
-  readonly role?: Role | undefined
-  /** Patterns for the document ids that the key can access, such as `plans/*`. */
-  readonly documents?: readonly string[] | undefined
-  /** The only device that may use the key. Other clients then cannot write as this device. */
-  readonly node?: string | undefined
-  /** An RFC 3339 timestamp. */
-  readonly expiresAt?: string | undefined
-}
-
-/** A key without its secret. */
-export interface KeyRecord extends KeyScope {
-  readonly id: string
-  /** Empty for operator keys. */
-  readonly tenant: string
-  readonly name: string
-  readonly createdAt: string
-  readonly revokedAt?: string
-  /** Operator keys can use the console for all tenants, but cannot access documents outside it. */
-  readonly isOperator?: boolean | undefined
-}
 
 export interface KeyOptions extends KeyScope {
   /** Empty for operator keys. */

@@ -7,6 +7,7 @@ import type { StoreUrl } from './url.ts'
 
 export { requireImportable } from './archive/import-archive.ts'
 export { readDocument } from './archive/read-document.ts'
+export { warnOfMissingWrites } from './common/missing-writes.ts'
 export { structureOf } from './common/structure.ts'
 
 type EmbeddedUrl = Extract<StoreUrl, { readonly path: string }>

@@ -2,6 +2,7 @@
  * A store backed by any key-value storage, such as React Native's AsyncStorage or MMKV, files, or a service. All data
  * is also kept in memory.
  */
+
 import { type Store, StoreError } from '@joinery/sync'
 import type { Adapter, Write } from './common/adapter.ts'
 import { adapterStore } from './common/adapter-store.ts'
@@ -9,26 +10,13 @@ import { toStoreError } from './common/failure.ts'
 import { type Outcome, refused, runWrite } from './common/outcome.ts'
 import { newStoreId, platformRandom, type RandomBytes } from './common/random.ts'
 import { applyChange, changesTo } from './key-value/change.ts'
-import { Journal } from './key-value/journal.ts'
+import { Journal, type KeyValues } from './key-value/journal.ts'
 import { defaultKeyValueLimits, type KeyValueLimits } from './key-value/limits.ts'
 import { KeyValueTransaction } from './key-value/transaction.ts'
 import { Medium } from './memory/medium.ts'
 import { memoryReads } from './memory/reads.ts'
 
 export type { KeyValueLimits }
-
-type Answer<T> = T | Promise<T>
-
-/** The storage backend that the application provides. Keys and values are ASCII, and keys never contain `/`. */
-export interface KeyValues {
-  /** Called only with keys that `list` has returned. */
-  get(key: string): Answer<string | null | undefined>
-  /** Must resolve only once the value is durable. Need not be atomic. */
-  put(key: string, value: string): Answer<unknown>
-  /** All keys, or those that begin with the name of the store. */
-  list(): Answer<Iterable<string>>
-  remove(key: string): Answer<unknown>
-}
 
 export interface KeyValueStoreOptions {
   /** The prefix of all keys. Default `joinery`. */
@@ -118,3 +106,5 @@ function checkArguments(values: KeyValues, { limits, randomBytes }: KeyValueStor
 function failure(error: unknown, doing: string): StoreError {
   return toStoreError(error, doing, /quota|full|no space/i.test(String(error)) ? 'STORE_FULL' : 'STORE_IO')
 }
+
+export type { KeyValues }

@@ -10,6 +10,7 @@ import {
   filesOwner,
   type ListedFile,
   listedFiles,
+  mayHaveFiles,
   standingOf,
 } from '@joinery/server/internal'
 import { type FilesUrl, filesBeside, formatFilesUrl, openFileStore, parseFilesUrl } from '@joinery/storage/files'
@@ -18,7 +19,6 @@ import type { FileStore } from '@joinery/sync'
 import type { Environment } from '../environment.ts'
 import { pathsOf } from '../existing-store.ts'
 import { UsageError } from '../failure.ts'
-import { mayHaveFiles } from '../files-place.ts'
 import type { Opened } from '../running.ts'
 
 /** The file metadata recorded in a store. */

@@ -1,7 +1,9 @@
 /** Runs a node with an HTTP API until it is stopped: a node of a cluster or of a catalog. */
+
 import { type RunningHost, type ServeApiOptions, tryAddress } from '@joinery/http'
 import { type NodeObserver, type NodeStatus, nodeLog, nodeMetrics, observers } from '@joinery/node'
 import { openKeyRing } from '@joinery/server'
+import { warnOfMissingWrites } from '@joinery/storage/internal'
 import { formatStoreUrl, parseStoreUrl } from '@joinery/storage/url'
 import type { Scheduler, Store } from '@joinery/sync'
 import { nodeScheduler } from '@joinery/transport/scheduler'
@@ -86,6 +88,7 @@ export async function runHost(options: HostOptions, environment: Environment, ki
         limits: defined({ keepAliveTimeoutMs: options.keepAlive }),
       })
       announce(host.url, options, { ...kind, ...peering, ...started.status() }, environment)
+      warnOfMissingWrites(store, logger)
       code = await Promise.race([stop, storeLoss(store, logger)])
       await host.close()
     } finally {

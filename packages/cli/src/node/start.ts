@@ -1,5 +1,7 @@
 /** `joinery node start`: assembles store, identity, transports and node, and stops them in order. */
+
 import { type JoineryNode, nodeLog, nodeMetrics, observers, serveNodeControl, startNode } from '@joinery/node'
+import { warnOfMissingWrites } from '@joinery/storage/internal'
 import { formatStoreUrl, openStore, parseStoreUrl } from '@joinery/storage/url'
 import { nodeScheduler } from '@joinery/transport/scheduler'
 import { tryListening } from '@joinery/transport/tcp'
@@ -58,6 +60,7 @@ export async function startCommand(options: StartOptions, environment: Environme
       '',
     ]
     stdout.write(lines.join('\n'))
+    warnOfMissingWrites(store, logger)
     const why = await Promise.race([stop, left, storeLoss(store, logger)])
     // The leave command has already waited for the other nodes, unless it was forced.
     await node.stop({ leave: why === 'leave', force: true })

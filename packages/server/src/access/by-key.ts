@@ -1,8 +1,9 @@
 /** Authentication by the API keys in the store. Until the first key is created, no key is needed. */
 import { isLoopbackHost } from '@joinery/http'
 import { ServerError } from '../errors.ts'
-import type { KeyRing, KeyScope } from '../keys.ts'
+import type { KeyRing } from '../keys.ts'
 import type { Access, Admitted, Claim } from './access.ts'
+import type { KeyScope } from './key-record.ts'
 
 export interface KeyAccessOptions {
   /** Accept only local clients until a key exists. For servers that do not control their listening address. */

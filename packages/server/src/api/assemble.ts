@@ -4,6 +4,7 @@ import { Doc } from '@joinery/core'
 import { Budget, type Scheduler, type SessionLimits, type Store, sessionLimits } from '@joinery/sync'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { nodeScheduler } from '@joinery/transport/scheduler'
+import type { SnapshotBuilder } from '../compaction/snapshot-at.ts'
 import { DamagedDocuments } from '../damage/damaged-documents.ts'
 import { isLeftOut } from '../damage/unnamed-documents.ts'
 import { watchedStore } from '../damage/watched-store.ts'
@@ -106,7 +107,7 @@ export function assemble(options: BaseServiceOptions): Parts {
         (await isLeftOut(store, key, copy)) ? () => true : hooks.keptVersions?.heldFor(key),
     },
   })
-  const compactor = compactorOf(context, registry)
+  const compactor = compactorOf(context, registry, options.snapshotBuilder)
   const turns = new Turns({ store, nowMs })
   const committer = new Committer({ ...context, registry, turns, compactor })
   const examined = { ...context, store: options.store, sessionLimits: sessions }
@@ -126,9 +127,10 @@ export function assemble(options: BaseServiceOptions): Parts {
   return { ...resources, ...documents, writer: writesOf(writer, peers), stop }
 }
 
-function compactorOf(context: ServiceContext, registry: DocumentRegistry): Compactor {
+function compactorOf(context: ServiceContext, registry: DocumentRegistry, builder?: SnapshotBuilder): Compactor {
   const { store, limits, nowMs, hooks, observer, onWarning } = context
   return new Compactor({
+    snapshotBuilder: builder,
     store,
     limits,
     nowMs,

@@ -1,7 +1,7 @@
 /** Audit events for permission changes. Access is granted only after its audit entry is durable. */
 import type { Role } from '@joinery/sync'
+import type { KeyRecord } from '../access/key-record.ts'
 import { ServerError } from '../errors.ts'
-import type { KeyRecord } from '../keys.ts'
 import type { Invitation } from '../permissions/grant.ts'
 import type { Grants } from '../permissions/permissions.ts'
 import type { TenantRule } from '../permissions/tenant-rules.ts'

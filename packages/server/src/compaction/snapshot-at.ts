@@ -32,3 +32,9 @@ export async function snapshotAt(job: SnapshotJob, log: Store['log']): Promise<S
   await yieldToEventLoop()
   return { version, incarnation: head.incarnation, bytes, attributes }
 }
+
+/** Runs `snapshotAt`, possibly in another thread. */
+export interface SnapshotBuilder {
+  readonly build: typeof snapshotAt
+  stop?(): Promise<void>
+}

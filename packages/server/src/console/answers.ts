@@ -1,7 +1,7 @@
 /** Response types of the console API. Not public, because the page and the server are released together. */
 import type { DocumentType } from '@joinery/sync'
+import type { KeyRecord } from '../access/key-record.ts'
 import type { RefusedDelivery, Webhook } from '../features/webhooks/types.ts'
-import type { KeyRecord } from '../keys.ts'
 
 /** Duration quantiles in seconds. */
 export interface Quantiles {

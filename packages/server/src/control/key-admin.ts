@@ -1,4 +1,5 @@
-import type { KeyOptions, KeyRecord, KeyRing, NewKey } from '../keys.ts'
+import type { KeyRecord } from '../access/key-record.ts'
+import type { KeyOptions, KeyRing, NewKey } from '../keys.ts'
 
 /** Manages API keys, either directly in a store or through the control socket. */
 export interface KeyAdmin {

@@ -1,5 +1,7 @@
 /** Errors for damaged data. Separate from `ServerErrorCode`, which existing programs match exhaustively. */
+
 import { type RefusalClass, refusalClass } from '@joinery/http'
+import type { DamagedRecord } from '@joinery/sync'
 
 export const damageErrors = {
   STORE_DAMAGED: {
@@ -12,3 +14,12 @@ export const damageErrors = {
 export type DamageErrorCode = keyof typeof damageErrors
 
 export const DamageError: RefusalClass<'DamageError', DamageErrorCode> = refusalClass('DamageError', damageErrors)
+
+/** The damage found while reading a store. */
+export interface Damage {
+  readonly records: readonly DamagedRecord[]
+  /** Describes damage to the store's own files, which may hide the loss of any record. */
+  readonly store?: string | undefined
+  /** True if the file damage provably exposed no outdated record. Absent if only writes are missing. */
+  readonly isCurrent?: boolean
+}

@@ -2,25 +2,17 @@
  * Records which data a backup of a damaged store omits. The list and the replacements for lost settings are ordinary
  * values, so the archive format is unchanged and every release restores the replacements.
  */
+
 import { compareUtf8 } from '@joinery/core'
 import type { StoreItem } from '@joinery/storage/archive'
-import type { DamagedRecord } from '@joinery/sync'
 import { isCompanionTenant } from '@joinery/sync/internal'
+import type { Damage } from './errors.ts'
 import { documentsAmong, LOST_GRANTS, MARKED, markOf } from './lost-grants.ts'
 import { type Withdrawn, withdrawOutdatedSettings } from './outdated-settings.ts'
 import { unnamedMarksOf } from './unnamed-documents.ts'
 
 /** The name of the value that holds a `LeftOut` as JSON. */
 export const leftOutValue = 'left-out-of-backup'
-
-/** The damage found while reading a store. */
-export interface Damage {
-  readonly records: readonly DamagedRecord[]
-  /** Describes damage to the store's own files, which may hide the loss of any record. */
-  readonly store?: string | undefined
-  /** True if the file damage provably exposed no outdated record. Absent if only writes are missing. */
-  readonly isCurrent?: boolean
-}
 
 export interface LeftOut extends Damage, Withdrawn {
   /** Tenants that got an empty list of rules. */

@@ -2,9 +2,10 @@
  * Marks for the documents that a backup omitted. Their grants are lost, and their files may be newer than the copy that
  * a device re-uploads. A mark is an ordinary value, so later backups keep it. It applies while the document is missing.
  */
-import { createHash } from 'node:crypto'
+
 import { type DamagedRecord, DamagedRecordError, type DocumentKey, type Store } from '@joinery/sync'
 import { isCompanionTenant } from '@joinery/sync/internal'
+import { sha256 } from '../sha256.ts'
 import { unlessDamaged } from './watched-store.ts'
 
 export const LOST_GRANTS = 'lost-grants/'
@@ -12,10 +13,7 @@ export const LOST_GRANTS = 'lost-grants/'
 export const MARKED = 'lost'
 
 export const markOf = ({ tenant, id }: DocumentKey): string =>
-  LOST_GRANTS +
-  createHash('sha256')
-    .update(JSON.stringify([tenant, id]))
-    .digest('base64url')
+  LOST_GRANTS + sha256('base64url', JSON.stringify([tenant, id]))
 
 /** Returns the keys of the documents that the damaged records belong to. */
 export function documentsAmong(records: readonly DamagedRecord[]): DocumentKey[] {

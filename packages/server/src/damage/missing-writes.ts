@@ -1,17 +1,7 @@
 /** Reports acknowledged writes that were lost entirely, leaving no damaged record in the store. */
 import type { Store } from '@joinery/sync'
 import { missingStepsValue } from '@joinery/sync/internal'
-import type { Logger } from 'pino'
 import { unlessDamaged } from './watched-store.ts'
-
-export function warnOfMissingWrites({ identity: { missingSteps } }: Store, logger: Pick<Logger, 'warn'>): void {
-  if (missingSteps === undefined) return
-  const advice = 'joinery verify says what to do'
-  logger.warn(
-    { missingSteps, advice },
-    'the store lacks acknowledged writes: it is an older copy, or the disk has lost them',
-  )
-}
 
 /** The number of missing transactions; undefined if there are none, or an operator has accepted their loss. */
 export async function missingWrites(store: Store): Promise<number | undefined> {

@@ -3,7 +3,7 @@
  * them, so its grants count as lost. A mark is an ordinary value and lasts until an operator removes it.
  */
 import type { DocumentKey, Store } from '@joinery/sync'
-import type { Damage } from './left-out.ts'
+import type { Damage } from './errors.ts'
 import { hasLostGrants, hasMark, LOST_GRANTS, MARKED } from './lost-grants.ts'
 
 const ALL_TENANTS = `${LOST_GRANTS}unnamed/`

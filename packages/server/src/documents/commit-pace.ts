@@ -1,9 +1,3 @@
-/**
- * Makes commits begin in rounds while several clients write at once, so that their edits share a transaction, a flush
- * and an update. Edits wait here and not in the store's queue, where a second edit of a document could not join the
- * first and would wait for two flushes.
- */
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { Store } from '@joinery/sync'
 import { commitGatherMsMax } from './limits.ts'
 
@@ -41,7 +35,7 @@ export class CommitPace {
     if (this.#pause !== undefined || this.#pacedRounds === 0) return
     this.#pacedRounds -= 1
     // Unlike the scheduler's timers, this one keeps the process alive while edits are pending.
-    this.#pause = sleep(commitGatherMsMax).then(() => {
+    this.#pause = new Promise((resolve) => setTimeout(resolve, commitGatherMsMax)).then(() => {
       this.#pause = undefined
     })
   }

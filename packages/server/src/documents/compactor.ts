@@ -5,7 +5,7 @@
 
 import type { DocumentHead, DocumentKey, Store, StoredSnapshot } from '@joinery/sync'
 import { rememberedLog } from '../compaction/remembered-log.ts'
-import { SnapshotThread } from '../compaction/snapshot-thread.ts'
+import { type SnapshotBuilder, snapshotAt } from '../compaction/snapshot-at.ts'
 import { documentAttributes } from './attributes.ts'
 import { labelOf, nameOf } from './document-name.ts'
 import type { Cut, KeptVersions } from './kept-versions.ts'
@@ -16,7 +16,8 @@ export interface CompactorOptions {
   readonly store: Store
   readonly limits: ServiceLimits
   readonly nowMs: () => number
-  /** Returns whether a tenant's log has consumers, such as webhooks, that may be lagging. */
+  readonly snapshotBuilder?: SnapshotBuilder | undefined
+  /** Returns whether a tenant's log has consumers that may be lagging. */
   readonly hasLogReaders?: ((tenant: string) => boolean) | undefined
   readonly keptVersions?: Pick<KeptVersions, 'beforeCut'> | undefined
   /** Called after a new snapshot was stored and the log was truncated up to `keepAfter`. */
@@ -48,7 +49,7 @@ interface Cause {
 
 export class Compactor {
   readonly #options: CompactorOptions
-  readonly #thread: SnapshotThread
+  readonly #builder: SnapshotBuilder
   /** For each recently compacted document, the earliest time of its next compaction. */
   readonly #dueMs = new Map<string, number>()
   /** Documents whose compaction is postponed because the previous one was too recent. */
@@ -65,7 +66,7 @@ export class Compactor {
 
   constructor(options: CompactorOptions) {
     this.#options = options
-    this.#thread = new SnapshotThread(options.onWarning)
+    this.#builder = options.snapshotBuilder ?? { build: snapshotAt }
   }
 
   get #keepsAll(): boolean {
@@ -173,7 +174,7 @@ export class Compactor {
       if (nowMs() >= until) break
       await this.#foldBeside(name, head.key)
     }
-    await this.#thread.stop()
+    await this.#builder.stop?.()
   }
 
   async #fold(head: DocumentHead, kept: Kept, { isBackground, erased }: Cause): Promise<boolean> {
@@ -186,7 +187,7 @@ export class Compactor {
     const stored = await store.snapshot(key)
     const log = rememberedLog(store, version)
     const snapshotAt: Cut['snapshotAt'] = (at, earlier) =>
-      this.#thread.build({ head, stored: earlier ?? stored, version: at, erased }, log)
+      this.#builder.build({ head, stored: earlier ?? stored, version: at, erased }, log)
     // Reuse a newer snapshot, which can exist if the server previously kept all history.
     const snapshot = version < head.snapshotVersion ? stored : await snapshotAt(version, undefined)
     if (snapshot === undefined) return false

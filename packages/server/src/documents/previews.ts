@@ -1,17 +1,20 @@
 /** Runs writes on a copy of the document, so that a policy can preview their effect. */
+
 import { CoreError, Doc, type Patch } from '@joinery/core'
 import { type DocumentKey, documentValue, OperationError } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
 import type { WritePreview } from '../policy/policy.ts'
 import type { DocumentType } from '../types.ts'
 import { Arrivals } from './arrivals.ts'
-import type { ExistingDocument } from './loaded-document.ts'
+import type { ExistingDocument, LoadedDocument } from './loaded-document.ts'
 import { newHead } from './outcome.ts'
-import type { DocumentRegistry } from './registry.ts'
 import { storedActorOf } from './run-actor.ts'
 
 export interface PreviewsOptions {
-  readonly registry: Pick<DocumentRegistry, 'load' | 'locked'>
+  readonly registry: {
+    load(key: DocumentKey): Promise<LoadedDocument | undefined>
+    locked<A>(key: DocumentKey, task: () => Promise<A>): Promise<A>
+  }
   readonly newDocument: (incarnation?: string) => Doc
 }
 

@@ -1,9 +1,3 @@
-/**
- * Chooses the actor that a server writes as. A shared database can be rolled back undetected. Its stored actor would
- * then reuse dots that devices still hold, and two changes with the same dot never merge. So on a shared store, the
- * server uses a new actor for each run. Only bounded counter rights stay with the stored actor.
- */
-import { randomBytes } from 'node:crypto'
 import { type Actor, actorId, type Doc, replicaOf } from '@joinery/core'
 import type { DocumentHead, DocumentKey, StoreIdentity } from '@joinery/sync'
 import { documentAttributes } from './attributes.ts'
@@ -31,7 +25,7 @@ export function requireStoredActor({ actor }: Doc): void {
 
 /** Returns an epoch that sorts after earlier ones. Sets order elements by actor, so new elements come last. */
 function runEpoch(): Uint8Array {
-  const epoch = randomBytes(EPOCH_BYTES).fill(0xff, 0, 2)
+  const epoch = crypto.getRandomValues(Buffer.alloc(EPOCH_BYTES)).fill(0xff, 0, 2)
   epoch.writeUIntBE(Date.now(), 2, 6)
   return epoch
 }

@@ -2,8 +2,9 @@
  * Derives a new server actor for a document that was lost or has lost changes. Devices may still hold changes by the
  * old actor. If the server kept that actor, it would reject those changes and reuse their dots.
  */
-import { createHash } from 'node:crypto'
+
 import { type Actor, type ActorId, parseActorId, replicaOf } from '@joinery/core'
+import { sha256 } from '../sha256.ts'
 
 /** The first half of the epoch. It marks the actor as a server's even if all of its changes are lost. */
 const MARK = '~repaired'
@@ -14,7 +15,7 @@ const HASH_LENGTH = 8
  * @param reason the time of the loss, or a label for some other purpose that needs a second actor.
  */
 export function successorOf({ id, clock }: Actor, reason: number | string): Actor {
-  const hash = createHash('sha256').update(`${id}\n${reason}`).digest('base64url').slice(0, HASH_LENGTH)
+  const hash = sha256('base64url', `${id}\n${reason}`).slice(0, HASH_LENGTH)
   return { id: parseActorId(`${replicaOf(id)}${MARK}${hash}`), clock }
 }
 

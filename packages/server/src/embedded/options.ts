@@ -1,4 +1,5 @@
 /** The public interface of an embedded sync server. */
+
 import type { FileStore, SessionLimits, Store } from '@joinery/sync'
 import type { OpenWebSocket } from '@joinery/transport/websocket'
 import type { Logger } from 'pino'
@@ -10,6 +11,7 @@ import type { ServiceLimits } from '../documents/limits.ts'
 import type { FileLimits } from '../features/files/limits.ts'
 import type { HistoryLimits } from '../features/history/limits.ts'
 import type { LimitAdmin } from '../features/quotas/types.ts'
+import type { ApplicationTracer } from '../features/tracing/application-spans.ts'
 import type { TraceOptions } from '../features/tracing/edit-tracer.ts'
 import type { WebhookLimits } from '../features/webhooks/limits.ts'
 import type { ServerLimits } from '../limits.ts'
@@ -33,9 +35,16 @@ export interface SyncServerOptions {
   readonly historyLimits?: Partial<HistoryLimits>
   /** Sends traces of edits to an OpenTelemetry collector. */
   readonly traces?: TraceOptions
+  /** Records writes in the application's own traces. Pass `trace.getTracer('joinery')` from `@opentelemetry/api`. */
+  readonly tracer?: ApplicationTracer | undefined
   /** Allows webhooks to call this machine and private networks. By default, only public addresses. */
   readonly privateWebhooks?: boolean
   readonly webhookLimits?: Partial<WebhookLimits>
+  /**
+   * Connects to other servers on the same PostgreSQL store. `listen` is `tcp://HOST:PORT`, at which they reach this
+   * one. `secret` is the same on all servers, and has at least 32 bytes.
+   */
+  readonly peers?: { readonly listen: string; readonly secret: string | Uint8Array }
   /** Authenticates clients. By default they need an API key; until one exists, only local clients have access. */
   readonly authenticate?: Authenticate
   /** Accepts user tokens in addition to API keys. Cannot be combined with `authenticate`. */

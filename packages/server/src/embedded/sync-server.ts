@@ -4,6 +4,7 @@
  *     const sync = await createSyncServer({ store: 'sqlite:app.sqlite', authenticate: async (request) => … })
  *     createServer(sync.handler).on('upgrade', sync.upgrade).listen(3000)
  */
+
 import { randomBytes } from 'node:crypto'
 import {
   type BoundedLog,
@@ -15,26 +16,22 @@ import {
   shutDown,
   watchConnections,
 } from '@joinery/http'
-import { defaultStoreUrl, storePath } from '@joinery/storage/url'
 import { destination, type Logger, pino } from 'pino'
 import type { Access } from '../access/access.ts'
 import { accessByCallback } from '../access/authenticate.ts'
 import { accessByKey } from '../access/by-key.ts'
 import { accessByToken, loadTokens } from '../access/by-token.ts'
 import type { Tokens } from '../access/tokens.ts'
-import { type Backend, openBackend } from '../backend.ts'
-import { openControl } from '../control/open-control.ts'
-import { warnOfMissingWrites } from '../damage/missing-writes.ts'
 import { serviceLimits } from '../documents/limits.ts'
-import { setFilesPlace } from '../features/files/place.ts'
 import { defaultServerLimits, type ServerLimits } from '../limits.ts'
 import { type ServerMetrics, serverMetrics } from '../metrics/metrics.ts'
+import { type OpenServer, openServer } from '../open-server.ts'
 import { createSyncApp } from '../sync-app.ts'
 import { fastifyPlugin } from './fastify.ts'
-import { givenFiles, givenStore } from './given-store.ts'
 import { fetchHandler, type HandlerOptions, nodeHandler, upgradeHandler } from './handlers.ts'
 import { localSockets, withHost } from './host-client.ts'
 import type { SyncServer, SyncServerOptions } from './options.ts'
+import { serverOptionsOf } from './server-options.ts'
 
 /** Shown in `/openapi.json`. */
 const API_VERSION = '1'
@@ -51,31 +48,15 @@ export async function createSyncServer(options: SyncServerOptions = {}): Promise
     throw new TypeError('pass either `tokens` or `authenticate`, not both')
   }
   const tokens = options.tokens && (await loadTokens(options.tokens, { logger, nowMs: Date.now }))
-  const { store, url, release } = await givenStore(options.store ?? defaultStoreUrl)
-  const open = [release]
-  /** Closes the opened resources in reverse order. */
+  const metrics = serverMetrics()
+  let backend: OpenServer | undefined
   const end = async (): Promise<void> => {
     tokens?.close()
-    for (const close of open.splice(0).reverse()) await close()
+    await backend?.close()
   }
   try {
-    const metrics = serverMetrics()
-    const { policy, audit, serviceLimits: limits, sessionLimits } = options
-    const parts = { store, logger, metrics, random: randomBytes, nowMs: Date.now }
-    const { files, place, release: releaseFiles } = await givenFiles(options.files, url)
-    open.push(releaseFiles)
-    const { fileLimits, historyLimits, privateWebhooks, webhookLimits, traces } = options
-    const calling = { privateWebhooks, webhookLimits, traces }
-    const keeping = { files, fileLimits, historyLimits }
-    const backend = await openBackend({ ...parts, ...calling, ...keeping, policy, audit, limits, sessionLimits })
-    open.push(async () => backend.close())
-    if (files) await setFilesPlace(store, place)
-    backend.service.files?.check?.()
-    const control = await openControl(url && storePath(url), { ...backend, store, logger, now: Date.now })
-    if (control !== undefined) open.push(() => control.close())
-    warnOfMissingWrites(store, logger)
-    store.lost?.then((reason) => logger.fatal({ failure: shownFailure(reason) }, 'the store has to be opened again'))
-    if (url?.kind === 'memory') logger.warn('the store is in memory: when the server stops, everything is gone')
+    backend = await openServer({ ...(await serverOptionsOf(options)), logger, metrics })
+    backend.store.lost?.then((reason) => logger.fatal({ failure: shownFailure(reason) }, 'the store must be reopened'))
     return served({ options, tokens, mountPath, allowOrigins, logger, metrics, backend, end })
   } catch (error) {
     await end()
@@ -90,7 +71,7 @@ interface Opened {
   readonly allowOrigins: readonly string[]
   readonly logger: Logger
   readonly metrics: ServerMetrics
-  readonly backend: Backend
+  readonly backend: OpenServer
   /** Stops maintenance, and closes the control socket and the store. */
   readonly end: () => Promise<void>
 }
@@ -101,7 +82,8 @@ function served(opened: Opened): SyncServer {
   const now = Date.now
   const log = boundedLog({ logger, now, limits, onLeftOut: metrics.logLineLeftOut })
   const app = createSyncApp({
-    ...backend,
+    service: backend.service,
+    keys: backend.keys,
     access: withHost(accessOf(opened, { limits, log })),
     limits,
     log,
@@ -115,7 +97,8 @@ function served(opened: Opened): SyncServer {
     metrics,
     mountPath,
   })
-  const onCutOff = (count: number): void => log.refused({ count }, 'readers that do not read were cut off')
+  const onCutOff = (count: number): void =>
+    log.refused({ count }, 'disconnected clients that do not read their responses')
   const connections = watchConnections({ limits, now, onCutOff })
   app.watch(connections)
   const newRequestId = (): string => randomBytes(12).toString('base64url')
@@ -170,7 +153,7 @@ function accessOf(
 /** Shuts down gracefully. Resolves to `true` if nothing had to be aborted. */
 async function closed(
   { app, answers, connections, logger }: HandlerOptions,
-  { backend, graceMs }: { readonly backend: Backend; readonly graceMs: number },
+  { backend, graceMs }: { readonly backend: OpenServer; readonly graceMs: number },
 ): Promise<boolean> {
   const clean = await shutDown({
     // Close only WebSockets, because plain HTTP connections belong to the application's server.

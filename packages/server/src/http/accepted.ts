@@ -2,10 +2,11 @@
  * Parses `Accept` parameters, which select response formats and name the user a request is for. They are carried in
  * `Accept` because older servers ignore them there, and browsers may send that header to any origin.
  */
-import { unescape as percentDecoded } from 'node:querystring'
-import { setImmediate as turn } from 'node:timers/promises'
+
 import { eachId } from '../documents/ids.ts'
+import { yieldToEventLoop } from '../documents/yield-to-event-loop.ts'
 import { ServerError } from '../errors.ts'
+import { percentDecoded } from '../percent-decoded.ts'
 import type { IdRun } from '../types.ts'
 
 export interface Accepted {
@@ -63,7 +64,7 @@ function written(
   let before = `${head}[`
   return new ReadableStream<Uint8Array>({
     async pull(controller) {
-      await turn()
+      await yieldToEventLoop()
       const portion = waiting.shift() ?? rest.next().value
       const text = portion === undefined ? ']}' : before + JSON.stringify(portion).slice(1, -1)
       before = ','

@@ -1,10 +1,11 @@
 /** Identifies the caller of a request from its headers and API key. */
-import { createHash } from 'node:crypto'
+
 import { type HttpEnv, headerText, singleHeader, type TextRule } from '@joinery/http'
 import type { Context } from 'hono'
 import type { Sender } from '../access/access.ts'
 import { viewerOf } from '../access/viewer.ts'
 import { ServerError } from '../errors.ts'
+import { sha256 } from '../sha256.ts'
 import type { Caller, Idempotency } from '../types.ts'
 import { requireSender } from './accepted.ts'
 import type { HttpOptions, ResolvedOptions } from './context.ts'
@@ -61,11 +62,11 @@ export function idempotencyOf(c: HttpContext, body: Uint8Array, { limits }: Http
   if (raw === undefined) return undefined
   const key = headerText(raw, { name: 'Idempotency-Key', bytesMax: limits.idempotencyKeyBytesMax })
   const target = c.req.url.slice(c.req.url.indexOf('/', c.req.url.indexOf('//') + 2))
-  const hash = createHash('sha256').update(`${c.req.method} ${target}\n`)
+  const lines = [`${c.req.method} ${target}\n`]
   for (const name of ['If-Match', 'If-None-Match']) {
     const condition = c.req.header(name)
-    if (condition !== undefined) hash.update(`${name}: ${condition}\n`)
+    if (condition !== undefined) lines.push(`${name}: ${condition}\n`)
   }
-  const bodyHash = hash.update(body).digest('hex')
+  const bodyHash = sha256('hex', ...lines, body)
   return { key, bodyHash }
 }

@@ -3,10 +3,9 @@
  * columns or sections, so the merge can break a table or misplace a block. An extra change repairs the order.
  */
 import { counterpart, type Doc, type PlacedBlock, type RichText, Struct, type Wrapper } from '@joinery/core'
-import type { Line } from '../rich-text/flat-text.ts'
+import type { Line, MergedBlock } from '../rich-text/flat-text.ts'
 import { type Grid, gridsIn, placeOf, type Sides } from '../rich-text/grids.ts'
 import { Identified } from '../rich-text/identified.ts'
-import type { MergedBlock } from '../rich-text/merged-blocks.ts'
 import { richTextOf } from '../rich-text/stored.ts'
 import { type TableGrids, withWholeTables } from '../rich-text/whole-tables.ts'
 import { rewrite, withFewMoves } from '../rich-text/write-blocks.ts'

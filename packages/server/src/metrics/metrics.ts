@@ -3,7 +3,11 @@
  * conventions: they end in base units (`_seconds`, `_bytes`), and counters end in `_total`. Labels have low
  * cardinality, and callers cannot introduce new values.
  */
-import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client'
+
+import { collectDefaultMetrics, Gauge, Registry } from 'prom-client'
+import { fileMetrics } from '../features/files/metrics.ts'
+import { webhookGauges, webhookMetrics } from '../features/webhooks/metrics.ts'
+import { type Instruments, instrumentsIn } from './instruments.ts'
 import type { OperationName, OperationOutcome, ServiceObserver, StoreRead } from './observer.ts'
 
 export interface RequestMeasure {
@@ -29,8 +33,7 @@ type CurrentName =
   | 'tasksWaiting'
   | 'compactionsWaiting'
   | 'heapLimit'
-  | 'webhookWaitSeconds'
-  | 'webhooksDisabled'
+  | keyof typeof webhookGauges
 
 /** Reads the current value of each gauge. */
 export type CurrentFigures = Readonly<Record<CurrentName, () => number>>
@@ -45,13 +48,11 @@ export interface ServerMetrics extends ServiceObserver {
   text(): Promise<string>
 }
 
-/** Histogram buckets from an in-memory commit to a stalled disk, fine enough for p50, p95 and p99 at both ends. */
-const SECONDS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60]
-
 export function serverMetrics(): ServerMetrics {
   const registry = new Registry()
   collectDefaultMetrics({ register: registry })
-  const measured = measuredIn(registry)
+  const instruments = instrumentsIn(registry)
+  const measured = measuredIn(instruments)
   return {
     request: ({ method, route, status, seconds }) =>
       measured.requestSeconds.observe({ method, route, status: String(status) }, seconds),
@@ -79,12 +80,8 @@ export function serverMetrics(): ServerMetrics {
       measured.servers.set(running)
       measured.serversUnreachable.set(unreachable)
     },
-    fileRemoved(reason, bytes) {
-      measured.filesRemoved.inc({ reason })
-      measured.fileBytesRemoved.inc(bytes)
-    },
-    filesInDoubt: (isInDoubt) => measured.filesInDoubt.set(Number(isInDoubt)),
-    delivered: (isAccepted) => measured.webhookDeliveries.inc({ outcome: isAccepted ? 'accepted' : 'refused' }),
+    ...fileMetrics(instruments),
+    ...webhookMetrics(instruments),
     refused: (door, code) => measured.refusals.inc({ door, code }),
     logLineLeftOut: () => measured.logLinesLeftOut.inc(),
     watch(figures) {
@@ -103,20 +100,8 @@ export function serverMetrics(): ServerMetrics {
   }
 }
 
-function makersIn(registry: Registry) {
-  const registers = [registry]
-  return {
-    counter: (name: string, help: string, ...labelNames: string[]) =>
-      new Counter({ name, help, labelNames, registers }),
-    gauge: (name: string, help: string) => new Gauge({ name, help, registers }),
-    histogram: (name: string, help: string, ...labelNames: string[]) =>
-      new Histogram({ name, help, labelNames, buckets: SECONDS, registers }),
-  }
-}
-
 /** Registers the metrics that are updated as events occur. */
-function measuredIn(registry: Registry) {
-  const { counter, gauge, histogram } = makersIn(registry)
+function measuredIn({ counter, gauge, histogram }: Instruments) {
   return {
     operations: counter(
       'joinery_operations_total',
@@ -131,7 +116,7 @@ function measuredIn(registry: Registry) {
     ),
     requestSeconds: histogram(
       'joinery_http_request_duration_seconds',
-      'Time from an HTTP request to its answer, by route as the API describes it. A stream counts until it begins.',
+      'Time from an HTTP request to its response, by route as the API describes it. A stream counts until it begins.',
       'method',
       'route',
       'status',
@@ -168,51 +153,25 @@ function measuredIn(registry: Registry) {
     ),
     forwardFailures: counter(
       'joinery_forward_failures_total',
-      'Those that the home did not store in time, so that this server did.',
+      'Forwarded writes that this server stored itself, because the home server did not in time.',
       'door',
     ),
     servers: gauge('joinery_servers_running', 'Other servers on the same store that have --peer-addr.'),
-    serversUnreachable: gauge('joinery_servers_unreachable', 'Those to which there is no connection.'),
-    ...measuredOfFiles(registry),
-    ...measuredOfDamage(registry),
-    webhookDeliveries: counter(
-      'joinery_webhook_deliveries_total',
-      'Events sent to webhooks, by outcome (accepted, refused).',
-      'outcome',
-    ),
+    serversUnreachable: gauge('joinery_servers_unreachable', 'Other servers that this one cannot connect to.'),
+    ...measuredOfDamage(counter),
     refusals: counter('joinery_refusals_total', 'Refusals, by interface (http, session) and code.', 'door', 'code'),
-    logLinesLeftOut: counter(
-      'joinery_log_lines_left_out_total',
-      'Lines that callers caused faster than the log takes them.',
-    ),
+    logLinesLeftOut: counter('joinery_log_lines_left_out_total', 'Log lines dropped by rate limiting.'),
   }
 }
 
-function measuredOfDamage(registry: Registry) {
-  const { counter } = makersIn(registry)
+function measuredOfDamage(counter: Instruments['counter']) {
   return {
     damagedRecords: counter(
       'joinery_damaged_records_total',
-      'Damaged records that reads have met, by kind (head, change, snapshot, tombstone, receipt, value). A document counts once.',
+      'Damaged records found by reads, by kind (head, change, snapshot, tombstone, receipt, value). A document counts once.',
       'record',
     ),
     repairs: counter('joinery_repairs_total', 'Damaged documents that were repaired.'),
-  }
-}
-
-function measuredOfFiles(registry: Registry) {
-  const { counter, gauge } = makersIn(registry)
-  return {
-    filesRemoved: counter(
-      'joinery_files_removed_total',
-      'Removals of files or their pieces, by reason (unused, deleted, abandoned, leftover, invalid).',
-      'reason',
-    ),
-    fileBytesRemoved: counter('joinery_files_removed_bytes_total', 'Bytes of those removals.'),
-    filesInDoubt: gauge(
-      'joinery_files_removal_paused',
-      'Whether no files are removed (1) because their place may not belong to this store. The log says why.',
-    ),
   }
 }
 
@@ -221,10 +180,10 @@ const gauges: Readonly<Record<CurrentName, readonly [name: string, help: string]
   subscriptions: ['joinery_subscriptions', 'Documents followed over WebSocket, counted per connection.'],
   streams: ['joinery_http_streams', 'Event streams and long polls that are open.'],
   requests: ['joinery_http_requests_active', 'HTTP requests being answered.'],
-  unreadBytes: ['joinery_unread_bytes', 'Bytes that were sent and not taken, over all connections.'],
+  unreadBytes: ['joinery_unread_bytes', 'Bytes that clients have not read yet, over all connections.'],
   followed: ['joinery_documents_followed', 'Documents that clients follow.'],
   resident: ['joinery_documents_resident', 'Documents in memory.'],
-  residentBytes: ['joinery_documents_resident_bytes', 'Bytes that the documents in memory were made of.'],
+  residentBytes: ['joinery_documents_resident_bytes', 'Encoded size of the documents in memory.'],
   transferBytes: [
     'joinery_transfers_resident_bytes',
     'Bytes of snapshots and updates kept for clients that subscribe.',
@@ -235,15 +194,8 @@ const gauges: Readonly<Record<CurrentName, readonly [name: string, help: string]
     'joinery_changes_pending_bytes',
     'Bytes of batches that have begun to arrive over sessions and are not stored.',
   ],
-  tasksWaiting: ['joinery_document_tasks_waiting', 'Reads and writes that wait for their document, or have it.'],
+  tasksWaiting: ['joinery_document_tasks_waiting', 'Reads and writes that hold or await a document lock.'],
   compactionsWaiting: ['joinery_compactions_waiting', 'Histories waiting to be compacted, or being compacted.'],
-  heapLimit: ['joinery_heap_limit_bytes', 'Memory that the process can use for objects. It ends when it needs more.'],
-  webhookWaitSeconds: [
-    'joinery_webhook_wait_seconds',
-    'How long the oldest event waits that this server has to send to a webhook.',
-  ],
-  webhooksDisabled: [
-    'joinery_webhooks_disabled',
-    'Webhooks to which this server sends nothing, because they responded with 410 or accepted nothing for days.',
-  ],
+  heapLimit: ['joinery_heap_limit_bytes', 'The V8 heap limit. The process exits if it needs more.'],
+  ...webhookGauges,
 }

@@ -10,7 +10,6 @@ import type { FollowedDocument, Peers, Submit } from '../documents/peers.ts'
 import type { DocumentRegistry } from '../documents/registry.ts'
 import type { ServiceObserver } from '../metrics/observer.ts'
 import { TooLong } from './calls.ts'
-import { Counted } from './counted.ts'
 import { EditRoute } from './edit-route.ts'
 import { FollowedDocuments } from './followed-documents.ts'
 import { carryOut, type ForwardedWritesOptions } from './forwarded-writes.ts'
@@ -19,6 +18,7 @@ import { homeOf } from './home.ts'
 import { LateNews } from './late-news.ts'
 import type { Call, ChangesAnswer, Note, SentEntry } from './message.ts'
 import type { PeerEvents, PeerNetwork } from './network.ts'
+import { RefCounted } from './ref-counted.ts'
 import { SharedPresence } from './shared-presence.ts'
 
 export interface DocumentPeersOptions {
@@ -44,7 +44,7 @@ export class DocumentPeers implements Peers, PeerEvents {
   readonly #storing = new WeakMap<FollowedDocument, Submit>()
   readonly #underWay = new Set<Promise<Verdict>>()
   /** Numeric ids for the sessions whose changes are being forwarded to other servers. */
-  readonly #sources: Counted<object, number>
+  readonly #sources: RefCounted<object, number>
   readonly #numbered = new Map<number, object>()
   #lastSource = 0
 
@@ -61,7 +61,7 @@ export class DocumentPeers implements Peers, PeerEvents {
     const { scheduler, limits } = network
     const reach = (key: DocumentKey, version: number): void => void this.#reach(key, version)
     this.#late = new LateNews({ scheduler, newsMsMax: limits.newsMsMax, reach })
-    this.#sources = new Counted((source) => {
+    this.#sources = new RefCounted((source) => {
       this.#lastSource += 1
       this.#numbered.set(this.#lastSource, source)
       return this.#lastSource

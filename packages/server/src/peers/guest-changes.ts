@@ -4,8 +4,8 @@ import { nameOf } from '../documents/document-name.ts'
 import type { LiveDocument } from '../documents/live-document.ts'
 import type { Submit } from '../documents/peers.ts'
 import type { DocumentRegistry } from '../documents/registry.ts'
-import { Counted } from './counted.ts'
 import type { ChangesAnswer, ChangesCall, RemoteSource } from './message.ts'
+import { RefCounted } from './ref-counted.ts'
 
 /** Represents a session on another server. */
 export class Guest {
@@ -30,7 +30,7 @@ const isOwnFailure = ({ code }: SessionRefusal): boolean =>
 export class GuestChanges {
   readonly #options: GuestChangesOptions
   readonly #opening = new Map<string, Promise<LiveDocument>>()
-  readonly #guests = new Counted((name: string) => {
+  readonly #guests = new RefCounted((name: string) => {
     const [server, source] = JSON.parse(name) as RemoteSource
     return new Guest([server, source])
   })

@@ -2,7 +2,6 @@ import type { Container } from '@joinery/core'
 import { type OperationContext, OperationError, type OperationErrorCode } from '@joinery/sync'
 import type { Converters } from '../rich-text/load.ts'
 import type { Examples } from './examples.ts'
-import type { Lineage } from './lineage.ts'
 
 export interface WriteContext extends OperationContext {
   /** Loaded if the request may contain rich text. */
@@ -20,6 +19,12 @@ export interface Past {
   /** Returns a container as of `since`, or undefined if it did not exist. Throws `SINCE_COMPACTED`. */
   readonly find: (container: Container) => Container | undefined
 }
+
+/** The containers that the patch traversed and left under the same parent. Only lists have `Origins`. */
+export type Lineage = ReadonlyMap<Container | undefined, Origins | undefined>
+
+/** The current index of each element of the target list, or undefined for a new element. */
+export type Origins = readonly (number | undefined)[]
 
 export function convertersOf({ converters }: WriteContext): Converters {
   if (converters === undefined) throw new Error('the rich text converters were not loaded for this request')

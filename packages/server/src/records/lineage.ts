@@ -1,14 +1,10 @@
 /** Tracks the identity of list elements through the steps of a JSON Patch, which the result does not reveal. */
+
 import { type Container, type JsonValue, OrMap, Rga, Struct, Tree } from '@joinery/core'
 import { childOf, isArray, isObject, type JsonObject, matchElements, placeOf } from '@joinery/core/internal'
+import type { Lineage, Origins } from './context.ts'
 import { childAt, tokensOf } from './pointers.ts'
 import { recordIdOf } from './record-ids.ts'
-
-/** The current index of each element of the target list, or undefined for a new element. */
-export type Origins = readonly (number | undefined)[]
-
-/** The containers that the patch traversed and left under the same parent. Only lists have `Origins`. */
-export type Lineage = ReadonlyMap<Container | undefined, Origins | undefined>
 
 /** A JSON value and its location before the patch. A value added by the patch has no container. */
 export interface Trace {

@@ -1,6 +1,7 @@
 /** Classifies blocks, as far as is possible without the application's schema. */
-import { unescape as decode } from 'node:querystring'
+
 import type { Block, NodeHead, Run, Wrapper } from '@joinery/core'
+import { percentDecoded } from '../percent-decoded.ts'
 
 const CODE_BLOCKS = ['code_block', 'codeBlock']
 const BLOCKNOTE_TEXT = ['bulletListItem', 'numberedListItem', 'checkListItem', 'toggleListItem', 'tableParagraph']
@@ -23,7 +24,7 @@ function isBlankRun({ text, embed }: Run): boolean {
 /** Returns the decoded URL of an image or file, so that percent-encoding does not affect comparisons. */
 export function addressOf({ attrs }: Pick<NodeHead, 'attrs'>): string | undefined {
   const address = attrs?.src ?? attrs?.url
-  return typeof address === 'string' ? decode(address) : undefined
+  return typeof address === 'string' ? percentDecoded(address) : undefined
 }
 
 export const TABLE = 'table'

@@ -1,7 +1,7 @@
 /** Copies rich text via ProseMirror JSON, because stored formats refer to character ids that a copy lacks. */
 import { type Container, isSameJson, type JsonValue, type RichMark, type RichNode, Struct } from '@joinery/core'
 import { type Found, fieldsOf, isArray, isObject } from '@joinery/core/internal'
-import type { Lineage } from '../records/lineage.ts'
+import type { Lineage } from '../records/context.ts'
 import { contentOf } from '../records/places.ts'
 import { childAt } from '../records/pointers.ts'
 import { isStoredForm, mayBeRichText, overlappingIn, richTextOf } from './stored.ts'

@@ -2,8 +2,8 @@
 import type { Block, Wrapper } from '@joinery/core'
 import { CELL, isBlank, isLeaf, kindOfWrapper, ROW, sharedDepth, TABLE } from './block-kinds.ts'
 import type { Edits } from './edits.ts'
+import type { MergedBlock } from './flat-text.ts'
 import { NONE, range } from './flat-text.ts'
-import type { MergedBlock } from './merged-blocks.ts'
 import type { Versions } from './versions.ts'
 
 type Path = readonly Wrapper[]

@@ -13,6 +13,13 @@ export interface Line<B extends Block = Block> {
   readonly end: number
 }
 
+export interface MergedBlock extends Block {
+  /** The corresponding line of the current text, if this block was neither changed nor moved. */
+  readonly unchanged: Line | undefined
+  /** The lines of the current text from which this block's marker or text comes. */
+  readonly sources: readonly Line[]
+}
+
 export class FlatText<B extends Block = Block> {
   readonly lines: Line<B>[] = []
   /** The flattened text, with a line feed for each block marker. */

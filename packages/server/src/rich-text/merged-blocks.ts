@@ -1,19 +1,13 @@
 /** Builds the blocks that result from applying an author's edits to the current text. */
+
 import { type Block, isSameJson, type Marks, type Run } from '@joinery/core'
 import { extendsMark, mergeAttributes, mergeEmbed, mergeHead } from './attributes.ts'
 import { isLeaf } from './block-kinds.ts'
 import { type Edits, isPassed } from './edits.ts'
-import { contentOf, type Line, NONE } from './flat-text.ts'
+import { contentOf, type Line, type MergedBlock, NONE } from './flat-text.ts'
 import type { Versions } from './versions.ts'
 import { type TableGrids, withWholeTables } from './whole-tables.ts'
 import type { Wrappers } from './wrappers.ts'
-
-export interface MergedBlock extends Block {
-  /** The corresponding line of the current text, if this block was neither changed nor moved. */
-  readonly unchanged: Line | undefined
-  /** The lines of the current text from which this block's marker or text comes. */
-  readonly sources: readonly Line[]
-}
 
 interface Draft extends Omit<Block, 'runs'> {
   readonly runs: Run[]

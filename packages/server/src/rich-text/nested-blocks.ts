@@ -4,7 +4,7 @@
  */
 import type { Block, Wrapper } from '@joinery/core'
 import { sharedDepth } from './block-kinds.ts'
-import type { MergedBlock } from './merged-blocks.ts'
+import type { MergedBlock } from './flat-text.ts'
 
 type Path = readonly Wrapper[]
 

@@ -1,6 +1,7 @@
 /** Puts each block into its row and column in tables where others have added, deleted or moved cells. */
 import type { Wrapper } from '@joinery/core'
 import { outOfTable } from './deleted-cells.ts'
+import type { MergedBlock } from './flat-text.ts'
 import {
   type Grid,
   gridsIn,
@@ -12,7 +13,6 @@ import {
   placeOf,
   type Sides,
 } from './grids.ts'
-import type { MergedBlock } from './merged-blocks.ts'
 import type { Versions } from './versions.ts'
 import type { Wrappers } from './wrappers.ts'
 

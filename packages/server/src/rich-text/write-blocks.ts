@@ -5,8 +5,7 @@
 import type { Block, PlacedBlock, RichText } from '@joinery/core'
 import { type BlockGap, type PlannedWrite, unitsOf, unmoved } from '@joinery/core/internal'
 import { homeOf, leavesCell } from './deleted-cells.ts'
-import type { Line } from './flat-text.ts'
-import type { MergedBlock } from './merged-blocks.ts'
+import type { Line, MergedBlock } from './flat-text.ts'
 
 type Lines = readonly Line<PlacedBlock>[]
 

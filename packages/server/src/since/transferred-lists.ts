@@ -4,7 +4,7 @@
  */
 import { type Container, counterpart, type Doc, isSameJson, OrMap, Rga, Struct, Tree } from '@joinery/core'
 import { below, childOf, fieldsOf, jsonOf, tagOf } from '@joinery/core/internal'
-import type { Origins } from '../records/lineage.ts'
+import type { Origins } from '../records/context.ts'
 import { childAt } from '../records/pointers.ts'
 import { originsById } from '../records/restore.ts'
 

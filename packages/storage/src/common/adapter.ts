@@ -4,6 +4,7 @@
  * An adapter only reads and writes. It receives validated arguments and decoded cursors, and `writes.ts` decides which
  * writes to reject. It stores each record with its checksum (`checksums.ts`) and returns both unverified.
  */
+
 import type {
   Commit,
   DocumentHead,
@@ -16,6 +17,7 @@ import type {
   StoreError,
   StoreIdentity,
 } from '@joinery/sync'
+import type { HostValue } from './checked-records.ts'
 import type { Unchecked } from './checksums.ts'
 import type { Compression } from './compression.ts'
 import type { Outcome } from './outcome.ts'
@@ -23,11 +25,6 @@ import type { Outcome } from './outcome.ts'
 export type Answer<T> = T | Promise<T>
 
 export type ReceiptKey = Pick<Receipt, 'tenant' | 'scope' | 'key'>
-
-export interface HostValue {
-  readonly name: string
-  readonly value: string
-}
 
 /** A range of a listing, in ascending byte order of names. */
 export interface Range<Place = string> {

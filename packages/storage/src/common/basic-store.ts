@@ -12,9 +12,10 @@ import type {
   StoreIdentity,
 } from '@joinery/sync'
 import { cursorAfter, idOfCursor } from '@joinery/sync/internal/store'
-import type { BasicReads, HostValue, Transaction } from './adapter.ts'
+import type { BasicReads, Transaction } from './adapter.ts'
 import { checkCommitArguments, checkCompactionArguments, checkLogArguments } from './arguments.ts'
 import { readEntries, readHead } from './checked-reads.ts'
+import type { HostValue } from './checked-records.ts'
 import { checkedHead, checkedValue } from './checked-records.ts'
 import type { StoreCalls } from './store-calls.ts'
 import { commitWrite, compactionWrite, valueWrite } from './writes.ts'

@@ -1,7 +1,6 @@
 /** Checksum verification. Each function returns the record without its checksum, or throws `DamagedRecordError`. */
 import type { DamagedRecord, DocumentHead, DocumentKey, LogEntry, Receipt, StoredSnapshot } from '@joinery/sync'
 import { DamagedRecordError } from '@joinery/sync/internal/store'
-import type { HostValue } from './adapter.ts'
 import {
   entryChecksum,
   headChecksum,
@@ -10,6 +9,11 @@ import {
   type Unchecked,
   valueChecksum,
 } from './checksums.ts'
+
+export interface HostValue {
+  readonly name: string
+  readonly value: string
+}
 
 export function damaged(type: 'head' | 'change' | 'snapshot' | 'tombstone', key: DocumentKey): DamagedRecordError {
   return new DamagedRecordError({ type, tenant: key.tenant, id: key.id })

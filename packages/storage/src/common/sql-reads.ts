@@ -1,6 +1,7 @@
 /** Read operations shared by SQLite and PostgreSQL, which have the same tables but different query interfaces. */
 import type { DocumentHead, DocumentKey, LogEntry, Receipt } from '@joinery/sync'
-import type { Answer, HostValue, Reads, ReceiptKey } from './adapter.ts'
+import type { Answer, Reads, ReceiptKey } from './adapter.ts'
+import type { HostValue } from './checked-records.ts'
 import type { Unchecked } from './checksums.ts'
 import { prefixRange, successor, toBytes, toText } from './text.ts'
 

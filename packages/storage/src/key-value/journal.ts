@@ -8,7 +8,6 @@
  * the next record overwrites it. Periodically, a `whole` record stores all data and earlier records are removed.
  */
 import { DamagedStoreError, StoreError } from '@joinery/sync'
-import type { KeyValues } from '../key-value.ts'
 import { type Change, decodeChanges, encodeChanges } from './change.ts'
 import type { KeyValueLimits } from './limits.ts'
 
@@ -31,6 +30,19 @@ export interface JournalOptions {
   readonly values: KeyValues
   readonly name: string
   readonly limits: KeyValueLimits
+}
+
+type Answer<T> = T | Promise<T>
+
+/** The storage backend that the application provides. Keys and values are ASCII, and keys never contain `/`. */
+export interface KeyValues {
+  /** Called only with keys that `list` has returned. */
+  get(key: string): Answer<string | null | undefined>
+  /** Must resolve only once the value is durable. Need not be atomic. */
+  put(key: string, value: string): Answer<unknown>
+  /** All keys, or those that begin with the name of the store. */
+  list(): Answer<Iterable<string>>
+  remove(key: string): Answer<unknown>
 }
 
 export class Journal {

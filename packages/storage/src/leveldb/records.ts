@@ -7,7 +7,8 @@ import {
   type Receipt,
   type StoredSnapshot,
 } from '@joinery/sync'
-import type { HostValue, ReceiptKey } from '../common/adapter.ts'
+import type { ReceiptKey } from '../common/adapter.ts'
+import type { HostValue } from '../common/checked-records.ts'
 import {
   entryChecksum,
   headChecksum,

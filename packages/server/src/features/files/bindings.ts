@@ -3,10 +3,22 @@
  * replaces a newer one with an older one, because stores with different histories, such as an original and its restored
  * backup, may share the record and each needs its own binding.
  */
-import type { DocumentState } from './deletions.ts'
+
+import type { DocumentHead, LogEntry } from '@joinery/sync'
 import type { Binding, FileRecord } from './record.ts'
 
 const BINDINGS_MAX = 8
+
+export interface DocumentState {
+  readonly head: Pick<DocumentHead, 'incarnation' | 'deleted' | 'version'> | undefined
+  /** The document's most recent deletion. */
+  readonly tombstone: Tombstone | undefined
+}
+
+export interface Tombstone extends Pick<LogEntry, 'version' | 'incarnation'> {
+  /** When the document was deleted, in milliseconds since the epoch. */
+  readonly storedMs?: number | undefined
+}
 
 /** Returns a binding to the document's current state, dated after its last deletion even with clock skew. */
 export function boundTo({ head, tombstone }: DocumentState, nowMs: number): Required<Binding> {

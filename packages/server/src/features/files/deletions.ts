@@ -1,21 +1,11 @@
 /** Decides whether a file was deleted with its document. Used by downloads, uploads, backups and the collector. */
+
 import { readHeads } from '@joinery/storage/archive'
-import { DamagedStoreError, type DocumentHead, type DocumentKey, type LogEntry, type Store } from '@joinery/sync'
+import { DamagedStoreError, type DocumentHead, type DocumentKey, type Store } from '@joinery/sync'
 import { authorOf, documentAttributes } from '../../documents/attributes.ts'
-import { bindingsOf } from './bindings.ts'
+import { bindingsOf, type DocumentState, type Tombstone } from './bindings.ts'
 import type { Binding, FileRecord } from './record.ts'
-import type { FileScope } from './saved-files.ts'
-
-export interface Tombstone extends Pick<LogEntry, 'version' | 'incarnation'> {
-  /** When the document was deleted, in milliseconds since the epoch. */
-  readonly storedMs?: number | undefined
-}
-
-export interface DocumentState {
-  readonly head: Pick<DocumentHead, 'incarnation' | 'deleted' | 'version'> | undefined
-  /** The document's most recent deletion. */
-  readonly tombstone: Tombstone | undefined
-}
+import type { FileScope } from './types.ts'
 
 /** A document that has been deleted at least once. It may have been recreated since. */
 export type DocumentDeletion = DocumentKey & DocumentState

@@ -7,14 +7,15 @@
 import { type DocumentHead, type DocumentKey, type FileStore, ownValuePrefix, type Store } from '@joinery/sync'
 import { hasLostGrants } from '../../damage/lost-grants.ts'
 import { unlessDamaged } from '../../damage/watched-store.ts'
-import { boundTo, isBoundElsewhere, lastBoundVersion } from './bindings.ts'
-import { type DocumentState, hasEnded, isDeletedSince, readState } from './deletions.ts'
+import { boundTo, type DocumentState, isBoundElsewhere, lastBoundVersion } from './bindings.ts'
+import { hasEnded, isDeletedSince, readState } from './deletions.ts'
 import { GIVEN_UP } from './marks.ts'
 import { folderOfFile } from './pieces.ts'
 import { type Binding, DAMAGED, type FileRecord, readRecord } from './record.ts'
-import { type DamagedFile, type FileScope, folderOfScope } from './saved-files.ts'
+import { type DamagedFile, folderOfScope } from './saved-files.ts'
 import { storedFiles } from './stored-files.ts'
 import { referencesOf } from './stored-references.ts'
+import type { FileScope } from './types.ts'
 
 const PREFIX = `${ownValuePrefix}file-list/`
 

@@ -1,16 +1,60 @@
-/** Opens a server's file store. */
-import { type FilesUrl, openFileStore } from '@joinery/storage/files'
-import type { FileStore } from '@joinery/sync'
+/** Opens a server's file store, and records its location so that backups find it. */
+import { type FilesUrl, openFileStore, parseFilesUrl } from '@joinery/storage/files'
+import { DamagedRecordError, type FileStore, type Store } from '@joinery/sync'
+import type { Logger } from 'pino'
+import { filesPlace, setFilesPlace } from './place.ts'
+import { hasFiles } from './saved-files.ts'
+
+export type Variables = Readonly<Record<string, string | undefined>>
 
 /** Creates a missing PostgreSQL schema, which even reads need. A missing bucket is left to the startup check. */
-export async function openServedFiles(
-  url: FilesUrl,
-  variables?: Readonly<Record<string, string | undefined>>,
-): Promise<FileStore> {
+export async function openServedFiles(url: FilesUrl, variables?: Variables): Promise<FileStore> {
   const files = await openFileStore(url, variables)
   if (url.kind !== 'postgres') return files
   await files.prepare?.().catch(() => {
     // Documents can still be served. The startup check logs the problem, and each upload retries.
   })
   return files
+}
+
+interface ServedPlace {
+  readonly place: string
+  /** The default location, next to the store. Undefined if the store has no URL. */
+  readonly usual: string | undefined
+  readonly logger: Pick<Logger, 'warn'>
+  readonly variables: Variables | undefined
+}
+
+/** Records the file location. Warns if files remain in the previous location, for example after a restore. */
+export async function rememberFilesPlace(
+  store: Store,
+  { place, usual, logger, variables }: ServedPlace,
+): Promise<void> {
+  const before = await filesPlace(store).then(
+    (known) => known ?? usual,
+    (error: unknown) => {
+      if (!(error instanceof DamagedRecordError)) throw error
+      logger.warn({ to: place }, 'the record of where files are kept was damaged, and is written again')
+    },
+  )
+  if (before === place) return
+  if (before !== undefined && (await mayHaveFiles(before, variables))) {
+    logger.warn({ from: before, to: place }, 'files were kept in another place: joinery copy-files copies them')
+  }
+  await setFilesPlace(store, place === usual ? undefined : place)
+}
+
+/** Returns true if the location contains files or cannot be read. */
+export async function mayHaveFiles(place: string, variables?: Variables): Promise<boolean> {
+  try {
+    const files = await openFileStore(parseFilesUrl(place), variables)
+    try {
+      return await hasFiles(files, {})
+    } finally {
+      await files.close()
+    }
+  } catch {
+    // Assume that an unreadable location has files, so that callers report it.
+    return true
+  }
 }

@@ -1,4 +1,5 @@
 /** Reads whole files piece by piece, for backups and copies. Damaged files are reported and skipped. */
+
 import { isDeepStrictEqual } from 'node:util'
 import { type FileStore, StoreError } from '@joinery/sync'
 import { mergeRecords } from './bindings.ts'
@@ -16,12 +17,7 @@ import {
   writeRecord,
 } from './record.ts'
 import { type StoredFile, storedFiles } from './stored-files.ts'
-
-/** All files, those of a tenant, or those of one document. */
-export interface FileScope {
-  readonly tenant?: string
-  readonly id?: string
-}
+import type { FileScope } from './types.ts'
 
 export interface FilePiece {
   readonly name: string

@@ -52,3 +52,9 @@ export interface DocumentFiles {
   /** Runs `collect`, unless any server has run it within `filesSearchMs`. */
   collectWhenDue(): Promise<Collected | undefined>
 }
+
+/** All files, those of a tenant, or those of one document. */
+export interface FileScope {
+  readonly tenant?: string
+  readonly id?: string
+}

@@ -5,9 +5,9 @@
  */
 import type { DocumentKey, Store } from '@joinery/sync'
 import { ServerError } from '../../errors.ts'
-import { boundTo, isBoundElsewhere, keepingBindings } from './bindings.ts'
+import { boundTo, type DocumentState, isBoundElsewhere, keepingBindings } from './bindings.ts'
 import { cutIntoPieces } from './cut-into-pieces.ts'
-import { type DocumentState, hasEnded, readState, readTombstone } from './deletions.ts'
+import { hasEnded, readState, readTombstone } from './deletions.ts'
 import { FileError } from './errors.ts'
 import { examine } from './examine.ts'
 import { hasHadFile, listFile } from './expected-files.ts'

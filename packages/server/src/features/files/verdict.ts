@@ -3,8 +3,8 @@
  * An unreferenced file is retained for a while, for undo and for devices that were offline.
  */
 import type { DocumentHead } from '@joinery/sync'
-import { boundTo, keepingBindings } from './bindings.ts'
-import { type DocumentState, hasEnded, precedesDeletion } from './deletions.ts'
+import { boundTo, type DocumentState, keepingBindings } from './bindings.ts'
+import { hasEnded, precedesDeletion } from './deletions.ts'
 import { nameOfPiece } from './pieces.ts'
 import { type FileRecord, piecesOf } from './record.ts'
 import type { RemovalReason } from './removal.ts'

@@ -5,7 +5,8 @@
 import type { DocumentHead, Store } from '@joinery/sync'
 import { unlessDamaged } from '../../damage/watched-store.ts'
 import { originOf } from './origin.ts'
-import type { Kept, Shelf, Slot, Slots } from './slots.ts'
+import type { Shelf, Slot, Slots } from './slots.ts'
+import type { Kept } from './thinning.ts'
 
 interface Sources {
   readonly store: Store

@@ -15,8 +15,8 @@ import type { Keeper } from './keeper.ts'
 import type { HistoryLimits } from './limits.ts'
 import { isLost, readNumbered, renumber } from './lost-versions.ts'
 import { originOf } from './origin.ts'
-import { isNamed, type Kept, type Named, type Shelf, type Slot, type Slots, slotsOf } from './slots.ts'
-import { bytesOf } from './thinning.ts'
+import { isNamed, type Shelf, type Slot, type Slots, slotsOf } from './slots.ts'
+import { bytesOf, type Kept, type Named } from './thinning.ts'
 import type { DocumentVersions, KeptVersion, NameRequest, VersionRequest, VersionsAnswer } from './version-types.ts'
 
 export interface NamedVersionsOptions extends StoredReading {

@@ -2,7 +2,7 @@
 import { openSnapshot } from '@joinery/core'
 import type { DocumentHead, Store } from '@joinery/sync'
 import { originOf } from './origin.ts'
-import type { Kept } from './slots.ts'
+import type { Kept } from './thinning.ts'
 
 const RECOVERED_NAME = 'Recovered after damage'
 

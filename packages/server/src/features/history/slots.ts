@@ -3,6 +3,7 @@
  * and its last log entry is the snapshot. Slots are reused, because a store keeps every head forever. Each write checks
  * the slot's expected version, so servers that share a store need no lock.
  */
+
 import { actorId, Doc, HybridClock, replicaId } from '@joinery/core'
 import {
   blocksOf,
@@ -19,16 +20,7 @@ import { Arrivals } from '../../documents/arrivals.ts'
 import { documentAttributes, writeEntryAttributes } from '../../documents/attributes.ts'
 import { writeSnapshotAttributes } from '../../documents/snapshot-attributes.ts'
 import { keptAfterRepair } from './repaired-slots.ts'
-import type { Checkpoint } from './thinning.ts'
-import type { VersionAuthor } from './version-types.ts'
-
-export interface Named extends Pick<Checkpoint, 'version' | 'atMs' | 'bytes'> {
-  readonly name: string
-  readonly namedAtMs: number
-  readonly namedBy?: VersionAuthor | undefined
-}
-
-export type Kept = Checkpoint | Named
+import type { Checkpoint, Kept, Named } from './thinning.ts'
 
 export interface Slot<K extends Kept = Kept> {
   readonly head: DocumentHead

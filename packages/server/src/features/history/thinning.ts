@@ -17,6 +17,14 @@ export const MINUTE_MS = 60_000
 const HOUR_MS = 60 * MINUTE_MS
 const DAY_MS = 24 * HOUR_MS
 
+export interface Named extends Pick<Checkpoint, 'version' | 'atMs' | 'bytes'> {
+  readonly name: string
+  readonly namedAtMs: number
+  readonly namedBy?: VersionAuthor | undefined
+}
+
+export type Kept = Checkpoint | Named
+
 /** Returns the period for which one checkpoint is kept. Each divides the next, so repeated thinning is consistent. */
 function periodAt(ageMs: number): number {
   if (ageMs < 15 * MINUTE_MS) return MINUTE_MS

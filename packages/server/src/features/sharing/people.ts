@@ -1,7 +1,7 @@
 /** Types for looking up, signing out and erasing a person, device or key. */
 import type { DocumentType, Principal, Role } from '@joinery/sync'
+import type { KeyRecord } from '../../access/key-record.ts'
 import type { Erased } from '../../audit/audit.ts'
-import type { KeyRecord } from '../../keys.ts'
 import type { TenantRule } from '../../permissions/tenant-rules.ts'
 
 /** A document in which somebody has a role, or wrote something. */

@@ -1,9 +1,10 @@
 /** Finds all references to one person, device or key. Available to tenant owners and to that person. */
 import { cursorAfter } from '@joinery/sync'
+import type { KeyRecord } from '../../access/key-record.ts'
 import type { Reader } from '../../api/reader.ts'
 import type { ServiceContext } from '../../documents/context.ts'
 import { ServerError } from '../../errors.ts'
-import type { KeyRecord, KeyRing } from '../../keys.ts'
+import type { KeyRing } from '../../keys.ts'
 import { requireNone } from '../../permissions/require.ts'
 import type { TenantRule } from '../../permissions/tenant-rules.ts'
 import { isPerson, ownNameOf } from '../../permissions/who.ts'

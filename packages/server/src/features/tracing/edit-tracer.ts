@@ -134,13 +134,13 @@ async function entriesAfter(store: Store, key: DocumentKey, after: number): Prom
   return (await readLog(store, head, { after })) ?? []
 }
 
-const attributesOf = ({ tenant, id }: DocumentKey): Readonly<Record<string, string>> => ({
+export const attributesOf = ({ tenant, id }: DocumentKey): Readonly<Record<string, string>> => ({
   'joinery.tenant': tenant,
   'joinery.document': id,
 })
 
 /** Returns a change's header, or undefined for a snapshot or a deletion entry. */
-function headerOf(change: Uint8Array): ReturnType<typeof openChange>['header'] | undefined {
+export function headerOf(change: Uint8Array): ReturnType<typeof openChange>['header'] | undefined {
   try {
     return isSnapshot(change) ? undefined : openChange(change).header
   } catch (error) {

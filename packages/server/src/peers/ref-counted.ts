@@ -1,5 +1,5 @@
 /** A map of reference-counted values, created on first use. */
-export class Counted<Key, Value> {
+export class RefCounted<Key, Value> {
   readonly #make: (key: Key) => Value
   readonly #used = new Map<Key, { readonly value: Value; users: number }>()
 

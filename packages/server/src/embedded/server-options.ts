@@ -1,0 +1,46 @@
+/** Translates the options of `createSyncServer` into those of `openServer`. */
+import { randomBytes } from 'node:crypto'
+import { parseFilesUrl } from '@joinery/storage/files'
+import { defaultStoreUrl, parseStoreUrl, type StoreUrl } from '@joinery/storage/url'
+import { nodeScheduler } from '@joinery/transport/scheduler'
+import type { OpenServerOptions } from '../open-server.ts'
+import { PeerNetwork } from '../peers/network.ts'
+import type { SyncServerOptions } from './options.ts'
+
+export async function serverOptionsOf(
+  options: SyncServerOptions,
+): Promise<Omit<OpenServerOptions, 'logger' | 'metrics'>> {
+  // Read by name: a spread would miss inherited options, such as a policy that is a getter of a class.
+  const { policy, audit, sessionLimits, fileLimits, historyLimits, privateWebhooks, webhookLimits, traces } = options
+  const same = { policy, audit, sessionLimits, fileLimits, historyLimits, privateWebhooks, webhookLimits, traces }
+  const { files, peers, tracer, serviceLimits: limits } = options
+  const given = options.store ?? defaultStoreUrl
+  const store = typeof given === 'string' ? { url: storeUrlOf(given) } : { open: await given }
+  return {
+    ...same,
+    store,
+    files: typeof files === 'string' ? { url: parseFilesUrl(files) } : files && { open: files },
+    network: peers && networkOf(peers, store),
+    tracer,
+    limits,
+    random: randomBytes,
+    nowMs: Date.now,
+  }
+}
+
+function storeUrlOf(given: string): StoreUrl {
+  const isPath = given !== 'memory' && !/^[a-z][a-z0-9+.-]+:/i.test(given)
+  return parseStoreUrl(isPath ? `sqlite:${given}` : given)
+}
+
+function networkOf({ listen, secret }: Required<SyncServerOptions>['peers'], store: OpenServerOptions['store']) {
+  if (store.url?.kind !== 'postgres' && !store.open?.watch) throw new TypeError('peers requires a PostgreSQL store')
+  if (!/^tcp:\/\/(?!0\.0\.0\.0:|\[::\]:).+:\d+$/.test(listen)) {
+    throw new TypeError(`peers.listen must be tcp://HOST:PORT with a host that other servers can reach, got ${listen}`)
+  }
+  if (typeof secret !== 'string' && !(secret instanceof Uint8Array))
+    throw new TypeError('peers.secret must be a string or bytes')
+  const bytes = typeof secret === 'string' ? Buffer.from(secret.trim()) : secret
+  const scheduler = nodeScheduler(() => performance.now())
+  return new PeerNetwork({ listen, secret: bytes, random: randomBytes, scheduler })
+}
