@@ -1,11 +1,13 @@
 // Release test: starts a process for each step of the example.
 /** Runs the example as a user would: in its own process, with a real server and files on disk. */
+
 import { spawn, spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
+import { closedUrl } from '../../../scripts/vitest/closed-port.ts'
 
 const todo = fileURLToPath(new URL('../todo.mjs', import.meta.url))
 const cli = fileURLToPath(new URL('../../../packages/cli/dist/main.js', import.meta.url))
@@ -77,7 +79,7 @@ test('explains wrong use in one sentence', () => {
   expect(run('--dance')).toMatchObject({ code: 2 })
   expect(run('done', '7', ...at)).toMatchObject({ code: 2, err: expect.stringContaining('no item 7') })
   expect(run('add', ...at)).toMatchObject({ code: 2, err: expect.stringContaining('add TITLE') })
-  expect(run('http://127.0.0.1:9')).toMatchObject({ code: 2, err: expect.stringContaining('cannot be reached') })
+  expect(run(closedUrl)).toMatchObject({ code: 2, err: expect.stringContaining('cannot be reached') })
   expect(run('--help')).toMatchObject({ code: 0, out: expect.stringContaining('Commands') })
   rmSync(directory, { recursive: true, force: true })
 })

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { freePorts, selfSigned } from '@joinery/test-servers'
 import { describe, expect, test } from 'vitest'
+import { closedAddress, closedUrl } from '../../../scripts/vitest/closed-port.ts'
 import { begin } from './data-helpers.ts'
 import { command, joinery, joineryHere, type Serving, serve, temporaryDirectory } from './joinery.ts'
 
@@ -215,13 +216,13 @@ describe('reports errors with advice', () => {
   test.each([
     [['serve'], 'the node needs a name'],
     [['serve', '--node-id', '', '--store', 'memory:'], 'the node needs a name'],
-    [['serve', '--node-id', 'a', '--peers', 'tcp://127.0.0.1:1'], '--peers needs a way to authenticate nodes'],
+    [['serve', '--node-id', 'a', '--peers', `tcp://${closedAddress}`], '--peers needs a way to authenticate nodes'],
     [['serve', '--node-id', 'a', '--data', 'x', '--store', 'memory:'], 'exclude each other'],
     [['serve', '--node-id', 'a', '--store', 'nothing'], 'is not a store'],
     [['get', 'volumes/x'], 'is not the name of an entry'],
     [['add', 'images/x', '[1]'], 'metadata is a JSON object'],
     [['ls', '--peer', 'nowhere'], 'is not a URL'],
-    [['ls', '--peer', 'http://127.0.0.1:9'], 'no answer from http://127.0.0.1:9'],
+    [['ls', '--peer', closedUrl], `no answer from ${closedUrl}`],
   ])('joinery catalog %j', async (args, message) => {
     const { code, stderr } = await joineryHere(['catalog', ...args])
     expect(code).toBe(2)

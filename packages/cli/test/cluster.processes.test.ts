@@ -8,6 +8,7 @@ import { createServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { closedUrl } from '../../../scripts/vitest/closed-port.ts'
 import { joinery, joineryHere, serve, temporaryDirectory } from './joinery.ts'
 import { playPage, running, shell } from './tour.ts'
 
@@ -120,8 +121,8 @@ test('commands report errors', async () => {
     const { code, stderr } = await joineryHere(['cluster', ...args])
     return [code, stderr.replace(/\n[\s\S]*/, '')]
   }
-  const nowhere = ['--url', 'http://127.0.0.1:9']
-  expect(await problem('vms', ...nowhere)).toEqual([2, 'joinery: no answer from http://127.0.0.1:9'])
+  const nowhere = ['--url', closedUrl]
+  expect(await problem('vms', ...nowhere)).toEqual([2, `joinery: no answer from ${closedUrl}`])
   expect((await problem('vms', '--url', 'nonsense'))[0]).toBe(2)
   expect(await problem('demo', '--regions', '1')).toEqual([2, 'joinery: --regions is out of range'])
   expect(await problem('demo', '--vms', '9')).toEqual([2, 'joinery: --vms is out of range'])

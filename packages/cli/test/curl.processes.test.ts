@@ -1,7 +1,9 @@
 // Release test: starts many processes.
 /** Runs the example script of the HTTP API against a real server on SQLite, with and without keys. */
+
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { closedUrl } from '../../../scripts/vitest/closed-port.ts'
 import { begin } from './data-helpers.ts'
 import { command, joineryHere, ROOT, serve, temporaryDirectory } from './joinery.ts'
 
@@ -34,7 +36,7 @@ test('it also works with keys', async () => {
 })
 
 test('reports when there is no server', async () => {
-  const { code, stdout } = await command('bash', [SCRIPT, 'http://127.0.0.1:9'])
+  const { code, stdout } = await command('bash', [SCRIPT, closedUrl])
   expect(code).toBe(1)
-  expect(stdout).toContain('no server at http://127.0.0.1:9')
+  expect(stdout).toContain(`no server at ${closedUrl}`)
 })

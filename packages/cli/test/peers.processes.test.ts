@@ -3,11 +3,13 @@
  * `joinery serve --peer-addr`: several servers on one PostgreSQL that store each other's writes, and what happens when
  * one is killed.
  */
+
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { freePorts, type PostgresServer, startPostgres } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { closedAddress } from '../../../scripts/vitest/closed-port.ts'
 import { joineryHere, type Serving, serve, temporaryDirectory } from './joinery.ts'
 import { acknowledgements, audit, begin, checkVersions, connect, settled, type Writer, write } from './live-clients.ts'
 
@@ -26,7 +28,7 @@ function secretFile(secret = 'a secret of at least thirty-two bytes'): string {
   return file
 }
 
-const database = 'postgres://nobody@127.0.0.1:1/none'
+const database = `postgres://nobody@${closedAddress}/none`
 
 test.each([
   [['--store', database, '--peer-addr', ':0'], 'go together'],

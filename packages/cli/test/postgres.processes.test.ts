@@ -1,11 +1,13 @@
 // Release test: starts many processes.
 /** `joinery serve` on PostgreSQL: several servers on one database, without revealing its password. */
+
 import { join } from 'node:path'
 import { migrate } from '@joinery/storage/archive'
 import { postgresStore } from '@joinery/storage/postgres'
 import { formatStoreUrl, parseStoreUrl } from '@joinery/storage/url'
 import { startPostgres } from '@joinery/test-servers'
 import { afterAll, describe, expect, test } from 'vitest'
+import { closedAddress } from '../../../scripts/vitest/closed-port.ts'
 import { fill, withStore } from './data-helpers.ts'
 import { joineryHere, type Serving, serve, temporaryDirectory } from './joinery.ts'
 
@@ -125,7 +127,7 @@ describe('the address', () => {
   test.each([
     ['postgres:host', 2, 'cannot be read'],
     [`postgres://u:${secret}@host:port/d`, 2, 'cannot be read'],
-    [`postgres://u:${secret}@127.0.0.1:1/d`, 1, 'STORE_IO'],
+    [`postgres://u:${secret}@${closedAddress}/d`, 1, 'STORE_IO'],
     [`${withPassword}?schema=Not%20One`, 1, 'STORE_ARGUMENT'],
     [withPassword.replace(/\/postgres$/, '/nowhere'), 1, 'database "nowhere" does not exist'],
   ])('is reported without its password if it is invalid (%#)', async (store, code, message) => {

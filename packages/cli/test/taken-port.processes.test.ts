@@ -1,9 +1,11 @@
 /** If a port is in use, a server fails before it creates a store. */
+
 import { once } from 'node:events'
 import { readdirSync } from 'node:fs'
 import { type AddressInfo, createServer, type Server } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { closedAddress } from '../../../scripts/vitest/closed-port.ts'
 import { joineryHere, temporaryDirectory } from './joinery.ts'
 
 const FREE = '127.0.0.1:0'
@@ -42,7 +44,7 @@ test.each([
 })
 
 test('the NATS agent fails before it connects', async () => {
-  const nowhere = ['--nats-url', 'nats://127.0.0.1:1', '--node-id', 'a']
+  const nowhere = ['--nats-url', `nats://${closedAddress}`, '--node-id', 'a']
   const { code, stderr } = await joineryHere(['nats-kv', 'sync', ...nowhere, '--metrics-addr', taken])
   expect([code, stderr]).toEqual([1, expect.stringContaining('START_ADDRESS_UNAVAILABLE')])
 })

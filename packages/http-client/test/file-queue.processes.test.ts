@@ -13,7 +13,7 @@ import {
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { temporaryDirectory } from '../../client/test/support/temporary-directory.ts'
+import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { fileQueue } from '../src/file-queue.ts'
 import { encodeLine, JOURNAL_HEADER, readJournal } from '../src/queue/file/journal.ts'
 import { sqliteQueue } from '../src/sqlite-queue.ts'

@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { temporaryDirectory } from '../../client/test/support/temporary-directory.ts'
+import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { lockDirectory } from '../src/queue/file/lock.ts'
 
 const root = temporaryDirectory()

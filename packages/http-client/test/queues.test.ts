@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { temporaryDirectory } from '../../client/test/support/temporary-directory.ts'
+import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { fileQueue } from '../src/file-queue.ts'
 import { type MemoryQueueMedium, memoryQueue, memoryQueueMedium } from '../src/index.ts'
 import { sqliteQueue } from '../src/sqlite-queue.ts'

@@ -105,3 +105,17 @@ test('a server without features bundles without their code', async () => {
   expect(modules).toContainEqual(expect.stringContaining('documents/commit.ts'))
   expect(modules.filter((path) => /src\/(features|console)\//.test(path))).toEqual([])
 })
+
+test('the document service uses no module of Node', async () => {
+  const { metafile } = await build({
+    entryPoints: [fileURLToPath(new URL('../src/api/service.ts', import.meta.url))],
+    bundle: true,
+    write: false,
+    metafile: true,
+    format: 'esm',
+    conditions: ['@joinery/source'],
+    platform: 'node',
+  })
+  const imports = Object.values(metafile.outputs).flatMap((output) => output.imports.map(({ path }) => path))
+  expect(imports).toEqual([])
+})

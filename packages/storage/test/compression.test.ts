@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { Doc, defineSchema, text } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { describe, expect, test, vi } from 'vitest'
+import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { compressed, decompressed, HEADER_BYTES, MARKER, PLAIN_BYTES_MAX } from '../src/common/compression.ts'
 import { zlibCodec } from '../src/common/zlib-codec.ts'
 import { streamCodec } from '../src/indexeddb/stream-codec.ts'
@@ -12,7 +13,6 @@ import { loadDriver } from '../src/sqlite/driver.ts'
 import { sqliteStore } from '../src/sqlite.ts'
 import { compressible, writeCompressible } from './golden/golden-content.mjs'
 import { expectGolden } from './store-helpers.ts'
-import { temporaryDirectory } from './temporary-directory.ts'
 
 const { key, snapshot } = compressible
 const isDamaged = { code: 'STORE_DAMAGED', record: { type: 'snapshot', ...key } }

@@ -1,10 +1,10 @@
 import { existsSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { folderFiles } from '../src/files/folder.ts'
 import { memoryFiles } from '../src/files/memory.ts'
 import { testFileStore } from '../src/testing-files.ts'
-import { temporaryDirectory } from './temporary-directory.ts'
 
 const directory = temporaryDirectory()
 

@@ -1,11 +1,11 @@
 /** A disk without room: embedded stores write nothing, say so, go on reading, and write again once there is room. */
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { diskSpace, fullDisk } from '../src/common/disk-space.ts'
 import { levelStore } from '../src/leveldb.ts'
 import { sqliteStore } from '../src/sqlite.ts'
 import { change, doc, write } from './store-helpers.ts'
-import { temporaryDirectory } from './temporary-directory.ts'
 
 const directory = temporaryDirectory()
 const MIB = 1024 * 1024

@@ -2,10 +2,10 @@
 import { cpSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { levelStore } from '../src/leveldb.ts'
 import { sqliteStore } from '../src/sqlite.ts'
 import { change, changesOf, doc, write } from './store-helpers.ts'
-import { temporaryDirectory } from './temporary-directory.ts'
 
 const root = temporaryDirectory()
 const GONE = { code: 'STORE_GONE' }

@@ -1,10 +1,10 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe } from 'vitest'
+import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { keyValueStore } from '../src/key-value.ts'
 import { filesIn } from './crash/files.mjs'
 import { killCases, processes } from './crash/kill-cases.ts'
-import { temporaryDirectory } from './temporary-directory.ts'
 
 const folder = join(temporaryDirectory(), 'crash')
 mkdirSync(folder)

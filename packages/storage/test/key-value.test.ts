@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { type KeyValues, keyValueStore } from '../src/key-value.ts'
+import type { KeyValues } from '../src/key-value/journal.ts'
+import { keyValueStore } from '../src/key-value.ts'
 import { testStore } from '../src/testing.ts'
 import { change, changesOf, doc, write } from './store-helpers.ts'
 

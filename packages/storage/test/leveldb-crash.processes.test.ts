@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import { describe } from 'vitest'
+import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { levelStore } from '../src/leveldb.ts'
 import { killCases, lockCase, processes } from './crash/kill-cases.ts'
-import { temporaryDirectory } from './temporary-directory.ts'
 
 const directory = temporaryDirectory()
 

@@ -14,10 +14,10 @@ import { join } from 'node:path'
 import type { Store } from '@joinery/sync'
 import { ClassicLevel } from 'classic-level'
 import { describe, expect, test } from 'vitest'
+import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { levelStore } from '../src/leveldb.ts'
 import { identitySteps } from './identity-helpers.ts'
 import { change, changesOf, doc, expectGolden, write } from './store-helpers.ts'
-import { temporaryDirectory } from './temporary-directory.ts'
 
 const directory = temporaryDirectory()
 const databaseName = 'joinery-leveldb-1'

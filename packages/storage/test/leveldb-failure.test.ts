@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { type DriveCache, driveCacheOf } from '../src/common/drive-cache.ts'
 import type { Established } from '../src/common/identity.ts'
 import { type Database, openDatabase } from '../src/leveldb/database.ts'
@@ -11,7 +12,6 @@ import { TableGuard } from '../src/leveldb/table-guard.ts'
 import type { LevelTransaction } from '../src/leveldb/transaction.ts'
 import { levelStore } from '../src/leveldb.ts'
 import { doc, write } from './store-helpers.ts'
-import { temporaryDirectory } from './temporary-directory.ts'
 
 const directory = temporaryDirectory()
 

@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import { describe, test } from 'vitest'
+import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { levelStore } from '../src/leveldb.ts'
 import { testStore } from '../src/testing.ts'
-import { temporaryDirectory } from './temporary-directory.ts'
 
 const directory = temporaryDirectory()
 const soak = process.env.JOINERY_SOAK !== undefined

@@ -4,13 +4,13 @@ import { join } from 'node:path'
 import type { Store } from '@joinery/sync'
 import { ClassicLevel } from 'classic-level'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { openDamagedStore } from '../src/internal.ts'
 import { headKey } from '../src/leveldb/keys.ts'
 import { levelStore } from '../src/leveldb.ts'
 import { loadDriver } from '../src/sqlite/driver.ts'
 import { sqliteStore } from '../src/sqlite.ts'
 import { advance, expectAllNoticed, expectOutdatedHeadsRefused, fill, OUTDATED, pageHarms } from './random-damage.ts'
-import { temporaryDirectory } from './temporary-directory.ts'
 
 const directory = temporaryDirectory()
 let count = 0

@@ -3,10 +3,10 @@ import { chmodSync, chownSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { selfSigned, startPostgres } from '@joinery/test-servers'
 import { afterAll, describe, expect, test } from 'vitest'
+import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { splitTls } from '../src/postgres/tls.ts'
 import { postgresStore } from '../src/postgres.ts'
 import { sql } from './postgres-helpers.ts'
-import { temporaryDirectory } from './temporary-directory.ts'
 
 const files = temporaryDirectory()
 chmodSync(files, 0o755)
@@ -111,6 +111,11 @@ describe('what the address leaves out', () => {
     const given = `${url}?application_name=mine&sslmode=disable`
     const { url: left, encryptions } = splitTls(given, { PGSSLMODE: 'require' }, home)
     expect([left, encryptions]).toEqual([`${url}?application_name=mine`, [false]])
+  })
+
+  test('no-verify still presents the client certificate', () => {
+    const { encryptions } = splitTls(`${url}?sslmode=no-verify`, { PGSSLCERT: root, PGSSLKEY: root }, files)
+    expect(encryptions).toEqual([{ ...unverified, cert: certificate.cert, key: certificate.cert }])
   })
 
   test('words of the driver keep their meaning', () => {

@@ -4,12 +4,13 @@ import { join } from 'node:path'
 import type { Store } from '@joinery/sync'
 import { ClassicLevel } from 'classic-level'
 import { describe, test } from 'vitest'
-import { type KeyValues, keyValueStore } from '../src/key-value.ts'
+import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
+import type { KeyValues } from '../src/key-value/journal.ts'
+import { keyValueStore } from '../src/key-value.ts'
 import { levelStore } from '../src/leveldb.ts'
 import { sqliteStore } from '../src/sqlite.ts'
 import type { Dice } from '../src/testing/random.ts'
 import { changeByte, expectDamageNoticed, fill, pick } from './random-damage.ts'
-import { temporaryDirectory } from './temporary-directory.ts'
 
 const directory = temporaryDirectory()
 let count = 0

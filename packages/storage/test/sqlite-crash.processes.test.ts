@@ -3,12 +3,12 @@ import { statSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
+import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { sqliteStore } from '../src/sqlite.ts'
 import { diceOf } from '../src/testing/random.ts'
 import { expectWhole, Journal } from './crash/journal.ts'
 import { killCases, lockCase, processes, seed, soak } from './crash/kill-cases.ts'
 import { startWriter, type WriterStore } from './crash/writer-process.ts'
-import { temporaryDirectory } from './temporary-directory.ts'
 
 const directory = temporaryDirectory()
 

@@ -1,10 +1,10 @@
 import { join } from 'node:path'
 import type { Store } from '@joinery/sync'
 import { describe, expect, test } from 'vitest'
+import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { loadDriver, type SqliteDatabase, type SqliteDriver, type SqliteStatement } from '../src/sqlite/driver.ts'
 import { sqliteStore } from '../src/sqlite.ts'
 import { bytesOf, change, changesOf, doc, write } from './store-helpers.ts'
-import { temporaryDirectory } from './temporary-directory.ts'
 
 const directory = temporaryDirectory()
 let count = 0

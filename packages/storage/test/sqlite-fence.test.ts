@@ -11,11 +11,11 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { createFence } from '../src/common/fence.ts'
 import { sqliteStore } from '../src/sqlite.ts'
 import { identitySteps } from './identity-helpers.ts'
 import { write } from './store-helpers.ts'
-import { temporaryDirectory } from './temporary-directory.ts'
 
 const directory = temporaryDirectory()
 let count = 0

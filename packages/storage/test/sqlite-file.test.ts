@@ -2,12 +2,12 @@ import { createHash } from 'node:crypto'
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { loadDriver } from '../src/sqlite/driver.ts'
 import { applicationId, format, migrations } from '../src/sqlite/schema.ts'
 import { statementSql } from '../src/sqlite/statements.ts'
 import { sqliteStore } from '../src/sqlite.ts'
 import { doc, expectGolden, write } from './store-helpers.ts'
-import { temporaryDirectory } from './temporary-directory.ts'
 
 const directory = temporaryDirectory()
 let count = 0

@@ -2,11 +2,11 @@ import { copyFileSync, mkdirSync, readFileSync, statSync, truncateSync } from 'n
 import { dirname, join } from 'node:path'
 import type { Store } from '@joinery/sync'
 import { describe, expect, test } from 'vitest'
+import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { openLogFile } from '../src/sqlite/log-file.ts'
 import { type LogFile, sqliteStore } from '../src/sqlite.ts'
 import { diceOf } from '../src/testing/random.ts'
 import { change, doc, write } from './store-helpers.ts'
-import { temporaryDirectory } from './temporary-directory.ts'
 
 const directory = temporaryDirectory()
 let count = 0

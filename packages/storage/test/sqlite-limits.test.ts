@@ -2,11 +2,11 @@ import { readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Commit, Store } from '@joinery/sync'
 import { describe, expect, test } from 'vitest'
+import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { loadDriver, type SqliteDatabase } from '../src/sqlite/driver.ts'
 import { defaultSqliteLimits, type SqliteLimits } from '../src/sqlite/limits.ts'
 import { sqliteStore } from '../src/sqlite.ts'
 import { change, doc, write } from './store-helpers.ts'
-import { temporaryDirectory } from './temporary-directory.ts'
 
 const directory = temporaryDirectory()
 let count = 0

@@ -12,11 +12,11 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { startBrowser, type TestBrowser } from '../../../../scripts/browser/chromium.ts'
 import { type PageServer, servePage } from '../../../../scripts/browser/page-server.ts'
 import { patienceMs } from '../../../../scripts/vitest/patience.ts'
+import { temporaryDirectory } from '../../../../scripts/vitest/temporary-directory.ts'
 import { anyEdit, countedEdit, schema, seeded } from '../live/edits.mjs'
 import { client, until } from '../live/support.ts'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
 import { type ServerProcess, startServer } from '../support/server-process.ts'
-import { temporaryDirectory } from '../support/temporary-directory.ts'
 import { type Tab, tabOf } from './pages.ts'
 
 const directory = temporaryDirectory()

@@ -1,8 +1,10 @@
 // Release test: needs Firefox and WebKit.
 /** The SDK in Firefox and WebKit: what a page keeps, and has again. Chromium runs the other tests of this folder. */
+
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { type Engine, startEngine } from '../../../../scripts/browser/engines.ts'
 import { type PageServer, servePage } from '../../../../scripts/browser/page-server.ts'
+import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { type ServerProcess, startServer } from '../support/server-process.ts'
 import type { PageState, SdkPage } from './sdk-page.ts'
 
@@ -65,7 +67,7 @@ describe.each(['firefox', 'webkit'] as const)('%s', (name) => {
     // A page that is still on its way out takes the browser away from the next one.
     await vi.waitFor(async () => expect(await engine.evaluate(() => location.href)).toBe('about:blank'), 60_000)
     // Nobody answers there, so what is shown is what was kept.
-    const { items } = await start('left', 'http://127.0.0.1:1')
+    const { items } = await start('left', closedUrl)
     expect(items.toSorted()).toEqual(labels)
   })
 
@@ -110,6 +112,6 @@ describe.each(['firefox', 'webkit'] as const)('%s', (name) => {
       await sdk.durable()
     })
     await engine.restart()
-    expect(await start('folded', 'http://127.0.0.1:1')).toMatchObject({ visits: 2_102 })
+    expect(await start('folded', closedUrl)).toMatchObject({ visits: 2_102 })
   })
 })

@@ -1,6 +1,6 @@
 /** An application on `@joinery/client/lazy`, for tests to call. */
 
-import { partsOfDocument } from '../../src/client/parts.ts'
+import { partsOfDocument } from '../../src/document/parts.ts'
 import type { Client, ClientError, OpenDoc } from '../../src/index.ts'
 import { browserStorage, createClient, deviceId } from '../../src/lazy.ts'
 import { collection } from '../../src/lists/collection.ts'

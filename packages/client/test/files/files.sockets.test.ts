@@ -1,9 +1,12 @@
 /** Files of live documents: added on one device, shown on others. */
+
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { defineSchema, lww } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, onTestFinished, test } from 'vitest'
+import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
+import { temporaryDirectory } from '../../../../scripts/vitest/temporary-directory.ts'
 import { identityOf, type PeopleServer, startPeople } from '../../../server/test/live/people.ts'
 import { memoryFiles } from '../../../storage/src/files/memory.ts'
 import { memoryFileStorage } from '../../src/files/storage.ts'
@@ -11,7 +14,6 @@ import { type Files, type FilesOptions, type FileValue, openFiles } from '../../
 import type { Client } from '../../src/index.ts'
 import { fileFolder } from '../../src/node.ts'
 import { startProxy } from '../support/proxy.ts'
-import { temporaryDirectory } from '../support/temporary-directory.ts'
 
 const directory = temporaryDirectory()
 const schema = defineSchema({ cover: lww<FileValue>() })
@@ -168,7 +170,7 @@ test('files of one person are not sent in the name of another', async () => {
 test('closing the client ends its files, and what was not sent stays on the device', async () => {
   const { client, url } = await start()
   const storage = fileFolder(join(directory, 'device'))
-  const device = client('ann', { url: 'http://127.0.0.1:9' })
+  const device = client('ann', { url: closedUrl })
   const files = openFiles(device, { storage })
   const photo = await files.add('plan', randomBytes(1000))
   const waiting = files.saved()

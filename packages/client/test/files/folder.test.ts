@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { temporaryDirectory } from '../../../../scripts/vitest/temporary-directory.ts'
 import { fileFolder } from '../../src/node.ts'
-import { temporaryDirectory } from '../support/temporary-directory.ts'
 
 const directory = temporaryDirectory()
 

@@ -11,11 +11,11 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
+import { temporaryDirectory } from '../../../../scripts/vitest/temporary-directory.ts'
 import { type FileValue, openFiles } from '../../src/files.ts'
 import { client } from '../live/support.ts'
 import { startProxy } from '../support/proxy.ts'
 import { startServer } from '../support/server-process.ts'
-import { temporaryDirectory } from '../support/temporary-directory.ts'
 
 const directory = temporaryDirectory()
 const script = fileURLToPath(new URL('files-child.mjs', import.meta.url))

@@ -2,10 +2,10 @@
 import { readdirSync, rmSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { temporaryDirectory } from '../../../../scripts/vitest/temporary-directory.ts'
 import { FileLedger } from '../../src/files/ledger.ts'
 import { memoryFileStorage } from '../../src/files/storage.ts'
 import { fileFolder } from '../../src/node.ts'
-import { temporaryDirectory } from '../support/temporary-directory.ts'
 import { inTabs } from './disk.ts'
 import { hashOf, startWorld } from './world.ts'
 

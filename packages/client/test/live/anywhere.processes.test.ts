@@ -2,11 +2,13 @@
  * The built client where there is only ECMAScript, timers and what the application passes: React Native has little
  * more.
  */
+
 import { randomBytes } from 'node:crypto'
 import { fileURLToPath } from 'node:url'
 import { createContext, runInContext } from 'node:vm'
 import { build } from 'esbuild'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import type * as Core from '../../../core/src/index.ts'
 import type * as KeyValue from '../../../storage/src/key-value.ts'
 import type * as Sdk from '../../src/index.ts'
@@ -93,7 +95,7 @@ it('keeps unsent edits in the storage that the application passes', async () => 
     const storage = keyValueStore(values, { randomBytes })
     return createClient({ url, tenant: 'acme', nodeId: 'phone', openSocket, randomBytes, storage })
   }
-  const offline = start('http://127.0.0.1:9')
+  const offline = start(closedUrl)
   const before = offline.open('offline', schema)
   await before.ready
   before.change(({ steps }) => steps.push('Mischen'))

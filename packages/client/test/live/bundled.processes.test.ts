@@ -1,4 +1,5 @@
 /** Clients in applications that are bundled for a server, and what is said of connections that fail. */
+
 import { execFile } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { createServer } from 'node:http'
@@ -9,6 +10,7 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { build, type Plugin } from 'esbuild'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { openSocket } from '../../src/node.ts'
 import { type ServerProcess, startServer } from '../support/server-process.ts'
 import { open, until } from './support.ts'
@@ -70,7 +72,7 @@ it('says why a connection fails', async () => {
   const broken = new TypeError('mask is not a function')
   const cases = [
     [`http://127.0.0.1:${(gateway.address() as AddressInfo).port}`, openSocket, /502/],
-    ['http://127.0.0.1:9', openSocket, /ECONNREFUSED/],
+    [closedUrl, openSocket, /ECONNREFUSED/],
     [
       server.url,
       () => {

@@ -1,13 +1,14 @@
 /** Documents that leave the device: on demand, and when nobody opened them for long. */
+
 import { defineSchema, orSet } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { type Client, type ClientOptions, defaultLiveLimits, systemHost } from '../../src/index.ts'
 import { type ServerProcess, startServer } from '../support/server-process.ts'
 import { client as clientOf, open, until } from './support.ts'
 
 const schema = defineSchema({ tags: orSet<string>() })
-const NOWHERE = 'http://127.0.0.1:9'
 let server: ServerProcess
 
 beforeAll(async () => {
@@ -47,7 +48,7 @@ it('forgets what the server has, and comes back with it under another actor', as
 })
 
 it('a document that is opened while it is forgotten begins anew, and keeps what is changed then', async () => {
-  const one = client(NOWHERE, { storage: memoryStore() })
+  const one = client(closedUrl, { storage: memoryStore() })
   const closed = (await edited(one, 'reopened', 'a')).close()
   const forgotten = one.forget('reopened', { unsent: 'drop' })
   const doc = await edited(one, 'reopened', 'b')
@@ -60,7 +61,7 @@ it('a document that is opened while it is forgotten begins anew, and keeps what 
 
 it('refuses while edits are not at the server, unless they may be dropped', async () => {
   const medium = memoryMedium()
-  const one = client(NOWHERE, { storage: memoryStore({ medium }) })
+  const one = client(closedUrl, { storage: memoryStore({ medium }) })
   await (await edited(one, 'unsent', 'a')).close()
   await expect(one.forget('unsent')).rejects.toMatchObject({ code: 'CLIENT_UNSENT' })
   const doc = one.open('unsent', schema)
@@ -88,7 +89,7 @@ it('forgets idle documents, but not early, offline, or with unsent edits', async
     await doc.close()
   }
   await first.close()
-  const away = open(NOWHERE, 'anna', { storage: memoryStore({ medium }) })
+  const away = open(closedUrl, 'anna', { storage: memoryStore({ medium }) })
   await (await edited(away, 'waits', 'b')).close()
   await away.close()
   const { openedAtMs } = JSON.parse((await records()).find(({ name }) => name.includes('idle'))?.value ?? '')
@@ -100,7 +101,7 @@ it('forgets idle documents, but not early, offline, or with unsent edits', async
   await until(() => early.status.online)
   expect(await early.unsent()).toEqual(['waits'])
   await early.close()
-  const offline = startLater(60_000, NOWHERE)
+  const offline = startLater(60_000, closedUrl)
   await until(() => offline.status.lastError !== undefined)
   expect(await offline.unsent()).toEqual(['waits'])
   await offline.close()

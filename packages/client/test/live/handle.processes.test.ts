@@ -1,7 +1,9 @@
 /** The handle of a document: what it tells whom, presence, undo, keys, limits. */
+
 import { defineSchema, list, lww, orMap, orSet, text } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { type ClientOptions, createClient, defaultLiveLimits, type OpenDoc } from '../../src/index.ts'
 import { openSocket } from '../../src/node.ts'
 import { startProxy } from '../support/proxy.ts'
@@ -16,14 +18,13 @@ const schema = defineSchema({
   items: list<string>(),
 })
 type Doc = OpenDoc<(typeof schema)['fields']>
-const NOWHERE = 'http://127.0.0.1:9'
 
 let server: ServerProcess
 
 const limits = { storageRetryMsMin: 10, storageRetryMsMax: 40 }
 
 async function offline(options: Partial<ClientOptions> = {}): Promise<Doc> {
-  const doc = client(NOWHERE, 'anna', options).open('doc', schema)
+  const doc = client(closedUrl, 'anna', options).open('doc', schema)
   await doc.ready
   return doc
 }
@@ -43,7 +44,7 @@ describe('a handle', () => {
   })
 
   it('is there at once, reads as empty and is not written to before it is ready', async () => {
-    const doc = client(NOWHERE, 'anna', { storage: Promise.resolve(memoryStore()) }).open('doc', schema)
+    const doc = client(closedUrl, 'anna', { storage: Promise.resolve(memoryStore()) }).open('doc', schema)
     expect([doc.isReady, doc.root.title.value, doc.toJSON()]).toEqual([false, undefined, {}])
     expect(() => doc.change((root) => root.title.set('x'))).toThrow(
       expect.objectContaining({ code: 'CLIENT_NOT_READY' }),
@@ -58,11 +59,13 @@ describe('a handle', () => {
     ['empty', ''],
     ['too long for a frame, which would end the connection of all documents', 'é'.repeat(257)],
   ])('has no id that is %s', (_, id) => {
-    expect(() => client(NOWHERE, 'anna').open(id, schema)).toThrow(expect.objectContaining({ code: 'CLIENT_ARGUMENT' }))
+    expect(() => client(closedUrl, 'anna').open(id, schema)).toThrow(
+      expect.objectContaining({ code: 'CLIENT_ARGUMENT' }),
+    )
   })
 
   it('is one per id, and closed when it was closed as often as opened', async () => {
-    const one = client(NOWHERE, 'anna')
+    const one = client(closedUrl, 'anna')
     const doc = one.open('doc', schema)
     expect(one.open('doc', schema)).toBe(doc)
     expect(() => one.open('doc', defineSchema({}))).toThrow(expect.objectContaining({ code: 'CLIENT_ARGUMENT' }))
@@ -80,7 +83,7 @@ describe('a handle', () => {
   })
 
   it('closed and opened again at once goes on where it was, though the first is still writing', async () => {
-    const one = client(NOWHERE, 'anna', { storage: memoryStore() })
+    const one = client(closedUrl, 'anna', { storage: memoryStore() })
     const first = one.open('doc', schema)
     await first.ready
     for (let i = 0; i < 100; i += 1) first.change((root) => root.items.push(`${i}`))
@@ -221,7 +224,7 @@ describe('presence', () => {
   })
 
   it('is refused one byte past its limit', () => {
-    const doc = client(NOWHERE, 'anna').open('doc', schema)
+    const doc = client(closedUrl, 'anna').open('doc', schema)
     const { presenceBytesMax } = defaultLiveLimits
     doc.presence.set('x'.repeat(presenceBytesMax - 2))
     expect(() => doc.presence.set('x'.repeat(presenceBytesMax - 1))).toThrow(
@@ -256,7 +259,7 @@ describe('limits', () => {
     const store = memoryStore({ medium })
     expect((await store.head(key))?.compactedVersion).toBe(11)
     await store.close()
-    const again = client(NOWHERE, 'anna', { storage: memoryStore({ medium }) }).open('folded', schema)
+    const again = client(closedUrl, 'anna', { storage: memoryStore({ medium }) }).open('folded', schema)
     await again.ready
     expect([again.root.items.length, again.status.pending]).toEqual([11, 0])
   })
@@ -272,16 +275,16 @@ describe('a client', () => {
   )
 
   it('warns where nothing is kept', () => {
-    expect(client(NOWHERE, 'anna').status.storage).toMatchObject({ durable: false, warning: expect.any(String) })
-    const kept = client(NOWHERE, 'anna', { storage: memoryStore() })
+    expect(client(closedUrl, 'anna').status.storage).toMatchObject({ durable: false, warning: expect.any(String) })
+    const kept = client(closedUrl, 'anna', { storage: memoryStore() })
     expect(kept.status.storage).toEqual({ durable: true, warning: undefined })
   })
 
   it('takes no storage of another node', async () => {
     const medium = memoryMedium()
-    await client(NOWHERE, 'anna', { storage: memoryStore({ medium }) }).open('doc', schema).ready
+    await client(closedUrl, 'anna', { storage: memoryStore({ medium }) }).open('doc', schema).ready
     await clients.pop()?.close()
-    const other = client(NOWHERE, 'ben', { storage: memoryStore({ medium }) })
+    const other = client(closedUrl, 'ben', { storage: memoryStore({ medium }) })
     const doc = other.open('doc', schema)
     await expect(doc.ready).rejects.toMatchObject({ code: 'CLIENT_STORAGE_FOREIGN', cause: 'anna' })
     expect(other.status.lastError?.code).toBe('CLIENT_STORAGE_FOREIGN')
@@ -290,12 +293,12 @@ describe('a client', () => {
 
   it('leaves a storage of another node open to whoever opened it', async () => {
     const medium = memoryMedium()
-    await client(NOWHERE, 'anna', { storage: memoryStore({ medium }) }).open('doc', schema).ready
+    await client(closedUrl, 'anna', { storage: memoryStore({ medium }) }).open('doc', schema).ready
     await clients.pop()?.close()
     const storage = memoryStore({ medium })
-    await expect(client(NOWHERE, 'ben', { storage }).open('doc', schema).ready).rejects.toThrow('anna')
+    await expect(client(closedUrl, 'ben', { storage }).open('doc', schema).ready).rejects.toThrow('anna')
     await clients.pop()?.close()
-    await client(NOWHERE, 'anna', { storage }).open('doc', schema).ready
+    await client(closedUrl, 'anna', { storage }).open('doc', schema).ready
   })
 
   it('goes on when the storage fails for a while, and sends nothing that is not kept', async () => {
@@ -316,7 +319,7 @@ describe('a client', () => {
 
   it('closes though the storage fails from then on', async () => {
     const disk = flakyStore()
-    const one = client(NOWHERE, 'anna', { storage: disk.store, limits })
+    const one = client(closedUrl, 'anna', { storage: disk.store, limits })
     const doc = one.open('doc', schema)
     await doc.ready
     disk.isFull = true

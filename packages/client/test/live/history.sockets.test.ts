@@ -1,6 +1,8 @@
 /** The history of a document, as an application reads it. */
+
 import { defineSchema, list, text } from '@joinery/core'
 import { expect, test } from 'vitest'
+import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { startPeople } from '../../../server/test/live/people.ts'
 
 const schema = defineSchema({ cards: list<string>() })
@@ -43,6 +45,6 @@ test('is empty before the first change, refused to who may not read, and needs t
   await at.call('ann', 'PUT', 'docs/plan/access/user:ann', { role: 'owner' })
   const refused = at.client('eve').open('plan', schema).history()
   await expect(refused).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
-  const offline = at.client('ann', { url: 'http://127.0.0.1:9' }).open('plan', schema)
+  const offline = at.client('ann', { url: closedUrl }).open('plan', schema)
   await expect(offline.history()).rejects.toMatchObject({ code: 'CLIENT_OFFLINE' })
 })

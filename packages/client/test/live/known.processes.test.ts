@@ -1,13 +1,14 @@
 /** Whether an application may show a document as empty. */
+
 import { defineSchema, lww } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { type ServerProcess, startServer } from '../support/server-process.ts'
 import { newOrigin } from './origin.ts'
 import { open, until } from './support.ts'
 
 const schema = defineSchema({ title: lww<string>() })
-const NOWHERE = 'http://127.0.0.1:9'
 
 let server: ServerProcess
 
@@ -26,9 +27,9 @@ it('is not known where a link is opened without a connection, until the server w
   const medium = memoryMedium()
   const start = (url: string) => open(url, 'guest', { storage: memoryStore({ medium }) })
   for (const [url, id, before] of [
-    [NOWHERE, 'shared', false],
+    [closedUrl, 'shared', false],
     [server.url, 'shared', false],
-    [NOWHERE, 'shared', true],
+    [closedUrl, 'shared', true],
     [server.url, 'nobody has begun this', false],
   ] as const) {
     const client = start(url)

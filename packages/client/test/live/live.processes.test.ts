@@ -2,15 +2,17 @@
  * The SDK against a real server: documents that change at once, follow, and survive what happens to connections and
  * processes.
  */
+
 import { join } from 'node:path'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { sqliteStore } from '@joinery/storage/sqlite'
 import { Packer } from '@joinery/sync'
 import { nodeCompression } from '@joinery/transport/deflate'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
+import { temporaryDirectory } from '../../../../scripts/vitest/temporary-directory.ts'
 import { compression } from '../../src/node.ts'
 import { type ServerProcess, startServer } from '../support/server-process.ts'
-import { temporaryDirectory } from '../support/temporary-directory.ts'
 import { schema } from './edits.mjs'
 import { client, clients, until } from './support.ts'
 
@@ -131,7 +133,7 @@ describe('a document that is there already', () => {
 describe('offline', () => {
   it('works before the first connection ever, and two devices that begin one document merge', async () => {
     const mediums = [memoryMedium(), memoryMedium()]
-    const nowhere = 'http://127.0.0.1:9'
+    const nowhere = closedUrl
     for (const [i, medium] of mediums.entries()) {
       const doc = client(nowhere, `device-${i}`, { storage: memoryStore({ medium }) }).open('begun', schema)
       await doc.ready
@@ -159,7 +161,7 @@ describe('offline', () => {
 
   it('saved waits for what is left from before, also where nobody waited for the document to load', async () => {
     const medium = memoryMedium()
-    const doc = client('http://127.0.0.1:9', 'pat', { storage: memoryStore({ medium }) }).open('left', schema)
+    const doc = client(closedUrl, 'pat', { storage: memoryStore({ medium }) }).open('left', schema)
     await doc.ready
     doc.change((root) => root.title.set('left'))
     await clients.pop()?.close()
@@ -175,7 +177,7 @@ describe('offline', () => {
 
   it('500 edits survive a restart, and each arrives once', async () => {
     const path = join(directory, 'pending.sqlite')
-    const first = client('http://127.0.0.1:9', 'pat', { storage: sqliteStore({ path }) })
+    const first = client(closedUrl, 'pat', { storage: sqliteStore({ path }) })
     const doc = first.open('pending', schema)
     await doc.ready
     for (let i = 0; i < 500; i += 1) {

@@ -1,7 +1,9 @@
 /** The tabs of a browser on one origin, in one process: clients that share a storage and a connection. */
+
 import { BroadcastChannel } from 'node:worker_threads'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
+import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { pageWriteAhead } from '../../src/browser/page-write-ahead.ts'
 import { randomName } from '../../src/client/host.ts'
 import type { Client, ClientOptions } from '../../src/index.ts'
@@ -36,7 +38,7 @@ function channelThat(misses: TabOptions['misses']): typeof BroadcastChannel {
   }
 }
 
-export function newOrigin(url = 'http://127.0.0.1:9'): Origin {
+export function newOrigin(url = closedUrl): Origin {
   const name = randomName()
   const locks = webLocks()
   const medium = memoryMedium()

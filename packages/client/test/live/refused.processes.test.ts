@@ -2,15 +2,17 @@
  * What the server does not take: edits of a wrong field, of another life, of a deleted document, under a wrong clock or
  * key.
  */
+
 import { join } from 'node:path'
 import { defineSchema, list, lww, orSet, pnCounter } from '@joinery/core'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { sqliteStore } from '@joinery/storage/sqlite'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
+import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
+import { temporaryDirectory } from '../../../../scripts/vitest/temporary-directory.ts'
 import { type Client, type ClientOptions, type LiveDoc, systemHost } from '../../src/index.ts'
 import { recordName } from '../../src/local/records.ts'
 import { type ServerProcess, startServer } from '../support/server-process.ts'
-import { temporaryDirectory } from '../support/temporary-directory.ts'
 import { newOrigin } from './origin.ts'
 import { client, clients, until } from './support.ts'
 
@@ -18,7 +20,6 @@ const tagged = defineSchema({ value: orSet<string>(), title: lww<string>() })
 const plan = defineSchema({ title: lww<string>(), votes: pnCounter(), steps: list<string>() })
 const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'curl', 'Content-Type': 'application/json' }
 const directory = temporaryDirectory()
-const NOWHERE = 'http://127.0.0.1:9'
 
 let server: ServerProcess
 
@@ -125,7 +126,7 @@ describe('a document that was deleted', () => {
     first.change((root) => root.title.set('first life'))
     await first.saved()
     await closeAll()
-    const offline = start(NOWHERE)
+    const offline = start(closedUrl)
     await offline.ready
     expect(offline.root.title.value).toBe('first life')
     offline.change((root) => root.votes.increment(3))
@@ -154,7 +155,7 @@ describe('a document that was deleted', () => {
     await until(() => last.status.connection === 'live', 'live')
     expect(last.toJSON()).toEqual({ title: 'second life' })
     await closeAll()
-    const clean = start(NOWHERE)
+    const clean = start(closedUrl)
     await clean.ready
     expect([clean.toJSON(), clean.refused.list]).toEqual([{ title: 'second life' }, []])
   })
@@ -241,7 +242,7 @@ describe('a document that was deleted', () => {
       await doc.durable()
       await doc.saved()
       await closeAll()
-      const again = start(NOWHERE)
+      const again = start(closedUrl)
       await again.ready
       expect(again.toJSON()).toEqual({ title: 'second life', steps: ['by a listener'] })
       expect(again.status.pending).toBe(0)
@@ -270,7 +271,7 @@ describe('a document that was deleted', () => {
     expect(doc.status.lastError?.message).toContain('deleted')
     expect(doc.root.title.value).toBe('here')
     await expect(it.delete('never there')).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
-    await expect(client(NOWHERE, 'anna').delete('gone')).rejects.toMatchObject({ code: 'CLIENT_OFFLINE' })
+    await expect(client(closedUrl, 'anna').delete('gone')).rejects.toMatchObject({ code: 'CLIENT_OFFLINE' })
   })
 })
 
@@ -283,7 +284,7 @@ describe('a clock that is wrong', () => {
     async (ms) => {
       const path = join(directory, `clock${ms}.sqlite`)
       const id = `clock${ms}`
-      const first = client(NOWHERE, 'anna', { ...shifted(ms), storage: sqliteStore({ path }) }).open(id, plan)
+      const first = client(closedUrl, 'anna', { ...shifted(ms), storage: sqliteStore({ path }) }).open(id, plan)
       await first.ready
       for (let i = 0; i < 20; i += 1) {
         first.change((root) => {
@@ -309,7 +310,7 @@ describe('a clock that is wrong', () => {
       await until(() => right.root.title.value?.startsWith('last') === true, 'last write wins')
       await closeAll()
       // The correction is kept: what is written offline from now on has a time that the server takes.
-      const offline = client(NOWHERE, 'anna', { ...shifted(ms), storage: sqliteStore({ path }) }).open(id, plan)
+      const offline = client(closedUrl, 'anna', { ...shifted(ms), storage: sqliteStore({ path }) }).open(id, plan)
       await offline.ready
       offline.change((root) => root.title.set('offline again'))
       expect(offline.status.pending).toBe(1)

@@ -3,6 +3,7 @@
  * What happens at the other end: keys that expire, servers that stop, are put back, or begin anew; and storages that
  * are copied.
  */
+
 import { execFile } from 'node:child_process'
 import { copyFileSync, cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -11,15 +12,15 @@ import { defineSchema, gCounter, list } from '@joinery/core'
 import { sqliteStore } from '@joinery/storage/sqlite'
 import { joineryCommand } from '@joinery/test-servers'
 import { afterEach, describe, expect, it } from 'vitest'
+import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
+import { temporaryDirectory } from '../../../../scripts/vitest/temporary-directory.ts'
 import type { LiveDoc } from '../../src/index.ts'
 import { startProxy } from '../support/proxy.ts'
 import { type ServerProcess, startServer } from '../support/server-process.ts'
-import { temporaryDirectory } from '../support/temporary-directory.ts'
 import { client, clients, until } from './support.ts'
 
 const schema = defineSchema({ visits: gCounter(), items: list<string>() })
 const directory = temporaryDirectory()
-const NOWHERE = 'http://127.0.0.1:9'
 const servers: ServerProcess[] = []
 
 async function start(...args: Parameters<typeof startServer>): Promise<ServerProcess> {
@@ -237,7 +238,7 @@ describe('a storage that was copied', () => {
     edit(first, 'stored')
     await first.saved()
     await clients.pop()?.close()
-    const offline = client(NOWHERE, 'anna', { storage: storage(0) }).open('doc', schema)
+    const offline = client(closedUrl, 'anna', { storage: storage(0) }).open('doc', schema)
     await offline.ready
     edit(offline, 'pending')
     await clients.pop()?.close()

@@ -1,8 +1,10 @@
 /** A storage that is taken away while the client is open, as browsers do: what goes into the next one. */
+
 import { defineSchema, defineSeed, lww } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import { type Store, StoreError } from '@joinery/sync'
 import { afterEach, expect, it } from 'vitest'
+import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import type { Client, OpenDoc } from '../../src/index.ts'
 import { type ParkedEdit, parkedName, parkedPrefix } from '../../src/local/records.ts'
 import { flakyStore, open } from './support.ts'
@@ -20,7 +22,7 @@ function movingClient(first: Store): { readonly next: Store; takeAway(): void } 
   })
   const next = memoryStore()
   const stores = [Object.assign(first, { lost }), next]
-  client = open('http://127.0.0.1:9', 'anna', { storage: { open: async () => stores.shift() } })
+  client = open(closedUrl, 'anna', { storage: { open: async () => stores.shift() } })
   return { next, takeAway }
 }
 

@@ -1,7 +1,9 @@
 /** Edits of documents that were closed before the server had them: nobody has to open those again. */
+
 import { defineSchema, list, lww, orSet, struct, text } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
+import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import type { Client, ClientOptions } from '../../src/index.ts'
 import { recordName } from '../../src/local/records.ts'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
@@ -61,7 +63,7 @@ it('are sent once there is a connection, and count as pending until then', async
 it('count as people do: a typed sentence is one, also after a restart', async () => {
   const medium = memoryMedium()
   const typed = defineSchema({ cards: list(struct({ title: text() })), tags: orSet<string>() })
-  const before = open('http://127.0.0.1:9', 'dora', { storage: memoryStore({ medium }) })
+  const before = open(closedUrl, 'dora', { storage: memoryStore({ medium }) })
   const doc = before.open('typed', typed)
   await doc.ready
   doc.change(({ cards }) => cards.push({ title: '' }, { title: '' }))
@@ -73,7 +75,7 @@ it('count as people do: a typed sentence is one, also after a restart', async ()
   for (const tag of ['a', 'b']) doc.change(({ tags }) => tags.add(tag))
   expect(doc.status.pending).toBe(5)
   await before.close()
-  const after = open('http://127.0.0.1:9', 'dora', { storage: memoryStore({ medium }) })
+  const after = open(closedUrl, 'dora', { storage: memoryStore({ medium }) })
   const again = after.open('typed', typed)
   await again.ready
   expect(again.status.pending).toBe(5)
@@ -81,7 +83,7 @@ it('count as people do: a typed sentence is one, also after a restart', async ()
 
 it('are found after a restart', async () => {
   const medium = memoryMedium()
-  const before = open('http://127.0.0.1:9', 'ben', { storage: memoryStore({ medium }) })
+  const before = open(closedUrl, 'ben', { storage: memoryStore({ medium }) })
   for (const id of ['one', 'two']) await editAndClose(before, id, 'restarted')
   await before.open('never written', schema).close()
   await before.close()
@@ -95,12 +97,12 @@ it('are found after a restart', async () => {
 
 it('are found beside a document that cannot be read', async () => {
   const medium = memoryMedium()
-  const before = open('http://127.0.0.1:9', 'cleo', { storage: memoryStore({ medium }) })
+  const before = open(closedUrl, 'cleo', { storage: memoryStore({ medium }) })
   for (const id of ['damaged', 'whole']) await editAndClose(before, id, 'waiting')
   await before.close()
   const store = await memoryStore({ medium })
   await store.setValue(recordName('acme', 'damaged'), '{')
-  const after = open('http://127.0.0.1:9', 'cleo', { storage: store })
+  const after = open(closedUrl, 'cleo', { storage: store })
   expect(await after.unsent()).toEqual(['damaged', 'whole'])
   await expect(after.open('damaged', schema).ready).rejects.toMatchObject({ code: 'CLIENT_STORAGE' })
 })

@@ -1,7 +1,9 @@
 /** Earlier versions of a document, as an application reads and restores them. */
+
 import { readVersion } from '@joinery/client'
 import { defineSchema, json, list, lww, richText, struct, text, tree } from '@joinery/core'
 import { expect, test } from 'vitest'
+import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { startPeople } from '../../../server/test/live/people.ts'
 
 const schema = defineSchema({
@@ -76,6 +78,6 @@ test('says why a version cannot be read', async () => {
   await expect(readVersion(doc, 0.5)).rejects.toMatchObject({ code: 'CLIENT_ARGUMENT' })
   await at.call('ann', 'PUT', 'docs/plan/access/user:ann', { role: 'owner' })
   await expect(readVersion(at.client('eve').open('plan', schema), 1)).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
-  const offline = at.client('ann', { url: 'http://127.0.0.1:9' }).open('plan', schema)
+  const offline = at.client('ann', { url: closedUrl }).open('plan', schema)
   await expect(readVersion(offline, 1)).rejects.toMatchObject({ code: 'CLIENT_OFFLINE' })
 })

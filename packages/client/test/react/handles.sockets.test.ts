@@ -1,6 +1,8 @@
 /** Handles of components, without the components: when they close. */
+
 import { defineMigration, defineSchema, defineSeed, lww } from '@joinery/core'
 import { expect, it } from 'vitest'
+import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { startServer } from '../../../server/test/live/harness.ts'
 import { handleOf } from '../../src/binding/handles.ts'
 import { client as connect, flakyStore, open, until } from '../live/support.ts'
@@ -11,7 +13,7 @@ const schema = defineSchema({ title: lww<string>() })
 it('what there is no room for on the disk is there for a component that comes back, and is kept once there is', async () => {
   const disk = flakyStore()
   disk.isFull = true
-  const client = open('http://127.0.0.1:9', 'anna', { storage: disk.store, limits: { storageRetryMsMax: 20 } })
+  const client = open(closedUrl, 'anna', { storage: disk.store, limits: { storageRetryMsMax: 20 } })
   const [edited, other] = ['edited', 'other'].map((id) => handleOf(client, id, schema, {}))
   if (edited === undefined || other === undefined) throw new Error('two')
   await Promise.all([edited.doc.ready, other.doc.ready])
@@ -51,7 +53,7 @@ it('without a storage, what was not sent is there for a component that comes bac
 
 it('a component that brings the seed shows it in all others', async () => {
   const seed = defineSeed(schema, ({ title }) => title.set('Untitled'))
-  const client = open('http://127.0.0.1:9', 'anna')
+  const client = open(closedUrl, 'anna')
   const [header, page] = [handleOf(client, 'plan', schema, {}), handleOf(client, 'plan', schema, { seed })]
   const leave = [header.hold(), page.hold()]
   await header.doc.ready

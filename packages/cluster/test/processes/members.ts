@@ -9,12 +9,13 @@ import { writeIdentity } from '@joinery/node'
 import { freePort } from '@joinery/test-servers'
 import { generateIdentity } from '@joinery/transport/nodes'
 import { type FaultProxy, openFaultProxy } from '@joinery/transport/testing'
+import { closedAddress } from '../../../../scripts/vitest/closed-port.ts'
 import type { ClusterStats } from '../../src/index.ts'
 
 const SCRIPT = fileURLToPath(new URL('node.mjs', import.meta.url))
 const BUILT = fileURLToPath(new URL('../../dist/index.js', import.meta.url))
 /** An advertised address that does not exist: nodes connect only through their proxies. */
-const NOWHERE = 'tcp://127.0.0.1:9'
+const NOWHERE = `tcp://${closedAddress}`
 
 export interface Place {
   readonly node: string

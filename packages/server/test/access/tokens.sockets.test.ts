@@ -1,10 +1,12 @@
 /** Which tokens are accepted, whom they name, and where their keys come from. */
+
 import { generateKeyPairSync } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type JWTPayload, SignJWT, UnsecuredJWT } from 'jose'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import type { TokenOptions } from '../../src/access/token-options.ts'
 import { openTokens } from '../../src/access/tokens.ts'
 import { ServerStartError } from '../../src/start-error.ts'
@@ -185,7 +187,7 @@ describe('the key set', () => {
 
 test.each<[string, Partial<TokenOptions>]>([
   ['neither a key set nor a secret', {}],
-  ['both', { jwks: 'http://127.0.0.1:1/', secret }],
+  ['both', { jwks: `${closedUrl}/`, secret }],
   ['a short secret', { secret: 'short' }],
   ['no issuer', { secret, issuer: '' }],
   ['an empty tenant', { secret, tenant: '' }],

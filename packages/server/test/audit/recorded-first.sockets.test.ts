@@ -1,4 +1,5 @@
 /** Nothing is granted without its line in the audit log. Revocations do not wait for theirs. */
+
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -7,11 +8,12 @@ import { readStore } from '@joinery/storage/archive'
 import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { expect, onTestFinished, test } from 'vitest'
+import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { checkAuditFile, openAuditFile, openKeyRing } from '../../src/index.ts'
 import { startPeople } from '../live/people.ts'
 
 const PLAN = 'docs/plan'
-const hook = { url: 'http://127.0.0.1:9/secret-path', documents: 'none/*' }
+const hook = { url: `${closedUrl}/secret-path`, documents: 'none/*' }
 
 async function started() {
   const folder = mkdtempSync(join(tmpdir(), 'joinery-audit-'))
@@ -111,7 +113,7 @@ test('webhooks are recorded with their author and without their path', async () 
   await call('backend', 'PUT', 'access/rules', { documents: '*', who: 'user:ann', role: 'owner' })
   const { id } = (await call('ann', 'POST', 'webhooks', hook)).json
   await call('ann', 'DELETE', `webhooks?id=${id}`)
-  const about = { webhook: { id, origin: 'http://127.0.0.1:9' }, by: { subject: 'user:ann' } }
+  const about = { webhook: { id, origin: closedUrl }, by: { subject: 'user:ann' } }
   expect(lines()).toMatchObject([
     { event: 'grant', who: 'user:ben', owner: 'user:ann' },
     { event: 'rule' },

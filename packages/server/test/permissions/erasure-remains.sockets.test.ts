@@ -1,7 +1,9 @@
 /** What an erasure leaves in the files of the store, and for webhooks. */
+
 import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { expect, test } from 'vitest'
+import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { startPeople } from '../live/people.ts'
 
 test.each<[Store['scrub'], string]>([
@@ -16,7 +18,7 @@ test.each<[Store['scrub'], string]>([
 test('webhooks still find the latest version of a document whose history was erased', async () => {
   const store = memoryStore()
   const { call } = await startPeople({ store, privateWebhooks: true })
-  await call('backend', 'POST', 'webhooks', { url: 'http://127.0.0.1:9', documents: 'none' })
+  await call('backend', 'POST', 'webhooks', { url: closedUrl, documents: 'none' })
   await call('ben', 'PUT', 'docs/plan', { type: 'lww', value: 1 })
   await call('backend', 'DELETE', 'people/user:ben')
   const { version } = (await call('ann', 'GET', 'docs/plan')).json

@@ -33,6 +33,18 @@ test('each edit of a merged update has a trace of its own', async () => {
   expect(spans.filter(({ name }) => name === 'edit')).toHaveLength(20)
 })
 
+test('closing one tracer of a client leaves another one running', async () => {
+  const { endpoint, spans } = await startCollector()
+  const client = (await startPeople()).client('anna')
+  const [kept, closed] = [traceEdits(client, { endpoint }), traceEdits(client, { endpoint })]
+  await closed.close()
+  const doc = client.open('plan', schema)
+  doc.change((root) => root.notes.insert(0, 'x'))
+  await doc.saved()
+  await kept.close()
+  expect(spans.map(({ name }) => name)).toEqual(['edit'])
+})
+
 test('an edit over HTTP begins at the server, and waits while the collector fails', async () => {
   const collector = await startCollector()
   const { endpoint, spans, headers } = collector

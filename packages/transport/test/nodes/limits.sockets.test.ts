@@ -1,7 +1,9 @@
 /** Bounds of connections at their value and one beyond, where no other test has them. */
+
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { afterEach, expect, test } from 'vitest'
+import { closedAddress } from '../../../../scripts/vitest/closed-port.ts'
 import type { NodeTransportLimits } from '../../src/nodes/limits.ts'
 import { SuiteNode, until } from '../../src/testing/suite-node.ts'
 import { Keys, wireTransport } from './networks.ts'
@@ -96,7 +98,7 @@ test('a connection that nobody uses is closed, and opened by the next message', 
 test('who is not there is dialled again, less and less often', async () => {
   const a = await open('a', { redialMsMin: 50, redialMsMax: 400 })
   const startMs = performance.now()
-  a.transport.join('tcp://127.0.0.1:1')
+  a.transport.join(`tcp://${closedAddress}`)
   await until(() => a.refused.length >= 6, 'it is tried six times')
   // At least half of 50, 100, 200, 400 and 400 lies between them.
   expect(performance.now() - startMs).toBeGreaterThan(570)

@@ -1,5 +1,7 @@
 /** Networks of the suite: nodes that know each other's keys, or a secret, over real sockets. */
+
 import { randomBytes } from 'node:crypto'
+import { closedAddress } from '../../../../scripts/vitest/closed-port.ts'
 import { memoryNetwork } from '../../src/memory.ts'
 import { nodeWebsocketTransport } from '../../src/node-websocket.ts'
 import type { SecureTransportOptions } from '../../src/nodes/secure-transport.ts'
@@ -56,8 +58,7 @@ export function wireTransport(
   return nodeWebsocketTransport({ ...options, listen: at ?? 'ws://127.0.0.1:0/node' })
 }
 
-/** Nothing listens on port 1. */
-const nowhere = { tcp: 'tcp://127.0.0.1:1', websocket: 'ws://127.0.0.1:1/node' }
+const nowhere = { tcp: `tcp://${closedAddress}`, websocket: `ws://${closedAddress}/node` }
 
 export function keyNetwork(wire: WireName): SuiteNetwork {
   const keys = new Keys()

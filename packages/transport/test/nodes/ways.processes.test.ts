@@ -5,6 +5,7 @@ import { createServer, type IncomingMessage } from 'node:http'
 import { type AddressInfo, connect, createServer as createConnectionServer, type Socket } from 'node:net'
 import { freePort } from '@joinery/test-servers'
 import { afterEach, expect, test } from 'vitest'
+import { closedAddress } from '../../../../scripts/vitest/closed-port.ts'
 import type { NodeTransportLimits } from '../../src/nodes/limits.ts'
 import type { RefusedEnd } from '../../src/nodes/port.ts'
 import { SuiteNode, until } from '../../src/testing/suite-node.ts'
@@ -78,8 +79,8 @@ test.each(['tcp', 'websocket'] as const)('why nobody is reached over %s is told'
   await transport.open({ message() {}, connected() {}, disconnected() {}, refused })
   const [misspelt, silent] =
     wire === 'tcp'
-      ? ['tcp://seed.invalid:7946', 'tcp://127.0.0.1:1']
-      : ['ws://seed.invalid:7946/x', 'ws://127.0.0.1:1/x']
+      ? ['tcp://seed.invalid:7946', `tcp://${closedAddress}`]
+      : ['ws://seed.invalid:7946/x', `ws://${closedAddress}/x`]
   transport.join(misspelt)
   transport.join(silent)
   await until(() => details.size === 2, 'both were tried')

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll } from 'vitest'
 
-/** A directory for the files of one test file, gone when its tests are. */
+/** Creates a directory that is removed after the last test of the file. */
 export function temporaryDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'joinery-storage-'))
+  const directory = mkdtempSync(join(tmpdir(), 'joinery-'))
   afterAll(() => rmSync(directory, { recursive: true, force: true }))
   return directory
 }
