@@ -53,7 +53,7 @@ export function openFiles(client: Client, options: FilesOptions = {}): Files {
   const before = opened.get(own)
   if (before !== undefined && !before.isClosed) {
     if (options.storage !== undefined && options.storage !== before.storage) {
-      console.warn('Joinery: the files of this client are open already, so this `storage` is ignored')
+      console.warn('Joinery: `storage` is ignored because the file store is already open')
     }
     return before.facade
   }
@@ -145,7 +145,7 @@ class ClientFiles implements Files {
     const blob = blobOf(content)
     const { fileBytesMax } = this.#limits
     if (blob.size > fileBytesMax) {
-      refuse('CLIENT_ARGUMENT', `a file has at most ${fileBytesMax} bytes, and this one has ${blob.size}`)
+      refuse('CLIENT_ARGUMENT', `a file must be at most ${fileBytesMax} bytes, got ${blob.size}`)
     }
     const { name = '' } = blob as Partial<File>
     const turn = turnOfEdits(this.#parts, idOf(document))
@@ -245,7 +245,7 @@ class ClientFiles implements Files {
   }
 
   #requireOpen(): void {
-    if (this.isClosed) throw new ClientError('CLIENT_CLOSED', 'the files were closed')
+    if (this.isClosed) throw new ClientError('CLIENT_CLOSED', 'the file store was closed')
   }
 
   /** Refreshes the upload queue, retrying until the owner of every unsent file is known. */

@@ -42,7 +42,7 @@ export function renameBranches(snapshot: Uint8Array, branches: readonly Branch[]
   const renamed = new Map<number, Renamed>()
   for (const { actor, after, check, heir } of branches) {
     const index = site.actors.intern(heir)
-    if (context.prefix(index) > 0) refuse('CORE_PRECONDITION_FAILED', 'the new actor has written already')
+    if (context.prefix(index) > 0) refuse('CORE_PRECONDITION_FAILED', 'the new actor is already in use')
     renamed.set(site.actors.intern(actor), { after, check, index })
   }
   const rename = (dot: number): number => {

@@ -13,35 +13,35 @@ export interface Problem {
 
 const table = {
   CLIENT_ARGUMENT: 'An argument or option is malformed; nothing was queued.',
-  CLIENT_OP_INVALID: 'An operation does not fit its type; nothing was queued.',
-  CLIENT_QUEUE_FULL: 'The queue is at its bound: sync, or settle refused requests, then push again.',
-  CLIENT_QUEUE_LOCKED: 'Another client has this queue open: one process per queue.',
-  CLIENT_QUEUE_FOREIGN: 'The queue belongs to another node, tenant or kind of file: open the one of this node.',
-  CLIENT_QUEUE_CORRUPT: 'The queue is damaged other than by a crash: restore it or move it away.',
-  CLIENT_QUEUE_IO: 'The queue could not be written or read: free the medium, then open the client again.',
-  CLIENT_OFFLINE: 'The server cannot be reached; what was pushed is kept and sent later.',
-  CLIENT_BAD_ANSWER: 'Something that is not a Joinery server answered: check the url and what lies between.',
-  CLIENT_REFUSED: 'The server refused it: see `problem`, or for an edit `cause` and `doc.refused`.',
-  CLIENT_UNRESOLVED: 'The request names an element whose insertion never reached the server.',
+  CLIENT_OP_INVALID: 'An operation is invalid for its type; nothing was queued.',
+  CLIENT_QUEUE_FULL: 'The queue is full: sync, or retry or discard refused requests, then push again.',
+  CLIENT_QUEUE_LOCKED: 'Another client has this queue open: use one process per queue.',
+  CLIENT_QUEUE_FOREIGN: 'The queue has a different node, tenant or format: open the queue for this node.',
+  CLIENT_QUEUE_CORRUPT: 'The queue is corrupt beyond crash recovery: restore it or move it aside.',
+  CLIENT_QUEUE_IO: 'The queue could not be read or written: free up space, then reopen the client.',
+  CLIENT_OFFLINE: 'The server cannot be reached; edits are kept and sent later.',
+  CLIENT_BAD_ANSWER: 'The response is not from a Joinery server: check the URL and any proxies.',
+  CLIENT_REFUSED: 'The server refused the request: see `problem`, or for an edit `cause` and `doc.refused`.',
+  CLIENT_UNRESOLVED: 'The request refers to an element that never reached the server.',
   CLIENT_NOT_REFUSED: 'There is no refused request with this handle.',
   CLIENT_CLOSED: 'The client was closed.',
   CLIENT_NOT_READY: 'The document is not loaded yet: wait for `ready`.',
-  CLIENT_STORAGE: 'What is kept on this device could not be written or read: free the disk, or see the cause.',
-  CLIENT_STORAGE_FULL: 'There is no room left on this device: free some; what was changed is written and sent then.',
+  CLIENT_STORAGE: 'Local storage could not be read or written: free up space, or see `cause`.',
+  CLIENT_STORAGE_FULL: 'This device is full: free up space so that edits can be saved and sent.',
   CLIENT_STORAGE_LOCKED: 'Another tab or process has the storage open: close it, or use that one.',
   CLIENT_STORAGE_DAMAGED:
-    'What is kept on this device was damaged: forget the document, or the storage, and begin from the server.',
-  CLIENT_STORAGE_FOREIGN: 'The storage belongs to another node, which `cause` names: each device has its own.',
+    'Local storage is corrupt: forget the document or clear the storage, then reload from the server.',
+  CLIENT_STORAGE_FOREIGN: 'The storage belongs to another node (see `cause`): each device needs its own.',
   CLIENT_DOCUMENT_OPEN: 'The document is open, here or in another tab: close it first.',
-  CLIENT_UNSENT: 'Edits of the document are not at the server: wait for them, or say that they may be dropped.',
-  CLIENT_UNAUTHENTICATED: 'The server does not take the key: hand in another, as a function where it expires.',
+  CLIENT_UNSENT: 'The document has unsynced edits: wait for them, or pass `unsent: "drop"`.',
+  CLIENT_UNAUTHENTICATED: 'The server refused the key: pass a valid one, or a function if it expires.',
 } as const
 
 /** Codes added later. They are left out of `ClientErrorCode` so that exhaustive switches keep compiling. */
 const newer = {
   CLIENT_READ_ONLY: 'You may not change this document: see `doc.access`.',
   CLIENT_QUOTA_EXCEEDED:
-    'The tenant has used up a limit: edits are kept here, and sent when the limit is raised or something is deleted.',
+    'The tenant has reached a quota: edits are kept locally and sent once it is raised or data is deleted.',
 } as const
 
 /** The stable error codes of the client. */

@@ -86,7 +86,7 @@ class FileQueue implements Queue {
     this.#file = openSync(this.#path, 'a+', 0o600)
     try {
       const size = statSync(this.#path).size
-      if (size > limits.journalBytesMax) refuse('CLIENT_QUEUE_CORRUPT', `${this.#path} is larger than a queue can be`)
+      if (size > limits.journalBytesMax) refuse('CLIENT_QUEUE_CORRUPT', `${this.#path} exceeds the maximum queue size`)
       const { records, wholeBytes } = readJournal(readFileSync(this.#path), this.#path)
       this.#records = records
       this.#journalBytes = wholeBytes
@@ -186,7 +186,7 @@ class FileQueue implements Queue {
   #requireOpen(): void {
     if (this.#closed) refuse('CLIENT_QUEUE_IO', 'the queue was closed')
     if (this.#broken !== undefined) {
-      throw new ClientError('CLIENT_QUEUE_IO', `${this.#path} failed before: open it again`, { cause: this.#broken })
+      throw new ClientError('CLIENT_QUEUE_IO', `a write to ${this.#path} failed: reopen it`, { cause: this.#broken })
     }
   }
 }

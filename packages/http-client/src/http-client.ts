@@ -91,7 +91,7 @@ export async function createHttpClient(options: HttpClientOptions): Promise<Http
     const contents = parseRecords(await queue.read())
     const meta = contents.meta ?? firstMeta(options)
     if (meta.tenant !== options.tenant || meta.nodeId !== options.nodeId) {
-      refuse('CLIENT_QUEUE_FOREIGN', `the queue is that of node "${meta.nodeId}" of tenant "${meta.tenant}"`)
+      refuse('CLIENT_QUEUE_FOREIGN', `the queue belongs to node "${meta.nodeId}" of tenant "${meta.tenant}"`)
     }
     return facadeOf(new QueueingClient(options, queue, { ...contents, meta }), MEMBERS)
   } catch (error) {
@@ -276,5 +276,5 @@ class QueueingClient implements HttpClient, ContentRequests {
 }
 
 function checkId(id: string): string {
-  return typeof id === 'string' && id !== '' ? id : refuse('CLIENT_ARGUMENT', 'a document id is text')
+  return typeof id === 'string' && id !== '' ? id : refuse('CLIENT_ARGUMENT', 'a document id must be non-empty text')
 }

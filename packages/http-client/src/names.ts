@@ -12,7 +12,7 @@ export function checkNames({
   readonly tenant: string
   readonly nodeId: string
 }): void {
-  if (!/^https?:\/\/[^\s?#]+$/.test(url)) refuse('CLIENT_ARGUMENT', '"url" is http:// or https:// and a host')
+  if (!/^https?:\/\/[^\s?#]+$/.test(url)) refuse('CLIENT_ARGUMENT', '"url" must be an http(s) URL without ? or #')
   checkName(nodeId, 'nodeId')
   checkName(tenant, 'tenant')
 }
@@ -22,6 +22,6 @@ function checkName(name: string, option: string): void {
   const isPlain = typeof name === 'string' && name.trim() === name && !/[\p{Cc}\p{Cs}]/u.test(name)
   const bytes = isPlain ? encodeUtf8(name).length : 0
   if (bytes < 1 || bytes > 128) {
-    refuse('CLIENT_ARGUMENT', `"${option}" is 1 to 128 bytes of text without control characters`)
+    refuse('CLIENT_ARGUMENT', `"${option}" must be a string of 1 to 128 bytes without control characters`)
   }
 }

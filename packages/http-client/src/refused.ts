@@ -42,7 +42,7 @@ export function discardRefused(outbox: Outbox, handle: number): Promise<void> {
 }
 
 function find(outbox: Outbox, handle: number): RefusedRecord {
-  return outbox.refused.get(handle) ?? refuse('CLIENT_NOT_REFUSED', `no request ${handle} was refused`)
+  return outbox.refused.get(handle) ?? refuse('CLIENT_NOT_REFUSED', `no refused request has the handle ${handle}`)
 }
 
 /** Throws if the entry uses expired element references. They are valid only while their insertion is pending. */
@@ -56,7 +56,7 @@ function requireResolved(outbox: Outbox, entry: Entry): void {
       if (typeof id === 'string' && isRef(id) && !here.has(id)) {
         throw new ClientError(
           'CLIENT_UNRESOLVED',
-          'it names an element that was never inserted; discard it and edit again',
+          'the request refers to an element that was never inserted; discard it and edit again',
         )
       }
     }

@@ -114,7 +114,7 @@ function createFile(path: string): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
   // SQLite would treat the file as a new database and discard the WAL, which holds the latest writes.
   if (sizeOf(path) === 0 && sizeOf(`${path}-wal`) > 0) {
-    refuse('CLIENT_QUEUE_CORRUPT', `${path} is missing or empty, and its log is there: put it back, or remove the log`)
+    refuse('CLIENT_QUEUE_CORRUPT', `${path} is missing or empty but has a -wal file: restore it, or remove that file`)
   }
   try {
     closeSync(openSync(path, 'wx', 0o600))
@@ -140,7 +140,7 @@ function takeOwnership(database: SqliteDatabase): void {
     database.exec(`BEGIN; PRAGMA application_id = ${APPLICATION_ID}; PRAGMA user_version = ${FORMAT};
       CREATE TABLE record (key BLOB PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID; COMMIT`)
   } else if (application !== APPLICATION_ID || pragma('user_version') !== FORMAT) {
-    refuse('CLIENT_QUEUE_FOREIGN', 'this SQLite file is not a queue of this format')
+    refuse('CLIENT_QUEUE_FOREIGN', 'this SQLite file is not a supported queue file')
   }
   // On macOS, only `fullfsync` really flushes to disk. It has no effect on other systems.
   database.exec('PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON')

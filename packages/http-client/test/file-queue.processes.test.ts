@@ -101,7 +101,7 @@ test.each(['closed', 'compacted'])('damage to the last write of a %s queue is re
   for (let at = JOURNAL_HEADER.length; at <= whole.indexOf(10, JOURNAL_HEADER.length); at += 1) {
     const damaged = Buffer.from(whole)
     damaged[at]! ^= 1
-    expect(() => readJournal(damaged, 'journal'), `byte ${at}`).toThrow(/is damaged/)
+    expect(() => readJournal(damaged, 'journal'), `byte ${at}`).toThrow(/is corrupt/)
   }
 })
 

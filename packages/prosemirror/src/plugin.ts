@@ -59,7 +59,7 @@ export function richTextPlugin<R>(
     },
     change(mutate, options) {
       if (checkAccess && !this.mayWrite)
-        throw Object.assign(new Error('the user may not change this text'), { code: 'CLIENT_READ_ONLY' })
+        throw Object.assign(new Error('the user is not allowed to edit this text'), { code: 'CLIENT_READ_ONLY' })
       doc.change((root) => mutate(select(root)), options)
     },
     separateStarts,

@@ -16,7 +16,7 @@ export class Collation {
       this.#collator = new Intl.Collator([locale, FALLBACK_LOCALE], { numeric })
     } catch (error) {
       if (!(error instanceof RangeError || error instanceof TypeError)) throw error
-      throw new QueryError('QUERY_INVALID', '`locale` is not a language tag such as "en" or "de-CH"')
+      throw new QueryError('QUERY_INVALID', '`locale` must be a language tag such as "en" or "de-CH"')
     }
   }
 

@@ -13,7 +13,7 @@ export function writeCursor({ key, id }: EntryPlace, request: string): string {
 export function readCursor(text: string, request: string): EntryPlace {
   const [mark, key, id] = parsed(text)
   const isKey = key === null || typeof key === 'number' || typeof key === 'string'
-  if (!isKey || typeof id !== 'string') refuse('no table returned it')
+  if (!isKey || typeof id !== 'string') refuse('expected a cursor from a previous page of results')
   if (mark !== markOf(request)) refuse('it belongs to another query or order')
   return { key, id, table: '' }
 }

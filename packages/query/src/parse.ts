@@ -117,9 +117,9 @@ class Parser {
       case 'operator':
         return refuse(`${token.text} needs a field before it`, token.at)
       case ')':
-        return refuse('a closing parenthesis has no opening one', token.at)
+        return refuse('unmatched closing parenthesis', token.at)
       case 'end':
-        return refuse('a term is missing', token.at)
+        return refuse('expected a search term', token.at)
     }
   }
 

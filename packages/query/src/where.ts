@@ -79,7 +79,7 @@ function comparisonOf(field: string, name: string, value: unknown): Expression {
       return value === false ? { type: 'not', part } : part
     }
     default:
-      return refuse(`${field} has the unknown comparison ${JSON.stringify(name)}`)
+      return refuse(`unknown comparison ${JSON.stringify(name)} on field ${field}`)
   }
 }
 

@@ -67,7 +67,7 @@ export interface JsonFault {
 export function jsonFault(text: string): JsonFault {
   try {
     withDigits(text)
-    return { what: 'it is no JSON', at: 0 }
+    return { what: 'invalid JSON', at: 0 }
   } catch (error) {
     const { message } = error as Error
     const [, what = message, at = 0] = /^(.*) at position (\d+)$/s.exec(message) ?? []

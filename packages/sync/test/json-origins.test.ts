@@ -120,8 +120,8 @@ test('a patch creates missing parents unless it is strict', () => {
   const doc = document('server')
   const op = { type: 'patch', patch: [{ op: 'add', path: '/settings/theme/name', value: 'dark' }] }
   const apply = (operation: typeof op) => doc.change(() => applyToDocument(doc, 'ormap', operation, context))
-  expect(() => apply({ ...op, strict: true } as typeof op)).toThrow('nothing is at "/settings"')
-  expect(() => doc.change(() => patch(doc, { op: 'add', path: '/tags/-', value: 1 }))).toThrow('nothing is at "/tags"')
+  expect(() => apply({ ...op, strict: true } as typeof op)).toThrow('no value at "/settings"')
+  expect(() => doc.change(() => patch(doc, { op: 'add', path: '/tags/-', value: 1 }))).toThrow('no value at "/tags"')
   apply(op)
   expect(dataOf(doc).toJSON()).toEqual({ settings: { theme: { name: 'dark' } } })
 })

@@ -4,6 +4,6 @@ export function dialFailure(error: unknown): string | undefined {
   if (typeof code !== 'string') return undefined
   const name = typeof hostname === 'string' ? JSON.stringify(hostname) : 'of this host'
   if (code === 'ENOTFOUND') return `the name ${name} does not resolve (ENOTFOUND)`
-  if (code === 'EAI_AGAIN') return `the name ${name} could not be looked up: no name server answers (EAI_AGAIN)`
+  if (code === 'EAI_AGAIN') return `the name ${name} could not be looked up: no DNS server responded (EAI_AGAIN)`
   return code
 }

@@ -64,7 +64,7 @@ class MemoryTransport implements NodeTransport {
 
   join(address: string): () => void {
     if (!address.startsWith(`${SCHEME}//`) || Buffer.byteLength(address) > addressBytesMax) {
-      throw new TransportError('TRANSPORT_ADDRESS', `${JSON.stringify(address)} is not ${SCHEME}//NODE`)
+      throw new TransportError('TRANSPORT_ADDRESS', `expected ${SCHEME}//NODE, got ${JSON.stringify(address)}`)
     }
     if (this.#events === undefined) return () => {}
     const joined = { address }

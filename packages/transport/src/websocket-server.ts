@@ -127,7 +127,7 @@ function settings(messageBytesMax: number): ServerOptions & { readonly closeTime
   }
 }
 
-const NOT_FOUND: UpgradeRefusal = { status: 404, problem: { title: 'There is nothing to upgrade to at this path' } }
+const NOT_FOUND: UpgradeRefusal = { status: 404, problem: { title: 'There is no WebSocket endpoint at this path' } }
 
 function pathOf({ url = '' }: IncomingMessage): string {
   const end = url.search(/[?#]/)

@@ -82,7 +82,7 @@ test.each([
   [403, 'key k-12345 is revoked', 'the collector responded with status 403: "key [Redacted] is revoked"'],
   [500, '', 'the collector responded with status 500'],
   [200, '{"partialSuccess":{"rejectedSpans":"1","errorMessage":"old"}}', 'the collector rejected 1 spans: "old"'],
-  [200, '{"partialSuccess":{"errorMessage":"use gzip"}}', 'the collector took all spans, but warns: "use gzip"'],
+  [200, '{"partialSuccess":{"errorMessage":"use gzip"}}', 'the collector accepted spans with a warning: "use gzip"'],
   [200, '<!doctype html>', 'expected a collector, got a web page'],
 ])('status %i with %s is reported once, and not retried', async (status, body, message) => {
   const headers = { authorization: 'Bearer k-12345' }
@@ -126,8 +126,8 @@ test('spans that are dropped from a full queue or at the end are reported, and h
   for (const id of ['a', 'b', 'c', 'd']) exporter.add(span(id))
   await exporter.close()
   expect(failures).toEqual([
-    'new spans are dropped, because 2 are waiting',
+    'dropping new spans: 2 are already queued',
     'the collector cannot be reached: check the endpoint and the headers',
-    '2 spans were still waiting at the end',
+    '2 spans were still unsent at shutdown',
   ])
 })

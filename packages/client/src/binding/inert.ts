@@ -50,7 +50,7 @@ const presence: DocPresence = {
 }
 
 function refuse(): never {
-  throw new ClientError('CLIENT_NOT_READY', 'on a server')
+  throw new ClientError('CLIENT_NOT_READY', 'not available during server rendering')
 }
 
 function makeInert<S extends FieldSpecs>(schema: Schema<S>): OpenDoc<S> {

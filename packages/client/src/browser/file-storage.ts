@@ -28,7 +28,7 @@ export function browserFileStorage(name: string): FileStorage {
     })
   let isShared = true
   const first = openDatabase(name, forget).then(storageIn, (error: unknown) => {
-    console.warn(`cannot open the database ${name}: files that are not sent yet will be lost with this page`, error)
+    console.warn(`cannot open database ${name}: unsent files will be lost when this page closes`, error)
     isShared = false
     return memoryFileStorage()
   })

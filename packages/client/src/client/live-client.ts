@@ -118,7 +118,7 @@ export class LiveClient implements Client {
   open<S extends FieldSpecs>(id: string, schema: Schema<S>, options: OpenOptions = {}): OpenDoc<S> {
     if (this.closed !== undefined) refuse('CLIENT_CLOSED', 'the client was closed')
     if (typeof id !== 'string' || id === '' || encodeUtf8(id).length > textBytesMax) {
-      refuse('CLIENT_ARGUMENT', `a document id is text of at most ${textBytesMax} bytes`)
+      refuse('CLIENT_ARGUMENT', `a document id must be a string of 1 to ${textBytesMax} bytes`)
     }
     return this.documents.open(id, schema, options)
   }

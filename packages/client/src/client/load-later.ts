@@ -6,6 +6,6 @@ export async function loadLater<M>(load: () => Promise<M>): Promise<M> {
   try {
     return await load()
   } catch (cause) {
-    throw new ClientError('CLIENT_OFFLINE', 'a part of the application could not be loaded', { cause })
+    throw new ClientError('CLIENT_OFFLINE', 'failed to load part of the application', { cause })
   }
 }

@@ -129,7 +129,7 @@ export class Connection {
         : code === 'permission_denied'
           ? 'CLIENT_REFUSED'
           : 'CLIENT_OFFLINE',
-      message ?? `no sync server answers at ${url}${reasonOf(cause)}`,
+      message ?? `no sync server responds at ${url}${reasonOf(cause)}`,
       { cause },
     )
   }
@@ -202,7 +202,7 @@ export class Connection {
       // The libraries of some sign-in services return null while nobody is signed in.
       if (key === null || key === undefined) throw new TypeError('`auth` did not return a string')
       const limit = session.credentialBytesMax
-      if (bytesOf(key) > limit) throw new RangeError(`it has ${bytesOf(key)} bytes, and the limit is ${limit}`)
+      if (bytesOf(key) > limit) throw new RangeError(`expected at most ${limit} bytes, got ${bytesOf(key)}`)
       onKey(key)
       this.#named.clear()
       if (!this.#closed) this.#socket = this.#open()

@@ -194,7 +194,7 @@ export class Documents {
   /** Removes a document that is not open. Throws `CLIENT_DOCUMENT_OPEN`. */
   async remove(id: string, run: () => Promise<void>): Promise<void> {
     const opened = this.#documents.get(id)
-    if (this.isOpen(id)) refuse('CLIENT_DOCUMENT_OPEN', `"${id}" is open`)
+    if (this.isOpen(id)) refuse('CLIENT_DOCUMENT_OPEN', `"${id}" is still open`)
     if (opened !== undefined) void this.#end(id, opened)
     const over = Promise.resolve(this.#ending.get(id)).then(run)
     await this.#holdBack(

@@ -85,7 +85,7 @@ class EventChannel implements DocumentEvents {
     const payload = encodeEvent(data, context.limits.presenceBytesMax)
     if (!replica.isLive) return false
     if ((context.session.welcome?.version ?? protocolVersions.events) < protocolVersions.events) {
-      throw refusal('unsupported_version', 'the server, or another tab, is of a release without events: update it')
+      throw refusal('unsupported_version', 'the server or another tab is too old for events: update it')
     }
     if (this.#waiting.size >= WAITING_MAX) {
       throw refusal('rate_limited', `${WAITING_MAX} events are waiting for the server: send fewer`)
@@ -134,9 +134,9 @@ function refusal(code: string, message: string, retryAfterMs = 0): ClientError {
 }
 
 function encodeEvent(data: unknown, bytesMax: number): Uint8Array {
-  const json = JSON.stringify(data) ?? refuse('CLIENT_ARGUMENT', `expected a JSON value as event, got ${typeof data}`)
+  const json = JSON.stringify(data) ?? refuse('CLIENT_ARGUMENT', `an event must be a JSON value, got ${typeof data}`)
   const bytes = encodeUtf8(json)
-  if (bytes.length > bytesMax) refuse('CLIENT_ARGUMENT', `an event has at most ${bytesMax} bytes, got ${bytes.length}`)
+  if (bytes.length > bytesMax) refuse('CLIENT_ARGUMENT', `event size ${bytes.length} exceeds ${bytesMax} bytes`)
   return bytes
 }
 

@@ -62,7 +62,7 @@ export class Migrator<S extends FieldSpecs> {
   #warn(problem: string, cause: unknown): void {
     const { id, onStatus } = this.#options
     this.#unconverted = new ClientError('CLIENT_ARGUMENT', `${problem}: ${cause}`, { cause })
-    console.warn(`Joinery: in the document "${id}", ${problem}:`, cause)
+    console.warn(`Joinery: in document "${id}", ${problem}:`, cause)
     onStatus()
   }
 

@@ -69,7 +69,7 @@ export class PresenceState implements DocPresence {
   set(state: unknown): void {
     const bytes = state === undefined ? GONE : encodeUtf8(JSON.stringify(state))
     const { presenceBytesMax } = this.#options.limits
-    if (bytes.length > presenceBytesMax) refuse('CLIENT_ARGUMENT', `presence has at most ${presenceBytesMax} bytes`)
+    if (bytes.length > presenceBytesMax) refuse('CLIENT_ARGUMENT', `presence must be at most ${presenceBytesMax} bytes`)
     this.#state = bytes
     this.#sendSoon()
   }

@@ -265,7 +265,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
 
   unkept(): readonly ParkedEdit[] {
     if (this.#copy.log ?? this.#copy.delegate) return []
-    const reason = { code: 'permission_denied', message: 'not sent before another person signed in' } as const
+    const reason = { code: 'permission_denied', message: 'not sent before another user signed in' } as const
     return [...this.#parked.parked, ...this.#parked.describe(reason)]
   }
 
@@ -472,7 +472,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   async #retime(state: ReplicaState<S>): Promise<void> {
     const next = retimedState(this.#copy)
     if (next) return this.#subscription.replace(next)
-    return this.#beginAgain(state, new SessionRefusal('clock_skew', 'made under a wrong clock'))
+    return this.#beginAgain(state, new SessionRefusal('clock_skew', 'the device clock was wrong'))
   }
 
   /** Restarts empty under a new actor. Parks pending edits, and the whole copy if the server has lost it. */

@@ -89,7 +89,7 @@ async function savedWhileOnline(doc: Document): Promise<void> {
   await new Promise((resolve, reject) => {
     const check = (): void => {
       if (doc.status.connection !== 'offline') return
-      reject(new ClientError('CLIENT_OFFLINE', 'naming the latest version needs a connection to the server'))
+      reject(new ClientError('CLIENT_OFFLINE', 'cannot name the latest version while offline'))
     }
     check()
     stop = doc.onStatus(check)
@@ -121,5 +121,5 @@ function fromWire({ version, time, authors, name, namedAt, namedBy }: WireVersio
 }
 
 function checkVersion(version: number): void {
-  if (!Number.isSafeInteger(version) || version < 1) refuse('CLIENT_ARGUMENT', 'a version is a positive integer')
+  if (!Number.isSafeInteger(version) || version < 1) refuse('CLIENT_ARGUMENT', 'a version must be a positive integer')
 }

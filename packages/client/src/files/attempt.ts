@@ -21,7 +21,7 @@ export interface AttemptParts extends Omit<Sending, 'origin'> {
   readonly parts: ClientParts
 }
 
-const LOST = 'the content of the file is no longer on this device: add it again, or discard it'
+const LOST = 'the file content is no longer on this device: add it again or discard it'
 
 export class Attempt {
   readonly #file: Pending

@@ -42,7 +42,7 @@ export function blobOf(content: FileContent): Blob {
   // Avoid `instanceof`, since the value may come from another frame or a polyfill.
   if (typeof (content as Partial<Blob> | undefined)?.arrayBuffer === 'function') return content as Blob
   const isBytes = ArrayBuffer.isView(content) || Object.prototype.toString.call(content) === '[object ArrayBuffer]'
-  if (!isBytes) refuse('CLIENT_ARGUMENT', 'the content of a file is a Blob, an ArrayBuffer or a typed array')
+  if (!isBytes) refuse('CLIENT_ARGUMENT', 'file content must be a Blob, ArrayBuffer or typed array')
   return new Blob([content as ArrayBuffer])
 }
 
@@ -51,7 +51,7 @@ export function checkFile(file: FileValue | undefined): FileValue {
   const { hash, size, type, name } = (file ?? {}) as Partial<FileValue>
   const isFile =
     typeof hash === 'string' && /^[0-9a-f]{64}$/.test(hash) && Number.isSafeInteger(size) && Number(size) >= 0
-  if (!isFile) refuse('CLIENT_ARGUMENT', 'this is no file: pass the value that `files.add` answered')
+  if (!isFile) refuse('CLIENT_ARGUMENT', 'expected a file from files.add()')
   return {
     hash,
     size: size as number,

@@ -81,7 +81,7 @@ export class Downloads {
     const parts: Blob[] = []
     let received = 0
     for (let failures = 0; received < size || parts.length === 0; ) {
-      if (!isWanted()) throw new ClientError('CLIENT_CLOSED', 'nobody waits for the file any more')
+      if (!isWanted()) throw new ClientError('CLIENT_CLOSED', 'the download is no longer needed')
       const to = Math.min(size, received + this.#transfer.partBytes)
       try {
         const part = await this.#transfer.request(to - received, ({ readPart }, options) =>
@@ -101,7 +101,7 @@ export class Downloads {
     }
     const content = new Blob(parts)
     if (content.size === size && (await hashOf(content)) === hash) return content
-    throw new ClientError('CLIENT_BAD_ANSWER', 'the content that arrived is not the one that the document names')
+    throw new ClientError('CLIENT_BAD_ANSWER', 'the downloaded file has the wrong size or hash')
   }
 }
 

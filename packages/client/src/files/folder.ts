@@ -76,10 +76,10 @@ function parseRecord(bytes: Uint8Array, path: string): KeptFile[] {
   try {
     const record = JSON.parse(Buffer.from(bytes).toString()) as KeptFile
     if (typeof record.scope !== 'string' || record.file.hash !== record.hash)
-      throw new Error('not the record of a file')
+      throw new Error('invalid file record')
     return [record]
   } catch (error) {
-    process.emitWarning(`${path} is damaged and is ignored. If its file was unsent, add it again (${String(error)})`)
+    process.emitWarning(`ignoring corrupt record ${path}. If its file was unsent, add it again (${String(error)})`)
     return []
   }
 }

@@ -139,7 +139,7 @@ export class FileLedger {
     } catch (cause) {
       if (!isFull(cause)) throw cause
       if (await this.#writeInPlaceOfOthers(file, content)) return
-      throw new ClientError('CLIENT_STORAGE_FULL', 'there is no room for the file on this device', { cause })
+      throw new ClientError('CLIENT_STORAGE_FULL', 'not enough space for the file on this device', { cause })
     }
   }
 

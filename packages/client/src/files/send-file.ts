@@ -30,7 +30,7 @@ export async function sendFile(kept: KeptFile, sending: Sending): Promise<Receiv
   const content = await ledger.content(kept)
   if (content === undefined) return undefined
   for (let damaged = 0; !state.complete; ) {
-    if (transfer.isClosed) throw new ClientError('CLIENT_CLOSED', 'the files were closed')
+    if (transfer.isClosed) throw new ClientError('CLIENT_CLOSED', 'the file store was closed')
     if ((await ledger.get(kept))?.upload === undefined) return undefined
     const from = state.received
     onProgress(from)
@@ -55,7 +55,7 @@ function partSender(kept: KeptFile, { ledger, transfer, owner, origin }: Sending
   let bound = origin
   const request = (part?: Part): Promise<Received> =>
     transfer.request(part?.content.size ?? 0, async ({ sendPart }, options) => {
-      if ((await owner.scope()) !== kept.scope) throw new ClientError('CLIENT_OFFLINE', 'somebody else is signed in')
+      if ((await owner.scope()) !== kept.scope) throw new ClientError('CLIENT_OFFLINE', 'another user is signed in')
       // The device may have synced the document since this attempt began.
       const incarnation = bound === undefined ? (await ledger.get(kept))?.incarnation : undefined
       if (incarnation !== undefined) bound = { incarnation, seen: {} }

@@ -50,7 +50,7 @@ export class Transfer {
 
   /** Throws if offline. Requests need a connection, because it establishes which user they are sent for. */
   requireOnline(): void {
-    if (!this.isOnline) throw new ClientError('CLIENT_OFFLINE', 'there is no connection')
+    if (!this.isOnline) throw new ClientError('CLIENT_OFFLINE', 'the client is offline')
   }
 
   /** Calls `listener` now and on status changes while unauthenticated. Returns a function that stops watching. */
@@ -76,7 +76,7 @@ export class Transfer {
       const answer = await this.#parts.request((options) => {
         // `auth` may return the token of the next person before the session of this one has ended.
         if (subjectOf(options.apiKey) !== this.#sessionSubject()) {
-          throw new ClientError('CLIENT_OFFLINE', 'somebody else is signing in')
+          throw new ClientError('CLIENT_OFFLINE', 'another user is signing in')
         }
         return send(requests, { ...options, requestTimeoutMs: partTimeoutMs })
       })

@@ -5,7 +5,7 @@ import type { ClientParts } from '../client/parts.ts'
 import type { Turn } from '../connection/device-user.ts'
 import { openDocument } from './origin.ts'
 
-export const turnOverError = (): ClientError => new ClientError('CLIENT_CLOSED', 'somebody else has signed in')
+export const turnOverError = (): ClientError => new ClientError('CLIENT_CLOSED', 'another user is signed in')
 
 /** Returns the sign-in period that edits belong to. The previous user's copy is shown until the next has loaded. */
 export function turnOfEdits(parts: ClientParts, document: string): Turn {

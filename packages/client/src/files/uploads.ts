@@ -217,7 +217,7 @@ export class UploadQueue implements Uploads {
       if (left.length === 0) return
       const refused = left.find(({ upload }) => upload.refusal !== undefined)
       if (refused !== undefined) throw refusedError(refused.upload)
-      if (this.#options.transfer.isClosed) throw new ClientError('CLIENT_CLOSED', 'the files were closed')
+      if (this.#options.transfer.isClosed) throw new ClientError('CLIENT_CLOSED', 'the file store was closed')
       await new Promise<void>((resolve) => this.#waiters.add(resolve))
     }
   }

@@ -77,7 +77,7 @@ export class EarlyReplica<S extends FieldSpecs> implements DocReplica<S> {
   async #whenHandedOver(): Promise<DocReplica<S>> {
     await this.loaded
     await this.#loading.attempt
-    if (!(this.#next ?? (await this.#options.context.storage()))) refuse('CLIENT_STORAGE', 'IndexedDB does not respond')
+    if (!(this.#next ?? (await this.#options.context.storage()))) refuse('CLIENT_STORAGE', 'IndexedDB is unresponsive')
     return this.#handOver() ?? Promise.reject(closedError())
   }
 

@@ -86,7 +86,7 @@ async function requireSent(storage: OpenStorage, context: ClientContext, id: str
   // Without a role, data loss on the server is unconfirmed, and lost access is a normal reason to forget.
   if (lacking && role !== 'none') refuse('CLIENT_UNSENT', lacking)
   const count = pending.length + parked.length + leftBehind.length
-  if (count > 0) refuse('CLIENT_UNSENT', `${count} edits of "${id}" are not at the server`)
+  if (count > 0) refuse('CLIENT_UNSENT', `"${id}" has ${count} unsynced edits`)
 }
 
 async function remove({ store, epoch }: OpenStorage, context: ClientContext, id: string): Promise<void> {

@@ -366,11 +366,11 @@ export class LocalCopy<S extends FieldSpecs> {
   /** Checks that another change is allowed. Throws `CLIENT_READ_ONLY` or `CLIENT_QUEUE_FULL`. */
   requireRoom(pending: number): void {
     if (this.#access !== undefined && !mayWrite(this.#access)) {
-      refuseReadOnly(`the role is ${this.#access.role}: ${this.#access.reason}`)
+      refuseReadOnly(`role ${this.#access.role} cannot edit: ${this.#access.reason}`)
     }
     const { pendingChangesMax } = this.#options.context.limits
     if (pending < pendingChangesMax) return
-    refuse('CLIENT_QUEUE_FULL', `${pendingChangesMax} changes of this document wait for the server`)
+    refuse('CLIENT_QUEUE_FULL', `the document already has ${pendingChangesMax} unsynced changes`)
   }
 
   /** Resolves when the server has stored all local changes made so far. */

@@ -172,7 +172,7 @@ export class LogWriter {
     if (this.#cancelMark !== undefined) void this.save()
     if (this.#cancelDelay !== undefined) void this.write()
     while (this.#running !== undefined) await this.#running
-    if (this.#hasOwn) refuse('CLIENT_STORAGE', 'closed before the storage took what was changed')
+    if (this.#hasOwn) refuse('CLIENT_STORAGE', 'the document was closed with unsaved edits')
   }
 
   /** Like `flush`, but retries only for local edits, since the server has everything else. Never rejects. */

@@ -117,20 +117,20 @@ export function writeRecord(record: DocRecord): string {
 export function readRecord(text: string): DocRecord {
   const record = parse(text) as Partial<DocRecord> | undefined
   if (typeof record?.generation !== 'number' || typeof record.actor !== 'string' || !Array.isArray(record.former)) {
-    refuse('CLIENT_STORAGE', 'the record of a document cannot be read')
+    refuse('CLIENT_STORAGE', 'invalid document record in storage')
   }
   return record as DocRecord
 }
 
 export function readParked(text: string): readonly ParkedEdit[] {
   const edits = parse(text)
-  return Array.isArray(edits) ? edits : refuse('CLIENT_STORAGE', 'parked edits cannot be read')
+  return Array.isArray(edits) ? edits : refuse('CLIENT_STORAGE', 'invalid refused edits in storage')
 }
 
 function parse(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch (cause) {
-    return refuse('CLIENT_STORAGE', `not JSON: ${String(cause)}`)
+    return refuse('CLIENT_STORAGE', `invalid JSON in storage: ${String(cause)}`)
   }
 }

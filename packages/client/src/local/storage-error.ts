@@ -16,7 +16,7 @@ export function storageError(cause: unknown): ClientError {
   // A `CoreError` means that the read succeeded but the data is corrupt.
   const damaged = cause instanceof CoreError ? 'CLIENT_STORAGE_DAMAGED' : undefined
   const code = damaged ?? codes[storeCode(cause) ?? ''] ?? 'CLIENT_STORAGE'
-  return new ClientError(code, `the storage failed: ${reason}`, { cause })
+  return new ClientError(code, `storage failed: ${reason}`, { cause })
 }
 
 /** Returns the code of a `StoreError`, or undefined for other errors. */

@@ -1,7 +1,7 @@
 import type { StorageStatus } from '../client/types.ts'
 
 const WITHOUT_STORAGE =
-  'Edits are kept in memory only: those that were not sent are lost when this page or process ends.'
+  'Edits are kept in memory only: unsent edits are lost when this page or process ends.'
 
 export const statusOf = (durable: boolean): StorageStatus => ({
   durable,

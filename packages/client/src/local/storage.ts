@@ -186,7 +186,7 @@ async function claimStore(
     if (isNew) await store.setValue(CLOCK_NAME, NO_CONTACT)
     await store.setValue(nodeName(tenant), nodeId)
   } else if (owner !== nodeId) {
-    throw new ClientError('CLIENT_STORAGE_FOREIGN', `the storage is that of node "${owner}"`, { cause: owner })
+    throw new ClientError('CLIENT_STORAGE_FOREIGN', `the storage belongs to node "${owner}"`, { cause: owner })
   }
   const known = store.identity.seat === undefined ? await boundValue(store, EPOCH_NAME) : undefined
   const epoch = known ?? randomName(randomBytes)

@@ -38,7 +38,7 @@ export function JoineryProvider({ client, children }: JoineryProviderProps): Rea
 export function useClient(): Client | undefined {
   const source = useContext(Source)
   const isHere = useSyncExternalStore(never, yes, no)
-  if (source === undefined) throw new Error('no JoineryProvider')
+  if (source === undefined) throw new Error('missing <JoineryProvider>')
   if (!isHere) return undefined
   if (typeof source !== 'function') return source as Client
   let client = made.get(source)

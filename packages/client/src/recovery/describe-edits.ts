@@ -30,7 +30,7 @@ export function describeEdits<S extends FieldSpecs>(
     } catch {
       // The edit's dependencies are missing, so it is described without patches.
     }
-    const { code, message } = i === 0 ? reason : { code: 'behind' as const, message: 'made on top of a refused edit' }
+    const { code, message } = i === 0 ? reason : { code: 'behind' as const, message: 'depends on a refused edit' }
     const madeAtMs = Math.floor(openChange(edit.bytes).header.timeMicros / 1000)
     return { id: editIdOf(edit), code, message, madeAtMs, patches, change: toBase64(edit.bytes) }
   })

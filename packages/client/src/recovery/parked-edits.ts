@@ -74,7 +74,7 @@ export class ParkedEdits<S extends FieldSpecs> {
       id: this.#copy.drawName(),
       code: 'incarnation_mismatch',
       message:
-        'a restored server has a document that cannot be merged with this one; the previous content is in doc.refused',
+        'the document cannot be merged with the restored server copy; the previous content is in doc.refused',
       madeAtMs: storedAtMs ?? Math.floor(state.actor.clock.wallMicros() / 1000),
       patches: [],
       value: state.doc.toJSON() as JsonValue,
@@ -89,7 +89,7 @@ export class ParkedEdits<S extends FieldSpecs> {
   describeUnwritten(): readonly ParkedEdit[] {
     const reason = {
       code: 'incarnation_mismatch',
-      message: 'made on a state that was given up in another tab',
+      message: 'depends on state that another tab discarded',
     } as const
     return this.describe(
       reason,

@@ -4,12 +4,12 @@ import type { RefusedEdit } from '../document/types.ts'
 const texts: Readonly<Record<string, string>> = {
   behind: 'Your change of * waits for an earlier one.',
   permission_denied: 'You may not change *.',
-  unauthenticated: 'Sign in to save your change of *.',
+  unauthenticated: 'Sign in to save your change to *.',
   payload_too_large: 'Your change of * is too large.',
-  schema_mismatch: 'This document does not take your change of *.',
-  clock_skew: 'Your change of * has a wrong time. Check the clock of this device.',
-  missing_dependencies: 'Your change of * waits for changes of other people.',
-  incarnation_mismatch: 'Your change of * was made in an earlier version of this document, which was deleted.',
+  schema_mismatch: 'This document does not accept your change to *.',
+  clock_skew: 'Your change to * has the wrong time. Check the clock on this device.',
+  missing_dependencies: 'Your change to * is waiting for changes from others.',
+  incarnation_mismatch: 'Your change to * was made in an earlier version of this document, which was deleted.',
   deleted: 'Your change of * was not saved. This document was deleted.',
 }
 

@@ -3,7 +3,7 @@
 import { ClientError } from '@joinery/http-client/common'
 
 export function closedError(): ClientError {
-  const message = 'closed before the server had stored it: where there is a storage it is kept and sent later'
+  const message = 'closed before the server confirmed the edit: if storage is configured, it is sent later'
   return new ClientError('CLIENT_CLOSED', message)
 }
 

@@ -56,7 +56,7 @@ function without<S extends FieldSpecs>(
 export async function retryFirst<S extends FieldSpecs>(refused: Refused<S>, id: string): Promise<boolean> {
   const { copy, subscription, onStatus, tools } = refused
   const index = placeOf(refused, id)
-  if (index < 0) refuse('CLIENT_ARGUMENT', `no edit with the id "${id}" can be sent again`)
+  if (index < 0) refuse('CLIENT_ARGUMENT', `no edit with the id "${id}" can be retried`)
   const rebuilt = index === 0 ? undefined : withEditFirst(copy, index, tools)
   if (rebuilt === undefined) return false
   const first = tools.splitSeed(rebuilt.pending)[1][0]

@@ -154,7 +154,7 @@ export class SharedSocket {
 
   #greet(port: Port, hello: Uint8Array): void {
     if (this.#hello !== undefined && !isSameReplica(hello, this.#hello)) {
-      const message = 'tabs that share a storage must use the same url, tenant and node'
+      const message = 'tabs that share storage must use the same url, tenant and node'
       const retry = { retryAfterMs: 0, windowMs: 0 }
       port.frame(encodeFrame({ kind: 'goodbye', code: 'permission_denied', message, ...retry }))
       this.detach(port)

@@ -80,8 +80,8 @@ export class TabFollower<S extends FieldSpecs> {
     const isDone = (): boolean =>
       this.#discarded !== before || (this.status?.answers !== true && !this.status?.refused.length)
     await this.writer.until(() => isDone() || hasEnded() || this.#isClosed)
-    const failure = isDone() ? this.#discarded?.failure : hasEnded() && 'the tab that was to do so has ended'
-    if (failure) refuse('CLIENT_REFUSED', `see what is still refused: ${failure}`)
+    const failure = isDone() ? this.#discarded?.failure : hasEnded() && 'the leader tab was closed'
+    if (failure) refuse('CLIENT_REFUSED', `${failure}: check doc.refused`)
   }
 
   post(said: ToLeader): void {

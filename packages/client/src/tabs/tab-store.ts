@@ -204,7 +204,7 @@ export class TabStore {
     this.#waiting.clear()
     for (const each of waiting) {
       if (this.#refused.delete(each.call) || repeatable.has(each.method)) this.#ask(each)
-      else each.reject(new StoreError('STORE_UNKNOWN', 'the tab that had the store is gone'))
+      else each.reject(new StoreError('STORE_UNKNOWN', 'the tab that owned the store was closed'))
     }
   }
 
@@ -274,5 +274,5 @@ function refusalOf({ code, message }: Failure): StoreError {
 }
 
 function gone(): StoreError {
-  return new StoreError('STORE_GONE', 'the storage was taken away, and another is in its place')
+  return new StoreError('STORE_GONE', 'the storage was deleted and recreated')
 }

@@ -53,7 +53,7 @@ it('shares the storage and the connection with a newer tab', async () => {
 
 it('rejects a call that needs a chunk, and continues to sync', async () => {
   const tab = await startedWithoutChunks('rejected')
-  await expect(tab.discard()).rejects.toThrow('a part of the application could not be loaded')
+  await expect(tab.discard()).rejects.toThrow('failed to load part of the application')
   await tab.edit(['kept'])
   expect(await tab.saved()).toBeUndefined()
   expect((await stored('rejected')).items).toEqual(['kept'])

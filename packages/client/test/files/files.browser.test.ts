@@ -132,7 +132,7 @@ test('sent files make room when the quota is used up, but not for a file that ca
   }
   const last = await call('attach', 'album', 2e6)
   await call('saved')
-  await expect(call('attach', 'album', 13e6)).rejects.toThrow('no room')
+  await expect(call('attach', 'album', 13e6)).rejects.toThrow('not enough space')
   line.cut()
   onTestFinished(() => line.restore())
   expect(await call('load', 'album', last)).toBe(last.size)

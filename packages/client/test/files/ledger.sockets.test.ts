@@ -71,7 +71,7 @@ test('a damaged record is reported, and other files are sent', async () => {
   await ann.restart(async () => truncateAll(folder, 'record'))
   await ann.attach('x', 'second')
   await ann.saved('x')
-  expect(warn).toHaveBeenCalledWith(expect.stringContaining('is damaged'))
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining('corrupt record'))
 })
 
 test('unsent files of another nodeId are reported once, and stay for that nodeId', async () => {

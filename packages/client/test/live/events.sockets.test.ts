@@ -89,7 +89,7 @@ test('a document has a budget for all its events', async () => {
   const { join } = await start({ sessionLimits: { presenceBytesPerSecondMax: 10 } })
   const [ann, ben] = [await join('ann'), await join('ben')]
   expect(await ann.send('first')).toBe(true)
-  await expect(ben.send('second')).rejects.toThrow('too many events are sent in this document')
+  await expect(ben.send('second')).rejects.toThrow('too many events in this document')
 })
 
 test('an event is not kept for a later connection, and a closed document sends none', async () => {

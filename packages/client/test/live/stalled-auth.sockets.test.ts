@@ -132,6 +132,6 @@ test('an upload goes on after a call that never settles, but not with the token 
   expired.add(lasting('ann', 2))
   auth.mockResolvedValue(lasting('ben', 3))
   await files.add('plan', new Blob(['two']))
-  await expect.poll(() => files.uploads.list[0]?.error?.message).toContain('somebody else')
+  await expect.poll(() => files.uploads.list[0]?.error?.message).toContain('another user')
   expect(seen).not.toContain('ben')
 })

@@ -26,14 +26,14 @@ const EPOCH_BYTES = 12
 /** Validates a replica id: 1 to 128 bytes of well-formed UTF-8. Throws `CORE_ID_INVALID`. */
 export function replicaId(name: string): ReplicaId {
   if (!isWellFormed(name) || name === '' || takesMore(name, limits.replicaIdBytesMax)) {
-    refuse('CORE_ID_INVALID', 'not a replica id')
+    refuse('CORE_ID_INVALID', 'invalid replica id')
   }
   return name as ReplicaId
 }
 
 /** Builds an actor id from a replica id and 12 random bytes. */
 export function actorId(replica: ReplicaId, epoch: Uint8Array): ActorId {
-  if (epoch.length !== EPOCH_BYTES) refuse('CORE_ID_INVALID', 'not an epoch')
+  if (epoch.length !== EPOCH_BYTES) refuse('CORE_ID_INVALID', 'invalid epoch')
   return `${replica}~${sixBits(epoch, ORDERED)}` as ActorId
 }
 
@@ -42,7 +42,7 @@ export function parseActorId(text: string): ActorId {
   const split = text.length - EPOCH_LENGTH
   replicaId(text.slice(0, Math.max(0, split - 1)))
   if (!/~[-\w]{16}$/.test(text)) {
-    refuse('CORE_ID_INVALID', 'not an actor id')
+    refuse('CORE_ID_INVALID', 'invalid actor id')
   }
   return text as ActorId
 }
@@ -80,7 +80,7 @@ export class ActorTable {
     const known = this.#indices.get(id)
     if (known !== undefined) return known
     const index = this.ids.length
-    if (index >= limits.actorsMax) refuse('CORE_LIMIT_EXCEEDED', 'above limits.actorsMax')
+    if (index >= limits.actorsMax) refuse('CORE_LIMIT_EXCEEDED', 'limits.actorsMax exceeded')
     this.ids.push(id)
     this.#indices.set(id, index)
     return index

@@ -42,9 +42,9 @@ export function jsonKind(value: JsonValue): number {
  */
 export function normalizeJson<T>(value: T, depth = 0): T {
   if (typeof value === 'string') {
-    if (!isWellFormed(value)) refuse('CORE_VALUE_INVALID', 'not well-formed text')
+    if (!isWellFormed(value)) refuse('CORE_VALUE_INVALID', 'expected a well-formed string')
     if (takesMore(value, limits.valueBytesMax)) {
-      refuse('CORE_LIMIT_EXCEEDED', 'above limits.valueBytesMax')
+      refuse('CORE_LIMIT_EXCEEDED', 'limits.valueBytesMax exceeded')
     }
     return value
   }
@@ -103,13 +103,13 @@ function checkSize(value: JsonValue): void {
   const writer = new Writer(256)
   writeJson(writer, value)
   if (writer.length > limits.valueBytesMax) {
-    refuse('CORE_LIMIT_EXCEEDED', 'above limits.valueBytesMax')
+    refuse('CORE_LIMIT_EXCEEDED', 'limits.valueBytesMax exceeded')
   }
 }
 
 function normalizeNested(value: unknown, depth: number): JsonValue {
   if (typeof value !== 'object' || value === null) return refuse('CORE_VALUE_INVALID', `${typeof value} is not JSON`)
-  if (depth >= limits.jsonDepthMax) refuse('CORE_VALUE_INVALID', 'above limits.jsonDepthMax')
+  if (depth >= limits.jsonDepthMax) refuse('CORE_VALUE_INVALID', 'limits.jsonDepthMax exceeded')
   if (Array.isArray(value)) {
     return Object.freeze(Array.from(value, (item: JsonValue) => normalizeJson(item, depth + 1)))
   }
@@ -130,7 +130,7 @@ export function isPlain(value: unknown): boolean {
 /** The class of an object for an error message, such as `Date` or `Map`. */
 function nameOf(value: object): string {
   const { name } = value.constructor ?? {}
-  return typeof name === 'string' && name !== '' ? name : 'what is not a plain object'
+  return typeof name === 'string' && name !== '' ? name : 'a non-plain object'
 }
 
 /** Writes a normalised value. */
@@ -213,7 +213,7 @@ export function readContent(reader: Reader, kind: number, depth = 0): JsonValue 
 }
 
 function readArray(reader: Reader, depth: number): JsonValue {
-  if (depth >= limits.jsonDepthMax) reader.invalid('nested too deep')
+  if (depth >= limits.jsonDepthMax) reader.invalid('nested too deeply')
   const count = reader.count()
   const items: JsonValue[] = []
   for (let i = 0; i < count; i += 1) items.push(readJson(reader, depth + 1))
@@ -221,7 +221,7 @@ function readArray(reader: Reader, depth: number): JsonValue {
 }
 
 function readObject(reader: Reader, depth: number): JsonValue {
-  if (depth >= limits.jsonDepthMax) reader.invalid('nested too deep')
+  if (depth >= limits.jsonDepthMax) reader.invalid('nested too deeply')
   const count = reader.count(2)
   const entries: [string, JsonValue][] = []
   let before: string | undefined

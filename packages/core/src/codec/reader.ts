@@ -37,12 +37,12 @@ export class Reader {
 
   /** Throws for input that violates `docs/protocol/format.md`. Adds the byte offset to the shared message `what`. */
   invalid(what: string): never {
-    return refuse('CORE_DECODE_INVALID', `${what} at byte ${this.at - this.#origin}`)
+    return refuse('CORE_DECODE_INVALID', `invalid data: ${what} at byte ${this.at - this.#origin}`)
   }
 
   #need(count: number): void {
     if (count > this.end - this.at) {
-      refuse('CORE_DECODE_TRUNCATED', `${count} bytes expected at byte ${this.at - this.#origin}`)
+      refuse('CORE_DECODE_TRUNCATED', `expected ${count} bytes at byte ${this.at - this.#origin}`)
     }
   }
 
@@ -129,6 +129,6 @@ export class Reader {
 
   /** Throws if any bytes are left unread. */
   finish(): void {
-    if (this.at !== this.end) this.invalid('not as announced')
+    if (this.at !== this.end) this.invalid('bad length')
   }
 }

@@ -87,7 +87,7 @@ export function readValues(reader: Reader, count: number): JsonValue[] {
     const kind = reader.byte()
     const length = reader.varint() + 1
     if (kind === before) reader.invalid('not canonical')
-    if (length > count - from) reader.invalid('not as announced')
+    if (length > count - from) reader.invalid('bad length')
     readStretch(reader, kind, values, from, from + length)
     before = kind
     from += length

@@ -40,7 +40,7 @@ function readCut(bytes: Uint8Array, from: number, to: number): string {
     const unit = 0xd000 | ((second & 63) << 6) | (third & 63)
     // Two halves in a row are a pair, which must be encoded as one character.
     if (i === start && unit >= 0xdc00 && before >= 0xd800 && before < 0xdc00) {
-      refuse('CORE_DECODE_INVALID', 'not canonical')
+      refuse('CORE_DECODE_INVALID', 'invalid WTF-8')
     }
     parts.push(readUtf8(bytes, start, i), String.fromCharCode(unit))
     before = unit

@@ -60,9 +60,9 @@ function groupsOf(view: DataView, from: number, to: number): number[] {
 
 function lookUp(reader: Reader, view: DataView, known: ActorTable | undefined): Beginning {
   const from = reader.at
-  if (readKind(reader) !== KIND_CHANGE) reader.invalid('another kind')
+  if (readKind(reader) !== KIND_CHANGE) reader.invalid('wrong kind')
   const flags = reader.varint()
-  if (flags >= REQUIRED_FEATURES) reader.invalid('unknown features')
+  if (flags >= REQUIRED_FEATURES) reader.invalid('unknown flags')
   const namesAt = reader.at
   reader.skip(reader.varint(limits.incarnationBytesMax))
   for (let left = reader.count(18); left > 0; left -= 1) reader.skip(reader.varint(ACTOR_BYTES_MAX))

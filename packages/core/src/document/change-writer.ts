@@ -55,7 +55,7 @@ export class ChangeWriter {
     if (!isAlone || out.table.length > 1) this.#replaceHeader(from, payloadAt, note)
     const { start } = this.#beginning as Beginning
     const bytes = slab.since(from)
-    if (bytes.length > limits.changeBytesMax) refuse('CORE_LIMIT_EXCEEDED', 'above limits.changeBytesMax')
+    if (bytes.length > limits.changeBytesMax) refuse('CORE_LIMIT_EXCEEDED', 'limits.changeBytesMax exceeded')
     if (given !== NO_NOTE) openChange(bytes)
     seal?.sign(bytes)
     log.adopt(writer.bytes, from, writer.length, SELF, site.last)
@@ -110,7 +110,7 @@ export class ChangeWriter {
   #begin(flags: number): Beginning {
     const { site, incarnation } = this.#replica
     const { table } = this.#out
-    if (incarnation === '') refuse('CORE_ID_INVALID', 'changed before it has an incarnation')
+    if (incarnation === '') refuse('CORE_ID_INVALID', 'the document has no incarnation yet')
     if (this.#beginning === undefined) parseActorId(site.actors.id(SELF))
     const writer = Writer.take()
     writer.byte(KIND_CHANGE)

@@ -65,7 +65,7 @@ export interface Change {
 /** Throws `CORE_ID_INVALID` if an incarnation name is malformed or too long. */
 export function checkIncarnation(name: string): void {
   if (!isWellFormed(name) || takesMore(name, limits.incarnationBytesMax)) {
-    refuse('CORE_ID_INVALID', 'not an incarnation')
+    refuse('CORE_ID_INVALID', 'invalid incarnation')
   }
 }
 
@@ -75,17 +75,17 @@ export function checkNote(note: ChangeNote & { readonly timeMicros?: number }): 
   if (timeMicros !== undefined) checkMicros(timeMicros)
   for (const text of [author, message]) {
     if (text === undefined) continue
-    if (!isWellFormed(text)) refuse('CORE_VALUE_INVALID', 'not well-formed text')
+    if (!isWellFormed(text)) refuse('CORE_VALUE_INVALID', 'expected a well-formed string')
     if (takesMore(text, limits.noteBytesMax)) noteTooLong()
   }
   if (signature !== undefined && signature.length > limits.noteBytesMax) noteTooLong()
   if (schemaVersion !== undefined && !(Number.isSafeInteger(schemaVersion) && schemaVersion >= 0)) {
-    refuse('CORE_VALUE_INVALID', 'not a schema version')
+    refuse('CORE_VALUE_INVALID', 'invalid schema version')
   }
 }
 
 function noteTooLong(): never {
-  return refuse('CORE_LIMIT_EXCEEDED', 'above limits.noteBytesMax')
+  return refuse('CORE_LIMIT_EXCEEDED', 'limits.noteBytesMax exceeded')
 }
 
 export function flagsOf({ author, message, schemaVersion, signature }: ChangeNote): number {

@@ -85,9 +85,9 @@ function checkAt(
 }
 
 export function forked(): never {
-  return refuse('CORE_ACTOR_FORKED', 'two histories of one actor')
+  return refuse('CORE_ACTOR_FORKED', 'an actor has two histories')
 }
 
 export function otherIncarnation(): never {
-  return refuse('CORE_INCARNATION_MISMATCH', 'of another incarnation of this document')
+  return refuse('CORE_INCARNATION_MISMATCH', 'document incarnation mismatch')
 }

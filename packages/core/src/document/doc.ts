@@ -84,7 +84,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     for (const part of 'byteLength' in parts ? [parts] : parts) this.apply(part)
     // New changes would reuse the dots of local changes that are still buffered.
     if (this.#replica.buffer.holds(this.actor.id)) {
-      refuse('CORE_PRECONDITION_FAILED', 'changes before own ones are missing')
+      refuse('CORE_PRECONDITION_FAILED', 'cannot load: local changes have missing dependencies')
     }
     site.resuming = false
     site.resumeAfter(this.#replica.past.context.prefix(SELF))
@@ -126,7 +126,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
   change<R>(mutate: (root: Fields<S>) => R, options?: ChangeOptions): Uint8Array | undefined
   change(mutate: (root: Fields<S>) => unknown, options: ChangeOptions & { readonly result?: true } = NO_NOTE): unknown {
     const site = this.#site
-    if (site.open) refuse('CORE_PRECONDITION_FAILED', 'a change inside a change')
+    if (site.open) refuse('CORE_PRECONDITION_FAILED', 'doc.change() cannot be nested')
     if (options !== NO_NOTE) {
       checkNote(options)
       if (options.observed !== undefined) observe(site, options.observed)

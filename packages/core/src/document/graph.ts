@@ -110,8 +110,8 @@ export class Graph<N, E> extends Handle {
    * @param at an optional application-defined id for the node.
    */
   create(values?: InitialValues<N>, { id = this.#newId() }: { readonly id?: string } = {}): N {
-    if (!isGraphId(id)) refuse('CORE_VALUE_INVALID', 'the id of a node is text without "/"')
-    if (this.#nodes.has(id)) refuse('CORE_PRECONDITION_FAILED', `there is a node "${id}"`)
+    if (!isGraphId(id)) refuse('CORE_VALUE_INVALID', 'a node id must be a string without "/"')
+    if (this.#nodes.has(id)) refuse('CORE_PRECONDITION_FAILED', `there is a node "${id}" already`)
     return this.#make(this.#nodes, this.#nodeSpec, id, values as JsonValue | undefined) as N
   }
 
@@ -136,9 +136,9 @@ export class Graph<N, E> extends Handle {
   connect(from: string, to: string, values?: InitialValues<E>): Edge<E> {
     for (const end of [from, to]) if (!this.#nodes.has(end)) refuse('CORE_POSITION_INVALID', `no node "${end}"`)
     const id = edgeId(from, to, this.#options.simple === true ? undefined : this.#newId())
-    if (this.#edges.has(id)) refuse('CORE_PRECONDITION_FAILED', `there is an edge from "${from}" to "${to}"`)
+    if (this.#edges.has(id)) refuse('CORE_PRECONDITION_FAILED', `there is an edge from "${from}" to "${to}" already`)
     if (this.#options.acyclic === true && this.#index.leads(to, from)) {
-      refuse('CORE_PRECONDITION_FAILED', `"${to}" leads to "${from}" already`)
+      refuse('CORE_PRECONDITION_FAILED', `cycle: "${to}" leads to "${from}" already`)
     }
     checkKey(id)
     const value = this.#make(this.#edges, this.#edgeSpec, id, values as JsonValue | undefined) as E

@@ -116,7 +116,7 @@ export class History {
   /** Returns the logged changes in `version`. Throws `CORE_PRECONDITION_FAILED` if it is too old or unknown. */
   changesUpTo(version: VersionVector): Uint8Array[] {
     for (const [actor, counter] of this.baseVersion.entries()) {
-      if (version.get(actor) < counter) refuse('CORE_PRECONDITION_FAILED', 'that version is older than the log')
+      if (version.get(actor) < counter) refuse('CORE_PRECONDITION_FAILED', 'the version predates the log')
     }
     for (const [actor, counter] of version.entries()) {
       if (this.#past.known(actor) < counter) refuse('CORE_PRECONDITION_FAILED', 'unknown version')
@@ -127,7 +127,7 @@ export class History {
   /** Returns `changesUpTo(to)`, after checking that `from` precedes or equals `to`. */
   changesBetween(from: VersionVector, to: VersionVector): Uint8Array[] {
     if (!['before', 'equal'].includes(from.compare(to))) {
-      refuse('CORE_PRECONDITION_FAILED', 'the versions are not in order')
+      refuse('CORE_PRECONDITION_FAILED', 'the versions are out of order')
     }
     return this.changesUpTo(to)
   }
@@ -136,7 +136,7 @@ export class History {
 /** Applies changes to a document. Throws `CORE_PRECONDITION_FAILED` if a dependency is missing. */
 export function replay(past: Replayed, changes: readonly Uint8Array[]): void {
   for (const bytes of changes) past.apply(bytes)
-  if (past.missing().length > 0) refuse('CORE_PRECONDITION_FAILED', 'changes of that version are missing')
+  if (past.missing().length > 0) refuse('CORE_PRECONDITION_FAILED', 'the version has missing changes')
 }
 
 /** Applies changes to a document and returns the resulting patches. */

@@ -75,7 +75,7 @@ export class Json<T extends object = JsonObject> extends Handle {
     checkValue(value, path, () => this.get(path))
     if (last !== undefined) this.#write(path.slice(0, -1), last, value)
     else if (isObject(value)) writeInto(this.#root, value)
-    else refuse('CORE_VALUE_INVALID', 'expected an object as the whole value')
+    else refuse('CORE_VALUE_INVALID', 'the root value must be an object')
   }
 
   #write(above: Path, step: string | number, value: JsonValue): void {
@@ -148,7 +148,7 @@ export class Json<T extends object = JsonObject> extends Handle {
     if (isContainer(found) && found[$.tag] === tags.text) return found as Text
     if (found !== undefined && typeof found !== 'string') misplaced(path, 'a string')
     const parent = this.#open(path.slice(0, -1))
-    if (!isMap(parent)) misplaced(path.slice(0, -1), 'an object to hold a text')
+    if (!isMap(parent)) misplaced(path.slice(0, -1), 'an object for the text')
     const made = replaceMember(parent, `${path.at(-1)}`, TEXT)
     if (found !== undefined) made.insert(0, found)
     return made

@@ -81,7 +81,7 @@ export class KnownChanges<Place> {
    */
   read(reader: Reader, writer: Writer, before?: KnownChange<Place>): KnownChange<Place> | undefined {
     const flags = reader.byte()
-    if (flags & ~(TABLE | LENGTH | DEPS | NEXT)) reader.invalid('unknown features')
+    if (flags & ~(TABLE | LENGTH | DEPS | NEXT)) reader.invalid('unknown flags')
     const last = flags & NEXT ? before : this.#byCheck.get(readUint32(reader) | 0)
     const table = flags & TABLE ? this.#byCheck.get(readUint32(reader) | 0) : last
     if (last === undefined || table === undefined) return undefined

@@ -2,7 +2,7 @@
 import { refuse } from '../errors.ts'
 import type { Unless } from '../mistakes.ts'
 
-const ADVICE = 'this function cannot be async: await first, then make the changes'
+const ADVICE = 'the callback cannot be async: await first, then edit'
 
 /** The allowed return type of a seed, migration or undo group callback: anything except a promise. */
 export type NoPromise<R> = Unless<R, PromiseLike<unknown>, typeof ADVICE>

@@ -41,7 +41,7 @@ export function rewriteChange(
   previous?: number,
 ): Uint8Array {
   const { incarnation = header.incarnation, timeMicros } = restamp
-  if (header.signature !== undefined) refuse('CORE_PRECONDITION_FAILED', 'a signed change cannot be rewritten')
+  if (header.signature !== undefined) refuse('CORE_PRECONDITION_FAILED', 'cannot rewrite a signed change')
   const writer = new Writer(bytes.length + 64)
   writer.byte(KIND_CHANGE)
   writer.varint(flagsOf(header))

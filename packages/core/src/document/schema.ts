@@ -104,7 +104,7 @@ export function typesIn(schema: Spec | undefined): TypeTable {
 type Storable<E> = Unless<
   E,
   Date | RegExp | bigint | symbol | ReadonlyMap<unknown, unknown> | ReadonlySet<unknown> | ArrayBufferView,
-  'values are JSON: store a Date as text or a number, and a Map as an object'
+  'values must be JSON: store a Date as text or a number, and a Map as an object'
 >
 
 /** A counter that only goes up. */
@@ -165,7 +165,7 @@ type LastingIn<H> = [0] extends [1 & H]
 type Removable<H> = Unless<
   LastingIn<H>,
   Lasting,
-  'gSet, twoPhaseSet and boundedCounter cannot be removed with the key of a map: use orSet or pnCounter'
+  'a map cannot hold gSet, twoPhaseSet or boundedCounter: use orSet or pnCounter'
 >
 
 /** A map with removable keys. Throws `CORE_SCHEMA_INVALID` for values that cannot be reset. */
@@ -204,7 +204,7 @@ export function list<E>(elements?: Spec<E>): Spec<Rga<E>> {
 export function tree<S extends FieldSpecs>(nodes: StructSpec<S>): Spec<Tree<StructFields<S>>> {
   requireResettable(nodes)
   for (const name of ['id', 'children']) {
-    if (Object.hasOwn(nodes.fields, name)) refuse('CORE_SCHEMA_INVALID', `"${name}" is a name that every node has`)
+    if (Object.hasOwn(nodes.fields, name)) refuse('CORE_SCHEMA_INVALID', `field name "${name}" is reserved`)
   }
   const spec: TreeSpec<Tree<StructFields<S>>> = {
     tag: tags.tree,

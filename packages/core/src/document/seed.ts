@@ -38,10 +38,10 @@ export function defineSeed<S extends FieldSpecs, R>(
   fill: (root: Fields<S>) => R & NoPromise<R>,
 ): Seed<S> {
   const change = openChange(makeUnnamed(schema, fill))
-  if (isTooLong(change)) refuse('CORE_LIMIT_EXCEEDED', 'above limits.seedBytesMax')
+  if (isTooLong(change)) refuse('CORE_LIMIT_EXCEEDED', 'limits.seedBytesMax exceeded')
   const actor = contentActor(change)
   if (contentActor(openChange(makeUnnamed(schema, fill))) !== actor) {
-    refuse('CORE_PRECONDITION_FAILED', 'a seed must be the same each time: avoid random ids and the clock')
+    refuse('CORE_PRECONDITION_FAILED', 'a seed must be deterministic: avoid random ids and the clock')
   }
   const seed = { schema, actor, change: (incarnation: string) => changeBy(actor, change, incarnation) }
   return Object.assign(seed, { [SEPARATE]: separateSeed })

@@ -146,7 +146,7 @@ export class ShortBundleReader {
       writer.append(bytes)
       return
     }
-    if (flags & ~(TABLE | LENGTH | DEPS)) reader.invalid('unknown features')
+    if (flags & ~(TABLE | LENGTH | DEPS)) reader.invalid('unknown flags')
     const last = this.#back(reader, number)
     const { beginning } = flags & TABLE ? this.#back(reader, number) : last
     const change = this.#recent.vacate(number)
@@ -156,6 +156,6 @@ export class ShortBundleReader {
 
   #back(reader: Reader, number: number): RecentChange {
     const back = reader.varint(REACH_MAX - 1)
-    return (back > 0 ? this.#recent.at(number - back) : undefined) ?? reader.invalid('refers to what is not known')
+    return (back > 0 ? this.#recent.at(number - back) : undefined) ?? reader.invalid('unknown reference')
   }
 }

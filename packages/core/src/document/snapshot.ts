@@ -41,7 +41,7 @@ export interface Snapshot extends PastState {
  */
 export function encodeSnapshot(root: State, incarnation: string, past: PastState, bytes = 0): Uint8Array {
   const { site } = root[$.place]
-  if (site.open) refuse('CORE_PRECONDITION_FAILED', 'a snapshot inside a change')
+  if (site.open) refuse('CORE_PRECONDITION_FAILED', 'cannot snapshot inside doc.change()')
   const table = actorsOf(root)
   const writer = new Writer(1024 + bytes + (bytes >> 3))
   const out = new Encoder(site, table, writer)
@@ -96,8 +96,8 @@ interface Preamble {
 
 function readPreamble(bytes: Uint8Array, known?: ActorTable): Preamble {
   const reader = new Reader(bytes)
-  if (readKind(reader) !== KIND_SNAPSHOT) reader.invalid('another kind')
-  if (reader.varint() !== 0) reader.invalid('unknown features')
+  if (readKind(reader) !== KIND_SNAPSHOT) reader.invalid('wrong kind')
+  if (reader.varint() !== 0) reader.invalid('unknown flags')
   const check = readUint32(reader)
   if (checksum32(bytes.subarray(reader.at)) !== check) reader.invalid('damaged')
   const incarnation = reader.string(limits.incarnationBytesMax)

@@ -115,7 +115,7 @@ function checked(steps: JsonValue): Written {
     joint.every(isAddress) &&
     Array.isArray(actors) &&
     actors.every((id) => typeof id === 'string')
-  return isWell ? (steps as unknown as Written) : refuse('CORE_VALUE_INVALID', 'not the steps of an undo manager')
+  return isWell ? (steps as unknown as Written) : refuse('CORE_VALUE_INVALID', 'invalid undo history')
 }
 
 function isStep(step: JsonValue): boolean {

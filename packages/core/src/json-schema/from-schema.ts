@@ -33,8 +33,8 @@ export function specFrom(schema: JsonSchema): Spec {
   const isObject = root.schema.type === undefined ? root.fields?.size : [root.schema.type].flat().includes('object')
   if (root.fields === undefined || (!isObject && root.schema.properties === undefined)) {
     const advice =
-      schema.$ref?.startsWith('#') === false ? `pass the schema at "${schema.$ref}"` : 'make it a property of one'
-    refuse('CORE_SCHEMA_INVALID', `#: a document is an object, but this schema does not describe one: ${advice}`)
+      schema.$ref?.startsWith('#') === false ? `pass the schema at "${schema.$ref}"` : 'wrap it in an object'
+    refuse('CORE_SCHEMA_INVALID', `#: a document is an object, but this schema is not: ${advice}`)
   }
   const builder = new Builder(outlines)
   const spec = withPlainValues(builder.specFor(root))
@@ -79,7 +79,7 @@ class Builder {
     const { type, 'x-joinery': name } = schema
     if (name === 'tree') return this.#tree(outline)
     if (name !== undefined) {
-      if (!Object.hasOwn(plainTypes, name)) refuse('CORE_SCHEMA_INVALID', `${path}: no type "${name}"`)
+      if (!Object.hasOwn(plainTypes, name)) refuse('CORE_SCHEMA_INVALID', `${path}: no type "${name}" exists`)
       return (plainTypes[name] as () => Spec)()
     }
     if (fields !== undefined) return this.#record(outline, fields)
@@ -118,7 +118,7 @@ class Builder {
   /** Builds a tree spec. The built-in `id` and `children` properties are excluded from the node's fields. */
   #tree({ inner, path }: Outline): Spec {
     if (inner?.outline.fields === undefined) {
-      refuse('CORE_SCHEMA_INVALID', `${path}: the items of a tree are objects with properties`)
+      refuse('CORE_SCHEMA_INVALID', `${path}: the items of a tree must be objects with properties`)
     }
     const content = [...inner.outline.fields].filter(([name]) => name !== 'id' && name !== 'children')
     return types.tree(this.#record(inner.outline, new Map(content)) as types.StructSpec)

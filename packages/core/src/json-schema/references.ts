@@ -46,7 +46,7 @@ export class References {
     const resource = uri === '' ? (this.#locations.get(schema)?.resource ?? this.#root) : this.#resourceAt(uri)
     if (resource === undefined) return undefined
     const found = this.#find(resource, fragment) ?? this.#find(this.#root, fragment)
-    return found ?? refuse('CORE_SCHEMA_INVALID', `${this.pathOf(schema)}: nothing at "${schema.$ref}"`)
+    return found ?? refuse('CORE_SCHEMA_INVALID', `${this.pathOf(schema)}: $ref finds nothing at "${schema.$ref}"`)
   }
 
   /** Either the reference or the `$id` may be relative. */

@@ -141,10 +141,10 @@ export class Decoder<S extends Site = Site> implements Frame {
 
 /** Throws for input that contains dots of the local actor that this replica never wrote. */
 export function reusedActor(): never {
-  return refuse('CORE_ACTOR_REUSED', 'others have unknown changes of this actor')
+  return refuse('CORE_ACTOR_REUSED', 'this actor has lost changes that peers have: use a new actor')
 }
 
 /** Throws for input or a snapshot that contains types unknown to this build. */
 export function unknownTypes(): never {
-  return refuse('CORE_FORMAT_UNSUPPORTED', 'unknown types: keep the changes')
+  return refuse('CORE_FORMAT_UNSUPPORTED', 'the data has unknown types: keep it and upgrade')
 }

@@ -143,7 +143,7 @@ export abstract class Container extends RetiredMembers implements Encodable {
     this[$.place] = place
     this[$.born] = place.site.made++
     if (place.depth > limits.containerDepthMax) {
-      refuse('CORE_LIMIT_EXCEEDED', 'above limits.containerDepthMax')
+      refuse('CORE_LIMIT_EXCEEDED', 'limits.containerDepthMax exceeded')
     }
   }
 
@@ -232,7 +232,7 @@ export abstract class Container extends RetiredMembers implements Encodable {
   }
 
   #requireStandalone(): void {
-    if (!this[$.place].site.standalone) refuse('CORE_NOT_IN_CHANGE', 'only its document can do this')
+    if (!this[$.place].site.standalone) refuse('CORE_NOT_IN_CHANGE', 'call this method on the document, not a field')
   }
 
   /**
@@ -251,7 +251,7 @@ export abstract class Container extends RetiredMembers implements Encodable {
 
   /** Throws if a document field is mutated outside `doc.change()`. @internal */
   [$.requireOpen](): void {
-    if (!this[$.place].site.open) refuse('CORE_NOT_IN_CHANGE', 'changed outside of doc.change(...)')
+    if (!this[$.place].site.open) refuse('CORE_NOT_IN_CHANGE', 'cannot edit outside of doc.change()')
   }
 
   /**

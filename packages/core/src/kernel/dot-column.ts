@@ -58,7 +58,7 @@ export function readDotColumn(input: Decoder, total: number): DotColumn {
     if (count === 0) reader.invalid('not canonical')
     left -= readGroup(input, input.actors[reference] as number, count, dots, counts)
   }
-  if (left !== 0) reader.invalid('not as announced')
+  if (left !== 0) reader.invalid('bad length')
   return { dots, counts }
 }
 
@@ -74,7 +74,7 @@ function readGroup(input: Decoder, actor: number, count: number, dots: number[],
     if (counter > limits.dotCounterMax) reader.invalid('out of range')
     checkMentioned(input, actor, counter)
     const dot = packDot(actor, counter)
-    if (!claim.has(dot)) reader.invalid('not vouched for')
+    if (!claim.has(dot)) reader.invalid('unknown dot')
     const things = more === 0 ? 1 : reader.varint() + 2
     dots.push(dot)
     counts.push(things)

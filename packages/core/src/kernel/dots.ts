@@ -49,7 +49,7 @@ export function checkMentioned(input: Decoder, actor: number, counter: number): 
   if (actor === SELF && counter > input.ownLast) reusedActor()
   input.strangers?.delete(actor)
   if (!input.isDue || counter <= (input.site.context?.prefix(actor) ?? 0)) return
-  if (!input.claim.has(packDot(actor, counter))) input.reader.invalid('not seen by its author')
+  if (!input.claim.has(packDot(actor, counter))) input.reader.invalid('unknown dot')
 }
 
 /** Reads dots and requires strictly ascending order, which rules out duplicates. */
@@ -70,7 +70,7 @@ export class Ascending {
  */
 export function readOwnDot(input: Decoder, order?: Ascending): number {
   const dot = order === undefined ? readDot(input) : order.read(input)
-  if (!input.claim.has(dot)) input.reader.invalid('not vouched for')
+  if (!input.claim.has(dot)) input.reader.invalid('unknown dot')
   return dot
 }
 

@@ -26,7 +26,7 @@ export const ACTOR_BYTES_MAX: number = limits.replicaIdBytesMax + 17
 /** Reads the first byte. Throws `CORE_FORMAT_UNSUPPORTED` if the format version is not 1. */
 export function readKind(reader: Reader): number {
   const kind = reader.byte()
-  if (kind >>> 4 !== 1) refuse('CORE_FORMAT_UNSUPPORTED', `format ${kind >>> 4}`)
+  if (kind >>> 4 !== 1) refuse('CORE_FORMAT_UNSUPPORTED', `unsupported format ${kind >>> 4}`)
   return kind
 }
 
@@ -47,7 +47,7 @@ export function readActors(reader: Reader, known?: ActorTable): readonly ActorId
     const guess = known?.ids[i]
     ids.push(guess !== undefined && reader.takes(guess) ? guess : readActor(reader, known))
   }
-  if (count > 1 && new Set(ids).size !== count) reader.invalid('listed twice')
+  if (count > 1 && new Set(ids).size !== count) reader.invalid('duplicate id')
   return ids
 }
 
@@ -58,7 +58,7 @@ function readActor(reader: Reader, known: ActorTable | undefined): ActorId {
     return parseActorId(text)
   } catch {
     // Reported as a decoding error, with its position.
-    return reader.invalid('not an actor id')
+    return reader.invalid('invalid actor id')
   }
 }
 
@@ -103,8 +103,8 @@ export function joinEncoded(container: Encodable, encoded: Uint8Array): void {
   const { site } = container[$.place]
   const reader = new Reader(encoded)
   const kind = readKind(reader)
-  if (kind !== KIND_STATE && kind !== KIND_DELTA) reader.invalid('another kind')
-  if (reader.byte() !== container[$.tag]) reader.invalid('another kind')
+  if (kind !== KIND_STATE && kind !== KIND_DELTA) reader.invalid('wrong kind')
+  if (reader.byte() !== container[$.tag]) reader.invalid('wrong kind')
   site.settle()
   const known = site.actors.ids.length
   try {

@@ -20,16 +20,16 @@ export function endPart(writer: Writer, body: number): void {
 export function readPart<T>(input: Decoder, content: { [$.read](input: Decoder): T }): T {
   const { reader } = input
   const size = reader.varint()
-  if (size > reader.remaining) reader.invalid('not as announced')
+  if (size > reader.remaining) reader.invalid('bad length')
   input.depth += 1
-  if (input.depth > limits.containerDepthMax) reader.invalid('nested too deep')
+  if (input.depth > limits.containerDepthMax) reader.invalid('nested too deeply')
   const end = reader.at + size
   const outer = input.partEnd
   input.partEnd = end
   const part = content[$.read](input)
   input.partEnd = outer
   input.depth -= 1
-  if (reader.at !== end) reader.invalid('not as announced')
+  if (reader.at !== end) reader.invalid('bad length')
   return part
 }
 
@@ -60,7 +60,7 @@ export class ListOrder {
     }
     this.#passed ??= new Set([partKey(last, lastTag)])
     const key = partKey(name, tag)
-    if (this.#passed.has(key)) this.#reader.invalid('listed twice')
+    if (this.#passed.has(key)) this.#reader.invalid('duplicate key')
     this.#passed.add(key)
   }
 }

@@ -89,7 +89,7 @@ export class Site {
 
   /** Allocates `count` consecutive dots and returns the first. */
   dots(count: number): number {
-    if (this.last + count > limits.dotCounterMax) refuse('CORE_LIMIT_EXCEEDED', 'above limits.dotCounterMax')
+    if (this.last + count > limits.dotCounterMax) refuse('CORE_LIMIT_EXCEEDED', 'limits.dotCounterMax exceeded')
     const first = this.last + 1
     this.last += count
     return first
@@ -118,7 +118,7 @@ export class Site {
 
   /** Returns `time`, or throws if it is later than `timeMax`. */
   believed(time: number): number {
-    if (time > this.timeMax) refuse('CORE_TIME_AHEAD', 'a time is later than accepted here')
+    if (time > this.timeMax) refuse('CORE_TIME_AHEAD', 'timestamp is too far in the future')
     return time
   }
 

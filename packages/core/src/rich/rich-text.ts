@@ -179,7 +179,7 @@ export class RichText extends Handle {
   /** Applies a mark to the range `[from, to)`. A null value removes the mark. Throws `CORE_POSITION_INVALID`. */
   mark(from: number, to: number, name: string, value: JsonValue = true): void {
     this.#positions.check(from, to)
-    if (!isMark(name)) refuse('CORE_VALUE_INVALID', 'the name of a mark begins with a letter')
+    if (!isMark(name)) refuse('CORE_VALUE_INVALID', 'a mark name must start with a letter')
     const isAmbiguous = this.isOverlapping(name) && !name.includes('/')
     const present = isAmbiguous ? this.#positions.ranges(from, to).flatMap((range) => this.#formatsIn(range)) : []
     for (const each of overlappingNames(name, value, present)) this.#format(from, to, each, value)

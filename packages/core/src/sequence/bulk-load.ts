@@ -52,16 +52,16 @@ function findParents(runs: RunColumns, groups: readonly number[]): Parents {
   for (let i = 0; i < length; i += 1) {
     const parentActor = parentActors[i] as number
     if (parentActor < 0) {
-      assert(sides[i] === RIGHT, 'the root has no left children')
+      assert(sides[i] === RIGHT, 'the root has a left child')
       offsets[i] = -1
       continue
     }
     const group = groupOf.get(parentActor)
-    assert(group !== undefined, 'a run without its parent')
+    assert(group !== undefined, 'a run has no parent')
     const counter = parentCounters[i] as number
     const holder = lastAtMost(counters, groups[group] as number, (groups[group + 1] as number) - 1, counter)
     const inside = counter - (counters[holder] as number)
-    assert(inside >= 0 && inside < (counts[holder] as number), 'a run without its parent')
+    assert(inside >= 0 && inside < (counts[holder] as number), 'a run has no parent')
     offsets[i] = (bases[holder] as number) + inside
     holders[i] = holder
   }
@@ -134,7 +134,7 @@ function createSpans({ spans }: FugueTree, runs: RunColumns, cut: Float64Array):
     base = end
     firsts[i + 1] = created
   }
-  assert(stretches.length === 0 || base >= sum(stretches), 'more ids deleted than there are')
+  assert(stretches.length === 0 || base >= sum(stretches), 'too many deleted ids')
   return { handles: handles.subarray(0, created), starts, firsts }
 }
 
@@ -185,7 +185,7 @@ function linkInOrder(tree: FugueTree, count: number): void {
     const row = unfold(tree, top, stack)
     if (row !== ROOT) rows[linked++] = row
   }
-  assert(linked === count, 'runs that hang on each other')
+  assert(linked === count, 'runs form a cycle')
   tree.order.load(rows)
 }
 

@@ -46,7 +46,7 @@ export class FugueTree {
       if (at + 1 < this.spans.count(row)) this.#cut(row, at + 1)
       return row
     }
-    assert(row !== ROOT, 'the root has no left children')
+    assert(row !== ROOT, 'the root has a left child')
     return at > 0 ? this.#cut(row, at) : row
   }
 

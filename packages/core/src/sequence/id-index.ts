@@ -88,8 +88,8 @@ export class IdIndex {
     const spans = this.#spans
     const before = this.floor(spans.actor(row), spans.counter(row))
     const key = this.#key(row)
-    assert(this.#key(before) + spans.count(before) <= key, 'id inserted twice')
-    assert(key + spans.count(row) <= this.#followingKey(), 'id inserted twice')
+    assert(this.#key(before) + spans.count(before) <= key, 'duplicate id')
+    assert(key + spans.count(row) <= this.#followingKey(), 'duplicate id')
     const chunk = this.#chunks[this.#chunk]!
     // Copy small chunks. Growing an array in place reserves 16 more entries, which short sequences do not need.
     if (chunk.length < FEW) {

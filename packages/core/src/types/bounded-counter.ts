@@ -65,9 +65,9 @@ export class BoundedCounter extends Counter {
   transfer(to: ActorId, amount: number): void {
     this.#requireRights(amount)
     const { site } = this[$.place]
-    if (!(amount > 0) || !Number.isSafeInteger(amount)) refuse('CORE_VALUE_INVALID', 'not a positive safe integer')
+    if (!(amount > 0) || !Number.isSafeInteger(amount)) refuse('CORE_VALUE_INVALID', 'expected a positive safe integer')
     const receiver = site.actors.intern(parseActorId(to))
-    if (receiver === SELF) refuse('CORE_PRECONDITION_FAILED', 'a transfer to itself')
+    if (receiver === SELF) refuse('CORE_PRECONDITION_FAILED', 'cannot transfer to self')
     const pair = packDot(SELF, receiver)
     const total = this.#transferred(pair) + amount
     if (total > Number.MAX_SAFE_INTEGER) refuse('CORE_LIMIT_EXCEEDED', 'above 2^53 - 1')
@@ -84,7 +84,7 @@ export class BoundedCounter extends Counter {
 
   #requireRights(amount: number): void {
     const held = this.rights()
-    if (amount > held) refuse('CORE_PRECONDITION_FAILED', `${amount} needed, this replica has ${held}`)
+    if (amount > held) refuse('CORE_PRECONDITION_FAILED', `cannot spend ${amount}: this replica has ${held}`)
   }
 
   /** Returns the amount by which this replica may decrement, capped at 2^53 - 1. */
@@ -151,7 +151,7 @@ export class BoundedCounter extends Counter {
       const to = input.actor()
       const amount = reader.varint()
       if (amount === 0 || from === to) reader.invalid('out of range')
-      if (author !== undefined && from !== author) reader.invalid('not vouched for')
+      if (author !== undefined && from !== author) reader.invalid('wrong author')
       const pair = packDot(from, to)
       if (from === SELF && this.#mustKnow(site) && amount > this.#transferred(pair)) reusedActor()
       transfers.push([pair, amount])
@@ -172,7 +172,7 @@ export class BoundedCounter extends Counter {
 
   /** @internal */
   override [$.reset](): void {
-    refuse('CORE_PRECONDITION_FAILED', 'cannot be reset')
+    refuse('CORE_PRECONDITION_FAILED', 'cannot reset this type')
   }
 
   /** @internal */

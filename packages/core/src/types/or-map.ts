@@ -173,7 +173,7 @@ export class OrMap<
   open<O>(key: string, spec: Spec<O>): O
   open(key: string, spec?: Spec): unknown {
     const type = spec ?? this.values
-    if (type === undefined) throw new TypeError('name the type of the value: this map was declared without one')
+    if (type === undefined) throw new TypeError('an untyped map needs a type argument')
     requireResettable(type)
     return type.handle(this.#open(key, type))
   }

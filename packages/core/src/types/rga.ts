@@ -158,7 +158,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
 
   #create(index: number, type: Spec | undefined): unknown {
     this[$.checkRange](index, 0)
-    if (type === undefined) throw new TypeError('name the type of the element: this list was declared without one')
+    if (type === undefined) throw new TypeError('an untyped list needs a type argument')
     if (typeof type?.create !== 'function') throw new TypeError('expected create(values, index) or create(index, type)')
     // Checked before the element is inserted.
     this.#checkDepth()

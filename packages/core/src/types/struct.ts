@@ -334,8 +334,8 @@ function beginField(writer: Writer, name: string, tag: number): number {
 
 /** Checks a field name or map key: well-formed text within the limit. */
 export function checkKey(name: string): void {
-  if (!isWellFormed(name)) refuse('CORE_VALUE_INVALID', 'not well-formed text')
+  if (!isWellFormed(name)) refuse('CORE_VALUE_INVALID', 'expected a well-formed string')
   if (takesMore(name, limits.keyBytesMax)) {
-    refuse('CORE_LIMIT_EXCEEDED', 'above limits.keyBytesMax')
+    refuse('CORE_LIMIT_EXCEEDED', 'limits.keyBytesMax exceeded')
   }
 }

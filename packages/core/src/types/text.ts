@@ -95,7 +95,7 @@ export class Text extends Ordered<string> {
   }
 
   #checkText(text: string): void {
-    if (!isWellFormed(text)) refuse('CORE_VALUE_INVALID', 'not well-formed text')
+    if (!isWellFormed(text)) refuse('CORE_VALUE_INVALID', 'expected a well-formed string')
   }
 
   /** Deletes `count` code units starting at a position. O(log n + runs). Throws `CORE_POSITION_INVALID`. */
@@ -155,7 +155,7 @@ export class Text extends Ordered<string> {
 
   #checkBoundary(position: number): void {
     if (this.#edited?.ascii) return
-    if (this.#isInsidePair(position)) refuse('CORE_POSITION_INVALID', `${position} is inside a surrogate pair`)
+    if (this.#isInsidePair(position)) refuse('CORE_POSITION_INVALID', `index ${position} splits a surrogate pair`)
   }
 
   #isInsidePair(position: number): boolean {
@@ -312,7 +312,7 @@ export class Text extends Ordered<string> {
   /** @internal */
   protected [$.readContent]({ reader }: Decoder, count: number): string {
     const text = reader.string(Number.MAX_SAFE_INTEGER, readWtf8)
-    if (text.length !== count) reader.invalid('not as announced')
+    if (text.length !== count) reader.invalid('bad length')
     return text
   }
 }

@@ -116,9 +116,9 @@ export class Tree<N = Struct> extends TreeState {
   }
 
   #checkNew(id: string): void {
-    if (!isNodeId(id)) refuse('CORE_VALUE_INVALID', 'the id of a node is text without "/"')
+    if (!isNodeId(id)) refuse('CORE_VALUE_INVALID', 'a node id must be a string without "/"')
     checkKey(`${id}/${id}`)
-    if (this.has(id)) refuse('CORE_PRECONDITION_FAILED', `there is a node "${id}"`)
+    if (this.has(id)) refuse('CORE_PRECONDITION_FAILED', `node "${id}" already exists`)
   }
 
   /** Resolves a position to a parent and the next sibling, if any. */
@@ -140,13 +140,13 @@ export class Tree<N = Struct> extends TreeState {
   /** Throws if the parent is too deep or is inside the subtree being moved. */
   #checkAbove(parent: TreeNode, moved?: TreeNode): void {
     for (let at: TreeNode | undefined = parent; at !== undefined; at = at.parent) {
-      if (at === moved) refuse('CORE_POSITION_INVALID', 'cannot move a node below itself')
+      if (at === moved) refuse('CORE_POSITION_INVALID', 'cannot move a node into itself')
     }
-    if (depthOf(parent) >= limits.treeDepthMax) refuse('CORE_LIMIT_EXCEEDED', 'above limits.treeDepthMax')
+    if (depthOf(parent) >= limits.treeDepthMax) refuse('CORE_LIMIT_EXCEEDED', 'limits.treeDepthMax exceeded')
   }
 
   #node(id: string): TreeNode {
-    return this.#known(id) ?? refuse('CORE_POSITION_INVALID', `no node "${id}"`)
+    return this.#known(id) ?? refuse('CORE_POSITION_INVALID', `unknown node "${id}"`)
   }
 
   /** Returns a visible node. A change based on an older version also finds deleted nodes, which it may have seen. */

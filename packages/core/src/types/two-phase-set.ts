@@ -28,7 +28,7 @@ export class TwoPhaseSet<T extends JsonValue = JsonValue> extends GrowingSet<T> 
 
   /** Makes `add` throw `CORE_PRECONDITION_FAILED` for an element that was removed: it cannot come back. @internal */
   protected override [$.requireAddable](elem: T): void {
-    if (this.wasRemoved(elem)) refuse('CORE_PRECONDITION_FAILED', 'removed for ever')
+    if (this.wasRemoved(elem)) refuse('CORE_PRECONDITION_FAILED', 'cannot re-add a removed element')
   }
 
   /** Removes an element permanently. O(1). Does nothing and returns false if it is not in the set. */

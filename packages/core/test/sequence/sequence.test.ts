@@ -259,18 +259,18 @@ describe('loading', () => {
         [A, 1, 1, false, child(B, 1, 1)],
         [B, 1, 1, false, child(A, 1, 1)],
       ],
-      'hang on each other',
+      'form a cycle',
     ],
-    ['an unknown parent', [[A, 1, 1, false, child(B, 1, 1)]], 'without its parent'],
+    ['an unknown parent', [[A, 1, 1, false, child(B, 1, 1)]], 'has no parent'],
     [
       'a parent beyond a run',
       [
         [A, 1, 2, false, ROOT],
         [B, 1, 1, false, child(A, 3, 1)],
       ],
-      'without its parent',
+      'has no parent',
     ],
-    ['a left child of the root', [[A, 1, 1, false, child(-1, 0, 0)]], 'no left children'],
+    ['a left child of the root', [[A, 1, 1, false, child(-1, 0, 0)]], 'has a left child'],
   ] as const)('what is not a document is told: %s', (_, runs, message) => {
     expect(() => load(runs)).toThrow(message)
   })
@@ -305,10 +305,10 @@ test('refused runs leave no trace', () => {
     ['counter out of range', () => sequence.insert(0, A, 9, 0)],
     ['counter out of range', () => sequence.insert(0, A, 2 ** 32 - 1, 2)],
     ['too long', () => sequence.integrate(A, 9, 2 ** 31, ROOT, false)],
-    ['id inserted twice', () => sequence.insert(0, A, 2, 1)],
-    ['id inserted twice', () => sequence.integrate(C, 1, 1, ROOT, false) && sequence.integrate(C, 1, 1, ROOT, false)],
+    ['duplicate id', () => sequence.insert(0, A, 2, 1)],
+    ['duplicate id', () => sequence.integrate(C, 1, 1, ROOT, false) && sequence.integrate(C, 1, 1, ROOT, false)],
     ['unknown id', () => sequence.integrate(A, 9, 1, child(C, 7, 1), false)],
-    ['no left children', () => sequence.integrate(A, 9, 1, child(-1, 0, 0), false)],
+    ['has a left child', () => sequence.integrate(A, 9, 1, child(-1, 0, 0), false)],
     ['unknown id', () => sequence.insertAfter(C, 7, A, 9, 1)],
     ['unknown id', () => sequence.positionOf(A, 4)],
     ['unknown id', () => sequence.remove(A, 4, 1, nothing)],

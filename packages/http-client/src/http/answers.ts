@@ -79,6 +79,6 @@ function readLogged(ops: JsonValue | undefined): readonly LoggedOperation[] {
 }
 
 function malformed(): Unavailable {
-  const reason = new ClientError('CLIENT_BAD_ANSWER', 'an answer lacks members that every Joinery server sends')
+  const reason = new ClientError('CLIENT_BAD_ANSWER', 'the server response lacks required fields')
   return new Unavailable(reason, { answered: false })
 }

@@ -81,8 +81,8 @@ export function accept({ status }: Pick<FetchAnswer, 'status'>, text: string, by
   // The response came from a proxy, captive portal or unrelated server. Browsers report redirects as status 0.
   const what =
     status < 400 && (status === 0 || status >= 300)
-      ? 'a redirect that writes do not follow: use the URL it leads to'
-      : `status ${status} without an answer or problem document of Joinery`
+      ? 'writes do not follow redirects: use the target URL'
+      : `expected a Joinery response, got status ${status}`
   throw new ClientError('CLIENT_BAD_ANSWER', what)
 }
 

@@ -16,7 +16,7 @@ export interface Pushed {
 /** Queues all operations or none. Throws `CLIENT_ARGUMENT`, `CLIENT_OP_INVALID` or `CLIENT_QUEUE_FULL`. */
 export function pushOps(outbox: Outbox, id: string, type: DocumentType, given: readonly Operation[]): Pushed {
   requireType(type)
-  if (!Array.isArray(given) || given.length === 0) refuse('CLIENT_ARGUMENT', 'operations are an array of at least one')
+  if (!Array.isArray(given) || given.length === 0) refuse('CLIENT_ARGUMENT', 'operations must be a non-empty array')
   const ops = given.map((op) => checked(() => normalizeJson(op), 'CLIENT_OP_INVALID'))
   requireRoom(outbox, ops.length, JSON.stringify(ops).length)
   const entry: OpsEntry = {
@@ -103,15 +103,15 @@ function enqueue(outbox: Outbox, entry: Entry): Pushed {
 }
 
 function requireType(type: DocumentType): void {
-  if (!documentTypes.includes(type)) refuse('CLIENT_ARGUMENT', `"${String(type)}" is not a type`)
+  if (!documentTypes.includes(type)) refuse('CLIENT_ARGUMENT', `unknown type "${String(type)}"`)
 }
 
 function requireRoom({ queuedOps, queuedBytes, limits }: Outbox, ops: number, bytes: number): void {
   if (queuedOps + ops > limits.queuedOpsMax) {
-    refuse('CLIENT_QUEUE_FULL', `${queuedOps} operations are queued or refused, ${limits.queuedOpsMax} fit`)
+    refuse('CLIENT_QUEUE_FULL', `no room in the queue: ${queuedOps} of ${limits.queuedOpsMax} operations used`)
   }
   if (queuedBytes + bytes > limits.queuedBytesMax) {
-    refuse('CLIENT_QUEUE_FULL', `${queuedBytes} bytes are queued or refused, ${limits.queuedBytesMax} fit`)
+    refuse('CLIENT_QUEUE_FULL', `no room in the queue: ${queuedBytes} of ${limits.queuedBytesMax} bytes used`)
   }
 }
 

@@ -119,7 +119,7 @@ export function setAside(outbox: Outbox, entry: Entry, problem: Problem): void {
 
 /** Returns the problem for an entry that refers to an element that was never inserted. */
 export function unresolvedProblem(): Problem {
-  return { code: 'CLIENT_UNRESOLVED', status: 0, detail: 'an element it names was never inserted on the server' }
+  return { code: 'CLIENT_UNRESOLVED', status: 0, detail: 'the request refers to an element that was never inserted' }
 }
 
 /** Error codes meaning that the client's base version is no longer valid on the server. */

@@ -15,7 +15,7 @@ export function memoryQueueMedium(): MemoryQueueMedium {
 
 /** Throws `CLIENT_QUEUE_LOCKED` while another queue has the medium open. */
 export function memoryQueue(medium: MemoryQueueMedium = memoryQueueMedium()): Queue {
-  if (medium.open) refuse('CLIENT_QUEUE_LOCKED', 'another client has this medium open')
+  if (medium.open) refuse('CLIENT_QUEUE_LOCKED', 'another client has this queue open')
   medium.open = true
   let closed = false
   const requireOpen = (): void => {

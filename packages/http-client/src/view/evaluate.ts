@@ -46,7 +46,7 @@ export function leafOf(type: OperationType, value: JsonValue | undefined): Leaf 
   let field = build()
   return {
     apply(op) {
-      if (op.path !== undefined) throw new OperationError('OP_INVALID', '"path" is for documents of type "doc"')
+      if (op.path !== undefined) throw new OperationError('OP_INVALID', '"path" requires a document of type "doc"')
       try {
         applyOperation(field, op, context)
       } catch (error) {
@@ -80,15 +80,15 @@ function evaluateNamed(name: JsonValue | undefined, value: JsonValue | undefined
 function evaluateMap(map: JsonTree, op: Operation): JsonTree {
   const { type, key } = op
   if (type === 'merge' || type === 'patch') return evaluatePatch(map, op)
-  if (typeof key !== 'string') refuse('CLIENT_OP_INVALID', 'an operation of a map names its "key"')
+  if (typeof key !== 'string') refuse('CLIENT_OP_INVALID', 'a map operation requires a string "key"')
   if (type === 'set') {
     if (op.value === undefined) refuse('CLIENT_OP_INVALID', '"value" is missing')
     setMember(map, key, op.value)
   } else if (type === 'remove') delete map[key]
   else if (type === 'update') {
-    if (!isTree(op.op)) refuse('CLIENT_OP_INVALID', '"op" is an operation')
+    if (!isTree(op.op)) refuse('CLIENT_OP_INVALID', '"op" must be an operation')
     setMember(map, key, evaluateNamed(op.of, ownMember(map, key), op.op))
-  } else refuse('CLIENT_OP_INVALID', `"${String(type)}" is not an operation of a map`)
+  } else refuse('CLIENT_OP_INVALID', `unknown map operation "${String(type)}"`)
   return map
 }
 
@@ -111,7 +111,7 @@ function evaluateSequence(type: 'rga' | 'text', value: JsonValue | undefined, op
 /** Applies an operation in place to the value at `path`, whose type is given by `of`. Throws `OperationError`. */
 export function evaluateDocument(root: JsonTree, { path, of, ...op }: Operation): void {
   if (!Array.isArray(path) || typeof path[0] !== 'string') {
-    refuse('CLIENT_OP_INVALID', '"path" is an array that begins with the name of a field')
+    refuse('CLIENT_OP_INVALID', '"path" must be an array that starts with a field name')
   }
   const steps = path as readonly JsonValue[]
   let at: JsonValue = root

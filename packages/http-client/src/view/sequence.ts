@@ -53,7 +53,7 @@ export function sequenceJson({ type, units }: Sequence): JsonValue {
 export function insertedUnits(type: SequenceType, op: Operation): JsonValue[] {
   const content = type === 'text' ? op.text : op.values
   const fits = type === 'text' ? typeof content === 'string' : Array.isArray(content)
-  if (!fits) refuse('CLIENT_OP_INVALID', `an insertion into "${type}" has "${type === 'text' ? 'text' : 'values'}"`)
+  if (!fits) refuse('CLIENT_OP_INVALID', `inserting into "${type}" requires "${type === 'text' ? 'text' : 'values'}"`)
   return unitsOf(type, content as JsonValue)
 }
 
@@ -75,7 +75,7 @@ export function translate(sequence: Sequence, op: Operation): Translated {
     if (after === undefined) return { op, positional: true }
     return after === UNKNOWN_ID ? { op, positional: true } : { op: without(op, { after }), positional: false }
   }
-  if (op.type !== 'delete') refuse('CLIENT_OP_INVALID', `"${String(op.type)}" is not an operation of a list or text`)
+  if (op.type !== 'delete') refuse('CLIENT_OP_INVALID', `unknown list or text operation "${String(op.type)}"`)
   if (op.ids !== undefined) return { op, positional: false }
   const index = position(op.index)
   const count = op.count === undefined ? 1 : position(op.count)
@@ -88,7 +88,7 @@ export function translate(sequence: Sequence, op: Operation): Translated {
 
 function position(value: JsonValue | undefined): number {
   const valid = typeof value === 'number' && Number.isSafeInteger(value) && value >= 0
-  return valid ? value : refuse('CLIENT_OP_INVALID', 'a position is a non-negative integer')
+  return valid ? value : refuse('CLIENT_OP_INVALID', 'a position must be a non-negative integer')
 }
 
 function requireBoundary({ type, units }: Sequence, index: number): void {

@@ -83,7 +83,7 @@ function toolsFor({ marks, nodes }: Schema, askAddress: AskAddress): Tool[] {
     if (type && item) tools.push({ label, text, command: toggleList(type, item), isOn: isInList(type) })
   }
   if (quote) tools.push({ label: 'Quote', text: '”', command: wrapIn(quote), isOn: isInQuote })
-  if (bullets ?? quote) tools.push({ label: 'Out of the list or quote', text: '⇤', command: lift })
+  if (bullets ?? quote) tools.push({ label: 'Move out of list or quote', text: '⇤', command: lift })
   return tools
 }
 

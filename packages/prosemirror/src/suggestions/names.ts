@@ -29,6 +29,6 @@ export function formattingName({ block, inside, mark, value }: ShownPart): strin
 
 export function describe(name: string, part: ShownPart): string {
   if (part.kind === 'insertion') return `${name} suggests inserting this`
-  if (part.kind === 'deletion') return `${name} suggests to delete this`
+  if (part.kind === 'deletion') return `${name} suggests deleting this`
   return `${name} suggests: ${formattingName(part)}`
 }

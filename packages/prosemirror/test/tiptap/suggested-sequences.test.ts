@@ -125,6 +125,6 @@ test('an inline node that is suggested for deletion is not changed again', async
     editor.chain().setNodeSelection(2).updateAttributes('mention', { label }).run()
     await settled()
   }
-  expect(refusedSuggestion(editor.state)).toBe('This is suggested for deletion, so it cannot be changed.')
+  expect(refusedSuggestion(editor.state)).toBe('Content suggested for deletion cannot be changed.')
   expect(editor.getText()).toBe('a@m@Firstb')
 })

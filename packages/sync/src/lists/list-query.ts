@@ -41,7 +41,7 @@ export function writeListQuery({ locale, ...query }: ListQuery): string {
 /** Throws `SessionRefusal` (`malformed`). */
 export function readListQuery(text: string): ListQuery {
   const query = parsed(text)
-  if (!isRecord(query)) refuse('a query is a JSON object')
+  if (!isRecord(query)) refuse('a query must be a JSON object')
   const { fields, where, limit } = query
   const known = readFields(fields)
   for (const each of [where].flat()) {
@@ -49,7 +49,7 @@ export function readListQuery(text: string): ListQuery {
   }
   const order = readOrder(query.sort)
   if (order.sort !== undefined) requireField(known, order.sort.replace(/^-/, ''))
-  if (limit !== undefined && !(Number.isSafeInteger(limit) && (limit as number) > 0)) refuse('`limit` is 1 or more')
+  if (limit !== undefined && !(Number.isSafeInteger(limit) && (limit as number) > 0)) refuse('`limit` must be positive')
   const { locale: _, ...others } = query
   return { ...others, fields: known, ...order }
 }
@@ -57,10 +57,10 @@ export function readListQuery(text: string): ListQuery {
 function readOrder(sort: unknown): Pick<ListQuery, 'sort' | 'locale'> {
   if (sort === undefined) return {}
   if (typeof sort === 'string') return { sort }
-  if (!isRecord(sort) || typeof sort.by !== 'string') refuse('`sort` is the name of a field')
+  if (!isRecord(sort) || typeof sort.by !== 'string') refuse('`sort` must be a field name or { by, locale }')
   const { by, locale } = sort
   if (typeof locale !== 'string' || locale.length > LOCALE_UNITS_MAX) {
-    refuse('`locale` is not a language tag such as "en" or "de-CH"')
+    refuse('`locale` must be a language tag such as "en" or "de-CH"')
   }
   return { sort: by, locale }
 }
@@ -70,13 +70,13 @@ function requireField(fields: ListQuery['fields'], name: string): void {
 }
 
 function readFields(fields: unknown): ListQuery['fields'] {
-  if (!isRecord(fields)) refuse('`fields` names fields, each with the value of an empty one')
+  if (!isRecord(fields)) refuse('`fields` must be an object that maps field names to their default values')
   const { listFieldsMax, fieldUnitsMax } = listLimits
   const all = Object.entries(fields)
-  if (all.length > listFieldsMax) refuse(`a list has at most ${listFieldsMax} fields`)
+  if (all.length > listFieldsMax) refuse(`a list can have at most ${listFieldsMax} fields`)
   for (const [name, empty] of all) {
-    if (name === '' || name.length > fieldUnitsMax) refuse(`names of fields have 1 to ${fieldUnitsMax} characters`)
-    if (!isPlain(empty)) refuse(`"${name}" is text, a number, a boolean or null`)
+    if (name === '' || name.length > fieldUnitsMax) refuse(`field names must have 1 to ${fieldUnitsMax} characters`)
+    if (!isPlain(empty)) refuse(`the default value of "${name}" must be a string, number, boolean or null`)
   }
   return fields as ListQuery['fields']
 }
@@ -94,7 +94,7 @@ function parsed(text: string): unknown {
     return JSON.parse(text)
   } catch {
     // The parser's message could quote the query, which must stay out of logs.
-    return refuse('a query is JSON')
+    return refuse('the query is not valid JSON')
   }
 }
 

@@ -21,6 +21,6 @@ export function decodeListUpdate(bytes: Uint8Array): ListUpdate {
   try {
     return JSON.parse(decodeUtf8(bytes)) as ListUpdate
   } catch (cause) {
-    throw new SessionRefusal('malformed', 'this is no update of a list', { cause })
+    throw new SessionRefusal('malformed', 'invalid list update', { cause })
   }
 }

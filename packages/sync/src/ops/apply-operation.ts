@@ -96,11 +96,11 @@ function applySimple(target: Container, op: Operation, context: OperationContext
   else if (target instanceof EnableWinsFlag || target instanceof DisableWinsFlag) applyFlagOperation(target, op)
   else if (target instanceof GCounter || target instanceof PnCounter) applyCounterOperation(target, op)
   else if (target instanceof BoundedCounter) applyBoundedOperation(target, op, context)
-  else invalid('an operation on several fields at once: name the field in "path"')
+  else invalid('an operation must target a single field: specify it in "path"')
 }
 
 function setRegister(target: LwwRegister | MvRegister, op: Operation, context: OperationContext): void {
-  if (kindOf(op) !== 'set') invalid(`"${kindOf(op)}" is not an operation of a register`)
+  if (kindOf(op) !== 'set') invalid(`unknown register operation "${kindOf(op)}"`)
   onlyMembers(op, 'set', 'ts_unix_ns')
   target.set(member(op, 'set'), stampOf(op, context))
 }
@@ -111,7 +111,7 @@ function applySetOperation(target: OrSet | TwoPhaseSet | GSet, op: Operation): v
   const elem = member(op, 'elem')
   if (kind === 'add') target.add(elem)
   else if (kind === 'remove' && (target instanceof OrSet || target instanceof TwoPhaseSet)) target.remove(elem)
-  else invalid(`"${kind}" is not an operation of this set`)
+  else invalid(`this set does not support the operation "${kind}"`)
 }
 
 function applyFlagOperation(target: EnableWinsFlag | DisableWinsFlag, op: Operation): void {
@@ -119,7 +119,7 @@ function applyFlagOperation(target: EnableWinsFlag | DisableWinsFlag, op: Operat
   onlyMembers(op)
   if (kind === 'enable') target.enable()
   else if (kind === 'disable') target.disable()
-  else invalid(`"${kind}" is not an operation of a flag`)
+  else invalid(`unknown flag operation "${kind}"`)
 }
 
 function applyCounterOperation(target: GCounter | PnCounter, op: Operation): void {
@@ -128,7 +128,7 @@ function applyCounterOperation(target: GCounter | PnCounter, op: Operation): voi
   const by = count(op, 'by', 1)
   if (kind === 'increment') target.increment(by)
   else if (kind === 'decrement' && target instanceof PnCounter) target.decrement(by)
-  else invalid(`"${kind}" is not an operation of this counter`)
+  else invalid(`this counter does not support the operation "${kind}"`)
 }
 
 function applyBoundedOperation(target: BoundedCounter, op: Operation, context: OperationContext): void {
@@ -143,7 +143,7 @@ function applyBoundedOperation(target: BoundedCounter, op: Operation, context: O
   const by = count(op, 'by', 1)
   if (kind === 'increment') target.increment(by)
   else if (kind === 'decrement') target.decrement(by)
-  else invalid(`"${kind}" is not an operation of a bounded counter`)
+  else invalid(`unknown bounded counter operation "${kind}"`)
 }
 
 function applyMapOperation(target: OrMap, op: Operation, context: OperationContext): Operation {
@@ -165,6 +165,6 @@ function applyMapOperation(target: OrMap, op: Operation, context: OperationConte
   } else if (kind === 'patch') {
     onlyMembers(op, 'patch', 'strict')
     applyJsonPatch(target, array(op, 'patch'), context.seenIds, op.strict === true)
-  } else invalid(`"${kind}" is not an operation of a map`)
+  } else invalid(`unknown map operation "${kind}"`)
   return op
 }

@@ -34,7 +34,7 @@ export const ROOT_FIELD = 'value'
  */
 export function applyToDocument(doc: Doc, type: DocumentType, op: Operation, context: OperationContext): Operation {
   if (type !== 'doc') {
-    if (op.path !== undefined) invalid('"path" is for documents of type "doc"')
+    if (op.path !== undefined) invalid('"path" requires a document of type "doc"')
     return applyOperation(rootOf(doc, type), op, context)
   }
   const target = mapErrors(() => openPath(doc, op, context, PLAIN_TYPES))
@@ -70,7 +70,7 @@ export function putDocument(doc: Doc, type: DocumentType, value: JsonValue, cont
 /** Resets the fields that `value` omits, and returns the fields it contains, each as `{ type, value }`. */
 export function putFields(doc: Doc, value: JsonValue, reset: (field: Container) => void): [string, Operation][] {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    invalid('the value of a "doc" is an object of { "type", "value" } by field')
+    invalid('the value of a "doc" must map field names to { "type", "value" }')
   }
   const fields = Object.entries(value).map(([name, field]): [string, Operation] => [name, typedValue(field)])
   for (const name of Object.keys(doc.toJSON() as object)) {
@@ -93,7 +93,7 @@ export function resetField(field: Container, context: OperationContext): void {
 }
 
 function typedValue(field: JsonValue): Operation {
-  if (typeof field !== 'object' || field === null || Array.isArray(field)) invalid('a field is { "type", "value" }')
+  if (typeof field !== 'object' || field === null || Array.isArray(field)) invalid('a field needs "type" and "value"')
   if ((field as Operation).value === undefined) invalid('a field needs a "value"')
   return field as Operation
 }
@@ -114,9 +114,9 @@ const names = new Map<number, TypeName>(Object.entries(tags).map(([name, tag]) =
 export function openPath(doc: Doc, op: Operation, context: OperationContext, types: PathTypes): Container {
   const { path, of } = op
   if (!Array.isArray(path) || typeof path[0] !== 'string') {
-    invalid('"path" is an array that begins with the name of a field')
+    invalid('"path" must be an array that starts with a field name')
   }
-  if (Array.isArray(of) && of.length !== path.length) invalid('"of" names as many types as "path" has steps')
+  if (Array.isArray(of) && of.length !== path.length) invalid('"of" must have one type for each segment of "path"')
   let at = doc.find([]) as Container
   for (const [i, step] of (path as readonly JsonValue[]).entries()) {
     // `of` names the type of the last container, or of every one along the path.
@@ -129,9 +129,9 @@ export function openPath(doc: Doc, op: Operation, context: OperationContext, typ
 
 function openStep(at: Container, step: JsonValue, named: TypeName | undefined, types: PathTypes): Container {
   if (typeof step !== 'string' || !(at instanceof Struct || at instanceof OrMap || at instanceof Tree)) {
-    invalid(`nothing can be below ${JSON.stringify(step)}`)
+    invalid(`cannot resolve path segment ${JSON.stringify(step)}`)
   }
-  if (at instanceof Tree) return childOf(at, step) ?? invalid(`no node ${JSON.stringify(step)}`)
+  if (at instanceof Tree) return childOf(at, step) ?? invalid(`node ${JSON.stringify(step)} does not exist`)
   const present = named === undefined ? childOf(at, step) : undefined
   const spec = specOf<Container>(named ?? (present && names.get(tagOf(present))) ?? types.absent(at, step))
   return at instanceof Struct ? at.field(step, spec) : at.open(step, spec)

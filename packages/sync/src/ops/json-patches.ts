@@ -9,7 +9,7 @@ import { conflict, Pointers, type SeenLists, type Target } from './json-pointer.
 import { invalid, member, type Operation, text } from './operation.ts'
 
 export function applyMergePatch(map: OrMap, patch: JsonValue, seenLists: SeenLists): void {
-  if (!isObject(patch)) invalid('expected an object as the merge patch of a map')
+  if (!isObject(patch)) invalid('a merge patch for a map must be an object')
   new Patcher(map, seenLists).merge([], patch)
 }
 
@@ -20,7 +20,7 @@ export function applyMergePatch(map: OrMap, patch: JsonValue, seenLists: SeenLis
 export function applyJsonPatch(map: OrMap, patch: readonly JsonValue[], seenLists: SeenLists, isStrict: boolean): void {
   const patcher = new Patcher(map, seenLists, isStrict)
   for (const step of patch) {
-    if (!isObject(step)) invalid('expected an object as a step of a patch')
+    if (!isObject(step)) invalid('each JSON Patch operation must be an object')
     patcher.apply(step)
   }
 }
@@ -56,9 +56,9 @@ class Patcher {
     else if (step.op === 'remove') this.#removeSeen(path)
     else if (step.op === 'copy') this.#add(path, this.#valueAt(text(step, 'from')))
     else if (step.op === 'move') this.#move(text(step, 'from'), path)
-    else if (step.op !== 'test') invalid(`"${String(step.op)}" is not an operation of a patch`)
+    else if (step.op !== 'test') invalid(`unknown JSON Patch operation "${String(step.op)}"`)
     else if (!isSameJson(member(step, 'value'), this.#valueAt(path))) {
-      throw new OperationError('PRECONDITION_FAILED', `the test of "${path}" failed: it has a different value`)
+      throw new OperationError('PRECONDITION_FAILED', `the test at "${path}" failed: the value is different`)
     }
   }
 
@@ -110,7 +110,7 @@ class Patcher {
   #move(from: string, to: string): void {
     const source = this.#existing(from)
     if (from === to) return
-    if (to.startsWith(`${from}/`)) invalid(`"${from}" cannot be moved into itself, to "${to}"`)
+    if (to.startsWith(`${from}/`)) invalid(`cannot move "${from}" into its own descendant "${to}"`)
     const isElement = isList(source.parent) || isArray(source.parent)
     if (isElement && parentOf(from) === parentOf(to)) this.#moveInArray(source, to)
     else {

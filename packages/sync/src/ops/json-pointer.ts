@@ -54,7 +54,7 @@ export class Pointers {
   /** @param inserts whether the last index of the pointer is an insertion position. */
   resolve(pointer: string, inserts = false): Target {
     if (pointer !== '' && !pointer.startsWith('/'))
-      invalid(`expected a JSON pointer, which begins with "/", got "${pointer}"`)
+      invalid(`expected a JSON pointer starting with "/", got "${pointer}"`)
     const tokens = pointer.split('/').slice(1)
     let at: Target = { path: [], parent: undefined, found: this.#root }
     for (const [i, token] of tokens.entries()) {
@@ -73,9 +73,9 @@ export class Pointers {
 
   /** Throws the error for a pointer whose target does not exist. */
   missing(pointer: string): never {
-    const message = `nothing is at "${pointer}"`
+    const message = `there is no value at "${pointer}"`
     if (this.#seenLists === undefined) invalid(message)
-    throw new OperationError('PRECONDITION_FAILED', `${message} in the present version`)
+    throw new OperationError('PRECONDITION_FAILED', `${message} in the current version`)
   }
 
   #step(at: Target, name: string, inserts: boolean, pointer: () => string): Target {
@@ -83,7 +83,7 @@ export class Pointers {
     if (parent === undefined) return { path: [...path, name], parent, found: undefined }
     if (isMap(parent) || isObject(parent)) return { path: [...path, name], parent, found: below(parent, name) }
     if (!isList(parent) && !isArray(parent)) invalid(`expected an object or array at "${pointer()}"`)
-    if (name !== '-' && !/^(0|[1-9]\d*)$/.test(name)) invalid(`expected an index below "${pointer()}", got "${name}"`)
+    if (name !== '-' && !/^(0|[1-9]\d*)$/.test(name)) invalid(`expected an index after "${pointer()}", got "${name}"`)
     const isKnown = isList(parent) ? this.#isKnown(parent) : this.#sawPlain(at.plain ?? path)
     if (!isKnown && (name !== '-' || isArray(parent))) conflict(`the array at "${pointer()}" was rewritten`)
     const seen = isList(parent) ? this.#seenLists?.(parent) : undefined

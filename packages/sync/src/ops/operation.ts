@@ -39,7 +39,7 @@ export const documentTypes: readonly DocumentType[] = [...(Object.keys(OPERATION
 /** Reads the name of a type. Throws `TYPE_UNKNOWN`. */
 export function operationType(name: JsonValue | undefined): OperationType {
   if (typeof name !== 'string' || !Object.hasOwn(OPERATION_TYPES, name)) {
-    throw new OperationError('TYPE_UNKNOWN', `${JSON.stringify(name)} is not a type`)
+    throw new OperationError('TYPE_UNKNOWN', `unknown type ${JSON.stringify(name)}`)
   }
   return name as OperationType
 }
@@ -50,16 +50,16 @@ export function invalid(message: string): never {
 
 /** The kind of an operation: its `type`, or `set` for one that has the member `set`. */
 export function kindOf(op: Operation): string {
-  if (typeof op !== 'object' || op === null || Array.isArray(op)) invalid('an operation is an object')
+  if (typeof op !== 'object' || op === null || Array.isArray(op)) invalid('an operation must be an object')
   if ('set' in op && op.type === undefined) return 'set'
-  return typeof op.type === 'string' ? op.type : invalid('an operation names its "type"')
+  return typeof op.type === 'string' ? op.type : invalid('an operation must have a string "type"')
 }
 
 /** Throws on unknown properties, so that a misspelt one is not silently ignored. */
 export function onlyMembers(op: Operation, ...members: readonly string[]): void {
   for (const member of Object.keys(op)) {
     if (member !== 'type' && member !== 'path' && member !== 'of' && !members.includes(member)) {
-      invalid(`"${member}" is not a member of this operation`)
+      invalid(`unknown property "${member}" for this operation`)
     }
   }
 }
@@ -71,7 +71,7 @@ export function member(op: Operation, name: string): JsonValue {
 
 export function text(op: Operation, name: string): string {
   const value = member(op, name)
-  return typeof value === 'string' ? value : invalid(`"${name}" is text`)
+  return typeof value === 'string' ? value : invalid(`"${name}" must be a string`)
 }
 
 /** Reads a property that must be a nested operation. */
@@ -79,21 +79,21 @@ export function operation(op: Operation, name: string): Operation {
   const value = member(op, name)
   return typeof value === 'object' && value !== null && !Array.isArray(value)
     ? (value as Operation)
-    : invalid(`"${name}" is an operation`)
+    : invalid(`"${name}" must be an operation`)
 }
 
 /** Reads a property that must be a non-negative safe integer. `absent` is the default. */
 export function count(op: Operation, name: string, absent?: number): number {
   const value = op[name] ?? absent
   if (typeof value !== 'number' || !Number.isSafeInteger(value) || value < 0) {
-    return invalid(`"${name}" is a non-negative integer`)
+    return invalid(`"${name}" must be a non-negative integer`)
   }
   return value
 }
 
 export function array(op: Operation, name: string): readonly JsonValue[] {
   const value = member(op, name)
-  return Array.isArray(value) ? value : invalid(`"${name}" is an array`)
+  return Array.isArray(value) ? value : invalid(`"${name}" must be an array`)
 }
 
 /** The node that stamps operations, its clock, and how far ahead of that a timestamp may be. */
@@ -129,5 +129,5 @@ function unixMicros(nanos: JsonValue | undefined): number {
 function parseDigits(nanos: JsonValue): bigint {
   return typeof nanos === 'string' && /^\d{1,20}$/.test(nanos)
     ? BigInt(nanos)
-    : invalid('"ts_unix_ns" is a count of nanoseconds, as a number or as digits')
+    : invalid('"ts_unix_ns" must be a count of nanoseconds, as a number or a string of digits')
 }

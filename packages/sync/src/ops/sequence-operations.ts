@@ -25,14 +25,14 @@ export function applySequenceOperation(target: Sequence, op: Operation, seen: Se
   const kind = kindOf(op)
   if (kind === 'insert') return insert(target, op, seen)
   if (kind === 'delete') return remove(target, op, seen)
-  return invalid(`"${kind}" is not an operation of a list or text`)
+  return invalid(`unknown list or text operation "${kind}"`)
 }
 
 function insert(target: Sequence, op: Operation, seen: SeenIds | undefined): Operation {
   onlyMembers(op, 'index', 'after', target instanceof Rga ? 'values' : 'text')
   if ('after' in op) {
     const after = member(op, 'after')
-    if (after !== null && typeof after !== 'string') invalid('"after" is the id of an element, or null for the start')
+    if (after !== null && typeof after !== 'string') invalid('"after" must be an element id, or null for the start')
     const ids = insertAfter(target, op, after)
     const behind = after === null ? -1 : seen?.ids?.placeOf(after)
     if (behind !== undefined) seen?.ids?.insert(behind + 1, ids)
@@ -79,16 +79,16 @@ function remove(target: Sequence, op: Operation, seen: SeenIds | undefined): Ope
 }
 
 function removeId(target: Sequence, id: JsonValue, seen: SeenIds | undefined): void {
-  if (typeof id !== 'string') invalid('"ids" are ids of elements')
+  if (typeof id !== 'string') invalid('"ids" must be an array of element ids')
   target.deleteById(id)
   seen?.ids?.forget(id)
 }
 
 export function idsOf({ ids }: SeenIds): IdList {
-  if (ids === undefined) throw new OperationError('SINCE_COMPACTED', 'an index needs the document as of "since"')
+  if (ids === undefined) throw new OperationError('SINCE_COMPACTED', 'cannot resolve an index without version "since"')
   return ids
 }
 
 function outside(position: number, length: number): never {
-  throw new OperationError('POSITION_INVALID', `position ${position} is outside of a length of ${length}`)
+  throw new OperationError('POSITION_INVALID', `position ${position} is out of bounds (length ${length})`)
 }

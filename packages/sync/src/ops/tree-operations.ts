@@ -48,12 +48,12 @@ export function applyTreeOperation(tree: Tree, op: Operation, stamp: StampContex
   } else if (kind === 'delete' || kind === 'restore') {
     onlyMembers(op, 'id')
     tree[kind](id)
-  } else invalid(`"${kind}" is not an operation of a tree`)
+  } else invalid(`unknown tree operation "${kind}"`)
   return op
 }
 
 function nodeOf(tree: Tree, id: string): Struct {
-  return tree.byId(id) ?? invalid(`no node ${JSON.stringify(id)}`)
+  return tree.byId(id) ?? invalid(`node ${JSON.stringify(id)} does not exist`)
 }
 
 function placeIn(op: Operation): NodePlace {
@@ -69,7 +69,7 @@ function optional(op: Operation, name: string): string | undefined {
 /** Writes each field as a last-writer-wins register. */
 function setFields(node: Struct, fields: Fields, { node: replica }: StampContext): void {
   for (const [name, value] of Object.entries(fields)) {
-    if (name === 'id' || name === 'children') invalid(`"${name}" is a name that every node has`)
+    if (name === 'id' || name === 'children') invalid(`field name "${name}" is reserved`)
     const field = node.field(name, specOf<LwwRegister>('lww')) as LwwRegister
     field.set(value, { replica })
   }
@@ -83,7 +83,7 @@ interface WantedNode {
 
 function wantedNode(value: JsonValue): WantedNode {
   const { id, children = [], ...fields } = fieldsIn(value)
-  if (id !== undefined && typeof id !== 'string') invalid('the "id" of a node is text')
+  if (id !== undefined && typeof id !== 'string') invalid('a node "id" must be a string')
   return { id, fields, children }
 }
 
@@ -104,7 +104,7 @@ export function writeTree(
 export function arrangeTree(tree: Tree, value: JsonValue, writeNode: (node: Struct, fields: Fields) => void): void {
   const wanted = new Set<string>()
   const writeBelow = (parent: string | undefined, list: JsonValue): void => {
-    if (!Array.isArray(list)) invalid('the nodes of a tree are an array')
+    if (!Array.isArray(list)) invalid('the nodes of a tree must be an array')
     // Iterate backwards, so that each node is placed before a sibling that is already in its final position.
     let before: string | undefined
     const placed: [string, WantedNode][] = []
@@ -113,7 +113,7 @@ export function arrangeTree(tree: Tree, value: JsonValue, writeNode: (node: Stru
     for (const node of nodes.reverse()) {
       const place = { ...(parent !== undefined && { parent }), ...(before !== undefined && { before }) }
       const id = staying.has(node.id) ? (node.id as string) : putNode(tree, node.id, place)
-      if (wanted.has(id)) invalid(`the node ${JSON.stringify(id)} is there twice`)
+      if (wanted.has(id)) invalid(`duplicate node id ${JSON.stringify(id)}`)
       wanted.add(id)
       writeNode(nodeOf(tree, id), node.fields)
       placed.push([id, node])

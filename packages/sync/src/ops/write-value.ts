@@ -84,7 +84,7 @@ function writeSequence(target: Container, value: JsonValue): void {
 function growTo(set: GSet, elems: readonly JsonValue[]): void {
   for (const elem of elems) set.add(elem)
   // The set now contains every wanted element, so it equals the value unless it has extra elements.
-  if (set.size !== distinct(elems).size) unreachable('a G-Set never loses an element')
+  if (set.size !== distinct(elems).size) unreachable('cannot remove an element from a G-Set')
 }
 
 /** Returns the distinct elements as canonical JSON strings. */
@@ -97,7 +97,7 @@ function canonical(elem: JsonValue): string {
 }
 
 function moveTo(set: TwoPhaseSet, elems: readonly JsonValue[]): void {
-  if (elems.some((elem) => set.wasRemoved(elem))) unreachable('an element removed from a 2P-Set never comes back')
+  if (elems.some((elem) => set.wasRemoved(elem))) unreachable('cannot re-add an element removed from a 2P-Set')
   const wanted = distinct(elems)
   for (const elem of [...set.values()]) if (!wanted.has(canonical(elem))) set.remove(elem)
   for (const elem of elems) set.add(elem)
@@ -105,11 +105,11 @@ function moveTo(set: TwoPhaseSet, elems: readonly JsonValue[]): void {
 
 function countTo(counter: GCounter | PnCounter | BoundedCounter, value: number): void {
   const by = value - counter.value
-  if (!Number.isSafeInteger(by)) unreachable('too far away for one step')
+  if (!Number.isSafeInteger(by)) unreachable('the difference from the current value must be a safe integer')
   if (by > 0) counter.increment(by)
   else if (by < 0) {
     if (counter instanceof GCounter) unreachable('a G-Counter cannot decrease')
-    if (counter instanceof BoundedCounter && -by > counter.rights()) unreachable('not enough rights to go down so far')
+    if (counter instanceof BoundedCounter && -by > counter.rights()) unreachable('not enough rights for this decrement')
     counter.decrement(-by)
   }
 }
@@ -119,7 +119,7 @@ function unreachable(message: string): never {
 }
 
 function mistyped(wanted: string): never {
-  throw new OperationError('VALUE_INVALID', `the value of this type is ${wanted}`)
+  throw new OperationError('VALUE_INVALID', `a value of this type must be ${wanted}`)
 }
 
 function arrayOf(value: JsonValue): readonly JsonValue[] {

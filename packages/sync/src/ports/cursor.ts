@@ -11,6 +11,6 @@ export function cursorAfter(id: string): string {
 
 /** Throws `STORE_ARGUMENT`. */
 export function idOfCursor(cursor: string): string {
-  if (!cursor.startsWith(mark)) throw new StoreError('STORE_ARGUMENT', 'this cursor was not given by a store')
+  if (!cursor.startsWith(mark)) throw new StoreError('STORE_ARGUMENT', 'expected a cursor returned by a store')
   return cursor.slice(mark.length)
 }

@@ -33,7 +33,7 @@ const packages =
 /** Throws `TRANSPORT_ADDRESS`. */
 export function checkMultiaddr(address: string): void {
   if (ADDRESS.test(address)) return
-  throw new TransportError('TRANSPORT_ADDRESS', `${JSON.stringify(address)} is not /ip4/HOST/tcp/PORT of libp2p`)
+  throw new TransportError('TRANSPORT_ADDRESS', `libp2p address ${JSON.stringify(address)} is not /ip4/HOST/tcp/PORT`)
 }
 
 /** Resolves once listening. Throws `TRANSPORT_ADDRESS`, `TRANSPORT_LIBP2P_MISSING` or `TRANSPORT_UNAVAILABLE`. */
@@ -113,7 +113,7 @@ async function load() {
     ])
     return { ...libp2p, ...gossipsub, ...identify, ...multiaddr, ...noise, ...tcp, ...yamux }
   } catch (cause) {
-    const message = `libp2p is not installed, or not all of it: npm install ${packages}`
+    const message = `libp2p packages are missing: run npm install ${packages}`
     throw new TransportError('TRANSPORT_LIBP2P_MISSING', message, { cause })
   }
 }

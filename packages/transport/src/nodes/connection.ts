@@ -137,15 +137,15 @@ export class NodeConnection {
   tend(nowMs: number): void {
     const { limits } = this.#context
     const revoked = this.#peer && this.#greeting.revoked(this.#peer)
-    if (revoked !== undefined) this.close({ code: revoked, detail: 'the list of nodes is another one now' })
+    if (revoked !== undefined) this.close({ code: revoked, detail: 'the list of trusted nodes has changed' })
     else if (this.#peer === undefined) {
       if (nowMs - this.openedAtMs >= limits.handshakeMsMax) {
-        this.close({ code: 'TRANSPORT_HANDSHAKE_TIMEOUT', detail: 'it did not say who it is in time' })
+        this.close({ code: 'TRANSPORT_HANDSHAKE_TIMEOUT', detail: 'the peer did not complete the handshake in time' })
       }
     } else if (nowMs - this.#receivedAtMs >= limits.silentMsMax) {
-      this.cut({ code: 'TRANSPORT_SILENT', detail: 'nothing came from it' })
+      this.cut({ code: 'TRANSPORT_SILENT', detail: 'the peer has been silent for too long' })
     } else if (this.#outflow.stalledMs(nowMs) >= limits.stalledMsMax) {
-      this.cut({ code: 'TRANSPORT_STALLED', detail: 'it takes nothing' })
+      this.cut({ code: 'TRANSPORT_STALLED', detail: 'the peer has stopped reading' })
     } else if (nowMs - this.#messageAtMs >= limits.idleMsMax) {
       this.close()
     } else if (nowMs - this.#outflow.writtenAtMs >= limits.pingMs) {
@@ -185,7 +185,7 @@ export class NodeConnection {
 
   #secured(): void {
     const refusal = this.#greeting.begin(this.#socket)
-    if (refusal !== undefined) this.close({ code: refusal, detail: 'the key of the other end is not accepted' })
+    if (refusal !== undefined) this.close({ code: refusal, detail: 'the public key of the peer is not trusted' })
   }
 
   #receive(chunk: Uint8Array): void {
@@ -199,7 +199,7 @@ export class NodeConnection {
       this.#take(kind, body)
       return this.#isListening
     })
-    if (!readable) this.close({ code: 'TRANSPORT_TOO_LARGE', detail: 'a frame is longer than it may be' })
+    if (!readable) this.close({ code: 'TRANSPORT_TOO_LARGE', detail: 'a frame exceeds the size limit' })
     else if (this.#intake.count(frames, chunk.length)) this.#context.flooded(this)
   }
 
@@ -209,7 +209,7 @@ export class NodeConnection {
       else if (this.#peer === undefined) this.#greet(kind, body)
       else if (kind === frameKind.message) this.#message(body)
       else if (kind !== frameKind.ping || body.length > 0) {
-        throw new TransportError('TRANSPORT_MALFORMED', `a frame of kind ${kind} has no place here`)
+        throw new TransportError('TRANSPORT_MALFORMED', `unexpected frame kind ${kind}`)
       }
     } catch (error) {
       if (!(error instanceof TransportError)) throw error
@@ -237,7 +237,7 @@ export class NodeConnection {
     const { code, node } = decodeBye(body)
     this.#isListening = false
     this.#endSoon()
-    this.#finish({ detail: 'said by the other end', saidBy: node, ...(code !== '' && { code }) })
+    this.#finish({ detail: 'reported by the peer', saidBy: node, ...(code !== '' && { code }) })
   }
 
   #finish(end: ConnectionEnd): void {

@@ -74,7 +74,7 @@ export class Greeting {
   #takeHello(body: Uint8Array): Greeted | undefined {
     const { role, authentication, hello, send } = this.#options
     const peer = decodeHello(body)
-    if (peer.cluster !== hello.cluster) refuse('TRANSPORT_CLUSTER_MISMATCH', 'it belongs to another cluster')
+    if (peer.cluster !== hello.cluster) refuse('TRANSPORT_CLUSTER_MISMATCH', 'the peer belongs to another cluster')
     const wrong = authentication.checkHello(this.#key as NodePublicKey, peer)
     if (wrong !== undefined) refuse(wrong, `the peer claims to be ${peer.node}`)
     this.#peer = peer
@@ -87,7 +87,7 @@ export class Greeting {
 
   #takeProof(peer: Hello, body: Uint8Array): Greeted {
     const { role, authentication } = this.#options
-    if (authentication.prove === undefined) refuse('TRANSPORT_MALFORMED', 'it proves what nobody asked for')
+    if (authentication.prove === undefined) refuse('TRANSPORT_MALFORMED', 'the peer sent an unexpected proof frame')
     const other: Role = role === 'dialled' ? 'accepted' : 'dialled'
     if (!sameProof(this.#proof(other, this.#otherHello, this.#hello), body)) {
       refuse('TRANSPORT_SECRET_WRONG', `the peer claims to be ${peer.node}`)

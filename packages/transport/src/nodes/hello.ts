@@ -93,7 +93,7 @@ const sayable: readonly Bye['code'][] = [
 const known: ReadonlySet<string> = new Set(sayable)
 
 function nonEmpty(reader: Reader, text: string): string {
-  return text === '' ? reader.invalid('out of range') : text
+  return text === '' ? reader.invalid('empty string') : text
 }
 
 function decoding<T>(bytes: Uint8Array, decode: (reader: Reader) => T): T {
@@ -104,6 +104,6 @@ function decoding<T>(bytes: Uint8Array, decode: (reader: Reader) => T): T {
     return value
   } catch (cause) {
     if (!(cause instanceof CoreError)) throw cause
-    throw new TransportError('TRANSPORT_MALFORMED', `a greeting cannot be read: ${cause.message}`, { cause })
+    throw new TransportError('TRANSPORT_MALFORMED', `cannot decode the handshake: ${cause.message}`, { cause })
   }
 }

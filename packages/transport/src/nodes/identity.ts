@@ -26,7 +26,7 @@ export function readIdentity(pem: string): NodeIdentity {
   } catch (cause) {
     if (cause instanceof TransportError) throw cause
     // Omit `cause`, whose message may quote the key.
-    throw new TransportError('TRANSPORT_IDENTITY', 'this is no private key in PEM')
+    throw new TransportError('TRANSPORT_IDENTITY', 'found no private key in PEM format')
   }
 }
 
@@ -37,7 +37,7 @@ export function identityPem({ privateKey }: NodeIdentity): string {
 
 function identityOf(privateKey: KeyObject): NodeIdentity {
   const publicKey = publicKeyText(createPublicKey(privateKey))
-  if (publicKey === undefined) throw new TransportError('TRANSPORT_IDENTITY', 'a node has an Ed25519 key')
+  if (publicKey === undefined) throw new TransportError('TRANSPORT_IDENTITY', 'a node key must be an Ed25519 key')
   return { privateKey, publicKey }
 }
 
@@ -53,7 +53,7 @@ const keyShape = /^ed25519:[A-Za-z0-9_-]{43}$/
 /** Validates a public key entered by a user. Throws `TRANSPORT_IDENTITY`. */
 export function parsePublicKey(text: string): NodePublicKey {
   const isKey = keyShape.test(text) && Buffer.from(text.slice(8), 'base64url').length === KEY_BYTES
-  if (!isKey) throw new TransportError('TRANSPORT_IDENTITY', `${JSON.stringify(text)} is not the public key of a node`)
+  if (!isKey) throw new TransportError('TRANSPORT_IDENTITY', `${JSON.stringify(text)} is not a valid node public key`)
   return text as NodePublicKey
 }
 
@@ -67,10 +67,10 @@ export function parseAllowList(text: string): AllowList {
     const [name, key, ...rest] = line.replace(/#.*/, '').trim().split(/\s+/)
     if (name === undefined || name === '') continue
     const wrong = (what: string) => new TransportError('TRANSPORT_IDENTITY', `line ${at + 1} ${what}`)
-    if (key === undefined || rest.length > 0) throw wrong('is not a name and a key')
-    if (!keyShape.test(key)) throw wrong('has no key of a node')
+    if (key === undefined || rest.length > 0) throw wrong('must consist of a node name and a public key')
+    if (!keyShape.test(key)) throw wrong('has an invalid public key')
     if (Buffer.byteLength(name) > nodeNameBytesMax) throw wrong(`has a name of more than ${nodeNameBytesMax} bytes`)
-    if (names.has(parsePublicKey(key))) throw wrong('has a key that stands above already')
+    if (names.has(parsePublicKey(key))) throw wrong('repeats a key from an earlier line')
     names.set(parsePublicKey(key), name)
   }
   return names

@@ -226,7 +226,7 @@ class SecureTransport implements NodeTransport, ConnectionContext {
   }
 
   flooded(connection: NodeConnection): void {
-    this.#refused('TRANSPORT_FLOOD', connection, 'it sends more than it may, and is read more slowly')
+    this.#refused('TRANSPORT_FLOOD', connection, 'the peer exceeded its rate limit and is being throttled')
   }
 
   closed(connection: NodeConnection, { code, detail, saidBy }: ConnectionEnd): void {
@@ -282,7 +282,7 @@ function isAddress(wire: Wire, address: string): boolean {
 
 function checkNames({ node, region, cluster }: SecureTransportOptions): void {
   const wrong = (what: string, bytesMax: number) =>
-    new TransportError('TRANSPORT_IDENTITY', `the name of a ${what} has 1 to ${bytesMax} bytes`)
+    new TransportError('TRANSPORT_IDENTITY', `a ${what} name must be 1 to ${bytesMax} bytes long`)
   const fits = (text: string, bytesMax: number) => text !== '' && Buffer.byteLength(text) <= bytesMax
   if (!fits(node, nodeNameBytesMax)) throw wrong('node', nodeNameBytesMax)
   if (!fits(region, nodeNameBytesMax)) throw wrong('region', nodeNameBytesMax)

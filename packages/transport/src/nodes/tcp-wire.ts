@@ -61,7 +61,7 @@ function tcpAddress(host: string, port: number): string {
 function parse(address: string): HostPort {
   const place = address.startsWith(SCHEME) ? parseHostPort(address.slice(SCHEME.length)) : undefined
   if (place === undefined || Buffer.byteLength(address) > addressBytesMax) {
-    throw new TransportError('TRANSPORT_ADDRESS', `${JSON.stringify(address)} is not tcp://HOST:PORT`)
+    throw new TransportError('TRANSPORT_ADDRESS', `expected tcp://HOST:PORT, got ${JSON.stringify(address)}`)
   }
   return place
 }

@@ -101,7 +101,7 @@ function parse(address: string): URL {
   const url = URL.canParse(address) ? new URL(address) : undefined
   const fits = url !== undefined && /^wss?:$/.test(url.protocol) && Buffer.byteLength(address) <= addressBytesMax
   if (!fits || url.hash !== '' || url.username !== '' || url.password !== '') {
-    throw new TransportError('TRANSPORT_ADDRESS', `${JSON.stringify(address)} is not ws://HOST:PORT/PATH`)
+    throw new TransportError('TRANSPORT_ADDRESS', `expected ws://HOST:PORT/PATH, got ${JSON.stringify(address)}`)
   }
   return url
 }

@@ -57,7 +57,7 @@ const nothing: Body = new Map()
 export function parseAgentAddress(address: string): HostPort {
   const place = parseHostPort(address)
   if (place === undefined || place.port === 0) {
-    throw new TransportError('TRANSPORT_ADDRESS', `${JSON.stringify(address)} is not HOST:PORT of an agent of Serf`)
+    throw new TransportError('TRANSPORT_ADDRESS', `Serf agent address ${JSON.stringify(address)} is not HOST:PORT`)
   }
   return place
 }
@@ -129,12 +129,12 @@ export class SerfConnection {
     const { commandsMax, commandMsMax } = this.#options.limits
     if (!this.#isOpen) return Promise.reject(new TransportError('TRANSPORT_CLOSED', 'the connection to Serf has ended'))
     if (this.#waiting.size >= commandsMax) {
-      return Promise.reject(new TransportError('TRANSPORT_FULL', `${commandsMax} commands wait for the agent of Serf`))
+      return Promise.reject(new TransportError('TRANSPORT_FULL', `${commandsMax} Serf commands are already pending`))
     }
     this.#last += 1
     const sequence = this.#last
     const cancel = this.#options.scheduler.after(commandMsMax, () =>
-      this.#fail(new TransportError('TRANSPORT_SILENT', `the agent of Serf does not answer ${name}`)),
+      this.#fail(new TransportError('TRANSPORT_SILENT', `the Serf agent did not respond to ${name}`)),
     )
     return new Promise((resolve, reject) => {
       const done = (found: Body): void => {
@@ -187,7 +187,7 @@ export class SerfConnection {
     if (waiting !== undefined) this.#answer(sequence as number, waiting, error)
     else {
       const listener = this.#streams.get(sequence as number)
-      if (listener === undefined) throw malformed('an answer belongs to a command')
+      if (listener === undefined) throw malformed('the sequence number matches no command')
       this.#body = (event) => listener(eventOf(event))
     }
   }
@@ -200,7 +200,7 @@ export class SerfConnection {
     }
     if (error !== '') {
       const said = error.slice(0, this.#options.limits.errorCharactersMax)
-      done(() => reject(new TransportError('TRANSPORT_SERF_REFUSED', `the agent of Serf says: ${said}`)))
+      done(() => reject(new TransportError('TRANSPORT_SERF_REFUSED', `the Serf agent returned an error: ${said}`)))
     } else if (hasBody) this.#body = (body) => done(() => resolve(body))
     else done(() => resolve(nothing))
   }
@@ -211,7 +211,7 @@ function unreachable(why: string, cause?: Error): TransportError {
 }
 
 function malformed(rule: string): TransportError {
-  return new TransportError('TRANSPORT_MALFORMED', `the agent of Serf sends what cannot be read: ${rule}`)
+  return new TransportError('TRANSPORT_MALFORMED', `invalid response from the Serf agent: ${rule}`)
 }
 
 function mapOf(value: Packed | undefined): Body {
@@ -222,7 +222,7 @@ function mapOf(value: Packed | undefined): Body {
 /** Reads a string field. Returns `''` if it is absent, since agents omit empty strings. */
 function textOf(map: Body, name: string): string {
   const value = map.get(name) ?? ''
-  if (typeof value !== 'string') throw malformed(`${name} is a text`)
+  if (typeof value !== 'string') throw malformed(`${name} must be a string`)
   return value
 }
 

@@ -53,7 +53,7 @@ function headAt(bytes: Buffer, at: number): Head | undefined {
   if (first >= 0xe0) return { kind: 'number', value: first - 0x100, next }
   if (first in constants) return { kind: 'constant', value: constants[first] as null | boolean, next }
   const form = forms[first]
-  if (form === undefined) throw new TransportError('TRANSPORT_MALFORMED', `no value begins with ${first}`)
+  if (form === undefined) throw new TransportError('TRANSPORT_MALFORMED', `unsupported MessagePack type byte ${first}`)
   const [kind, size, read] = form
   if (bytes.length < next + size) return undefined
   return { kind, value: read(bytes, next), next: next + size }
@@ -166,7 +166,7 @@ export class Unpacker {
 }
 
 function tooLarge(what: string): TransportError {
-  return new TransportError('TRANSPORT_TOO_LARGE', `an answer of the agent has more ${what} than it may`)
+  return new TransportError('TRANSPORT_TOO_LARGE', `a response from the Serf agent has too many ${what}`)
 }
 
 /** Decodes a complete value. */
@@ -174,7 +174,7 @@ function valueAt(bytes: Buffer, at: number, depth: number): { readonly value: Pa
   const head = headAt(bytes, at) as Head
   const size = Number(head.value)
   let { next } = head
-  if (depth === 0) throw new TransportError('TRANSPORT_MALFORMED', `an answer is nested more than ${DEPTH_MAX} deep`)
+  if (depth === 0) throw new TransportError('TRANSPORT_MALFORMED', `response nesting exceeds ${DEPTH_MAX} levels`)
   const take = (): Packed => {
     const member = valueAt(bytes, next, depth - 1)
     next = member.next

@@ -43,7 +43,7 @@ export function failureIn(
   const rejected = Number(partialSuccess?.rejectedSpans ?? 0)
   const why = detail(partialSuccess?.errorMessage)
   if (rejected > 0) return new ExportError('OTLP_REJECTED', `the collector rejected ${rejected} spans${why}`)
-  return why === '' ? undefined : new ExportError('OTLP_WARNING', `the collector took all spans, but warns${why}`)
+  return why === '' ? undefined : new ExportError('OTLP_WARNING', `the collector accepted spans with a warning${why}`)
 }
 
 /** Wraps a network error. Keeps only its code, because its message may quote a header. */

@@ -96,10 +96,10 @@ export class SpanExporter {
     this.#options = options
     const url = new URL(options.endpoint)
     if (url.protocol !== 'http:' && url.protocol !== 'https:')
-      throw new TypeError('the endpoint of traces must begin with http or https')
+      throw new TypeError('the trace endpoint must be an http or https URL')
     // `fetch` rejects URLs with credentials, and would include the password in its error message.
     if (url.username !== '' || url.password !== '')
-      throw new TypeError('the endpoint of traces contains a user or password: pass them as a header')
+      throw new TypeError('the trace endpoint must not contain a username or password: pass them in a header')
     if (options.appendPath !== false) url.pathname = `${url.pathname.replace(/\/+$/, '')}/v1/traces`
     this.#url = url.href
   }
@@ -112,7 +112,7 @@ export class SpanExporter {
     if (this.#isClosed) return
     if (this.#spans.length >= this.#setting('queueSpansMax')) {
       this.#report(
-        new ExportError('OTLP_QUEUE_FULL', `new spans are dropped, because ${this.#spans.length} are waiting`),
+        new ExportError('OTLP_QUEUE_FULL', `dropping new spans: ${this.#spans.length} are already queued`),
       )
       return
     }
@@ -216,7 +216,7 @@ export class SpanExporter {
     cancel()
     end()
     const unsent = this.#spans.splice(0).length
-    if (unsent > 0) this.#report(new ExportError('OTLP_UNSENT', `${unsent} spans were still waiting at the end`))
+    if (unsent > 0) this.#report(new ExportError('OTLP_UNSENT', `${unsent} spans were still unsent at shutdown`))
   }
 }
 

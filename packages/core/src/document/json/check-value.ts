@@ -38,8 +38,8 @@ export function checkElements(values: readonly JsonValue[], path: Path, index: n
 
 function checkSize(bytes: number, path: Path): void {
   if (bytes <= limits.changeBytesMax) return
-  const advice = 'write it in several changes, or store it as a file'
-  const message = `the value at ${formatPath(path)} takes at least ${bytes} bytes, above limits.changeBytesMax: ${advice}`
+  const advice = 'split it across changes, or store it as a file'
+  const message = `the value at ${formatPath(path)} takes at least ${bytes} bytes (> limits.changeBytesMax): ${advice}`
   refuse('CORE_LIMIT_EXCEEDED', message)
 }
 
@@ -51,7 +51,7 @@ export function leastBytes(value: JsonValue, path: Path): number {
 
   const visit = (item: JsonValue, inArray: boolean): void => {
     if (steps.length - path.length > limits.jsonDepthMax)
-      refuse('CORE_LIMIT_EXCEEDED', 'above limits.containerDepthMax')
+      refuse('CORE_LIMIT_EXCEEDED', 'limits.containerDepthMax exceeded')
     if (!isArray(item) && !isObject(item)) {
       bytes += scalarBytes(item)
       return

@@ -55,7 +55,7 @@ export class CounterState<S extends Site = Site, E extends Entry = Entry> {
   /** Validates an amount for `raise`. Throws `CORE_VALUE_INVALID` or `CORE_LIMIT_EXCEEDED`. */
   requireRoom(by: number): void {
     if (!(by > 0) || !Number.isSafeInteger(by)) {
-      refuse('CORE_VALUE_INVALID', 'not a positive safe integer')
+      refuse('CORE_VALUE_INVALID', 'expected a positive safe integer')
     }
     if (this.own() + by > Number.MAX_SAFE_INTEGER) refuse('CORE_LIMIT_EXCEEDED', 'above 2^53 - 1')
   }
@@ -110,7 +110,7 @@ export class CounterState<S extends Site = Site, E extends Entry = Entry> {
    * @param _seen this state as the author saw it, possibly in another document; undefined if it did not exist then.
    */
   cut(_seen: CounterState<S> | undefined): void {
-    refuse('CORE_PRECONDITION_FAILED', 'cannot be reset')
+    refuse('CORE_PRECONDITION_FAILED', 'cannot reset this type')
   }
 
   mentions(actor: number): boolean {
@@ -163,7 +163,7 @@ export class CounterState<S extends Site = Site, E extends Entry = Entry> {
 
   protected readEntry({ reader, author, site }: Decoder<S>, entry: Entry): E {
     const { actor, sum } = entry
-    if (author !== undefined && actor !== author) reader.invalid('not vouched for')
+    if (author !== undefined && actor !== author) reader.invalid('wrong author')
     if (actor === SELF && this.#dotless && !site.resuming && sum > this.own()) reusedActor()
     return entry as E
   }

@@ -127,7 +127,7 @@ export class ElementContainers {
     for (let left = count; left > 0; left -= 1) {
       const dot = readDot(input)
       const tag = reader.byte()
-      if (listed.has(dot)) reader.invalid('listed twice')
+      if (listed.has(dot)) reader.invalid('duplicate id')
       listed.add(dot)
       const known = this.find(dot)
       const container = known?.[$.tag] === tag ? known : make(tag, dot)

@@ -80,7 +80,7 @@ export abstract class ElementIds extends CausalContainer {
   resolveCursor(cursor: string): number {
     if (cursor === START) return 0
     if (cursor === END) return this.length
-    if (!/^[<>]/.test(cursor)) refuse('CORE_POSITION_INVALID', 'not a cursor')
+    if (!/^[<>]/.test(cursor)) refuse('CORE_POSITION_INVALID', 'invalid cursor')
     const slot = this[$.slotOf](this[$.known](cursor.slice(1)))
     const position = this[$.sequence].positionOf(dotActor(slot), dotCounter(slot))
     const behind = cursor[0] === '<' && this[$.sequence].isVisible(dotActor(slot), dotCounter(slot))
@@ -122,7 +122,7 @@ export abstract class ElementIds extends CausalContainer {
       count < 0 ||
       index + count > this[$.sequence].length
     ) {
-      refuse('CORE_POSITION_INVALID', `${count} at ${index} is outside a length of ${this.length}`)
+      refuse('CORE_POSITION_INVALID', `index ${index} with count ${count} is out of bounds (length ${this.length})`)
     }
   }
 }

@@ -36,7 +36,7 @@ export function readMoves(input: Decoder): MoveBlock {
   const deleted = readDots(input)
   if (moves.length > 0) {
     const slots = new Set(moves.map(({ slot }) => slot))
-    if (moves.some(({ element }) => slots.has(element))) reader.invalid('impossible move')
+    if (moves.some(({ element }) => slots.has(element))) reader.invalid('bad move')
   }
   return { moves, deleted }
 }
@@ -52,13 +52,13 @@ export function checkMoves(input: Decoder, { moves, deleted }: MoveBlock, loaded
   const places = new Map<number, number>()
   for (const { slot, element } of moves) {
     // A slot only takes effect after its element has arrived.
-    if (here(slot) && !here(element)) reader.invalid('impossible move')
+    if (here(slot) && !here(element)) reader.invalid('bad move')
     const known = places.get(element) ?? Number(shows(element))
     places.set(element, known + Number(shows(slot)))
   }
   for (const element of deleted) {
-    if (!places.has(element)) reader.invalid('impossible move')
-    if (places.get(element) !== 0) reader.invalid('impossible move')
+    if (!places.has(element)) reader.invalid('bad move')
+    if (places.get(element) !== 0) reader.invalid('bad move')
   }
-  for (const count of places.values()) if (count > 1) reader.invalid('impossible move')
+  for (const count of places.values()) if (count > 1) reader.invalid('bad move')
 }

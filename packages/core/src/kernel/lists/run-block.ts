@@ -49,7 +49,7 @@ export function readPart<C>(input: Decoder, readContent: ReadContent<C>): Part<C
   if (shown === 0) return undefined
   const content = readContent(input, shown - 1)
   const runs = readColumns(input)
-  if (runs.shown !== shown - 1) input.reader.invalid('not as announced')
+  if (runs.shown !== shown - 1) input.reader.invalid('bad length')
   return { runs, content }
 }
 

@@ -197,7 +197,7 @@ function checkIds(input: Decoder, actor: number, counter: number, count: number)
   if (counter + count - 1 > limits.dotCounterMax) input.reader.invalid('out of range')
   checkMentioned(input, actor, counter + count - 1)
   if (!input.claim.covers(packDot(actor, counter), count)) {
-    input.reader.invalid('not vouched for')
+    input.reader.invalid('unknown dot')
   }
 }
 
@@ -208,7 +208,7 @@ function readGroups(input: Decoder, actors: number[]): void {
   const listed = groups > 1 ? new Set<number>() : undefined
   for (let left = groups; left > 0; left -= 1) {
     const actor = input.actor()
-    if (listed?.has(actor)) reader.invalid('listed twice')
+    if (listed?.has(actor)) reader.invalid('duplicate id')
     listed?.add(actor)
     const count = reader.count(3)
     if (count === 0) reader.invalid('not canonical')
@@ -248,7 +248,7 @@ function readStretches(input: Decoder, runs: RunColumns, ids: number): void {
     if (i % 2 === 1) deleted += length
     runs.stretches.push(length)
   }
-  if (sum > ids) reader.invalid('not as announced')
+  if (sum > ids) reader.invalid('bad length')
   runs.shown = ids - deleted
 }
 

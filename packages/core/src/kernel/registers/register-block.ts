@@ -45,7 +45,7 @@ export function readRegister(input: Decoder): RegisterDelta {
   const { reader } = input
   const head = reader.varint()
   const count = Math.floor(head / 2)
-  if (count * 4 > reader.remaining) reader.invalid('not as announced')
+  if (count * 4 > reader.remaining) reader.invalid('bad length')
   const writes: Write[] = []
   const order = count > 1 ? new Ascending() : undefined
   for (let i = 0; i < count; i += 1) {

@@ -261,7 +261,7 @@ export abstract class Register extends CausalContainer {
 
   /** @internal */
   [$.reset](): void {
-    if (this.#keep === 'winner') refuse('CORE_PRECONDITION_FAILED', 'cannot be reset')
+    if (this.#keep === 'winner') refuse('CORE_PRECONDITION_FAILED', 'cannot reset this type')
     if (this[$.place].site.inverses !== undefined) noteInverse(this, 'rewrite', this[$.copy]())
     this.#state.remove(this[$.place].site)
     emitValue(this)

@@ -74,7 +74,7 @@ function skipJson(reader: Reader, kind: number, depth = 0): void {
   else if (kind === JsonKind.float) reader.skip(8)
   else if (kind === JsonKind.string) skipText(reader)
   else if (kind >= JsonKind.array) {
-    if (depth === limits.jsonDepthMax) reader.invalid('nested too deep')
+    if (depth === limits.jsonDepthMax) reader.invalid('nested too deeply')
     for (let left = reader.count(); left > 0; left -= 1) {
       if (kind === JsonKind.object) skipText(reader)
       skipJson(reader, reader.byte(), depth + 1)

@@ -29,7 +29,7 @@ export function writeTime(writer: Writer, time: number, before: number, count: n
 /** Reads the time of one write. */
 export function readTime(reader: Reader, before: number): number {
   const head = reader.varint()
-  if (head % 2 === MORE) reader.invalid('not as announced')
+  if (head % 2 === MORE) reader.invalid('bad length')
   return follow(reader, head, before)
 }
 
@@ -49,7 +49,7 @@ export function readTimes(reader: Reader, before: number, total: number): TimeCo
     const time = follow(reader, head, last)
     if (times.length > 0 && time === last) reader.invalid('not canonical')
     const count = head % 2 === MORE ? reader.varint() + 2 : 1
-    if (count > left) reader.invalid('not as announced')
+    if (count > left) reader.invalid('bad length')
     times.push(time)
     counts.push(count)
     left -= count

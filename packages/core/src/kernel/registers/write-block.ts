@@ -161,7 +161,7 @@ function checkKeys(reader: Reader, keys: readonly string[], counts: readonly num
   let from = 0
   for (const count of counts) {
     const to = from + count
-    if (!ascending && count > 1 && new Set(keys.slice(from, to)).size !== count) reader.invalid('listed twice')
+    if (!ascending && count > 1 && new Set(keys.slice(from, to)).size !== count) reader.invalid('duplicate key')
     if (ascending) {
       for (let i = from + 1; i < to; i += 1) {
         if ((keys[i - 1] as string) >= (keys[i] as string)) reader.invalid('out of order')
@@ -183,13 +183,13 @@ function readReplicas(reader: Reader, count: number): Replicas {
   for (let stretches = reader.count(2); stretches > 0; stretches -= 1) {
     const name = reader.string(limits.replicaIdBytesMax)
     const length = reader.varint() + 1
-    if (name === names[names.length - 1] || length > left) reader.invalid('not as announced')
+    if (name === names[names.length - 1] || length > left) reader.invalid('bad length')
     names.push(name)
     counts.push(length)
     left -= length
   }
   if (names.length === 0) return { names: [''], counts: [count] }
-  if (left > 0 || (names.length === 1 && names[0] === '')) reader.invalid('not as announced')
+  if (left > 0 || (names.length === 1 && names[0] === '')) reader.invalid('bad length')
   return { names, counts }
 }
 

@@ -70,7 +70,7 @@ function readRemovals(input: Decoder, count: number, keys: readonly string[]): R
     if (dots.length === 0) reader.invalid('not canonical')
     removed.push({ key, dots })
   }
-  if (!whole && count > 1 && new Set(removed.map(({ key }) => key)).size !== count) reader.invalid('listed twice')
+  if (!whole && count > 1 && new Set(removed.map(({ key }) => key)).size !== count) reader.invalid('duplicate key')
   return removed
 }
 

@@ -27,7 +27,7 @@ export interface Write {
 /** Throws `CORE_VALUE_INVALID` unless a time is a non-negative integer that leaves room for later writes. */
 export function checkMicros(micros: number): void {
   if (!Number.isInteger(micros) || micros < 0 || micros > limits.timeMicrosMax) {
-    refuse('CORE_VALUE_INVALID', 'not a time in microseconds')
+    refuse('CORE_VALUE_INVALID', 'expected a time in whole microseconds')
   }
 }
 

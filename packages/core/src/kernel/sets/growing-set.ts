@@ -109,7 +109,7 @@ export abstract class GrowingSet<T extends JsonValue> extends Container {
 
   /** @internal */
   [$.reset](): void {
-    refuse('CORE_PRECONDITION_FAILED', 'cannot be reset')
+    refuse('CORE_PRECONDITION_FAILED', 'cannot reset this type')
   }
 
   /** @internal */

@@ -227,7 +227,7 @@ export class Suggesting {
     for (const border of [from, to]) {
       const at = this.#positions.stored(border)
       const isInside = at > 0 && isSecondHalf(text.slice(at - 1, at + 1), 1)
-      if (isInside) refuse('CORE_POSITION_INVALID', `${border} is inside a surrogate pair`)
+      if (isInside) refuse('CORE_POSITION_INVALID', `index ${border} splits a surrogate pair`)
     }
   }
 

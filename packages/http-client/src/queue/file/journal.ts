@@ -30,14 +30,14 @@ export function readJournal(bytes: Buffer, path: string): Journal {
   const records = new Map<string, string>()
   if (bytes.length < header.length && header.subarray(0, bytes.length).equals(bytes)) return { records, wholeBytes: 0 }
   if (!bytes.subarray(0, header.length).equals(header))
-    refuse('CLIENT_QUEUE_FOREIGN', `${path} is not a queue of this format`)
+    refuse('CLIENT_QUEUE_FOREIGN', `${path} is not a supported queue file`)
   let at = header.length
   while (at < bytes.length) {
     const end = bytes.indexOf(10, at)
     const changes = end < 0 ? undefined : decodeLine(bytes.subarray(at, end))
     if (changes === undefined) {
       if (end >= 0 && end + 1 < bytes.length && hasWholeLine(bytes, end + 1)) {
-        refuse('CLIENT_QUEUE_CORRUPT', `${path} is damaged at byte ${at}, before its end`)
+        refuse('CLIENT_QUEUE_CORRUPT', `${path} is corrupt at byte ${at}`)
       }
       break
     }

@@ -30,7 +30,7 @@ const held = new Set<string>()
 
 /** Acquires the lock on a directory. Throws `CLIENT_QUEUE_LOCKED` if a running process holds it. */
 export function lockDirectory(directory: string): FileLock {
-  if (held.has(directory)) refuse('CLIENT_QUEUE_LOCKED', `${directory} is open in this process`)
+  if (held.has(directory)) refuse('CLIENT_QUEUE_LOCKED', `${directory} is already open in this process`)
   const me: Holder = { pid: process.pid, host: hostname(), began: beginOf(process.pid), released: false }
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
     const last = highest(directory)
@@ -39,7 +39,7 @@ export function lockDirectory(directory: string): FileLock {
     if (highest(directory) === last + 1) return taken(directory, last + 1, me)
     rmSync(pathOf(directory, last + 1), { force: true })
   }
-  return refuse('CLIENT_QUEUE_LOCKED', `${directory} is taken by others again and again`)
+  return refuse('CLIENT_QUEUE_LOCKED', `other processes keep locking ${directory}`)
 }
 
 /** Returns whether the directory has ever been locked. */

@@ -37,7 +37,7 @@ export class LocalWrites {
       const { news, refused, findings } = this.#documents.take(replica, changes, undefined)
       const last = news.at(-1)
       if (refused.length > 0 || findings.length > 0) {
-        this.#refuse(ticket, 'REPLICATION_MALFORMED', refused[0] ?? 'two histories of one actor')
+        this.#refuse(ticket, 'REPLICATION_MALFORMED', refused[0] ?? 'an actor has two histories')
       } else if (last === undefined) {
         // Known changes may have arrived a moment ago, and not be durable yet.
         replica.whenDurable(() => this.#admit(ticket))
@@ -64,7 +64,7 @@ export class LocalWrites {
   ): void {
     this.#whenLoaded(key, ticket, (replica, document) => {
       if (replica.damaged)
-        this.#refuse(ticket, 'REPLICATION_DAMAGED', 'what is stored cannot be read, and others have sent nothing yet')
+        this.#refuse(ticket, 'REPLICATION_DAMAGED', 'the stored document is unreadable, and no peer has sent a copy')
       else write(replica, document)
     })
   }
@@ -77,7 +77,7 @@ export class LocalWrites {
     const isBusy = this.#documents.writes.isFull
     const replica = isBusy ? undefined : this.#documents.obtain(key)
     if (replica === undefined) {
-      this.#refuse(ticket, isBusy ? 'REPLICATION_BUSY' : 'REPLICATION_FULL', 'no room for more')
+      this.#refuse(ticket, isBusy ? 'REPLICATION_BUSY' : 'REPLICATION_FULL', 'too many pending writes or documents')
       return
     }
     this.#documents.residents.whenLoaded(replica, () => {

@@ -58,7 +58,7 @@ export class MessageCodec {
   decode(bytes: Uint8Array): Message {
     const message = decodeMessage(bytes, this.#compression)
     if (message.kind === 'short-changes' || message.kind === 'want-whole')
-      throw new ReplicationError('REPLICATION_MALFORMED', `a message of kind ${message.kind}`)
+      throw new ReplicationError('REPLICATION_MALFORMED', `unexpected message of kind ${message.kind}`)
     return message
   }
 }
@@ -68,7 +68,7 @@ export function decodeMessage(bytes: Uint8Array, compression?: Compression): Eng
   if (bytes.length > replicationLimits.messageBytesMax)
     throw new ReplicationError('REPLICATION_TOO_LARGE', `a message of ${bytes.length} bytes is too large`)
   if (bytes.length > 0 && bytes[0] !== MESSAGE_VERSION)
-    throw new ReplicationError('REPLICATION_VERSION', `version ${bytes[0]} of the protocol of nodes`)
+    throw new ReplicationError('REPLICATION_VERSION', `unsupported replication protocol version ${bytes[0]}`)
   try {
     return decodeBody(bytes, compression)
   } catch (error) {
@@ -80,7 +80,7 @@ export function decodeMessage(bytes: Uint8Array, compression?: Compression): Eng
 function decodeBody(bytes: Uint8Array, compression: Compression | undefined): EngineMessage {
   const head = new Reader(bytes, 1)
   const second = head.byte()
-  const kind = kindOf.get(second & ~DEFLATED) ?? head.invalid('another kind')
+  const kind = kindOf.get(second & ~DEFLATED) ?? head.invalid('unknown message kind')
   const reader = second & DEFLATED ? new Reader(inflated(head, compression)) : head
   const message = { kind, ...bodies[kind].read(reader) } as EngineMessage
   reader.finish()
@@ -94,7 +94,7 @@ function inflated(head: Reader, given: Compression | undefined): Uint8Array {
     const body = compression.inflate(head.view(head.remaining), length)
     if (body.length === length) return body
   } catch (cause) {
-    throw new ReplicationError('REPLICATION_MALFORMED', 'a message cannot be inflated', { cause })
+    throw new ReplicationError('REPLICATION_MALFORMED', 'cannot decompress the message', { cause })
   }
-  return head.invalid('not as announced')
+  return head.invalid('bad length')
 }

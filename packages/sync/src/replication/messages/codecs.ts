@@ -70,7 +70,7 @@ export const key: Codec<IncarnationKey> = {
     const document = reader.string(documentIdBytesMax)
     const incarnation = reader.string(limits.incarnationBytesMax)
     const isValid = incarnation !== '' && !incarnation.includes('\n')
-    return isValid ? { document, incarnation } : reader.invalid('no incarnation')
+    return isValid ? { document, incarnation } : reader.invalid('invalid incarnation')
   },
 }
 

@@ -22,7 +22,7 @@ export class PartialDocument {
   add(payload: Uint8Array, position: Position): void {
     this.#bytes += payload.length
     if (this.#bytes > TRANSFER_BYTES_MAX) {
-      throw new SessionRefusal('payload_too_large', `a document has at most ${TRANSFER_BYTES_MAX} bytes`)
+      throw new SessionRefusal('payload_too_large', `a document must be at most ${TRANSFER_BYTES_MAX} bytes`)
     }
     this.#parts.push({ payload: payload.slice(), position })
   }

@@ -238,7 +238,7 @@ export class RemoteDocument {
       change.state = change.actor === actor.id && change.last <= known ? 'sent' : 'written'
     }
     if (lost === 'copied') {
-      this.fail('forked', 'the server has other changes of this actor: there is a copy of this storage')
+      this.fail('forked', 'the server has conflicting changes by this actor: this storage was copied')
     }
   }
 
@@ -274,7 +274,7 @@ export class RemoteDocument {
     // An update was lost in transit. Throwing forces a reconnect, which resumes after the last complete update.
     if (waiting > 0 && before !== this.#lackingAt) {
       this.#lackingAt = before
-      throw new SessionRefusal('missing_dependencies', 'an update follows others that did not arrive')
+      throw new SessionRefusal('missing_dependencies', 'an update depends on missing updates')
     }
     this.#advance(version)
     this.#tellUpdate(payload)

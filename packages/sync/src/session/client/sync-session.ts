@@ -359,9 +359,9 @@ export class SyncSession implements DocumentSession {
   }
 
   #greeted(welcome: Welcome): void {
-    if (this.#welcome !== undefined) throw new SessionRefusal('malformed', 'welcome comes once')
+    if (this.#welcome !== undefined) throw new SessionRefusal('malformed', 'duplicate welcome frame')
     if (welcome.version > this.#newest)
-      throw new SessionRefusal('unsupported_version', 'a version that was not offered')
+      throw new SessionRefusal('unsupported_version', 'unsupported protocol version')
     if (welcome.version === protocolVersions.deflating && this.#packer === undefined) {
       // Version 2 requires compression, which this client lacks. Reconnect and offer only version 1.
       this.#newest = protocolVersions.oldest

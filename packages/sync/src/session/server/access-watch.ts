@@ -68,13 +68,13 @@ export class AccessWatch {
     this.#state = state
     if (wasVisible && !this.isVisible) this.#options.hide()
     this.#apply()
-    if (mayNowRecover) this.#options.end('unavailable', 'you may now bring back what was lost: subscribe again')
+    if (mayNowRecover) this.#options.end('unavailable', 'you can now restore the lost changes: subscribe again')
   }
 
   #apply(): void {
     const { tell, end } = this.#options
     if (this.#state.role === 'none') end('permission_denied', this.#state.reason)
-    else if (tell === undefined) end('unavailable', 'what you may do here has changed: subscribe again')
+    else if (tell === undefined) end('unavailable', 'your access has changed: subscribe again')
     else this.#tell()
   }
 

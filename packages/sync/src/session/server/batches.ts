@@ -133,7 +133,7 @@ export class Batches {
     const length = unpackedLength(payload)
     const { batchBytesMax } = this.#owner.limits
     if (length <= batchBytesMax) return length
-    throw new SessionRefusal('payload_too_large', `at most ${batchBytesMax} bytes, not ${length}`)
+    throw new SessionRefusal('payload_too_large', `a batch must be at most ${batchBytesMax} bytes, got ${length}`)
   }
 
   /** Inflates a payload. If it is invalid, releases its budget and throws `SessionRefusal`. */
@@ -157,7 +157,7 @@ export class Batches {
     const incoming = this.#incoming
     if (incoming === undefined) return
     if (incoming.series !== series || incoming.batch !== frame.batch) {
-      throw new SessionRefusal('malformed', 'one batch comes in parts at a time')
+      throw new SessionRefusal('malformed', 'multipart batches must not overlap')
     }
     incoming.parts.add(frame)
     if (!incoming.parts.isWhole) return
@@ -206,7 +206,7 @@ export class Batches {
     const { channel } = series
     const { batch } = head
     if (batch !== series.batch + 1 || this.#incoming?.series === series) {
-      throw new SessionRefusal('malformed', 'batches count from 1 without gap, and come one after the other')
+      throw new SessionRefusal('malformed', 'batches must be numbered consecutively from 1 and must not overlap')
     }
     series.batch = batch
     series.isPassedOver = false
@@ -236,7 +236,7 @@ export class Batches {
   }
 
   #tooLarge(bytes: number): SessionRefusal {
-    return new SessionRefusal('payload_too_large', `at most ${this.#owner.limits.batchBytesMax} bytes, not ${bytes}`)
+    return new SessionRefusal('payload_too_large', `batch size ${bytes} exceeds ${this.#owner.limits.batchBytesMax}`)
   }
 
   /** Refuses a batch and returns true if its inflated size is too large. Throws `SessionRefusal` if malformed. */
@@ -250,7 +250,7 @@ export class Batches {
   /** Refuses a batch. The default reason is an exhausted budget. */
   #refuse(sent: SentBatch, because?: SessionRefusal): void {
     const { retryAfterMs } = this.#owner.limits
-    const refusal = because ?? new SessionRefusal('rate_limited', 'too many bytes wait to be stored', { retryAfterMs })
+    const refusal = because ?? new SessionRefusal('rate_limited', 'too many bytes are pending', { retryAfterMs })
     sent.series.open.push(sent)
     this.#decide(sent, { accepted: 0, version: 0, refusal })
   }

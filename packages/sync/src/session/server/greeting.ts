@@ -44,7 +44,7 @@ export class Greeting {
 
   /** Throws `SessionRefusal`. */
   begin(hello: Hello): void {
-    if (this.#hello !== undefined) throw new SessionRefusal('malformed', 'hello comes once')
+    if (this.#hello !== undefined) throw new SessionRefusal('malformed', 'duplicate hello frame')
     this.#hello = hello
     const [min, max] = hello.versions
     const { oldest } = protocolVersions
@@ -67,7 +67,7 @@ export class Greeting {
   keep(bytes: Uint8Array): void {
     this.#earlyBytes += bytes.length
     if (this.#earlyBytes > this.#limits.frameBytesMax) {
-      throw new SessionRefusal('payload_too_large', 'more than a frame before the welcome')
+      throw new SessionRefusal('payload_too_large', 'too much data before the welcome frame')
     }
     this.#early.push(bytes.slice())
   }

@@ -50,6 +50,6 @@ export class IncomingBatch {
     const dueMs = this.#startedMs + uploadStartMsMax + (this.#assembly.offset * 1000) / uploadBytesPerSecondMin
     const left = Math.ceil(dueMs - scheduler.nowMs())
     if (left > 0) this.#cancel = scheduler.after(left, () => this.#watch())
-    else onLate(new SessionRefusal('timeout', 'a batch in parts comes too slowly'))
+    else onLate(new SessionRefusal('timeout', 'a multipart batch timed out'))
   }
 }

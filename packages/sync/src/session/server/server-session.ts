@@ -174,7 +174,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     if (this.#hasEnded) return
     try {
       if (bytes.length > this.limits.frameBytesMax) {
-        throw new SessionRefusal('payload_too_large', `a frame has at most ${this.limits.frameBytesMax} bytes`)
+        throw new SessionRefusal('payload_too_large', `a frame must be at most ${this.limits.frameBytesMax} bytes`)
       }
       if (this.#greeting.isPending) this.#greeting.keep(bytes)
       else this.#take(readClientFrame(bytes))
@@ -213,7 +213,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
         this.#subscriptions.presence(frame, principal as Principal)
         break
       case 'broadcast':
-        if (!this.takesEvents) throw new SessionRefusal('malformed', 'events need version 7 of the protocol')
+        if (!this.takesEvents) throw new SessionRefusal('malformed', 'events require protocol version 7')
         this.#subscriptions.broadcast(frame, principal as Principal)
         break
       case 'unsubscribe':
@@ -242,7 +242,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
 
   #tellDocuments(): void {
     if (this.host.list === undefined || !this.tellsAccess) {
-      throw new SessionRefusal('malformed', 'there is no list of documents here')
+      throw new SessionRefusal('malformed', 'document listing is not supported')
     }
     this.#frames.spend(listFrames)
     this.#list?.stop()
@@ -305,7 +305,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
 
   #watchIdle(): void {
     const left = this.#heardMs + this.limits.idleMsMax - this.scheduler.nowMs()
-    if (left <= 0) this.end(1001, 'timeout', 'nothing was heard for too long')
+    if (left <= 0) this.end(1001, 'timeout', 'the connection was idle too long')
     else this.#timer = this.scheduler.after(left, () => this.#watchIdle())
   }
 
@@ -353,7 +353,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
   refusalOf(error: unknown): SessionRefusal {
     if (error instanceof SessionRefusal) return error
     this.#options.observer?.fault?.(error)
-    return new SessionRefusal('internal', 'an unexpected failure', { cause: error })
+    return new SessionRefusal('internal', 'internal server error', { cause: error })
   }
 
   /** Sends a frame without flow control. Drops a client that keeps sending requests but reads no responses. */

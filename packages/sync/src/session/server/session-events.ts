@@ -57,16 +57,16 @@ export class SessionEvents {
     const { limits, scheduler } = this.#owner
     const { length } = event.payload
     if (audience === undefined) return new SessionRefusal('unavailable', 'the document is not open on this connection')
-    if (!audience.isVisible) return new SessionRefusal('permission_denied', 'sending events needs the role commenter')
+    if (!audience.isVisible) return new SessionRefusal('permission_denied', 'sending events needs the commenter role')
     if (length > limits.presenceBytesMax) {
       return new SessionRefusal(
         'payload_too_large',
-        `an event has at most ${limits.presenceBytesMax} bytes, got ${length}`,
+        `an event must be at most ${limits.presenceBytesMax} bytes, got ${length}`,
       )
     }
     return (
-      tooMany(this.#rate.take(scheduler.nowMs()), `a client may send ${eventsPerSecondMax} events a second`) ??
-      tooMany(PresenceBoard.broadcast(audience.board, event), 'too many events are sent in this document')
+      tooMany(this.#rate.take(scheduler.nowMs()), `more than ${eventsPerSecondMax} events sent per second`) ??
+      tooMany(PresenceBoard.broadcast(audience.board, event), 'too many events in this document')
     )
   }
 }

@@ -119,7 +119,7 @@ export class Subscriptions implements ChannelOwner {
    */
   require(handle: number): void {
     if (this.#open.has(handle) || this.#ended.has(handle) || this.#ended.size === ENDED_MAX) return
-    throw new SessionRefusal('malformed', `no document has the handle ${handle} on this connection`)
+    throw new SessionRefusal('malformed', `unknown document handle ${handle} on this connection`)
   }
 
   subscribe(request: Subscribe, principal: Principal): void {
@@ -147,14 +147,14 @@ export class Subscriptions implements ChannelOwner {
     const room = query === undefined ? channelsMax : channelsMax + listChannelsMax
     // Checked before the rate limit, so that a client with many documents can open another connection at once.
     if (this.#open.size + this.#opening.size >= room) {
-      return new SessionRefusal('payload_too_large', `at most ${channelsMax} documents at once`)
+      return new SessionRefusal('payload_too_large', `at most ${channelsMax} documents can be open at once`)
     }
     const waitMs = this.#requests.take(scheduler.nowMs())
     if (waitMs > 0) {
       return new SessionRefusal('rate_limited', 'too many subscribe requests', { retryAfterMs: waitMs })
     }
     const release = following.take(tenant, 1)
-    return release ?? new SessionRefusal('rate_limited', 'too many documents are followed here', { retryAfterMs })
+    return release ?? new SessionRefusal('rate_limited', 'too many document subscriptions', { retryAfterMs })
   }
 
   #begin(opened: Opened, request: Subscribe, release: () => void): void {
@@ -169,7 +169,7 @@ export class Subscriptions implements ChannelOwner {
       release()
       // Retryable: the existing subscription may be about to end, as when a document moves between tabs.
       const { retryAfterMs } = this.limits
-      const followed = new SessionRefusal('rate_limited', 'this document is followed already', { retryAfterMs })
+      const followed = new SessionRefusal('rate_limited', 'already subscribed to this document', { retryAfterMs })
       owner.refuseRequest(request, revoked ?? followed)
       return
     }
@@ -221,7 +221,7 @@ export class Subscriptions implements ChannelOwner {
   presence({ handle, state }: Presence, principal: Principal): void {
     const { name, limits } = this.#owner
     if (state.length > limits.presenceBytesMax) {
-      throw new SessionRefusal('payload_too_large', `presence has at most ${limits.presenceBytesMax} bytes`)
+      throw new SessionRefusal('payload_too_large', `presence must be at most ${limits.presenceBytesMax} bytes`)
     }
     const subscription = this.#open.get(handle)
     // Clients with the `reader` role receive presence but cannot publish it.

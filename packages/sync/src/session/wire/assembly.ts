@@ -14,7 +14,7 @@ export class Assembly {
 
   /** @param name identifies the payload that a part belongs to. */
   constructor(name: string, total: number, bytesMax: number) {
-    if (total > bytesMax) throw new SessionRefusal('payload_too_large', `at most ${bytesMax} bytes, not ${total}`)
+    if (total > bytesMax) throw new SessionRefusal('payload_too_large', `payload size ${total} exceeds ${bytesMax}`)
     this.name = name
     this.bytes = new Uint8Array(total)
   }
@@ -31,7 +31,7 @@ export class Assembly {
       offset + payload.length > total ||
       payload.length === 0
     ) {
-      throw new SessionRefusal('malformed', 'parts come one behind the other')
+      throw new SessionRefusal('malformed', 'payload parts are out of order')
     }
     this.bytes.set(payload, offset)
     this.offset += payload.length

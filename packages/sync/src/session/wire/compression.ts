@@ -52,9 +52,9 @@ export class Packer {
   unpack(payload: Uint8Array, bytesMax: number): Uint8Array {
     if (payload[0] !== DEFLATED) return payload
     const { length, at } = headOf(payload)
-    if (length > bytesMax) throw new SessionRefusal('payload_too_large', `at most ${bytesMax} bytes, not ${length}`)
+    if (length > bytesMax) throw new SessionRefusal('payload_too_large', `payload size ${length} exceeds ${bytesMax}`)
     const bytes = this.#inflated(payload.subarray(at), length)
-    if (bytes.length !== length) throw new SessionRefusal('malformed', 'a payload is not as long as it says')
+    if (bytes.length !== length) throw new SessionRefusal('malformed', 'payload length mismatch')
     return bytes
   }
 
@@ -62,7 +62,7 @@ export class Packer {
     try {
       return this.#compression.inflate(deflated, length)
     } catch (cause) {
-      throw new SessionRefusal('malformed', 'a payload cannot be inflated', { cause })
+      throw new SessionRefusal('malformed', 'cannot decompress the payload', { cause })
     }
   }
 }
@@ -79,6 +79,6 @@ function headOf(payload: Uint8Array): { readonly length: number; readonly at: nu
     return { length, at: payload.length - reader.remaining }
   } catch (error) {
     if (!(error instanceof CoreError)) throw error
-    throw new SessionRefusal('malformed', 'a payload says nothing of its length', { cause: error })
+    throw new SessionRefusal('malformed', 'invalid payload length', { cause: error })
   }
 }

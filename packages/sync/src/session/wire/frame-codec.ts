@@ -43,7 +43,7 @@ function textUpTo(bytesMax: number): Field<string> {
 const flag: Field<boolean> = {
   read(reader) {
     const byte = reader.byte()
-    return byte === 1 || (byte !== 0 && reader.invalid('a flag is 0 or 1'))
+    return byte === 1 || (byte !== 0 && reader.invalid('a flag must be 0 or 1'))
   },
   write: (writer, value) => writer.byte(value ? 1 : 0),
 }
@@ -93,7 +93,7 @@ function list<T>(item: Field<T>, bytesEach: number, countMax = Number.POSITIVE_I
   return {
     read(reader) {
       const length = reader.count(bytesEach)
-      if (length > countMax) reader.invalid(`a list of more than ${countMax}`)
+      if (length > countMax) reader.invalid(`list length exceeds ${countMax}`)
       return Array.from({ length }, () => item.read(reader, {}))
     },
     write(writer, items, frame) {
@@ -108,7 +108,7 @@ const magic: readonly number[] = [0x4a, 0x4e, 0x52, 0x59]
 
 const versions: Field<readonly [number, number]> = {
   read(reader) {
-    for (const byte of magic) if (reader.byte() !== byte) reader.invalid('not this protocol')
+    for (const byte of magic) if (reader.byte() !== byte) reader.invalid('wrong protocol')
     return [reader.varint(), reader.varint()]
   },
   write(writer, [min, max]) {
@@ -142,7 +142,7 @@ const wayNames: readonly From['by'][] = ['nothing', 'position', 'vector', 'posit
 const from: Field<From> = {
   read(reader) {
     const way = reader.byte()
-    const by = wayNames[way] ?? reader.invalid('no such way to say what is there')
+    const by = wayNames[way] ?? reader.invalid('unknown resume mode')
     return { by, ...ways[way]?.read(reader, {}) } as From
   },
   write(writer, value, frame) {
@@ -306,7 +306,7 @@ function decode(bytes: Uint8Array, belongs: (kind: number) => boolean): Frame {
   try {
     const number = reader.byte()
     const kind = belongs(number) ? kindNames.get(number) : undefined
-    if (kind === undefined) return reader.invalid(`a frame of kind ${number} does not belong here`)
+    if (kind === undefined) return reader.invalid(`unexpected frame kind ${number}`)
     const frame = codecs[kind].read(reader, { kind } as Partial<Changes>) as Frame
     reader.finish()
     return frame

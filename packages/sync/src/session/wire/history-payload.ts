@@ -27,10 +27,10 @@ export function snapshotOfHistory(payload: Uint8Array): Uint8Array | SessionRefu
   try {
     const doc = Doc.load(partsOf(payload), { actor: { id: READER, clock: new HybridClock(() => 0) } })
     if (doc.missing().length > 0)
-      return new SessionRefusal('malformed', 'a history lacks changes that others depend on')
+      return new SessionRefusal('malformed', 'the history has missing dependencies')
     const snapshot = doc.snapshot()
     if (snapshot.length <= recoveryBytesMax) return snapshot
-    return new SessionRefusal('payload_too_large', `at most ${recoveryBytesMax} bytes, not ${snapshot.length}`)
+    return new SessionRefusal('payload_too_large', `history size ${snapshot.length} exceeds ${recoveryBytesMax}`)
   } catch (error) {
     if (error instanceof CoreError) return new SessionRefusal('malformed', error.message, { cause: error })
     throw error
