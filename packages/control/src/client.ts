@@ -17,7 +17,7 @@ export function askControl(
 ): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     const asked = request({ socketPath, method, path, timeout: silenceMsMax }, resolve)
-    asked.on('timeout', () => asked.destroy(new Error('nothing came in time')))
+    asked.on('timeout', () => asked.destroy(new Error('the request on the control socket timed out')))
     asked.on('error', reject)
     asked.end(body === undefined ? undefined : JSON.stringify(body))
   })
@@ -29,7 +29,7 @@ export async function readText(message: IncomingMessage, bytesMax: number): Prom
   let bytes = 0
   for await (const chunk of message as AsyncIterable<Uint8Array>) {
     bytes += chunk.length
-    if (bytes > bytesMax) throw new Error(`more than ${bytesMax} bytes`)
+    if (bytes > bytesMax) throw new Error(`the control message exceeds the limit of ${bytesMax} bytes`)
     chunks.push(chunk)
   }
   return Buffer.concat(chunks).toString('utf8')

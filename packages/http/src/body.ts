@@ -84,7 +84,7 @@ function hold(buffered: Budget, tenant: string, bytes: number): () => void {
   if (release !== undefined) return release
   throw new HttpError(
     buffered.isFull(bytes) ? 'OVERLOADED' : 'RATE_LIMITED',
-    'too much is being received at the same time',
+    'too much request data is being uploaded at the same time',
   )
 }
 
@@ -148,12 +148,12 @@ function chunksOf(source: IncomingMessage | ReadableStream<Uint8Array>): AsyncIt
 /** Requires UTF-8 JSON (RFC 8259). Rejects compressed bodies, whose expanded size cannot be checked in advance. */
 export function checkMediaType(contentType: string | undefined, contentEncoding: string | undefined): void {
   if (contentEncoding !== undefined && contentEncoding.toLowerCase() !== 'identity') {
-    throw new HttpError('MEDIA_TYPE', `the body is encoded as ${contentEncoding.slice(0, 100)}: send it as it is`)
+    throw new HttpError('MEDIA_TYPE', `Content-Encoding ${contentEncoding.slice(0, 100)} is not supported`)
   }
   const [essence = '', ...parameters] = (contentType ?? '').split(';').map((part) => part.trim().toLowerCase())
   const charset = parameters.find((parameter) => parameter.startsWith('charset='))
   if (essence !== 'application/json' || (charset !== undefined && !/^charset="?utf-8"?$/.test(charset))) {
-    throw new HttpError('MEDIA_TYPE', `the body is ${contentType ?? 'of no declared type'}, not application/json`)
+    throw new HttpError('MEDIA_TYPE', `expected Content-Type application/json in UTF-8, got ${contentType ?? 'none'}`)
   }
 }
 
@@ -171,7 +171,7 @@ export function parseJson(bytes: Uint8Array, depthMax: number, mayBeRounded: May
       })
     }
     const reason = bytes.byteLength === 0 ? 'it is empty' : (cause as Error).message
-    throw new HttpError('BODY_INVALID', `the body is not JSON: ${reason}`, { cause })
+    throw new HttpError('BODY_INVALID', `the body is not valid JSON: ${reason}`, { cause })
   }
 }
 

@@ -66,7 +66,7 @@ export function conditionGuard(isTagged: (path: string) => boolean): MiddlewareH
     if (method !== 'GET' && method !== 'HEAD' && method !== 'OPTIONS' && !isTagged(path)) {
       const sent = BY_TAG.find((name) => c.req.header(name) !== undefined)
       if (sent !== undefined)
-        throw new ConditionError('CONDITION_UNSUPPORTED', `${sent} cannot be promised for this write`)
+        throw new ConditionError('CONDITION_UNSUPPORTED', `the ${sent} header is not supported for this write`)
     }
     await next()
   }

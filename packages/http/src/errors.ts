@@ -18,7 +18,7 @@ export const httpErrors = {
   ID_INVALID: {
     status: 400,
     title: 'An identifier is malformed',
-    advice: 'Use UTF-8 text without control characters, no longer than detail says.',
+    advice: 'Use UTF-8 text without control characters, within the length limit given in `detail`.',
   },
   BODY_INVALID: { status: 400, title: 'The request is malformed', advice: 'Send JSON as described in /openapi.json.' },
   UNAUTHENTICATED: {
@@ -28,55 +28,55 @@ export const httpErrors = {
   },
   FORBIDDEN: {
     status: 403,
-    title: 'The key does not reach so far',
-    advice: 'Use a key that was created for this purpose.',
+    title: 'The API key does not permit this request',
+    advice: 'Use an API key that has the required access.',
   },
   ORIGIN_FORBIDDEN: {
     status: 403,
-    title: 'Pages of this origin are not allowed',
-    advice: 'Start the server with --allow-origin and the address of the page, such as http://localhost:5173.',
+    title: 'Requests from this origin are not allowed',
+    advice: 'Start the server with --allow-origin and the origin of the page, such as http://localhost:5173.',
   },
-  ROUTE_UNKNOWN: { status: 404, title: 'There is no such resource', advice: 'See /openapi.json for what there is.' },
+  ROUTE_UNKNOWN: { status: 404, title: 'There is no such resource', advice: 'See /openapi.json for all routes.' },
   METHOD_NOT_ALLOWED: {
     status: 405,
-    title: 'The resource has no such method',
-    advice: 'See /openapi.json for what there is.',
+    title: 'The resource does not support this method',
+    advice: 'See /openapi.json for the supported methods.',
   },
   BODY_TOO_LARGE: {
     status: 413,
     title: 'The body is too large',
     advice: 'Send fewer or smaller operations per request.',
   },
-  LIMIT_EXCEEDED: { status: 413, title: 'A limit is exceeded', advice: 'See docs/reference/limits.md.' },
+  LIMIT_EXCEEDED: { status: 413, title: 'A limit was exceeded', advice: 'See docs/reference/limits.md.' },
   MEDIA_TYPE: { status: 415, title: 'The body is not JSON', advice: 'Send Content-Type: application/json.' },
   HOST_UNKNOWN: {
     status: 421,
-    title: 'The request is for another host',
-    advice: 'Use localhost or 127.0.0.1; or create API keys, and other names may be used.',
+    title: 'The requested host name is not allowed',
+    advice: 'Use localhost or 127.0.0.1, or create API keys to allow other host names.',
   },
   HEADERS_TOO_LARGE: {
     status: 431,
     title: 'The headers are too large',
     advice: 'Send shorter headers and a shorter URL.',
   },
-  REQUEST_TIMEOUT: { status: 408, title: 'The request took too long to arrive', advice: 'Send it again, in one go.' },
+  REQUEST_TIMEOUT: { status: 408, title: 'The request took too long to arrive', advice: 'Resend it without pausing.' },
   RATE_LIMITED: {
     status: 429,
-    title: 'The caller has its share already',
+    title: 'Too many requests from this caller',
     advice: 'Send fewer requests at a time, and try again after the time in Retry-After.',
   },
   OVERLOADED: { status: 503, title: 'The server is busy', advice: 'Try again after the time in Retry-After.' },
   STORE_UNAVAILABLE: {
     status: 503,
     title: 'The store cannot be reached',
-    advice: 'Try again; read first whether it was stored.',
+    advice: 'Check whether the write was stored, then try again.',
   },
   SHUTTING_DOWN: {
     status: 503,
     title: 'The server is stopping',
-    advice: 'Try again; nothing of this request was done.',
+    advice: 'Try again; the request was not applied.',
   },
-  INTERNAL: { status: 500, title: 'The server failed', advice: 'Try again; the log has the request id.' },
+  INTERNAL: { status: 500, title: 'Internal server error', advice: 'Try again; search the server log for requestId.' },
 }
 
 export type HttpErrorCode = keyof typeof httpErrors
@@ -85,13 +85,13 @@ export type HttpErrorCode = keyof typeof httpErrors
 export const conditionErrors = {
   CONDITION_FAILED: {
     status: 412,
-    title: 'The resource is not as If-Match or If-None-Match asks',
-    advice: 'Read it again, and decide by what it is now.',
+    title: 'The If-Match or If-None-Match precondition failed',
+    advice: 'Read the resource again, and retry with its current ETag if the request still applies.',
   },
   CONDITION_UNSUPPORTED: {
     status: 400,
-    title: 'This write takes no such condition',
-    advice: 'Send it without the header that detail names. Documents of the server take If-Match and If-None-Match.',
+    title: 'This write does not support conditional headers',
+    advice: 'Remove the header named in `detail`. If-Match and If-None-Match are supported for server documents.',
   },
 }
 

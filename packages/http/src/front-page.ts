@@ -12,8 +12,8 @@ const POLICY = `default-src 'none'; style-src 'sha256-${createHash('sha256').upd
 
 const LINKS: readonly (readonly [path: string, what: string])[] = [
   ['/console', 'the console: load, documents, connections and keys'],
-  ['/openapi.json', 'the API, for people and generators'],
-  ['/readyz', 'whether it takes requests'],
+  ['/openapi.json', 'the OpenAPI description of the API'],
+  ['/readyz', 'the readiness check'],
   ['/metrics', 'metrics for Prometheus'],
 ]
 

@@ -29,7 +29,7 @@ export function hostGuard(isOpen: () => boolean): MiddlewareHandler<HttpEnv> {
       // An absolute request target has a host of its own, which takes precedence.
       for (const host of [c.req.header('host'), new URL(c.req.url).host]) {
         if (host !== undefined && !isLoopbackHost(host.replace(/:\d*$/, ''))) {
-          throw new HttpError('HOST_UNKNOWN', `${JSON.stringify(host)} is not a name of this machine's loopback`)
+          throw new HttpError('HOST_UNKNOWN', `the host ${JSON.stringify(host)} is not a loopback name or address`)
         }
       }
     }
@@ -64,7 +64,7 @@ const SHOWN_MAX = 200
  * @param isEmbedded whether the server is embedded in an application, and so has no command line
  */
 export function originRefusal(origin = '', isEmbedded = false): string {
-  if (origin === 'null') return 'pages without an origin, such as files, have no access: serve the page over HTTP'
+  if (origin === 'null') return 'pages without an origin, such as local files, are refused: serve the page over HTTP'
   const list = isEmbedded ? 'list it in allowOrigins of createSyncServer:' : 'start the server with --allow-origin'
   return `pages of this origin have no access: ${list} ${origin.slice(0, SHOWN_MAX)}`
 }

@@ -67,7 +67,7 @@ export function hostApp(options: HostAppOptions): HostApp {
     seal() {
       refuseOtherMethods(app)
       app.notFound((c) =>
-        refuse(c, new HttpError('ROUTE_UNKNOWN', `there is nothing at ${c.req.path.slice(0, 200)}`), options),
+        refuse(c, new HttpError('ROUTE_UNKNOWN', `no route matches ${c.req.path.slice(0, 200)}`), options),
       )
     },
   }

@@ -39,7 +39,7 @@ export async function startHost(options: HostOptions): Promise<RunningHost> {
   const connections = watchConnections({
     limits,
     now,
-    onCutOff: (count) => log.refused({ count }, 'readers that do not read were cut off'),
+    onCutOff: (count) => log.refused({ count }, 'disconnected clients that do not read their responses'),
   })
   listener.on(tls === undefined ? 'connection' : 'secureConnection', connections.watch)
   options.prepare?.(listener, connections)
@@ -68,6 +68,6 @@ function socketsOf(listener: Listener): OpenSockets {
 
 function warn({ address, tls, keysRequired, logger }: HostOptions): void {
   if (address.loopbackOnly) return
-  if (tls === undefined) logger.warn('others can read along without TLS: use --tls-cert or a proxy that has it')
+  if (tls === undefined) logger.warn('traffic is not encrypted: use --tls-cert or a TLS-terminating proxy')
   if (!keysRequired()) logger.warn('anyone who can reach this address can read and write: there are no API keys')
 }

@@ -48,9 +48,9 @@ export function addJsonEndpoint<Path extends string, Query = unknown, Body = und
 export function pageLimit(max: number, usual: number): z.ZodType<number> {
   return z
     .string()
-    .regex(/^\d{1,6}$/, 'is not a number')
+    .regex(/^\d{1,6}$/, `must be an integer from 1 to ${max}`)
     .transform(Number)
-    .refine((n) => n >= 1 && n <= max, `is not from 1 to ${max}`)
+    .refine((n) => n >= 1 && n <= max, `must be an integer from 1 to ${max}`)
     .optional()
     .transform((n) => n ?? usual)
     .openapi({ type: 'integer', minimum: 1, maximum: max, default: usual }) as never

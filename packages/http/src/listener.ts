@@ -115,8 +115,8 @@ function secure(options: object, { cert, key }: TlsIdentity, listener: ReturnTyp
   } catch (cause) {
     throw new StartError(
       'START_TLS_INVALID',
-      `certificate and key cannot be used: ${(cause as Error).message}`,
-      'Give --tls-cert a PEM certificate chain and --tls-key its unencrypted PEM private key.',
+      `the TLS certificate and key cannot be used: ${(cause as Error).message}`,
+      'Set --tls-cert to a PEM certificate chain and --tls-key to its unencrypted PEM private key.',
       { cause },
     )
   }
@@ -124,7 +124,7 @@ function secure(options: object, { cert, key }: TlsIdentity, listener: ReturnTyp
 
 function refusalOf(error: NodeJS.ErrnoException, headersBytesMax: number): HttpError {
   if (error.code === 'HPE_HEADER_OVERFLOW') {
-    const detail = `the request line and headers have more than ${headersBytesMax} bytes`
+    const detail = `the request line and headers exceed the limit of ${headersBytesMax} bytes`
     return new HttpError('HEADERS_TOO_LARGE', detail, { cause: error })
   }
   if (error.code === 'ERR_HTTP_REQUEST_TIMEOUT') {

@@ -71,7 +71,7 @@ export function loadGate(limits: LoadLimits): LoadGate {
     idle: () => (active === 0 ? Promise.resolve() : new Promise((resolve) => waiting.push(resolve))),
   }
   const middleware: MiddlewareHandler<HttpEnv> = async (_, next) => {
-    if (draining) throw new HttpError('SHUTTING_DOWN', 'the server finishes what it began and takes nothing new')
+    if (draining) throw new HttpError('SHUTTING_DOWN', 'the server is stopping and accepts no new requests')
     if (active >= limits.requestsConcurrentMax) {
       throw new HttpError('OVERLOADED', `the server already has ${active} requests in progress`)
     }
@@ -90,5 +90,5 @@ function take(budget: Budget, tenant: string, what: string): () => void {
   const release = budget.take(tenant, 1)
   if (release !== undefined) return release
   if (budget.isFull(1)) throw new HttpError('OVERLOADED', `the server already has ${budget.used} ${what}`)
-  throw new HttpError('RATE_LIMITED', `${budget.heldBy(tenant)} ${what} of this tenant already`)
+  throw new HttpError('RATE_LIMITED', `this tenant already has ${budget.heldBy(tenant)} ${what}`)
 }

@@ -31,11 +31,11 @@ export function addHealthRoutes(
     const responses = path === '/readyz' ? { 200: answer, 503: refusal } : { 200: answer }
     app.openAPIRegistry.registerPath(createRoute({ method: 'get', path, summary, responses }))
   }
-  plain('/healthz', 'Does the process live?')
-  plain('/readyz', 'Does it take requests?')
+  plain('/healthz', 'Check whether the process is alive')
+  plain('/readyz', 'Check whether the server is ready for requests')
   app.get('/healthz', (c) => c.json({ status: 'ok' }))
   app.get('/readyz', (c) => {
-    if (load.draining) throw new HttpError('SHUTTING_DOWN', 'the server finishes what it began and takes nothing new')
+    if (load.draining) throw new HttpError('SHUTTING_DOWN', 'the server is stopping and accepts no new requests')
     const cause = storeFailure()
     if (cause instanceof Refusal) throw cause
     if (cause !== undefined) throw new HttpError('STORE_UNAVAILABLE', explained(cause), { cause })
@@ -45,7 +45,7 @@ export function addHealthRoutes(
 
 function explained(cause: Error): string {
   const isFull = 'code' in cause && cause.code === 'STORE_FULL'
-  return isFull ? 'the disk is full: nothing is written until there is room' : 'the server has to start again'
+  return isFull ? 'the disk is full: writes will fail until space is freed' : 'the server must be restarted'
 }
 
 /** The media type of the Prometheus text format. */
@@ -55,13 +55,13 @@ const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8'
 export function addMetricsRoute(app: App, keys: KeyCheck, metrics: { text(): Promise<string> }): void {
   const answer = { description: 'Metrics.', content: { 'text/plain': { schema: z.string() } } }
   const refusal = { description: '`UNAUTHENTICATED`', content: { 'application/problem+json': { schema: problem } } }
-  const summary = 'Metrics in the text format of Prometheus'
+  const summary = 'Metrics in the Prometheus text format'
   const responses = { 200: answer, 401: refusal }
   app.openAPIRegistry.registerPath(createRoute({ method: 'get', path: '/metrics', summary, responses }))
   app.get('/metrics', async (c) => {
     const bearer = /^Bearer (\S+)$/.exec(c.req.header('authorization') ?? '')?.[1]
     if (keys.required() && !keys.isValid(bearer ?? c.req.header('x-api-key'))) {
-      throw new HttpError('UNAUTHENTICATED', 'metrics need a key, as X-API-Key or as bearer token')
+      throw new HttpError('UNAUTHENTICATED', 'metrics require a valid API key, in X-API-Key or as a bearer token')
     }
     return c.body(await metrics.text(), 200, { 'Content-Type': METRICS_TYPE })
   })

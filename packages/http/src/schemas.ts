@@ -9,7 +9,7 @@ export const problem: z.ZodType<unknown> = z
     title: z.string(),
     status: z.number().int(),
     detail: z.string(),
-    code: z.string().openapi({ description: 'Stable; docs/reference/errors.md lists all.' }),
+    code: z.string().openapi({ description: 'A stable error code, listed in docs/reference/errors.md.' }),
     advice: z.string(),
     requestId: z.string(),
   })

@@ -70,7 +70,7 @@ export async function serveApi<Code extends string>(options: ServeApiOptions, ap
   })
   api.addRoutes({ ...api, app, load, limits, keys, bodies: bodyReader(limits) })
   addHealthRoutes(app, load, api.storeLost)
-  addDescription(app, { ...api.info, version, keyDescription: 'Required once there are keys.' })
+  addDescription(app, { ...api.info, version, keyDescription: 'Required once any API key exists.' })
   addMetricsRoute(app, keys, metrics)
   if (site === undefined) addFrontPage(app, { ...api.info, version })
   seal()

@@ -37,7 +37,7 @@ export async function shutDown(options: ShutDownOptions): Promise<boolean> {
   const { sockets, load, logger, graceMs, farewell, drain, terminate } = options
   load.drain()
   const closed = sockets.close()
-  logger.info({ active: load.active }, 'stopping: finishing what was begun')
+  logger.info({ active: load.active }, 'stopping: waiting for requests in progress')
   const sweep = setInterval(() => sockets.closeIdle(), IDLE_CHECK_MS)
   const clean = await within(graceMs, async () => {
     // In parallel, so that a slow reader does not delay the others.

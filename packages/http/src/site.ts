@@ -68,7 +68,7 @@ export function readSite(options: SiteOptions, siteBytesMax: number, place = '/'
     for (const path of pathsIn(from as string)) {
       const body = new Uint8Array(readFileSync(path))
       bytes += body.length
-      if (bytes > siteBytesMax) invalid(from as string, `has more than ${siteBytesMax} bytes`)
+      if (bytes > siteBytesMax) invalid(from as string, `exceeds the limit of ${siteBytesMax} bytes`)
       const name =
         at +
         relative(from as string, path)
@@ -77,7 +77,7 @@ export function readSite(options: SiteOptions, siteBytesMax: number, place = '/'
       files.set(name, siteFile(name, body))
     }
     const found = files.get(`${at}${page}`)
-    if (found === undefined) return invalid(from as string, `has no ${page}`)
+    if (found === undefined) return invalid(from as string, `does not contain ${page}`)
     files.set(at as string, found)
   }
   return { files, pages, made, others: Object.keys(below) }
@@ -93,7 +93,7 @@ function pathsIn(folder: string): string[] {
 }
 
 function invalid(folder: string, what: string, cause?: unknown): never {
-  const message = `the folder of the pages, ${folder}, ${what}`
+  const message = `the static site folder ${folder} ${what}`
   throw new StartError('START_SITE_INVALID', message, 'Build the pages first (npm run build).', { cause })
 }
 

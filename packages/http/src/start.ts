@@ -29,7 +29,7 @@ export function chooseAddress({ address: text, keysRequired, insecure }: Address
   if (!loopbackOnly && !keysRequired && !insecure) {
     throw new StartError(
       'START_ADDRESS_EXPOSED',
-      `others can reach ${text}, and there are no API keys yet`,
+      `${text} is reachable from other machines, and there are no API keys yet`,
       'Create a key first (joinery keys create), listen on 127.0.0.1, or pass --insecure.',
     )
   }
@@ -41,7 +41,7 @@ function readAddress(text: string): ListenAddress {
   if (address !== undefined) return address
   throw new StartError(
     'START_ADDRESS_INVALID',
-    `${JSON.stringify(text)} is not an address`,
+    `${JSON.stringify(text)} is not a valid listen address`,
     'Use HOST:PORT or :PORT, such as 127.0.0.1:8080 or :8080; an IPv6 host goes in brackets.',
   )
 }
@@ -63,7 +63,7 @@ export function checkOrigin(text: string): string {
   if (origin !== text) {
     throw new StartError(
       'START_ORIGIN_INVALID',
-      `${JSON.stringify(text)} is not an origin`,
+      `${JSON.stringify(text)} is not a valid origin`,
       'List origins one by one as a browser sends them, such as https://app.example: scheme, host, any non-default port, no path.',
     )
   }
@@ -98,9 +98,9 @@ function listen(listener: Server, { host, port }: ListenAddress): Promise<Addres
       reject(
         new StartError(
           'START_ADDRESS_UNAVAILABLE',
-          `cannot listen on ${host ?? ''}:${port}: ${taken ? 'the port is taken' : cause.message}`,
+          `cannot listen on ${host ?? ''}:${port}: ${taken ? 'the port is already in use' : cause.message}`,
           taken
-            ? 'Stop what listens there, or choose another port with --addr.'
+            ? 'Stop the process that is using the port, or choose another port with --addr.'
             : 'Choose another address with --addr.',
           { cause },
         ),

@@ -18,7 +18,7 @@ export function headerText(raw: string, rule: TextRule): string {
   try {
     value = strictUtf8.decode(Buffer.from(raw, 'latin1'))
   } catch (cause) {
-    throw new HttpError(rule.code ?? 'ID_INVALID', `${rule.name} is not UTF-8`, { cause })
+    throw new HttpError(rule.code ?? 'ID_INVALID', `${rule.name} is not valid UTF-8`, { cause })
   }
   return checkText(value, rule)
 }
@@ -29,7 +29,7 @@ export function segmentText(raw: string, rule: TextRule): string {
   try {
     value = decodeURIComponent(raw)
   } catch (cause) {
-    throw new HttpError(rule.code ?? 'ID_INVALID', `${rule.name} is not percent-encoded UTF-8`, { cause })
+    throw new HttpError(rule.code ?? 'ID_INVALID', `${rule.name} is not valid percent-encoded UTF-8`, { cause })
   }
   return checkText(value, rule)
 }
@@ -49,6 +49,6 @@ export function isUsableText(value: string, bytesMax: number): boolean {
 function checkText(value: string, { name, bytesMax, code = 'ID_INVALID' }: TextRule): string {
   const bytes = Buffer.byteLength(value)
   if (bytes < 1 || bytes > bytesMax) throw new HttpError(code, `${name} has ${bytes} bytes; it takes 1 to ${bytesMax}`)
-  if (control.test(value)) throw new HttpError(code, `${name} has a control character`)
+  if (control.test(value)) throw new HttpError(code, `${name} must not contain control characters`)
   return value
 }

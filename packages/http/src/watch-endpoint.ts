@@ -22,7 +22,7 @@ export function addWatchEndpoint<Code extends string>(
     path,
     operationId,
     summary: 'Watch for changes',
-    description: `Server-Sent Events: ${events} \`reset\` comes first, and again after events were missed: read everything then.`,
+    description: `Server-Sent Events: ${events} \`reset\` is sent first, and again after missed events: reload all data when it arrives.`,
     query: z.strictObject({}),
     mediaType: 'text/event-stream',
     answers: { 200: { description: 'Events, until either side closes the stream.', schema: z.string() } },

@@ -43,7 +43,7 @@ export function asServerError(error: unknown): Refusal {
       return new DamageError('STORE_DAMAGED', 'stored data that this request needs is damaged', { cause: error })
     }
     if (retryable.has(error.code)) {
-      return new ServerError('OVERLOADED', 'too many writes wait for the store; nothing of this request was done', {
+      return new ServerError('OVERLOADED', 'too many writes are waiting for the store; the request was not applied', {
         cause: error,
       })
     }
@@ -53,7 +53,7 @@ export function asServerError(error: unknown): Refusal {
       })
     }
     if (error.code === 'STORE_CLOSED') {
-      return new ServerError('SHUTTING_DOWN', 'the store is closed; nothing of this request was done', { cause: error })
+      return new ServerError('SHUTTING_DOWN', 'the store is closed; the request was not applied', { cause: error })
     }
   }
   return new ServerError('INTERNAL', 'unexpected error; search the server log for this requestId', { cause: error })

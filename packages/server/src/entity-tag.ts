@@ -30,9 +30,9 @@ export function preconditionOf(conditions: Conditions | undefined): Precondition
   const precondition: Precondition = (current) => {
     const unmet = unmetCondition(conditions, current && entityTag(current))
     if (unmet === undefined) return
-    const found = current === undefined ? 'there is no document' : `the document is at version ${current.version}`
+    const found = current === undefined ? 'no such document exists' : `the document is at version ${current.version}`
     const extra = current === undefined ? {} : { version: current.version, incarnation: current.incarnation }
-    throw new ConditionError('CONDITION_FAILED', `${unmet} does not hold: ${found}`, { extra })
+    throw new ConditionError('CONDITION_FAILED', `the ${unmet} precondition failed: ${found}`, { extra })
   }
   made.set(precondition, conditions)
   return precondition

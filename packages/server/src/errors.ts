@@ -10,18 +10,18 @@ const ownErrors = {
   },
   TYPE_UNKNOWN: {
     status: 400,
-    title: 'There is no such type',
+    title: 'The document type is unknown',
     advice: 'Use one of the types listed in /openapi.json.',
   },
   OP_INVALID: {
     status: 400,
-    title: 'An operation does not fit the type',
-    advice: 'Send operations as the type defines them in docs/guides/http-api.md.',
+    title: 'An operation is not valid for the type',
+    advice: 'See docs/guides/http-api.md for the operations that each type supports.',
   },
   POSITION_INVALID: {
     status: 422,
     title: 'A position or element id is outside the sequence',
-    advice: 'Read the document with ?ids=true and name elements by id.',
+    advice: 'Read the document with ?ids=true and refer to elements by id.',
   },
   VALUE_INVALID: {
     status: 422,
@@ -30,13 +30,13 @@ const ownErrors = {
   },
   CLOCK_SKEW: {
     status: 422,
-    title: 'A timestamp is too far ahead',
-    advice: 'Set the clock by serverTime, stamp again, and send again.',
+    title: 'A timestamp is too far in the future',
+    advice: 'Synchronize your clock with serverTime, then retry with a new timestamp.',
   },
   UNAUTHENTICATED: {
     status: 401,
     title: 'A valid API key is required',
-    advice: 'Send a key of this tenant in X-API-Key.',
+    advice: 'Send an API key for this tenant in X-API-Key.',
   },
   FORBIDDEN: {
     status: 403,
@@ -45,30 +45,30 @@ const ownErrors = {
   },
   PERMISSION_DENIED: {
     status: 403,
-    title: 'The policy of this server does not allow it',
-    advice: 'detail says why; ask whoever runs the server for the permission.',
+    title: 'The server policy denied the request',
+    advice: 'See `detail` for the reason, and ask the server operator for permission.',
   },
   NOT_FOUND: { status: 404, title: 'There is no such document', advice: 'Create it with PUT.' },
   LINK_UNKNOWN: {
     status: 404,
     title: 'There is no such connection',
-    advice: 'Begin another one: POST frames without X-Sync-Link.',
+    advice: 'Open a new connection: POST frames without X-Sync-Link.',
   },
   GONE: { status: 410, title: 'The document was deleted', advice: 'PUT it again to begin a new incarnation.' },
   TYPE_MISMATCH: {
     status: 409,
-    title: 'The document has another type',
-    advice: 'Use the type the document has, or delete it first.',
+    title: 'The document has a different type',
+    advice: 'Use the existing type of the document, or delete the document first.',
   },
   VALUE_UNREACHABLE: {
     status: 409,
-    title: 'The type cannot reach this value',
+    title: 'A document of this type cannot be set to this value',
     advice: 'Send operations instead, or delete the document first.',
   },
   PRECONDITION_FAILED: {
     status: 409,
     title: 'The operation is not possible in this state',
-    advice: 'Read the document and decide again.',
+    advice: 'Read the document again, and check whether the operation still applies.',
   },
   STORE_MISMATCH: {
     status: 409,
@@ -82,8 +82,8 @@ const ownErrors = {
   },
   SINCE_COMPACTED: {
     status: 409,
-    title: 'The history no longer reaches back so far',
-    advice: 'Start over from the snapshot in this response, or name elements by id.',
+    title: 'The history no longer goes back to this version',
+    advice: 'Start over from the snapshot in this response, or refer to elements by id.',
   },
   SINCE_UNKNOWN: {
     status: 409,
@@ -92,7 +92,7 @@ const ownErrors = {
   },
   IDEMPOTENCY_STALE: {
     status: 409,
-    title: 'A later request of this node was answered already',
+    title: 'A later request from this node was already processed',
     advice: 'Use a larger sequence number, or an opaque key.',
   },
   IDEMPOTENCY_MISMATCH: {
@@ -103,18 +103,18 @@ const ownErrors = {
   TOO_MANY_OPS: { status: 413, title: 'Too many operations in one request', advice: 'Split the request.' },
   RATE_LIMITED: {
     status: 429,
-    title: 'The tenant has its share of the server already',
+    title: 'Too many requests from this tenant',
     advice: 'Send fewer requests at a time, and try again after the time in Retry-After.',
   },
   POLICY_UNAVAILABLE: {
     status: 503,
-    title: 'Whether this is allowed cannot be told now',
-    advice: 'Try again after the time in Retry-After; nothing of this request was done.',
+    title: 'Authorization is temporarily unavailable',
+    advice: 'Try again after the time in Retry-After; the request was not applied.',
   },
   STORE_UNAVAILABLE: {
     status: 503,
     title: 'The store cannot be reached',
-    advice: 'Try again, with the same Idempotency-Key: without one, read first whether it was stored.',
+    advice: 'Retry with the same Idempotency-Key. If you sent none, first check whether the write was stored.',
   },
 }
 

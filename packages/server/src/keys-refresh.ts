@@ -26,7 +26,7 @@ export function refreshKeys({ keys, everyMs, logger }: KeysRefreshOptions): () =
       hasFailed = false
     } catch (error) {
       // Warn only once per outage, because store failures are logged separately.
-      if (!hasFailed) logger.warn({ failure: shownFailure(error) }, 'keys could not be read: they stay as they were')
+      if (!hasFailed) logger.warn({ failure: shownFailure(error) }, 'API keys could not be read: using cached keys')
       hasFailed = true
     } finally {
       isBusy = false

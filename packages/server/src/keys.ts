@@ -176,7 +176,7 @@ class Ring implements KeyRing {
     if ((isOperator === true) !== (tenant === ''))
       throw new RangeError('a key must belong to either a tenant or an operator')
     if (expiresAt !== undefined && !(Date.parse(expiresAt) > now())) {
-      throw new RangeError(`a key cannot expire at ${JSON.stringify(expiresAt)}: that is no time to come`)
+      throw new RangeError(`the expiry of a key must be a valid time in the future, got ${JSON.stringify(expiresAt)}`)
     }
     const id = Buffer.from(random(ID_BYTES)).toString('hex')
     const key = `jk_${id}_${Buffer.from(random(SECRET_BYTES)).toString('base64url')}`

@@ -4,13 +4,13 @@ import { type RefusalClass, refusalClass } from '@joinery/http'
 export const versionErrors = {
   VERSION_UNKNOWN: {
     status: 404,
-    title: 'The document has not had this version',
+    title: 'The document has no such version',
     advice: 'Use a version from the history of the document.',
   },
   VERSION_GONE: {
     status: 410,
     title: 'This version is no longer kept',
-    advice: 'Use a later version. --keep-history tells the server how many to keep.',
+    advice: 'Use a later version. The --keep-history option sets how many versions the server keeps.',
   },
 }
 

@@ -40,7 +40,7 @@ function checked({ tenant, node, key }: Claim, keys: KeyRing): Admitted {
     case 'unknown':
       throw new ServerError('UNAUTHENTICATED', key ? 'the API key is not valid' : 'the API key is missing')
     case 'foreign':
-      throw new ServerError('FORBIDDEN', `the API key is not one of tenant ${JSON.stringify(tenant)}`)
+      throw new ServerError('FORBIDDEN', `the API key does not belong to tenant ${JSON.stringify(tenant)}`)
     case 'granted':
       return { tenant, key: verdict.id, ...scoped(node, verdict.scope) }
     case 'open':

@@ -24,7 +24,7 @@ export async function loadTokens(options: TokenOptions, { logger, nowMs }: LoadT
   const place = `${options.jwks}`
   const { protocol, hostname = '' } = URL.canParse(place) ? new URL(place) : {}
   if (protocol === 'http:' && !isLoopbackHost(hostname)) {
-    logger.warn('the key set for tokens comes without TLS: whoever can change it on its way can sign in as anybody')
+    logger.warn('the token key set is fetched without TLS: anyone who can alter it in transit can sign in as any user')
   }
   return openTokens(options, { nowMs, ...tokenLog(logger, nowMs) })
 }
@@ -47,7 +47,7 @@ export function accessByToken(
       if (credential !== undefined && tokenShape.test(credential)) {
         const person = await tokens.admit(credential)
         if (signOuts?.concerns(person, 0)) {
-          throw new ServerError('UNAUTHENTICATED', 'the person was signed out after the token was issued', {
+          throw new ServerError('UNAUTHENTICATED', 'the user was signed out after the token was issued', {
             words: AGAIN,
           })
         }
@@ -61,7 +61,7 @@ export function accessByToken(
       }
       // While no API keys exist, `keys.admit` would accept every client.
       if (keys.isOpen() && !optional) {
-        throw new ServerError('UNAUTHENTICATED', credential ? NOT_A_TOKEN : 'a token or an API key is missing', {
+        throw new ServerError('UNAUTHENTICATED', credential ? NOT_A_TOKEN : 'a token or an API key is required', {
           words: SIGN_IN,
         })
       }
@@ -75,10 +75,10 @@ export function accessByToken(
 const NOT_A_TOKEN = 'the credential is not a JSON Web Token: check it for a prefix or white space'
 const SIGN_IN = {
   title: 'You are not signed in',
-  advice: 'Send a token as Authorization: Bearer, or an API key of this tenant in X-API-Key.',
+  advice: 'Send a token as Authorization: Bearer, or an API key for this tenant in X-API-Key.',
 }
 const AGAIN = { title: 'You were signed out', advice: 'Sign in again, and send the new token.' }
 const OTHER_TENANT = {
   title: 'The token belongs to another tenant',
-  advice: 'Use the tenant that the token names.',
+  advice: 'Use the tenant that the token was issued for.',
 }

@@ -22,7 +22,7 @@ export type Person = Admitted & DefaultRole & { readonly expiresAtMs: number }
 /** Rejects logout, event and pending-session tokens, which issuers sign with the same keys as session tokens. */
 export function requireSession(claims: JWTPayload, { typ }: JWTHeaderParameters): void {
   if (/^(?:application\/)?(?:logout|secevent)\+jwt$/i.test(`${typ}`) || claimAt(claims.events, LOGOUT_EVENT)) {
-    throw refusalFor('it reports a logout or another event, not a sign-in')
+    throw refusalFor('it is a logout or security event token, not a sign-in token')
   }
   // Clerk: the person still has to complete a task, such as setting up a second factor.
   if (claims.sts === 'pending') throw refusalFor('the sign-in is not complete ("sts" is "pending")')
@@ -134,7 +134,7 @@ export function hasMixedRoles({ role: list }: JWTPayload, { roleClaim }: TokenOp
 function requireName(claim: string, value: unknown, bytesMax: number): string {
   if (isName(value, bytesMax)) return value
   if (value === undefined) throw unexpectedClaim(claim, value)
-  throw refusalFor(`"${claim}" is not a string of 1 to ${bytesMax} bytes without control characters`)
+  throw refusalFor(`"${claim}" must be a string of 1 to ${bytesMax} bytes without control characters`)
 }
 
 export function isName(value: unknown, bytesMax: number): value is string {

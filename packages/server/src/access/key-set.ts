@@ -91,7 +91,7 @@ export class KeySet {
 
   get #usable(): Loaded {
     if (this.#loaded === undefined || this.#ageMs >= KEPT_MS)
-      throw new NoKeySet('there are no keys to check tokens with')
+      throw new NoKeySet('no signing keys are available to verify tokens')
     return this.#loaded
   }
 

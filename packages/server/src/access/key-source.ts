@@ -85,7 +85,7 @@ async function fileText(path: string): Promise<Fetched> {
 async function fetchText(url: string, closed: AbortSignal | undefined): Promise<Fetched> {
   if (!URL.canParse(url)) throw new WrongKeySet('the address of the key set is not a valid URL')
   const { username, password } = new URL(url)
-  if (username !== '' || password !== '') throw wrong(url, 'must be given without a user name and password')
+  if (username !== '' || password !== '') throw wrong(url, 'must not contain a user name or password')
   closed?.throwIfAborted()
   const [request, timeout] = [new AbortController(), AbortSignal.timeout(FETCH_MS_MAX)]
   // Not `AbortSignal.any`, which in Node 20 can lose a timeout.
@@ -112,10 +112,10 @@ async function fetchText(url: string, closed: AbortSignal | undefined): Promise<
 function statusError(url: string, { status, headers }: Response): Error {
   if (status >= 500 || status === 408 || status === 429) {
     const retryAfterMs = parseRetryAfter(headers.get('retry-after'), Date.now())
-    return new KeySetUnavailable(url, `it answered ${status}`, retryAfterMs)
+    return new KeySetUnavailable(url, `it responded with status ${status}`, retryAfterMs)
   }
   const location = headers.get('location')
-  if (location === null || !URL.canParse(location, url)) return wrong(url, `answered ${status}`)
+  if (location === null || !URL.canParse(location, url)) return wrong(url, `responded with status ${status}`)
   return wrong(url, `redirects to ${shown(new URL(location, url).href)}, and redirects are not followed`)
 }
 
@@ -124,7 +124,7 @@ async function bodyOf(url: string, { body }: Response): Promise<string> {
   let bytes = 0
   for await (const chunk of body ?? []) {
     bytes += chunk.length
-    if (bytes > KEY_SET_BYTES_MAX) throw wrong(url, `has more than ${KEY_SET_BYTES_MAX} bytes`)
+    if (bytes > KEY_SET_BYTES_MAX) throw wrong(url, `exceeds the limit of ${KEY_SET_BYTES_MAX} bytes`)
     chunks.push(chunk)
   }
   return new TextDecoder().decode(Buffer.concat(chunks))
@@ -135,7 +135,7 @@ function parseObject(text: string, place: string): Readonly<Record<string, unkno
     return { ...JSON.parse(text) }
   } catch {
     // The parser's message quotes the text, which is a secret if the wrong file was given.
-    throw wrong(place, 'is not JSON')
+    throw wrong(place, 'is not valid JSON')
   }
 }
 
@@ -150,7 +150,7 @@ function keysOf(document: Readonly<Record<string, unknown>>, place: string): Pub
     else unusable.push({ kid: key.kid, reason })
   }
   if (keys.length > 0) return { keys, unusable }
-  const cause = unusable[0]?.reason ?? 'if the service signs with a shared secret, give that instead'
+  const cause = unusable[0]?.reason ?? 'if the service signs with a shared secret, configure that secret instead'
   throw new NoSigningKeys(`${shown(place)} has no public signing keys: ${cause}`)
 }
 
@@ -180,7 +180,7 @@ function isPublicSigningKey(key: JWK | null): boolean {
 function flawOf(key: JWK): string | undefined {
   try {
     const bits = createPublicKey({ key: { ...key }, format: 'jwk' }).asymmetricKeyDetails?.modulusLength ?? RSA_BITS_MIN
-    return bits < RSA_BITS_MIN ? `an RSA key has ${bits} bits, fewer than ${RSA_BITS_MIN}` : undefined
+    return bits < RSA_BITS_MIN ? `an RSA key must have at least ${RSA_BITS_MIN} bits, got ${bits}` : undefined
   } catch (error) {
     return `a key is malformed: ${(error as Error).message}`
   }

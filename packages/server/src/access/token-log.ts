@@ -22,11 +22,11 @@ export function tokenLog(logger: Logger, nowMs: () => number): TokenLog {
   return {
     onFailure(error, hasKeys) {
       const isWrong = error instanceof WrongKeySet
-      const effect = hasKeys ? 'the last keys stay valid for up to a day' : 'nobody can sign in until it can be read'
+      const effect = hasKeys ? 'the cached keys stay valid for up to a day' : 'nobody can sign in until it can be read'
       const advice = isWrong
-        ? 'Give the URL of the discovery document or the JSON Web Key Set of your sign-in service.'
+        ? 'Specify the URL of the discovery document or the JSON Web Key Set of your sign-in service.'
         : 'Check that the sign-in service is running and reachable. The server keeps trying.'
-      const message = `the key set for tokens is ${isWrong ? 'wrong' : 'not available'}: ${effect}`
+      const message = `the key set for tokens is ${isWrong ? 'invalid' : 'not available'}: ${effect}`
       log(isWrong && !hasKeys ? 'error' : 'warn', message, { reason: (error as Error).message, advice })
     },
     onWarning: (message, details = {}) => log('warn', message, details),

@@ -39,7 +39,7 @@ function reasonOf(error: errors.JOSEError): string {
   }
   if (error instanceof errors.JWTClaimValidationFailed) return claimReason(error.claim, error.reason === 'missing')
   if (error instanceof errors.JWKSNoMatchingKey) return 'it was signed with an unknown key'
-  if (error instanceof errors.JWKSMultipleMatchingKeys) return 'it does not name the key ("kid") that signed it'
+  if (error instanceof errors.JWKSMultipleMatchingKeys) return 'it has no key id ("kid") that identifies a single key'
   if (error instanceof errors.JOSEAlgNotAllowed) return 'its algorithm is not allowed'
-  return 'it cannot be read, or its signature is wrong'
+  return 'it is malformed, or its signature is invalid'
 }

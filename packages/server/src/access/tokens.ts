@@ -82,12 +82,12 @@ class VerifiedTokens implements Tokens {
       throw refusalFor('it was signed with the key of another issuer')
     }
     if (hasGroupOverage(payload, this.#options)) {
-      const advice = 'Let the sign-in service include only the groups that are assigned to the application.'
-      onWarning?.('a person has too many groups for a token: roles of groups do not apply to them', { advice })
+      const advice = 'Configure the sign-in service to include only the groups assigned to the application.'
+      onWarning?.('a user has too many groups to fit in a token, so group roles do not apply to them', { advice })
     }
     if (hasMixedRoles(payload, this.#options)) {
       const advice = 'Set --jwt-role-claim to "role" to use the list, or to "off" to ignore it without this warning.'
-      onWarning?.('the claim "role" lists roles of Joinery and other names: it is ignored', { advice })
+      onWarning?.('the "role" claim is ignored because it mixes Joinery roles with other names', { advice })
     }
     if (payload.iat !== undefined) this.#checkClock(payload.iat * 1000 - nowMs())
     return person
@@ -122,10 +122,10 @@ class VerifiedTokens implements Tokens {
     const { issuer: found = expected, dateMs = nowMs() } = published
     // Not an error: a service that is reached under an internal name may use that name in the document.
     if (!isIssuer(expected, found)) {
-      onWarning?.('the discovery document names another issuer than tokens must have', { expected, found })
+      onWarning?.('the issuer in the discovery document differs from the configured issuer', { expected, found })
     }
     if (published.unusable.length > 0) {
-      onWarning?.('the key set has unusable keys, whose tokens are refused', { unusable: published.unusable })
+      onWarning?.('the key set has unusable keys: tokens signed by them are refused', { unusable: published.unusable })
     }
     this.#checkClock(dateMs - nowMs())
     return published
@@ -142,7 +142,7 @@ class VerifiedTokens implements Tokens {
 function secretOf({ secret }: TokenOptions): Uint8Array | undefined {
   const bytes = typeof secret === 'string' ? new TextEncoder().encode(secret) : secret
   if (bytes === undefined || bytes.length >= SECRET_BYTES_MIN) return bytes
-  return refuseStart(`the secret for tokens is shorter than ${SECRET_BYTES_MIN} bytes`)
+  return refuseStart(`the token secret must be at least ${SECRET_BYTES_MIN} bytes long`)
 }
 
 async function requireKeyFile(path: string): Promise<void> {
@@ -152,29 +152,29 @@ async function requireKeyFile(path: string): Promise<void> {
     // Do not fail startup for an unreachable service or unusable keys: `KeySet` logs these and retries.
     if (!(error instanceof WrongKeySet)) return
     if (error instanceof NoSigningKeys && !(error instanceof EmptyKeySet)) return
-    const advice = 'Give the URL or the file of the discovery document or the JSON Web Key Set of your sign-in service.'
+    const advice = 'Specify the URL or path of the discovery document or the JSON Web Key Set of your sign-in service.'
     throw new ServerStartError('START_KEY_SET_INVALID', `cannot use the key set ${path}: ${error.message}`, advice)
   }
 }
 
 function requireUsable(options: TokenOptions): void {
   const { issuer, audience, jwks, secret, tenant, tenantClaim, backdatedSeconds = 0 } = options
-  if (!issuer || !audience) refuseStart('tokens need an issuer and an audience')
-  if ((jwks === undefined) === (secret === undefined)) refuseStart('tokens need either a key set or a secret')
+  if (!issuer || !audience) refuseStart('token verification requires an issuer and an audience')
+  if ((jwks === undefined) === (secret === undefined)) refuseStart('tokens require a key set or a secret, but not both')
   if (tenant !== undefined && !isName(tenant, nameBytesMax)) {
     refuseStart('the tenant for tokens is not valid', `Use 1 to ${nameBytesMax} bytes without control characters.`)
   }
   if (isMultiTenant(issuer) && tenantClaim !== 'tid') {
     const advice = 'Use "tid" as the tenant claim, or replace {tenantid} with the id of your directory.'
-    refuseStart('an issuer with {tenantid} would let people of any directory into the same tenant', advice)
+    refuseStart('an issuer with {tenantid} would let users from any directory into the same tenant', advice)
   }
   if (!(backdatedSeconds >= 0 && backdatedSeconds <= backdatedSecondsMax)) {
     const message = `expected tokens to be backdated by 0 to ${backdatedSecondsMax} seconds, got ${backdatedSeconds}`
-    refuseStart(message, 'Give the number of seconds by which "iat" precedes the sign-in.')
+    refuseStart(message, 'Specify the number of seconds by which "iat" precedes the sign-in.')
   }
 }
 
-const ADVICE = 'Give the issuer and the audience of the tokens, and the key set or the secret of your sign-in service.'
+const ADVICE = 'Specify the issuer and audience of the tokens, and the key set or secret of your sign-in service.'
 
 function refuseStart(message: string, advice = ADVICE): never {
   throw new ServerStartError('START_TOKENS_INVALID', message, advice)

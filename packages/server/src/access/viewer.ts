@@ -26,7 +26,7 @@ export function viewerOf(sent: string | undefined, { access, keys, loopbackOnly 
   if (access.isOpen() && loopbackOnly) return {}
   throw new ServerError(
     'UNAUTHENTICATED',
-    'the console needs the key of an operator, or an unlimited key of a tenant',
+    'the console requires an operator key or an unrestricted tenant key',
     {
       words: { title: 'The console is for operators', advice: 'Create a key with `joinery keys create --operator`.' },
     },
@@ -36,9 +36,9 @@ export function viewerOf(sent: string | undefined, { access, keys, loopbackOnly 
 /** Returns the tenant that a request targets. Throws `FORBIDDEN` if the viewer belongs to another tenant. */
 export function tenantFor({ tenant }: Viewer, asked: string | undefined): string {
   const chosen = asked ?? tenant
-  if (chosen === undefined) throw new ServerError('BODY_INVALID', 'name a tenant')
+  if (chosen === undefined) throw new ServerError('BODY_INVALID', 'the request must specify a tenant')
   if (tenant !== undefined && chosen !== tenant) {
-    throw new ServerError('FORBIDDEN', `the API key is not one of tenant ${JSON.stringify(chosen)}`)
+    throw new ServerError('FORBIDDEN', `the API key does not belong to tenant ${JSON.stringify(chosen)}`)
   }
   return chosen
 }

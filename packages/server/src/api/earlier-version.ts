@@ -54,7 +54,7 @@ export function checkVersion(head: DocumentHead, version: number): void {
     )
   }
   if (version <= base) {
-    throw new VersionError('VERSION_GONE', `version ${version} belongs to a document of this name that was deleted`)
+    throw new VersionError('VERSION_GONE', `version ${version} belongs to a deleted document with the same id`)
   }
   if (version < head.compactedVersion) {
     throw new VersionError(

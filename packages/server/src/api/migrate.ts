@@ -23,7 +23,7 @@ export async function migrateDocument(
     const wanted = { id, type: 'doc', actor: '', from: { by: 'nothing' } } as const
     const { document } = await live.open(caller, wanted)
     try {
-      if (document.incarnation === '') throw new ServerError('NOT_FOUND', 'there is nothing to migrate')
+      if (document.incarnation === '') throw new ServerError('NOT_FOUND', 'the document to migrate does not exist')
       const made = { principal: caller, source: {}, type: 'doc', mayRecover: false }
       const { refusal } = await document.submit({ ...made, payload: encodeBundle([bytes]) })
       if (refusal !== undefined) throw refusal
@@ -60,5 +60,5 @@ function openMigration(bytes: Uint8Array): Change {
   } catch (cause) {
     if (!(cause instanceof CoreError)) throw cause
   }
-  throw new ServerError('BODY_INVALID', '`change` is not a migration')
+  throw new ServerError('BODY_INVALID', '`change` is not a valid migration')
 }

@@ -32,6 +32,6 @@ export async function readableDocuments(options: ReadableDocumentsOptions): Prom
     cursor = page.cursor
     hidden += page.items.length - shown.length
   }
-  const detail = `more than ${hiddenDocumentsMax} documents that the caller may not read are in the way: ask with a longer prefix`
+  const detail = `the listing skipped more than ${hiddenDocumentsMax} documents that the caller may not read: use a longer prefix`
   throw new ServerError('LIMIT_EXCEEDED', detail)
 }

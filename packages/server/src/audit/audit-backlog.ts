@@ -43,16 +43,16 @@ export class AuditBacklog implements AuditLog {
     const fits = this.#waiting.length < linesMax
     if (fits) this.#waiting.push(line)
     else this.#lost += 1
-    const fate = fits ? 'will be added later' : 'does not fit into the queue'
+    const fate = fits ? 'will be added later' : 'was dropped because the queue is full'
     logger.error({ audit: line, failure: shownFailure(cause) }, `the audit log cannot be written: this line ${fate}`)
-    this.#failure = new Error('lines are waiting for the audit log', { cause })
+    this.#failure = new Error('entries are still waiting to be written to the audit log', { cause })
     this.#retry ??= setInterval(() => this.#tryAgain(), RETRY_MS).unref()
   }
 
   close(): void {
     clearInterval(this.#retry)
     const count = this.#waiting.length + this.#lost
-    if (count > 0) this.#options.logger.error({ count }, 'the audit log lacks lines: they are only in this log')
+    if (count > 0) this.#options.logger.error({ count }, 'entries missing from the audit log appear only in this log')
   }
 
   #tryAgain(): void {

@@ -73,7 +73,7 @@ export function entryBy(caller: Caller, event: PermissionEvent): AuditEntry {
 
 const UNRECORDED = {
   title: 'The audit log cannot be written',
-  advice: 'Nothing can be granted until the operator has repaired it. Then try again.',
+  advice: 'Access cannot be granted until an operator repairs the audit log. Try again afterwards.',
 }
 
 export function auditUnavailable(cause: unknown): ServerError {

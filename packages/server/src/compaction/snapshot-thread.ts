@@ -96,7 +96,7 @@ export class SnapshotThread {
       worker.on('message', (message: WorkerMessage) => {
         if (this.#worker === worker) this.#onReply?.(message)
       })
-      worker.on('exit', (code) => onEnd(new Error(`the thread exited with code ${code}`)))
+      worker.on('exit', (code) => onEnd(new Error(`the compaction thread exited with code ${code}`)))
       return worker.on('error', onEnd).on('messageerror', onEnd)
     } catch (cause) {
       this.#giveUp(cause)

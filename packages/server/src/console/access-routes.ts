@@ -42,8 +42,8 @@ function addTenants(to: ConsoleEndpoints, connections: ConnectionList): void {
 /** Requires an operator key. The first key turns on authentication, so only the CLI may create it. */
 function requireKeyManager({ tenant, key }: Viewer): void {
   if (tenant === undefined && key !== undefined) return
-  throw new ServerError('PERMISSION_DENIED', 'only operators with a key manage keys', {
-    words: { title: 'You cannot manage keys here', advice: 'Use `joinery keys` on the machine of the server.' },
+  throw new ServerError('PERMISSION_DENIED', 'managing API keys requires an operator key', {
+    words: { title: 'You cannot manage keys here', advice: 'Run `joinery keys` on the server host.' },
   })
 }
 
@@ -66,7 +66,7 @@ function addKeys(to: ConsoleEndpoints): void {
     },
   })
   const name = (bytesMax: number): z.ZodType<string> =>
-    z.string().refine((text) => isUsableText(text, bytesMax), `is not 1 to ${bytesMax} bytes of usable text`)
+    z.string().refine((text) => isUsableText(text, bytesMax), `must be 1 to ${bytesMax} bytes of printable text`)
   const newKey: z.ZodType<KeyOptions> = z.strictObject({
     tenant: z.union([z.literal(''), name(limits.tenantIdBytesMax)]),
     name: z.union([z.literal(''), name(NAME_BYTES_MAX)]),

@@ -58,7 +58,7 @@ export function addDocumentRoutes(to: ConsoleEndpoints, connections: ConnectionL
   addConsoleEndpoint(to, 'GET history', {
     query: z.strictObject({ tenant, id: z.string(), before: wholeNumber.optional() }),
     handle({ viewer, query: { id, before, ...query } }) {
-      if (service.history === undefined) throw new ServerError('NOT_FOUND', 'this server keeps no history')
+      if (service.history === undefined) throw new ServerError('NOT_FOUND', 'history is not enabled on this server')
       const caller = callerFor(viewer, tenantFor(viewer, query.tenant))
       return service.history.read(caller, id, { before, limit: consoleLimits.consolePageMax })
     },

@@ -12,7 +12,7 @@ const query = z.strictObject({ tenant: z.string().optional() })
 function requireOperator({ tenant }: Viewer): void {
   if (tenant === undefined) return
   throw new ServerError('PERMISSION_DENIED', 'only operators may set limits', {
-    words: { title: 'This is for operators', advice: 'Ask whoever runs the server.' },
+    words: { title: 'Operator access is required', advice: 'Ask the server operator to change the limits.' },
   })
 }
 

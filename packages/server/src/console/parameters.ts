@@ -3,5 +3,5 @@ import { z } from 'zod'
 
 export const wholeNumber: z.ZodType<number> = z
   .string()
-  .regex(/^\d{1,9}$/, 'is not a whole number')
+  .regex(/^\d{1,9}$/, 'must be a non-negative integer of at most 9 digits')
   .transform(Number)

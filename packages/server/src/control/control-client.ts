@@ -70,7 +70,7 @@ const askByHttp: Ask = (path, { command, ...body }) =>
 const askByLine: Ask = async (path, request) => {
   const socket = connect(path)
   await once(socket, 'connect')
-  socket.setTimeout(controlLimits.streamMsMax, () => socket.destroy(new Error('nothing came in time')))
+  socket.setTimeout(controlLimits.streamMsMax, () => socket.destroy(new Error('the control connection timed out')))
   socket.write(`${JSON.stringify(request)}\n`)
   return socket
 }
@@ -201,7 +201,7 @@ async function* readArchive(
     if (!skipsDamaged) return
     const damaged = await answerIn(from).catch((cause: unknown) => {
       if (cause instanceof DataError || cause instanceof StoreError) throw cause
-      throw new DataError('DATA_TRUNCATED', 'the server stopped before the end of the archive', { cause })
+      throw new DataError('DATA_TRUNCATED', 'the server stopped before the archive was complete', { cause })
     })
     for (const record of damaged as DamagedRecord[]) onDamaged?.(record)
   } finally {
@@ -221,7 +221,7 @@ async function answerIn<Progress>(from: Incoming, onProgress?: Listening<Progres
         ? new DataError(code as DataErrorCode, message)
         : new StoreError(code as StoreErrorCode, message)
     }
-    if (!('progress' in said)) throw new Error('the server gave no answer')
+    if (!('progress' in said)) throw new Error('the server sent no result on the control socket')
     await onProgress?.(said.progress as Progress)
   }
 }

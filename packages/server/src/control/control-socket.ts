@@ -69,7 +69,7 @@ async function requestIn(request: IncomingMessage, bytesMax: number): Promise<Co
 }
 
 async function lineIn(line: Buffer, bytesMax: number): Promise<ControlRequest> {
-  if (line.indexOf('\n') > bytesMax) throw new Error(`more than ${bytesMax} bytes`)
+  if (line.indexOf('\n') > bytesMax) throw new Error(`the control request exceeds the limit of ${bytesMax} bytes`)
   return parseRequest(JSON.parse(line.toString('utf8').split('\n', 1)[0] ?? ''))
 }
 

@@ -32,7 +32,7 @@ export function incoming(answer: Readable): Incoming {
         const end = chunk.indexOf(NEWLINE)
         const part = end < 0 ? chunk : chunk.subarray(0, end)
         bytes += part.byteLength
-        if (bytes > bytesMax) throw new Error(`more than ${bytesMax} bytes`)
+        if (bytes > bytesMax) throw new Error(`the control message exceeds the limit of ${bytesMax} bytes`)
         parts.push(part)
         if (end < 0) continue
         left = chunk.subarray(end + 1)

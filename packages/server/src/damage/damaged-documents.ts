@@ -102,7 +102,7 @@ export class DamagedDocuments {
 
   #report(error: DamagedRecordError): void {
     this.#options.observer?.damaged?.(error.record.type)
-    this.#options.onWarning?.(`${error.message}; joinery verify says what to do`, error)
+    this.#options.onWarning?.(`${error.message}; run joinery verify for repair instructions`, error)
   }
 
   #note(error: DamagedRecordError, key: DocumentKey, announce?: () => Promise<void>): void {
@@ -214,7 +214,7 @@ export class DamagedDocuments {
     if (head === undefined) return false
     registry.drop(key)
     const isClosed = remains.head === undefined && how.knownHead === undefined && !head.deleted
-    const message = `${shown(key)} is repaired${isClosed ? `; ${lossOfHead(key)}` : ''}`
+    const message = `${shown(key)} was repaired${isClosed ? `; ${lossOfHead(key)}` : ''}`
     onWarning?.(message, this.#damaged.get(nameOf(key))?.error)
     this.#damaged.delete(nameOf(key))
     observer?.repaired?.()
@@ -307,11 +307,11 @@ function mayHelp(from: From, { found, turn }: Damage, nowMs: number): boolean {
 
 function lossOfHead({ tenant }: DocumentKey): string {
   if (isCompanionTenant(tenant)) return 'its name and number were lost, so it is listed as "Recovered after damage"'
-  return 'its grants were lost, so it is closed: see joinery access closed'
+  return 'its grants were lost, so access to it is closed: list such documents with joinery access closed'
 }
 
 function shown(key: DocumentKey): string {
   const { tenant, id } = ownerOf(key)
-  const part = tenant === key.tenant ? '' : 'a kept version of '
+  const part = tenant === key.tenant ? '' : 'a saved version of '
   return `${part}the document ${JSON.stringify(id)} of tenant ${JSON.stringify(tenant)}`
 }

@@ -7,7 +7,7 @@ export const damageErrors = {
   STORE_DAMAGED: {
     status: 503,
     title: 'Stored data is damaged',
-    advice: 'Try again later: a device that has the document repairs it. Operators: run joinery verify.',
+    advice: 'Try again later: a device that has a copy of the document can repair it. Operators: run joinery verify.',
   },
 }
 

@@ -105,7 +105,7 @@ export function withReplacedSettings(
     async values(prefix) {
       const { errors, intact } = await readValues(store, prefix)
       await updateWitnesses(store, { prefix, settings: under(prefix, intact) }, nowMs()).catch((cause: unknown) =>
-        onWarning?.('the loss of a setting might go unnoticed, because its witness could not be written', cause),
+        onWarning?.('could not write the witness record of a setting, so its loss might go undetected', cause),
       )
       // Only shared stores need the scan: an embedded store verifies value names when it is opened.
       if (store.watch && renamed.needsSearch(prefix, under(prefix, intact), nowMs()))

@@ -17,7 +17,7 @@ import { asSessionRefusal } from '../documents/session-refusal.ts'
 /** How long to wait for the device's copy. The largest snapshot takes minutes on a slow connection. */
 const WAIT_MS = 300_000
 
-export const DAMAGED = 'the document is damaged at the server, and waits for a device that has it'
+export const DAMAGED = 'the document is damaged on the server, which is waiting for a device to supply a copy'
 
 export interface StandInOptions {
   readonly handle: number

@@ -265,7 +265,7 @@ function refuse(reason: string | undefined): void {
 /** Detects a fork at an actor's latest change by its chain check. This works even for changes not in the log. */
 function checkSame(doc: Doc, bytes: Uint8Array, { actor, first, length }: ChangeHeader): void {
   if (first + length - 1 === doc.known(actor) && readChange(bytes).check !== doc.checkOf(actor)) {
-    throw new SessionRefusal('forked', 'this actor has made another change here')
+    throw new SessionRefusal('forked', 'this actor has already made a different change with the same counter')
   }
 }
 
@@ -273,7 +273,7 @@ function checkSame(doc: Doc, bytes: Uint8Array, { actor, first, length }: Change
 function checkDependencies(doc: Doc, header: ChangeHeader): void {
   const gap = header.first > doc.known(header.actor) + 1
   if (gap || header.deps.some(({ actor, counter }) => doc.known(actor) < counter)) {
-    throw new SessionRefusal('missing_dependencies', 'the change depends on others that were not sent')
+    throw new SessionRefusal('missing_dependencies', 'the change depends on other changes that were not sent')
   }
 }
 
@@ -292,7 +292,7 @@ function checkFields(change: Change, type: DocumentType): void {
 }
 
 function tooFarAhead({ driftMsMax }: Rules): never {
-  throw new SessionRefusal('clock_skew', `a change is more than ${driftMsMax} ms ahead of this server`)
+  throw new SessionRefusal('clock_skew', `a change is timestamped more than ${driftMsMax} ms ahead of the server clock`)
 }
 
 function refusalOf(error: CoreError): SessionRefusal {

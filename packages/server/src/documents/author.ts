@@ -22,15 +22,15 @@ export function checkAuthor(change: Change, { node, subject }: Principal, arriva
   const { actor } = change.header
   if (isReservedActor(actor)) {
     if (!isSeed(change) && !isMigration(change))
-      refuse('nothing but a seed or a migration is written under the name of one')
+      refuse('this actor id is reserved: nothing but a seed or a migration may use it')
     return
   }
-  if (replicaOf(actor) !== node) refuse('a change is sent by the node that made it')
+  if (replicaOf(actor) !== node) refuse('a change must be sent by the node that made it')
   const owner = arrivals.ownerOf(actor)
-  if (owner === SERVER) refuse('only a server writes under this actor')
+  if (owner === SERVER) refuse('this actor id is reserved for changes made by a server')
   if (owner !== undefined && owner !== subject) {
     refuse(
-      'the changes of this device belong to somebody else, or to a person who was erased: give each person a storage of their own, and a new one after an erasure',
+      'the changes on this device belong to another user, or to a user who was erased: use separate storage for each user, and new storage after an erasure',
     )
   }
 }
@@ -42,7 +42,7 @@ export function bindAuthor({ header: { actor } }: Change, { subject }: Principal
 
 /** Rejects a migration if the document has a different result of it, since applying both would duplicate data. */
 export function checkMigration({ header: { actor } }: Change, doc: Doc): void {
-  if (hasRivalMigration(doc, [actor])) throw new SessionRefusal('forked', 'the document has been migrated')
+  if (hasRivalMigration(doc, [actor])) throw new SessionRefusal('forked', 'the document has already been migrated')
 }
 
 /** Records the authors of the given log entries. */

@@ -69,7 +69,7 @@ export class CatchUps {
     const { head } = found
     if (from.by === 'nothing') return this.#snapshot(found, 0)
     if (from.incarnation !== head.incarnation) {
-      throw new SessionRefusal('incarnation_mismatch', 'the document has another incarnation now')
+      throw new SessionRefusal('incarnation_mismatch', 'the document has been replaced by a new incarnation')
     }
     if (await isMigratedAgain(from, found)) {
       throw new SessionRefusal('incarnation_mismatch', 'the document has been migrated again')

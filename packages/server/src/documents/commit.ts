@@ -222,7 +222,7 @@ export class Committer {
   async #requireDescribed({ key, version, attributes }: DocumentHead): Promise<void> {
     const there = await this.#options.store.head(key)
     if (there?.version !== version || there.attributes === attributes) return
-    throw new Error('the store does not keep permissions: it ignores the attributes of a commit that appends')
+    throw new Error('the store does not keep permissions: it ignores the attributes of an append commit')
   }
 
   /** Broadcasts committed entries to the document's subscribers and caches its new state. */

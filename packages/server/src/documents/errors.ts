@@ -5,8 +5,8 @@ import { type RefusalClass, refusalClass } from '@joinery/http'
 export const quotaErrors = {
   QUOTA_EXCEEDED: {
     status: 429,
-    title: 'The tenant has used up a limit',
-    advice: 'Delete documents, or ask whoever runs the server to raise the limit.',
+    title: 'The tenant has reached a quota',
+    advice: 'Delete documents, or ask the server operator to raise the limit.',
   },
 }
 

@@ -11,7 +11,7 @@ export interface Excess {
 /** A fixed retry delay, since the server cannot predict when space will be freed or the limit raised. */
 const RETRY_MS = 5_000
 
-const messageOf = ({ limit, max }: Excess): string => `the tenant has used up its limit of ${max} ${limit}`
+const messageOf = ({ limit, max }: Excess): string => `the tenant has reached its limit of ${max} ${limit}`
 
 export function sessionRefusalOf(excess: Excess): SessionRefusal {
   return new SessionRefusal(quotaExceeded, messageOf(excess), { retryAfterMs: RETRY_MS })

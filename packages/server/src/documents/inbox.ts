@@ -124,7 +124,7 @@ export class Inbox {
 
   #full(): SessionRefusal {
     const { retryAfterMs } = this.#options.limits
-    return new SessionRefusal('rate_limited', 'too many changes of this document are waiting', { retryAfterMs })
+    return new SessionRefusal('rate_limited', 'too many changes to this document are queued', { retryAfterMs })
   }
 
   #stopping(): Verdict {
@@ -206,7 +206,7 @@ export class Inbox {
       }
     }
     const write = ({ doc }: { readonly doc: Doc }): void => {
-      if (doc.apply(change).waiting > 0) throw new Error('changes before this one are missing')
+      if (doc.apply(change).waiting > 0) throw new Error('the change depends on earlier changes that are missing')
     }
     const { key } = this.#document
     return () => {
@@ -289,7 +289,7 @@ export class Inbox {
 
   #warnOfClosing(): void {
     const { tenant, id } = this.#document.key
-    const message = `the document ${JSON.stringify(id)} of tenant ${JSON.stringify(tenant)} came back closed to people`
+    const message = `the document ${JSON.stringify(id)} of tenant ${JSON.stringify(tenant)} was recovered but is closed`
     this.#options.onWarning?.(message, new Error('a restore may have rolled back its roles: see joinery access closed'))
   }
 

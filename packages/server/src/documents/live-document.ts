@@ -175,7 +175,7 @@ export class LiveDocument implements HostedDocument {
   setBack(head: DocumentHead | undefined): void {
     this.catchUps.forget()
     this.incarnation = head === undefined || head.deleted ? '' : head.incarnation
-    this.feed.end('unavailable', 'the store was set back: subscribe again')
+    this.feed.end('unavailable', 'the store was rolled back: subscribe again')
     this.values = undefined
     this.access.update(head)
     this.feed.jump(head?.version ?? 0)

@@ -103,7 +103,7 @@ export class LiveDocuments implements SessionDocuments {
   async #open(caller: Caller, wanted: Wanted): Promise<Opened> {
     const { id, type, actor } = wanted
     if (!documentTypes.includes(type as DocumentType)) {
-      throw new SessionRefusal('schema_mismatch', `there is no type "${type}"`)
+      throw new SessionRefusal('schema_mismatch', `unknown document type "${type}"`)
     }
     if (actor !== '' && replicaOf(actorOf(actor)) !== caller.node) {
       throw new SessionRefusal('permission_denied', 'the actor belongs to another node')

@@ -7,8 +7,8 @@ import { labelOf, nameOf } from './document-name.ts'
 const REPORTED_MAX = 10_000
 
 const ADVICE = {
-  changes: "only an owner's device brings back changes of others",
-  'an incarnation': 'the two cannot be merged: see doc.refused on the device',
+  changes: "only an owner's device can recover changes made by other users",
+  'an incarnation': 'the two incarnations cannot be merged: see doc.refused on the device',
   'a migration': 'the document was migrated again: see doc.refused on the device',
   'a copy': 'the device has no role in the document: grant one, or add a rule for this id if the document is missing',
 } as const
@@ -33,16 +33,16 @@ export class LossReports {
   /** Logs once for each document, cause and person. */
   report(key: DocumentKey, { what, principal, owns }: Loss): void {
     const who = holderOf(principal)
-    const found = `a device has ${what} of ${labelOf(key)} that this store lacks, probably since a restore`
-    const holder = `it belongs to ${who}${owns ? ', and says that it was an owner' : ''}`
+    const found = `a device has ${what} of ${labelOf(key)} that this store lacks, probably because of a restore`
+    const holder = `the device belongs to ${who}${owns ? ', who claims to have been an owner' : ''}`
     this.#warn(key, `${found}; ${holder}`, ADVICE[what])
   }
 
   /** Logs a device's claim to have owned a document, if the document was recovered without an owner. */
   claimed(head: DocumentHead, principal: Principal): void {
     if (suspendedOf(head) === undefined || Object.values(grantsOf(head) ?? {}).includes('owner')) return
-    const found = `${labelOf(head.key)} has no owner; a device of ${holderOf(principal)} says that it was one`
-    this.#warn(head.key, found, 'if that is true, name the owner with joinery access reopen --grant')
+    const found = `${labelOf(head.key)} has no owner; a device of ${holderOf(principal)} claims previous ownership`
+    this.#warn(head.key, found, 'if the claim is true, assign the owner with joinery access reopen --grant')
   }
 
   #warn(key: DocumentKey, message: string, advice: string): void {

@@ -59,13 +59,13 @@ export async function answered(
   if (slot.sequence !== undefined && kept.sequence !== undefined) {
     if (slot.sequence > kept.sequence) return undefined
     if (slot.sequence < kept.sequence) {
-      throw new ServerError('IDEMPOTENCY_STALE', `request ${kept.sequence} of this node was answered already`, {
+      throw new ServerError('IDEMPOTENCY_STALE', `this node already sent a later request (${kept.sequence})`, {
         extra: { highest: kept.sequence },
       })
     }
   }
   if (receipt.requestHash !== idempotency.bodyHash) {
-    throw new ServerError('IDEMPOTENCY_MISMATCH', 'this key came with another request before')
+    throw new ServerError('IDEMPOTENCY_MISMATCH', 'this idempotency key was already used for a different request')
   }
   return kept
 }

@@ -20,7 +20,7 @@ export class StoredActorNeeded extends Error {}
 
 /** Throws `StoredActorNeeded`. */
 export function requireStoredActor({ actor }: Doc): void {
-  if (storedActors.has(actor)) throw new StoredActorNeeded('rights in a bounded counter belong to the stored actor')
+  if (storedActors.has(actor)) throw new StoredActorNeeded('bounded counter rights require the persistent actor id')
 }
 
 /** Returns an epoch that sorts after earlier ones. Sets order elements by actor, so new elements come last. */

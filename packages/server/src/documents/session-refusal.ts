@@ -9,7 +9,7 @@ export function asSessionRefusal(error: unknown, { retryAfterMs }: { readonly re
     return new SessionRefusal('unavailable', error.message, { retryAfterMs, cause: error })
   }
   if (!(error instanceof StoreError)) return error
-  return new SessionRefusal('unavailable', `the store did not answer: ${error.code}`, { retryAfterMs, cause: error })
+  return new SessionRefusal('unavailable', `the store is unavailable: ${error.code}`, { retryAfterMs, cause: error })
 }
 
 /** Parses an actor id sent by a client. Throws `SessionRefusal` if it is malformed. */
@@ -17,6 +17,6 @@ export function actorOf(text: string): ActorId {
   try {
     return parseActorId(text)
   } catch (cause) {
-    throw new SessionRefusal('malformed', 'this is not the name of an actor', { cause })
+    throw new SessionRefusal('malformed', 'the actor id is malformed', { cause })
   }
 }

@@ -27,7 +27,7 @@ export function requireSender(accept = '', subject: string | undefined): void {
   const by = /;\s*by=([^;,\s]+)/.exec(accept)?.[1]
   // Ordinary API keys have no subject to compare.
   if (by === undefined || !subject || percentDecoded(by) === subject) return
-  throw new ServerError('UNAUTHENTICATED', `${subject} is signed in, but this request is for another person`)
+  throw new ServerError('UNAUTHENTICATED', `${subject} is signed in, but this request is for another user`)
 }
 
 /** The number of ids serialized before yielding to the event loop. */

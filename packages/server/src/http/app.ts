@@ -98,7 +98,7 @@ export function createAppWith(
     version,
     description:
       'Conflict-free replicated documents over HTTP. docs/guides/http-api.md explains every type and operation.',
-    keyDescription: 'A key of the tenant; required once the server has keys.',
+    keyDescription: 'An API key for the tenant; required once the server has keys.',
     mountPath,
   }
   addDescription(app, info)

@@ -40,8 +40,8 @@ export function operatorOf(c: HttpContext, options: ResolvedOptions): Caller {
   }
   c.get('state').about = { tenant, node, ...(viewer.key !== undefined && { keyId: viewer.key }) }
   if (viewer.tenant === undefined) return { tenant, node, ...(viewer.key !== undefined && { key: viewer.key }) }
-  const words = { title: 'This is for operators', advice: 'Use a key that `joinery keys create --operator` has made.' }
-  throw new ServerError('FORBIDDEN', 'the API key is not one of an operator', { words })
+  const words = { title: 'Operator access is required', advice: 'Create a key with `joinery keys create --operator`.' }
+  throw new ServerError('FORBIDDEN', 'the API key is not an operator key', { words })
 }
 
 export function senderOf({ req, env }: HttpContext): Sender {

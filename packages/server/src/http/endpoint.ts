@@ -222,18 +222,18 @@ function isAboutOperations(errors: JsonValue | undefined): boolean {
 function checkBeforehand(sent: JsonValue, opsMax: number): void {
   const { type, ops } = (sent ?? {}) as { readonly type?: JsonValue; readonly ops?: JsonValue }
   if (typeof type === 'string' && !(documentTypes as readonly string[]).includes(type)) {
-    throw new ServerError('TYPE_UNKNOWN', `${JSON.stringify(type.slice(0, 100))} is not a type`, {
+    throw new ServerError('TYPE_UNKNOWN', `${JSON.stringify(type.slice(0, 100))} is not a known document type`, {
       extra: { types: documentTypes },
     })
   }
   if (Array.isArray(ops) && ops.length > opsMax) {
-    throw new ServerError('TOO_MANY_OPS', `a request has at most ${opsMax} operations, not ${ops.length}`, {
+    throw new ServerError('TOO_MANY_OPS', `a request can have at most ${opsMax} operations, got ${ops.length}`, {
       extra: { opsPerRequestMax: opsMax },
     })
   }
   for (const [i, op] of (Array.isArray(ops) ? ops : []).entries()) {
     if (typeof op === 'object' && op !== null && Object.keys(op).length > OP_MEMBERS_MAX) {
-      throw new ServerError('OP_INVALID', `ops[${i}] has more than ${OP_MEMBERS_MAX} members`)
+      throw new ServerError('OP_INVALID', `ops[${i}] must have at most ${OP_MEMBERS_MAX} members`)
     }
   }
 }
@@ -280,14 +280,14 @@ function headersOf(
     z.string().openapi({ description: `${description} 1 to ${bytesMax} bytes of UTF-8, no control characters.` })
   const key = name(
     limits.idempotencyKeyBytesMax,
-    'Makes a retry safe, except where the guide to the HTTP API says otherwise: `NODE:SEQ` with growing SEQ, or any other text.',
+    'Makes retries safe, except where the HTTP API guide says otherwise: `NODE:SEQ` with an increasing SEQ, or any other text.',
   )
   return z.object({
-    'X-Tenant-ID': name(limits.tenantIdBytesMax, 'Whose documents these are.'),
-    'X-Node-ID': name(limits.nodeIdBytesMax, 'The replica that acts: recorded with every operation.'),
+    'X-Tenant-ID': name(limits.tenantIdBytesMax, 'The tenant that owns the documents.'),
+    'X-Node-ID': name(limits.nodeIdBytesMax, 'The replica making the request; recorded with every operation.'),
     ...((isWrite || path === DOCUMENT_PATH) && conditionHeaders),
     ...(isWrite && { 'Idempotency-Key': key.optional() }),
-    ...(takesBytes && { 'Content-Range': condition('Which part the body is, such as `bytes 0-999/5000`.') }),
+    ...(takesBytes && { 'Content-Range': condition('The byte range of the body, such as `bytes 0-999/5000`.') }),
   })
 }
 
@@ -295,6 +295,6 @@ const DOCUMENT_PATH = '/v1/docs/{docID}'
 
 const condition = (description: string): z.ZodOptional => z.string().optional().openapi({ description })
 const conditionHeaders = {
-  'If-Match': condition('`*`, or an `ETag` that the document has to have.'),
-  'If-None-Match': condition('`*` where there must be no document yet, or an `ETag` that it must not have.'),
+  'If-Match': condition('`*`, or an `ETag` that the document must match.'),
+  'If-None-Match': condition('`*` if the document must not exist yet, or an `ETag` that it must not match.'),
 }

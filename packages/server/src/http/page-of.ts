@@ -8,6 +8,6 @@ export async function pageOf<A>(read: () => Promise<A>): Promise<A> {
     return await read()
   } catch (error) {
     if (!(error instanceof StoreError) || error.code !== 'STORE_ARGUMENT') throw error
-    throw new ServerError('BODY_INVALID', 'the cursor is none that this server gave', { cause: error })
+    throw new ServerError('BODY_INVALID', 'invalid cursor: use one returned by this server', { cause: error })
   }
 }

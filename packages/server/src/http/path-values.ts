@@ -21,13 +21,13 @@ const HASH_SEGMENT = 4
 export function hashOf(c: Context<HttpEnv>): string {
   const hash = rawSegment(c, HASH_SEGMENT)
   if (/^[0-9a-f]{64}$/.test(hash)) return hash
-  throw new ServerError('ID_INVALID', 'a file is named by its SHA-256: 64 digits, 0 to 9 and a to f')
+  throw new ServerError('ID_INVALID', 'the file id must be a SHA-256 hash of 64 lowercase hexadecimal digits')
 }
 
 export function documentOf(c: Context<HttpEnv>, { limits }: HttpOptions): string {
   const rule = { name: 'the document id', bytesMax: limits.documentIdBytesMax }
   const id = segmentText(rawSegment(c, DOCUMENT_SEGMENT), rule)
-  if (isDotSegment(id)) throw new ServerError('ID_INVALID', `${JSON.stringify(id)} means another place in a URL`)
+  if (isDotSegment(id)) throw new ServerError('ID_INVALID', `the document id must not be ${JSON.stringify(id)}`)
   const state = c.get('state')
   state.about = { ...state.about, document: id }
   return id

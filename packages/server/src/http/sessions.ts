@@ -239,7 +239,7 @@ function slotOf(host: Omit<SessionHost, 'admit' | 'renew'>, options: SlotOptions
 /** Rejects a renewal that changes identity, so that one user's pending edits are not sent as another's. */
 function requireSame(before: Principal, { tenant, key, subject }: Principal): void {
   if (tenant === before.tenant && key === before.key && subject === before.subject) return
-  throw new SessionRefusal('unauthenticated', 'the new credential belongs to somebody else: connect again with it')
+  throw new SessionRefusal('unauthenticated', 'the new credential belongs to another identity: reconnect to use it')
 }
 
 /** The retry delay when all connection slots are in use. */
@@ -270,7 +270,7 @@ async function openList(
   principal: Principal,
   { id, query = '' }: Subscribe,
 ): Promise<Opened> {
-  if (collections === undefined) throw new SessionRefusal('malformed', 'there are no lists of documents here')
+  if (collections === undefined) throw new SessionRefusal('malformed', 'document lists are not enabled on this server')
   return collections.open(principal, { prefix: id, query: readListQuery(query) })
 }
 
@@ -281,7 +281,7 @@ async function principalOf(
 ): Promise<Principal> {
   if (load.draining) throw new SessionRefusal('shutting_down', 'the server stops', { retryAfterMs: 1000 })
   if (!isUsableText(tenant, limits.tenantIdBytesMax) || !isUsableText(node, limits.nodeIdBytesMax)) {
-    throw new SessionRefusal('malformed', 'tenant and node are usable text of at most 128 bytes')
+    throw new SessionRefusal('malformed', 'tenant and node must each be 1 to 128 bytes of printable text')
   }
   try {
     const admitted = await access.admit({ tenant, node, key: credential === '' ? undefined : credential }, sender)

@@ -44,9 +44,9 @@ function checkUpgrade(
 ): UpgradeRefusal | undefined {
   const { load, access, loopbackOnly, allowOrigins, limits, log, metrics, mountPath } = options
   const { host = '', origin, 'x-forwarded-host': forwarded } = request.headers
-  if (load.draining) return refusal('SHUTTING_DOWN', 'the server takes nothing new')
+  if (load.draining) return refusal('SHUTTING_DOWN', 'the server is stopping and accepts no new connections')
   if (loopbackOnly && access.isOpen() && !isLoopbackHost(host.replace(/:\d*$/, ''))) {
-    return refusal('HOST_UNKNOWN', `${JSON.stringify(host)} is not a name of this machine's loopback`)
+    return refusal('HOST_UNKNOWN', `the host ${JSON.stringify(host)} is not a loopback name or address`)
   }
   const forwardedHost = forwarded?.toString()
   if (!mayConnect({ origin, host, forwardedHost, allowOrigins })) {

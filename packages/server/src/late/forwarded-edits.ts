@@ -65,7 +65,7 @@ export class ForwardedEdits implements Repairs {
     const { store, nowMs, onWarning } = this.#options
     // The changes are valid without a repair, and refusing them would lose their author's work.
     const onError = (error: unknown): void =>
-      onWarning?.(`edits of a deleted record in ${labelOf(head.key)} could not be repeated in its restored copy`, error)
+      onWarning?.(`edits to a deleted record in ${labelOf(head.key)} could not be replayed on its restored copy`, error)
     const repairs: Uint8Array[] = []
     try {
       const stored = await storedLog(store, head, doc)

@@ -88,7 +88,7 @@ export class LateChanges implements Repairs {
         if (repair !== undefined) repairs.push(repair)
       } catch (error) {
         // The changes are valid without a repair, and refusing them would lose their author's work.
-        onWarning?.(`a rich text in ${labelOf(head.key)} could not be put in order after a late change`, error)
+        onWarning?.(`rich text in ${labelOf(head.key)} could not be repaired after a late-arriving change`, error)
       }
     }
     return repairs

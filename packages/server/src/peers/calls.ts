@@ -74,7 +74,7 @@ export class Calls {
         return
       }
       onLate(server)
-      this.fail(call, 'the server did not answer in time')
+      this.fail(call, 'the peer server did not respond in time')
     }
     // Defer the check so that responses already received are read first, in case this process was stalled.
     pending.cancel = scheduler.after(inMs, () => scheduler.soon(check))
@@ -102,7 +102,7 @@ export class Calls {
     this.#heardMs.delete(server)
     this.#usualMs.delete(server)
     for (const [call, pending] of [...this.#pending])
-      if (pending.server === server) this.fail(call, 'the connection ended')
+      if (pending.server === server) this.fail(call, 'the connection to the peer server was closed')
   }
 
   #end(call: number): Pending | undefined {

@@ -261,7 +261,7 @@ export class DocumentPeers implements Peers, PeerEvents {
     const into = { store, registry: registry(), hooks }
     // If the access lease has expired, read the changes from the store, which renews the lease.
     const taken = this.#options.lease?.isValid === false ? reach(head.key, head.version, into) : takeNews(news, into)
-    taken.catch((error: unknown) => onWarning?.(`news of ${labelOf(head.key)} could not be used`, error))
+    taken.catch((error: unknown) => onWarning?.(`a peer update to ${labelOf(head.key)} could not be applied`, error))
   }
 
   counted(running: number, unreachable: number): void {

@@ -26,6 +26,6 @@ export function homeOf(document: string, servers: Iterable<string>): string {
     const isHigher = hash > highest || (hash === highest && server > (home ?? ''))
     if (isHigher) [home, highest] = [server, hash]
   }
-  if (home === undefined) throw new Error('no servers to choose from')
+  if (home === undefined) throw new Error('cannot choose a home server: the server list is empty')
   return home
 }

@@ -85,9 +85,9 @@ export function encodeMessage(head: Head, body: Uint8Array = new Uint8Array(0)):
 export function decodeMessage(bytes: Uint8Array): Message {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
   const end = LENGTH_BYTES + (buffer.length < LENGTH_BYTES ? Number.POSITIVE_INFINITY : buffer.readUInt32BE())
-  if (end > buffer.length) throw new Error('the head of the message is incomplete')
+  if (end > buffer.length) throw new Error('the peer message header is truncated')
   const head: unknown = JSON.parse(buffer.toString('utf8', LENGTH_BYTES, end))
-  if (typeof head !== 'object' || head === null) throw new Error('the head of the message is no object')
+  if (typeof head !== 'object' || head === null) throw new Error('the peer message header must be a JSON object')
   // Use a plain `Uint8Array`: callers copy it with `slice`, and `Buffer.slice` does not copy.
   const body = new Uint8Array(bytes.buffer, bytes.byteOffset + end, bytes.length - end)
   return { head: head as Head, body }

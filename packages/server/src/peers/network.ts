@@ -101,7 +101,7 @@ export class PeerNetwork {
   async open(store: Pick<Store, 'identity' | 'values' | 'setValue'>): Promise<void> {
     const { self, scheduler } = this
     const events = this.#events
-    if (events === undefined) throw new Error('nobody takes the messages of others')
+    if (events === undefined) throw new Error('no handler is registered for peer messages')
     const address = await this.#transport.open({
       message: (from, bytes) => this.#receive(from, bytes),
       connected: ({ node }) => this.#connected(node),
@@ -204,7 +204,7 @@ export class PeerNetwork {
       else if ('failed' in head) this.#calls.fail(head.call, head.failed)
       else this.#calls.answered(head.call, head.answer)
     } catch (error) {
-      this.#events?.warning(`a message of the server ${from} could not be read`, error)
+      this.#events?.warning(`a message from server ${from} could not be read`, error)
     }
   }
 

@@ -68,7 +68,7 @@ export class ServerList {
   }
 
   async #beat(): Promise<void> {
-    await this.#beats.publish().catch((error: unknown) => this.#options.onWarning('other servers are not told', error))
+    await this.#beats.publish().catch((error: unknown) => this.#options.onWarning('could not send a heartbeat', error))
     await this.refresh()
     if (this.#isClosed) return
     this.#cancel = this.#options.scheduler.after(BEAT_MS, () => void this.start())
@@ -98,6 +98,6 @@ export class ServerList {
     this.#isClosed = true
     this.#cancel()
     await this.#beating
-    await this.#beats.end().catch((error: unknown) => this.#options.onWarning('other servers are not told', error))
+    await this.#beats.end().catch((error: unknown) => this.#options.onWarning('could not leave the server list', error))
   }
 }

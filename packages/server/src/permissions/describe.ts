@@ -31,6 +31,6 @@ export function describeSource(source: PermissionSource): string {
     case 'nobody':
       return 'neither the document nor a rule grants a role'
     case 'scope':
-      return 'the key does not reach this document'
+      return 'the document is outside the scope of the key'
   }
 }

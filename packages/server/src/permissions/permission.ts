@@ -61,5 +61,5 @@ function roleDenial(role: Role, needed: Role): string {
 }
 
 function fieldDenial(role: Role, field: string, needed: Role): string {
-  return `the field ${JSON.stringify(field)} needs the role ${needed}, and you are ${role}`
+  return `the field ${JSON.stringify(field)} requires the role ${needed}, but your role is ${role}`
 }

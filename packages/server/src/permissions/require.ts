@@ -2,8 +2,8 @@
 import { ServerError } from '../errors.ts'
 
 const ROLE = {
-  title: 'Your role does not allow it',
-  advice: 'Ask an owner of the document for the permission. GET /v1/access/explain shows where your role comes from.',
+  title: 'Your role does not allow this action',
+  advice: 'Ask an owner of the document for permission. GET /v1/access/explain shows where your role comes from.',
 }
 
 /** Throws `PERMISSION_DENIED` if there is a reason to refuse. */

@@ -34,7 +34,7 @@ class StoredRules implements RuleBook {
       } catch (cause) {
         // Without a list the tenant would be open to everybody, and the previous list may allow too much.
         this.#rules.set(tenant, unknownRules)
-        options.onWarning?.(`the rules of tenant ${JSON.stringify(tenant)} cannot be read, and allow nothing`, cause)
+        options.onWarning?.(`the rules of tenant ${JSON.stringify(tenant)} cannot be read and grant no access`, cause)
       }
     })
   }
@@ -46,7 +46,7 @@ class StoredRules implements RuleBook {
   set(tenant: string, rule: TenantRule): Promise<void> {
     return this.#values.change(tenant, (before) => {
       const others = parse(before).filter((other) => !isSame(other, rule))
-      if (others.length >= RULES_MAX) throw new ServerError('LIMIT_EXCEEDED', `a tenant has at most ${RULES_MAX} rules`)
+      if (others.length >= RULES_MAX) throw new ServerError('LIMIT_EXCEEDED', `the limit is ${RULES_MAX} tenant rules`)
       return JSON.stringify([...others, rule])
     })
   }

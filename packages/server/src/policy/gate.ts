@@ -24,7 +24,7 @@ export type Preview = () => Promise<WritePreview>
 
 const REASON_UNITS_MAX = 500
 
-const noPreview: Preview = () => Promise.reject(new Error('there is no preview of this write'))
+const noPreview: Preview = () => Promise.reject(new Error('no preview is available for this write'))
 
 export class Gate {
   readonly #options: GateOptions
@@ -83,13 +83,13 @@ export class Gate {
 
   #failed(error: unknown): Denial {
     this.#options.onFailure?.(error)
-    return { kind: 'unknown', reason: 'the policy of this server failed, so this is refused for now' }
+    return { kind: 'unknown', reason: 'the server policy could not be evaluated: try again later' }
   }
 }
 
 /** Only `true` allows a request, so a JavaScript policy that forgets to return a value denies it. */
 function denialOf(verdict: PolicyVerdict): Denial | undefined {
   if (verdict === true) return undefined
-  const reason = typeof verdict === 'string' && verdict !== '' ? verdict : 'the policy of this server does not allow it'
+  const reason = typeof verdict === 'string' && verdict !== '' ? verdict : 'the server policy denied the request'
   return { kind: 'denied', reason: truncate(reason, REASON_UNITS_MAX) }
 }

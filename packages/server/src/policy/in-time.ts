@@ -10,7 +10,7 @@ export interface Deadline {
 export async function inTime<A>(answer: Promise<A>, who: string, { after, policyMsMax }: Deadline): Promise<A> {
   let cancel = (): void => {}
   const late = new Promise<never>((_, reject) => {
-    cancel = after(policyMsMax, () => reject(new Error(`${who} did not answer within ${policyMsMax} ms`)))
+    cancel = after(policyMsMax, () => reject(new Error(`${who} timed out after ${policyMsMax} ms`)))
   })
   try {
     return await Promise.race([answer, late])

@@ -42,7 +42,7 @@ function additionsFor(root: Trace, tokens: readonly string[], shape: Shape): Jso
   if (type === 'lww' || type === 'mvreg') {
     refuse(
       'OP_INVALID',
-      `nothing is at "${pointerOf(tokens)}", and no other record has a list there: use "set" with "types"`,
+      `no value exists at "${pointerOf(tokens)}", and no other record has a list there: use "set" with "types"`,
     )
   }
   if (type === undefined || !takes(type, [])) return []

@@ -63,7 +63,7 @@ export function applyTo(doc: Doc, type: DocumentType, op: Operation, context: Wr
       const target = openPath(doc, op, context, pathTypes(context))
       return apply(target, contentType(Array.isArray(op.of) ? op.of.at(-1) : op.of), op, context)
     }
-    if (op.path !== undefined) refuse('OP_INVALID', '"path" is for documents of type "doc"')
+    if (op.path !== undefined) refuse('OP_INVALID', '"path" is only valid for documents of type "doc"')
     return apply(rootOf(doc, type), type, op, context)
   })
 }
@@ -110,7 +110,7 @@ function applyToKeys(map: OrMap, op: Operation, context: WriteContext): Operatio
 }
 
 function applyToTree(tree: Tree, op: Operation, context: WriteContext): Operation | undefined {
-  const nodeOf = (id: string): Struct => tree.byId(id) ?? refuse('OP_INVALID', `no node ${JSON.stringify(id)}`)
+  const nodeOf = (id: string): Struct => tree.byId(id) ?? refuse('OP_INVALID', `unknown node ${JSON.stringify(id)}`)
   if (op.type === 'update') return update(op, (key, type) => nodeOf(text(op, 'id')).field(key, specFor(type)), context)
   if (op.type !== 'create') return undefined
   const { values = {}, types = {}, ...bare } = op

@@ -34,5 +34,5 @@ function holdsRecords(field: Container): boolean {
 }
 
 export function requireFieldOfNode(name: string): void {
-  if (name === 'id' || name === 'children') refuse('OP_INVALID', `"${name}" is a name that every node has`)
+  if (name === 'id' || name === 'children') refuse('OP_INVALID', `the field name "${name}" is reserved in tree nodes`)
 }

@@ -65,7 +65,7 @@ export function restoreDocument(doc: Doc, earlier: Doc, context: RestoreContext)
     refuse('PRECONDITION_FAILED', 'this version has a migration that the document has lost: migrate the document first')
   }
   if (hasMigrationBeyond(doc, earlier)) {
-    refuse('PRECONDITION_FAILED', 'the document was migrated after this version, and would not be migrated again')
+    refuse('PRECONDITION_FAILED', 'the document was migrated after this version: a restore would undo that permanently')
   }
   mapErrors(() => restoreFields(doc.find([]) as Struct, earlier.find([]) as Struct, { ...context, reinstates: true }))
 }

@@ -20,7 +20,7 @@ const ALIGNED_MAX = 200_000
 
 /** Replaces the content of a text. Throws `VALUE_INVALID` for a lone surrogate. */
 export function writeText(target: Text, text: string): void {
-  if (!isWellFormed(text)) refuse('VALUE_INVALID', 'not well-formed text')
+  if (!isWellFormed(text)) refuse('VALUE_INVALID', 'text must be well-formed Unicode, without lone surrogates')
   rewriteRange(target, 0, target.toString(), text)
 }
 

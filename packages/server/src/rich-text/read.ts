@@ -16,7 +16,7 @@ export function richTextIn(doc: Doc, { path, format }: RichTextQuery, converters
     const name = parent instanceof Rga && typeof step === 'string' ? (parent.indexOf(step) ?? -1) : step
     at = parent && childOf(parent, name)
     if (at === undefined && !(parent instanceof Struct && i === path.length - 1)) {
-      throw new ServerError('POSITION_INVALID', `the document has nothing at ${JSON.stringify(path.slice(0, i + 1))}`)
+      throw new ServerError('POSITION_INVALID', `the document has no value at ${JSON.stringify(path.slice(0, i + 1))}`)
     }
   }
   if (at !== undefined && !mayBeRichText(at)) {

@@ -53,7 +53,7 @@ export function rewrite(
 function settle(target: RichText, blocks: readonly Block[]): void {
   const wanted = outlineOf(blocks)
   for (let attempt = 0; blocks.length > 0 && outlineOf(target.blocks()) !== wanted; attempt += 1) {
-    if (attempt === ATTEMPTS_MAX) throw new Error('a rich text differs from the blocks that were written')
+    if (attempt === ATTEMPTS_MAX) throw new Error('the resulting rich text does not match the written blocks')
     target.replace(0, target.versions.length, blocks)
   }
 }

@@ -38,9 +38,9 @@ describe('the tenant', () => {
     ['o.id', { o: 'north' }, 'is missing'],
     ['constructor.name', {}, 'is missing'],
     ['organization', { organization: { north: {}, south: {} } }, 'names more than one tenant'],
-    ['organization', { organization: { id: 'north' } }, 'is not a string'],
-    ['meta', { meta: { org: { id: 'north' } } }, 'is not a string'],
-    ['o', { o: { id: 'north' } }, 'is not a string'],
+    ['organization', { organization: { id: 'north' } }, 'must be a string'],
+    ['meta', { meta: { org: { id: 'north' } } }, 'must be a string'],
+    ['o', { o: { id: 'north' } }, 'must be a string'],
     ['organization', { organization: ['north', 'south'] }, 'names more than one tenant'],
     ['organization', { organization: ['north', { south: {} }] }, 'names more than one tenant'],
   ])('is not found at %s in %j', async (tenantClaim, claims, reason) => {
@@ -140,7 +140,7 @@ describe('a token that does not stand for a signed-in person', () => {
     ['secevent+jwt', {}],
     ['JWT', { events: { 'http://schemas.openid.net/event/backchannel-logout': {} } }],
   ])('has the type %s and the claims %j', async (typ, claims) => {
-    await expect(admit({}, claims, [], typ)).rejects.toMatchObject(refusal('reports a logout'))
+    await expect(admit({}, claims, [], typ)).rejects.toMatchObject(refusal('is a logout'))
   })
 })
 

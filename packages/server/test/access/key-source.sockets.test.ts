@@ -93,16 +93,16 @@ test('a key of one directory signs for no other', async () => {
 })
 
 test.each<[string, () => object | number]>([
-  ['answered 404', () => 404],
+  ['responded with status 404', () => 404],
   ['/login, and redirects are not followed', () => new Response('', { status: 302, headers: { location: '/login' } })],
-  ['is not JSON', () => new Response('<html>')],
+  ['is not valid JSON', () => new Response('<html>')],
   ['is neither a JSON Web Key Set nor a discovery document', () => ({ realm: 'acme' })],
   ['has no public signing keys', () => ({ keys: [] })],
   ['has no public signing keys', () => ({ keys: [null, { kty: 'oct', k: 'AA' }, { kty: 'RSA', use: 'enc' }] })],
   ['has a "jwks_uri" that is not an https URL', () => ({ issuer, jwks_uri: 'keys.json' })],
 ])('a URL that %s is an error at the start', async (reason, answer) => {
   const { logged, tokens } = await started(`${await listenForJson(answer)}/keys?apikey=hidden`)
-  const msg = 'the key set for tokens is wrong: nobody can sign in until it can be read'
+  const msg = 'the key set for tokens is invalid: nobody can sign in until it can be read'
   expect(logged).toMatchObject([{ level: ERROR, msg, reason: expect.stringContaining(reason) }])
   expect(JSON.stringify(logged)).not.toContain('hidden')
   const token = await (await startIssuer()).sign('anna')
@@ -116,7 +116,7 @@ test('a service that is down is one warning, and works once it is back', async (
   const token = await login.sign('anna')
   clock.aheadMs += 1_000
   await expect(tokens.admit(token)).rejects.toMatchObject({ code: 'POLICY_UNAVAILABLE' })
-  expect(logged).toMatchObject([{ level: WARN, reason: `${login.url} is not available: it answered 503` }])
+  expect(logged).toMatchObject([{ level: WARN, reason: `${login.url} is not available: it responded with status 503` }])
   login.fail(false)
   clock.aheadMs += 1_000
   expect(await tokens.admit(token)).toMatchObject({ subject: 'user:anna' })

@@ -44,8 +44,8 @@ describe('a token', () => {
     ['without an end', { exp: undefined }, '"exp" is missing'],
     ['without a person', { sub: undefined }, '"sub" is missing'],
     ['without a tenant', { tenant: undefined }, '"tenant" is missing'],
-    ['with a tenant that is no text', { tenant: 7 }, '"tenant" is not a string'],
-    ['with an empty person', { sub: '' }, '"sub" is not a string'],
+    ['with a tenant that is no text', { tenant: 7 }, '"tenant" must be a string'],
+    ['with an empty person', { sub: '' }, '"sub" must be a string'],
     ['that has expired', { exp: nowS() - 60 }, 'it has expired'],
     ['that is not valid yet', { nbf: nowS() + 600 }, 'it is not valid yet'],
     ['for more than a day', { exp: nowS() + 90_000 }, 'more than 24 hours'],
@@ -118,7 +118,7 @@ describe('the key set', () => {
     expect(await tokens.admit(await later(23))).toMatchObject({ subject: 'user:anna' })
     const token = await later(24)
     await expect(tokens.admit(token)).rejects.toMatchObject({ code: 'POLICY_UNAVAILABLE' })
-    expect(String(failures[0])).toContain('answered 503')
+    expect(String(failures[0])).toContain('responded with status 503')
     login.fail(false)
     clock.aheadMs += 1_000
     expect(await tokens.admit(token)).toMatchObject({ subject: 'user:anna' })

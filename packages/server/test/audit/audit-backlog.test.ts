@@ -45,7 +45,7 @@ test('a server that stops says how many lines are missing', async () => {
   const { error, backlog, keys, ids } = await withFullDisk()
   await keys.revoke(ids[0])
   backlog.close()
-  expect(error).toHaveBeenLastCalledWith({ count: 1 }, expect.stringContaining('lacks lines'))
+  expect(error).toHaveBeenLastCalledWith({ count: 1 }, expect.stringContaining('entries missing'))
 })
 
 test('without a queue, a revocation takes effect and reports its missing line', async () => {

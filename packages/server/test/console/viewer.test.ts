@@ -11,5 +11,5 @@ test.each([
 ])('open: %s, only for this machine: %s, admitted: %s', (isOpen, loopbackOnly, isAdmitted) => {
   const ask = () => viewerOf(undefined, { access: { isOpen: () => isOpen }, keys, loopbackOnly })
   if (isAdmitted) expect(ask()).toEqual({})
-  else expect(ask).toThrow('the console needs the key of an operator')
+  else expect(ask).toThrow('the console requires an operator key')
 })

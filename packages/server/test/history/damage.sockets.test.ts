@@ -161,7 +161,7 @@ test('an erasure continues past a damaged remembered answer', async () => {
   const { call } = await startPeople({ store: await damaged(fill, 'UPDATE receipts SET checksum = checksum + 1') })
   const { json } = await call('backend', 'DELETE', 'people/user:ben')
   expect(json).toMatchObject({ erased: { histories: 1 } })
-  expect(json.remains[0]).toContain('remembered answers')
+  expect(json.remains[0]).toContain('idempotency records')
 })
 
 test.each([false, true])('a damaged tombstone keeps files out of a backup (created again: %s)', async (isBack) => {

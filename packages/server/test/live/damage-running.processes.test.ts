@@ -52,7 +52,7 @@ async function read(server: PeopleServer, who = 'backend', id = 'set'): Promise<
 const setRule = (server: PeopleServer, who: string, role: string) =>
   server.call('backend', 'PUT', 'access/rules', { documents: '*', who, role })
 
-const hasRepaired = (server: PeopleServer) => server.logged.join().includes('is repaired')
+const hasRepaired = (server: PeopleServer) => server.logged.join().includes('was repaired')
 
 /** Only the memory of the server has the second change. */
 async function damagedChange(methods?: (store: Store) => Partial<Store>) {

@@ -205,5 +205,5 @@ test('no client writes under the actor that a server takes after a loss', () => 
     note.insert(0, 'forged'),
   ) as Uint8Array
   const sender = { tenant: 'acme', node: 'server', subject: 'user:eve' }
-  expect(() => checkAuthor(openChange(change), sender, new Arrivals())).toThrow('only a server writes')
+  expect(() => checkAuthor(openChange(change), sender, new Arrivals())).toThrow('reserved for changes made by a server')
 })

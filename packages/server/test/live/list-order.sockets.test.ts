@@ -100,7 +100,7 @@ test('long texts and quotations in refusals do not end in half an emoji', async 
 test('too many documents are refused with advice that works', async () => {
   const at = await startPeople({ serviceLimits: { directoryDocumentsMax: 1 } })
   for (const id of [1, 2]) await put(at, id, 'Soup')
-  expect((await get(at, {})).json.detail).toContain('list a longer prefix, or page through GET /v1/docs')
+  expect((await get(at, {})).json.detail).toContain('use a longer prefix, or page through GET /v1/docs')
   expect((await get(at, { prefix: 'food/1' })).json.items).toHaveLength(1)
   expect((await at.call('ben', 'GET', 'docs?prefix=food/')).json.documents).toHaveLength(2)
 })

@@ -71,7 +71,7 @@ class Model {
       await expect.poll(async () => isTold() || (await isBack()), this.#soon).toBe(true)
       await device.close()
       if (await isBack()) continue
-      expect(site.logged(), this.#soon.message).toContain(`it belongs to user:${who}`)
+      expect(site.logged(), this.#soon.message).toContain(`the device belongs to user:${who}`)
       // Without a role, a device can only tell a restore from the id of the store.
       if (this.#how !== 'new id') continue
       const { client, close } = site.connect(who)

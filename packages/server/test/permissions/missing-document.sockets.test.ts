@@ -59,8 +59,8 @@ test('a writer who began it offline as well brings it back without owning it', a
 
   const ann = await site.open('ann')
   await expect.poll(() => ann.doc.access.role, SOON).toBe('none')
-  expect(site.logged()).toContain('it belongs to user:ann, and says that it was an owner')
-  expect(site.logged()).toContain('has no owner; a device of user:ann says that it was one')
+  expect(site.logged()).toContain('the device belongs to user:ann, who claims to have been an owner')
+  expect(site.logged()).toContain('has no owner; a device of user:ann claims previous ownership')
   await ann.close()
   const closed = site.connect('ann')
   expect(await closed.client.unsent()).toEqual(['plan'])

@@ -74,7 +74,7 @@ test.each([
   at.open(who)
   await expect.poll(() => at.notesOf('backend')).toBe('draft, secret')
   expect(await at.notesOf('cleo')).toBe(403)
-  expect(logged.join('')).toContain('came back closed')
+  expect(logged.join('')).toContain('was recovered but is closed')
   const closed = async () => (await at.call('backend', 'GET', 'access/closed')).json.documents
   expect(await closed()).toEqual([{ id: 'plan', grants, suspended: [] }])
   expect((await at.call('ben', 'GET', 'access/closed')).status).toBe(403)

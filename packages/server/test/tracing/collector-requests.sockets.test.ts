@@ -26,7 +26,7 @@ test('a collector that refuses the key is reported at the start, before any edit
   const collector = await startCollector()
   collector.status = 401
   const failures = failuresOf({ endpoint: `${collector.endpoint}/own?key=secret`, appendPath: false })
-  const message = `checking ${collector.endpoint} at the start: the collector responded with status 401`
+  const message = `the startup check of ${collector.endpoint} failed: the collector responded with status 401`
   await expect.poll(() => failures).toEqual([message])
   expect(collector.headers).toMatchObject([
     { path: '/own?key=secret', 'user-agent': expect.stringMatching(/^Joinery/) },

@@ -85,7 +85,7 @@ export class FileAccess implements Pick<DocumentFiles, 'upload' | 'open'> {
     const takeSlot = () => this.#transfers.take(caller.tenant)
     const onFailure = (error: unknown): void => {
       this.#suspects.noteFailure(folder, error)
-      onWarning?.(`a download of the file ${hash} of ${labelOf(key)} was cut off`, error)
+      onWarning?.(`a download of the file ${hash} of ${labelOf(key)} was aborted`, error)
     }
     const file = openFile({ files, folder, hash, record, takeSlot, onFailure })
     await this.#suspects.requireRepaired(folder, file)

@@ -105,6 +105,6 @@ class Download {
     this.#digest.update(bytes)
     this.#digested += piece.length
     if (this.#digested < record.size || this.#digest.copy().digest('hex') === hash) return bytes
-    throw damagedFile(folder, 'its content has another SHA-256')
+    throw damagedFile(folder, 'its content does not match its SHA-256 hash')
   }
 }

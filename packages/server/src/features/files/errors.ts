@@ -5,32 +5,32 @@ export const fileErrors = {
   FILE_UNKNOWN: {
     status: 404,
     title: 'The document has no such file',
-    advice: 'Try again later: whoever added it may not have sent all of it. Unused files are removed after a time.',
+    advice: 'Try again later: the upload may not be complete yet. Unused files are eventually removed.',
   },
   UPLOAD_ELSEWHERE: {
     status: 409,
-    title: 'The upload does not continue there',
-    advice: 'Send the file from the byte that `received` names.',
+    title: 'The upload cannot resume at this offset',
+    advice: 'Resume the upload at the byte offset given in `received`.',
   },
   DOCUMENT_BEHIND: {
     status: 409,
     title: 'The document lacks changes that the sender has seen',
-    advice: 'Open the document on a device that has them, so that it comes back after a restore. Then try again.',
+    advice: 'Open the document on a device that has the changes, to recover them after a restore. Then try again.',
   },
   FILE_DIFFERS: {
     status: 422,
-    title: 'The content is not the one that the address names',
-    advice: 'Send the file again from its beginning, to the SHA-256 of its bytes.',
+    title: 'The content does not match the hash in the URL',
+    advice: 'Upload the whole file again, with the SHA-256 hash of its content in the URL.',
   },
   FILES_FULL: {
     status: 413,
-    title: 'The tenant has no room for this file',
-    advice: 'Remove files that are not needed, or ask whoever runs the server for more room.',
+    title: 'The file would exceed the storage quota of the tenant',
+    advice: 'Remove files that are not needed, or ask the server operator to raise the quota.',
   },
   RANGE_INVALID: {
     status: 416,
-    title: 'The file has no such range',
-    advice: 'Ask for bytes before its end, or for all of it.',
+    title: 'The requested range is outside the file',
+    advice: 'Request a range within the file, or omit the Range header.',
   },
   FILE_DAMAGED: {
     status: 500,

@@ -46,7 +46,7 @@ export class FileLocks {
     try {
       return await task(async () => {
         const nowMs = this.#nowMs()
-        if (nowMs - renewedMs > HELD_MS_MAX) throw new ServerError('OVERLOADED', 'the lock of the file has expired')
+        if (nowMs - renewedMs > HELD_MS_MAX) throw new ServerError('OVERLOADED', 'the lock on the file has expired')
         if (nowMs - renewedMs < RENEW_MS) return
         await this.#store.setValue(entry, String(nowMs))
         renewedMs = nowMs

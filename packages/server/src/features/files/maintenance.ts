@@ -22,13 +22,13 @@ export interface MaintenanceOptions extends Omit<SweepOptions, 'signal' | 'perio
 const CLAIM = 'If no other store uses it, run joinery claim-files.'
 
 const doubts: Readonly<Partial<Record<Standing, string>>> = {
-  foreign: `the place for files belongs to another store, so no files are removed. Check --store and --files. ${CLAIM}`,
-  shared: `another store has written to the place for files, so no files are removed. ${CLAIM}`,
+  foreign: `the file storage belongs to another store, so no files are removed. Check --store and --files. ${CLAIM}`,
+  shared: `another store has written to the file storage, so no files are removed. ${CLAIM}`,
   forked:
-    'two copies of a store have used the place for files, so no files are removed. Stop the copy or give it a place of its own, then run joinery claim-files for the original.',
-  unmarked: `the place for files has files of unknown documents, so none are removed. Check --store and --files. ${CLAIM}`,
+    'two copies of a store have used the file storage, so no files are removed. Stop the copy or give it its own file storage, then run joinery claim-files for the original.',
+  unmarked: `the file storage has files from unknown documents, so none are removed. Check --store and --files. ${CLAIM}`,
   missing:
-    'the files of this store are missing from their place. Mount or restore it, or run joinery claim-files to go on without them.',
+    'the files of this store are missing from the file storage. Mount or restore it, or run joinery claim-files to continue without them.',
 }
 
 /** The task key for work on the whole file store. It cannot collide, because tenant names are never empty. */
@@ -56,7 +56,7 @@ export class FileMaintenance {
 
   /** Checks in the background that the file store is usable and owned by this store, and warns if not. */
   check(): void {
-    this.#background(WHOLE_PLACE, 'the place for files cannot be used', async () => {
+    this.#background(WHOLE_PLACE, 'the file storage cannot be used', async () => {
       const { files, store, nowMs, signal, period } = this.#options
       await followStore(files, store)
       if (await this.#isOwned()) await period.sinceMs()
@@ -92,16 +92,16 @@ export class FileMaintenance {
     this.#roomSearches.delete(key.tenant)
     if (store.identity.seat !== undefined) {
       const name = deletionMark(key.tenant)
-      this.#background(name, 'other servers were not told of a deletion', () => store.setValue(name, randomUUID()))
+      this.#background(name, 'could not notify other servers of a deletion', () => store.setValue(name, randomUUID()))
     }
-    this.#background(key.tenant, 'the files of a deleted document were not removed', async () => {
+    this.#background(key.tenant, 'the files of a deleted document could not be removed', async () => {
       const sweep = new Sweep(this.#options, { key, isUploading: (folder) => usage.isUploading(folder) })
       await sweep.run()
       await unlistEndedFiles(store, key)
       if (sweep.failed.count > 0) throw sweep.failure
       if (sweep.files === sweep.removed || (await standingOf(files, await filesOwner(store))) === 'owned') return
       const about = { tenant: key.tenant, document: key.id }
-      logger?.warn(about, 'the files of a deleted document stay, because this store does not own their place')
+      logger?.warn(about, 'kept the files of a deleted document, because this store does not own the file storage')
     })
   }
 
@@ -114,7 +114,7 @@ export class FileMaintenance {
     const last = this.#roomSearches.get(tenant)
     if (last === undefined || last.mark !== mark) {
       this.#roomSearches.set(tenant, { atMs: nowMs(), mark })
-      this.#background(tenant, 'the files of deleted documents were not removed', async () => {
+      this.#background(tenant, 'the files of deleted documents could not be removed', async () => {
         const sweep = new Sweep(this.#options, { tenant })
         await sweep.run()
         usage.forget(tenant)
@@ -164,8 +164,8 @@ export class FileMaintenance {
     await this.#isOwned()
     const sweep = new Sweep(this.#options)
     await sweep.run()
-    this.#report(sweep.foreign, 'the place for files has other content, which is left alone')
-    this.#report(sweep.orphans, 'files are kept whose documents are missing from the store')
+    this.#report(sweep.foreign, 'ignoring unrecognized content in the file storage')
+    this.#report(sweep.orphans, 'keeping files whose documents are missing from the store')
     const failure = sweep.failure === undefined ? {} : { failure: shownFailure(sweep.failure) }
     this.#report(sweep.failed, 'files are kept because they or their documents could not be read or changed', failure)
     return { files: sweep.files, removed: sweep.removed }

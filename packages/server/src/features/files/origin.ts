@@ -33,7 +33,7 @@ export async function requireOrigin(
 ): Promise<void> {
   requireIncarnation(incarnation, head)
   if (seen === undefined || (head?.deleted === false && (await hasChanges(parts, head, seen)))) return
-  throw new FileError('DOCUMENT_BEHIND', 'the server has lost changes of the document, and they have not come back yet')
+  throw new FileError('DOCUMENT_BEHIND', 'the server lost changes to the document and has not recovered them yet')
 }
 
 async function hasChanges(

@@ -29,16 +29,16 @@ function addPut(to: Endpoints<FileErrorCode>, files: DocumentFiles): void {
     operationId: 'putFile',
     summary: 'Add a file to a document',
     description:
-      'All of it, or a part by `Content-Range: bytes 0-999/5000`. What arrives before a connection breaks is kept: `received` says where to go on. `Content-Range: bytes */5000` without a body only asks for that.',
+      'Uploads the whole file, or a part with `Content-Range: bytes 0-999/5000`. If the connection drops, the bytes received so far are kept: resume at the offset in `received`. To query that offset, send `Content-Range: bytes */5000` without a body.',
     query: z.strictObject({
       incarnation: z.string().optional().openapi({ description: 'Refuses the file for any other incarnation.' }),
       seen: z.string().optional().openapi({
         description: 'Refuses the file until the document has these changes: a JSON object of counters by actor.',
       }),
-      by: z.string().optional().openapi({ description: 'Refuses the file from anybody else, such as `user:ann`.' }),
+      by: z.string().optional().openapi({ description: 'Accepts the file only from this caller, e.g. `user:ann`.' }),
     }),
     takesBytes: true,
-    answers: { 200: { description: 'How much has arrived.', schema: fileState } },
+    answers: { 200: { description: 'The upload progress.', schema: fileState } },
     refusals: [
       'UPLOAD_ELSEWHERE',
       'FILE_DIFFERS',
@@ -51,7 +51,7 @@ function addPut(to: Endpoints<FileErrorCode>, files: DocumentFiles): void {
     ],
     async handle({ caller, document, hash, content, header, query: { by, incarnation, seen } }) {
       if (by !== undefined && by !== caller.subject) {
-        throw new ServerError('UNAUTHENTICATED', 'the file was added by another person than the one who is signed in')
+        throw new ServerError('UNAUTHENTICATED', 'the file was added by someone other than the signed-in user')
       }
       const file = {
         hash,
@@ -77,7 +77,7 @@ function parseSeen(text: string): FileUpload['seen'] {
 function rangeSent(header: Input<unknown, unknown>['header']): Pick<FileUpload, 'from' | 'size'> {
   const encoding = header('content-encoding')
   if (encoding !== undefined && encoding.toLowerCase() !== 'identity') {
-    throw new ServerError('MEDIA_TYPE', `the file is encoded as ${encoding.slice(0, 100)}: send it as it is`)
+    throw new ServerError('MEDIA_TYPE', `Content-Encoding ${encoding.slice(0, 100)} is not supported for uploads`)
   }
   const range = header('content-range')
   const length = header('content-length')
@@ -86,7 +86,7 @@ function rangeSent(header: Input<unknown, unknown>['header']): Pick<FileUpload, 
   const isRange = first === undefined || (Number(first) <= Number(last) && Number(last) < Number(size))
   if (size !== undefined && isRange)
     return { from: first === undefined ? undefined : Number(first), size: Number(size) }
-  throw new ServerError('BODY_INVALID', 'a part of a file needs Content-Range, such as "bytes 0-999/5000"')
+  throw new ServerError('BODY_INVALID', 'a partial upload requires a Content-Range such as "bytes 0-999/5000"')
 }
 
 function addGet(to: Endpoints<FileErrorCode>, files: DocumentFiles): void {
@@ -94,16 +94,16 @@ function addGet(to: Endpoints<FileErrorCode>, files: DocumentFiles): void {
     method: 'get',
     path: FILE,
     operationId: 'getFile',
-    summary: 'Read a file of a document',
+    summary: 'Download a file attached to a document',
     description:
-      'Whoever may read the document may read it. `Range` asks for a part. Images are shown by browsers; anything else is a download, which runs nothing.',
+      'Requires read access to the document. Use `Range` to request a part. Browsers display images inline; other files are served as downloads and are never executed.',
     query: z.strictObject({
-      name: z.string().max(255).optional().openapi({ description: 'The name that browsers save it under.' }),
+      name: z.string().max(255).optional().openapi({ description: 'The file name for browser downloads.' }),
     }),
     mediaType: 'application/octet-stream',
     answers: {
       200: { description: 'The file.', schema: z.string().openapi({ format: 'binary' }) },
-      206: { description: 'The part that was asked for.', schema: z.string().openapi({ format: 'binary' }) },
+      206: { description: 'The requested range.', schema: z.string().openapi({ format: 'binary' }) },
     },
     refusals: ['NOT_FOUND', 'GONE', 'FILE_UNKNOWN', 'RANGE_INVALID', 'FILE_DAMAGED'],
     async handle({ caller, document, hash, query, conditions, header }) {

@@ -170,7 +170,7 @@ export async function copyFiles(
     }
     // Records are not verified, because a server that uses the target may change them at any time.
     if (!isEndOfFile(piece) && !(await hasPiece(to, piece))) {
-      throw new StoreError('STORE_IO', `the piece ${piece.name} differs after it was written: check the target`)
+      throw new StoreError('STORE_IO', `the piece ${piece.name} was not written correctly: check the target storage`)
     }
     copied += 1
   }

@@ -41,7 +41,7 @@ export class Transfers {
     const giveBack = this.#budget.take(tenant, 1) ?? this.#takeFromStalled(tenant)
     if (giveBack === undefined) {
       const code = this.#budget.isFull(1) ? 'OVERLOADED' : 'RATE_LIMITED'
-      throw new ServerError(code, 'too many files are being sent and received already')
+      throw new ServerError(code, 'too many file uploads and downloads are in progress')
     }
     const slot: Slot = {
       waiting: (onEvicted) => {
@@ -76,7 +76,7 @@ export async function* whileMoving(content: AsyncIterable<Uint8Array>, slot: Slo
       const next = await new Promise<IteratorResult<Uint8Array>>((resolve, reject) => {
         slot.waiting(() => {
           isEvicted = true
-          reject(new ServerError('OVERLOADED', 'the upload stalled while others were waiting: continue it later'))
+          reject(new ServerError('OVERLOADED', 'the upload stalled while others were waiting: resume it later'))
         })
         chunks.next().then(resolve, reject)
       }).finally(slot.working)

@@ -85,7 +85,7 @@ export class Upload {
     this.#requireAllowedSize()
     if (from === undefined) return before
     const { received } = before
-    if (from > received) throw elsewhere(received, `this part begins at ${from}`)
+    if (from > received) throw elsewhere(received, `this part starts at offset ${from}`)
     const chunks = content[Symbol.asyncIterator]()
     try {
       return await this.#store({ from, content: { [Symbol.asyncIterator]: () => chunks } }, received)
@@ -113,7 +113,7 @@ export class Upload {
         sent += piece.length
       })
       const progress = await this.#review()
-      if (progress.received < sent) throw elsewhere(progress.received, 'the others were removed meanwhile')
+      if (progress.received < sent) throw elsewhere(progress.received, 'other uploaded parts have since been removed')
       return progress
     } finally {
       room.release()
@@ -156,7 +156,7 @@ export class Upload {
 
   async #read(piece: Piece): Promise<Uint8Array> {
     const bytes = await this.#context.files.read(this.#target + nameOfPiece(piece))
-    if (bytes === undefined) throw elsewhere(0, 'the others were removed meanwhile')
+    if (bytes === undefined) throw elsewhere(0, 'the uploaded parts have since been removed')
     return bytes
   }
 
@@ -282,8 +282,8 @@ export class Upload {
     if (found?.hash !== hash) {
       await this.#discard(listed, renew)
       // A sweep may remove old staged pieces at any time, because it uses the staging folder's lock.
-      if (found === undefined) throw elsewhere(0, 'the others were removed meanwhile')
-      throw new FileError('FILE_DIFFERS', `the ${size} bytes that arrived have another SHA-256`)
+      if (found === undefined) throw elsewhere(0, 'the uploaded parts have since been removed')
+      throw new FileError('FILE_DIFFERS', `the ${size} bytes received do not match the expected SHA-256 hash`)
     }
     const content = { size, pieces: pieces.map(({ length }) => length), imageType: found.imageType }
     const isStaged = this.#target !== this.#folder
@@ -298,7 +298,7 @@ export class Upload {
     const record = await readRecord(this.#context.files, this.#folder)
     if (typeof record === 'object' && (await this.#isIntact(record, renew))) return record
     const isCopied = await copyPieces(this.#context, piecesOf(staged), { from: this.#target, to: this.#folder, renew })
-    if (!isCopied) throw elsewhere(0, 'the others were removed meanwhile')
+    if (!isCopied) throw elsewhere(0, 'the uploaded parts have since been removed')
     return staged
   }
 
@@ -335,5 +335,5 @@ export class Upload {
 }
 
 function elsewhere(received: number, why: string): FileError {
-  return new FileError('UPLOAD_ELSEWHERE', `${received} bytes have arrived, but ${why}`, { extra: { received } })
+  return new FileError('UPLOAD_ELSEWHERE', `expected upload offset ${received}: ${why}`, { extra: { received } })
 }

@@ -42,7 +42,7 @@ export class FileUsage {
     const measurement = this.#measurement(tenant)
     const used = (await measurement.bytes) + measurement.change + this.#reserved(tenant, folder)
     if (used + bytes > filesTenantBytesMax) {
-      const message = `the files of this tenant take ${used} of ${filesTenantBytesMax} bytes, and ${bytes} more are needed`
+      const message = `the tenant uses ${used} of ${filesTenantBytesMax} bytes of file storage and needs ${bytes} more bytes`
       throw new FileError('FILES_FULL', message, { extra: { filesTenantBytesMax } })
     }
     const upload = { folder, bytes }

@@ -10,9 +10,9 @@ export function addHistoryRoute(to: Endpoints, history: DocumentHistory): void {
     method: 'get',
     path: '/v1/docs/{docID}/history',
     operationId: 'readHistory',
-    summary: 'Read who changed a document, when, and what',
+    summary: 'Read the change history of a document',
     description:
-      'The newest first. What a device changed within a minute is one entry, unless it has a message. Compacted history is missing.',
+      'Newest first. Changes that a device made within a minute form one entry, unless they have a message. Compacted history is not included.',
     query: z.strictObject({ before, limit: pageLimit(to.options.limits), ids: withIds, together }),
     answers: { 200: { description: 'One page.', schema: historyAnswer } },
     refusals: ['NOT_FOUND', 'GONE'],

@@ -162,7 +162,7 @@ export class Keeper implements KeptVersions {
       await this.writing(key, () => this.prune(key))
     } catch (cause) {
       this.#options.onWarning?.(
-        `old versions of ${labelOf(key)} could not be removed; this is tried again later`,
+        `old versions of ${labelOf(key)} could not be removed; will retry later`,
         cause,
       )
     }

@@ -29,7 +29,7 @@ export interface NamedVersionsOptions extends StoredReading {
 }
 
 const FULL = { title: 'The document has too many named versions', advice: 'Delete some of them first.' }
-const NAMED = { title: 'The version has a name already', advice: 'Keep that name, or set `replace` to rename it.' }
+const NAMED = { title: 'The version already has a name', advice: 'Keep that name, or set `replace` to rename it.' }
 
 type Naming = Omit<Named, 'atMs' | 'bytes'>
 
@@ -115,7 +115,7 @@ export class NamedVersions implements DocumentVersions {
     const others = mayReplace ? undefined : existing.find(({ kept }) => !isSameNamer(kept, naming))?.kept
     if (others?.name === naming.name) return others
     if (others !== undefined) {
-      const detail = `somebody else has named version ${naming.version} ${JSON.stringify(others.name)}`
+      const detail = `another user has already named version ${naming.version} ${JSON.stringify(others.name)}`
       throw new ServerError('PRECONDITION_FAILED', detail, { words: NAMED })
     }
     for (const slot of existing) await slots.describe(slot, { ...slot.kept, ...naming })
@@ -138,7 +138,7 @@ export class NamedVersions implements DocumentVersions {
     checkVersion(head, version)
     const [entry] = await store.log(head.key, { after: version - 1, limit: 1 })
     const past = await loader.at(head, version)
-    if (past?.doc === undefined) throw new StoreError('STORE_CONFLICT', 'the log was compacted while it was read')
+    if (past?.doc === undefined) throw new StoreError('STORE_CONFLICT', 'the log was compacted while being read')
     return { snapshot: past.doc.snapshot(), atMs: entry?.version === version ? originOf(entry).atMs : undefined }
   }
 
@@ -147,7 +147,7 @@ export class NamedVersions implements DocumentVersions {
     const { namedVersionsMax, namedBytesMax } = limits
     const named = slotsOf(shelf, head).filter(isNamed)
     if (named.length >= namedVersionsMax || bytesOf(named.map(({ kept }) => kept)) + bytes > namedBytesMax) {
-      const detail = `a document has at most ${namedVersionsMax} named versions, of ${namedBytesMax} bytes in all`
+      const detail = `a document can have at most ${namedVersionsMax} named versions, totaling ${namedBytesMax} bytes`
       throw new ServerError('LIMIT_EXCEEDED', detail, { words: FULL })
     }
     const excess = await hooks.beforeCommit(head.key.tenant, { documents: 0, bytes })

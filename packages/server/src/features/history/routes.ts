@@ -11,7 +11,7 @@ const VERSIONS = '/v1/docs/{docID}/versions'
 const time = z.string().openapi({ format: 'date-time' })
 
 const author = z.strictObject({
-  who: z.string().optional().openapi({ description: 'As the server verified it: `user:ID` or `node:NAME`.' }),
+  who: z.string().optional().openapi({ description: 'The server-verified author: `user:ID` or `node:NAME`.' }),
   node: z.string(),
 })
 
@@ -19,7 +19,7 @@ const keptVersion = z
   .strictObject({
     version: z.number().int(),
     time: time.openapi({ description: 'When the version was stored.' }),
-    authors: z.array(author).openapi({ description: 'Of a checkpoint: who edited since the checkpoint before it.' }),
+    authors: z.array(author).openapi({ description: 'For a checkpoint, the authors since the previous checkpoint.' }),
     name: z.string().optional().openapi({ description: 'Absent for a checkpoint that nobody has named.' }),
     namedAt: time.optional(),
     namedBy: author.optional(),
@@ -27,7 +27,7 @@ const keptVersion = z
   .openapi('KeptVersion')
 
 const versionList = stateShape
-  .extend({ versions: z.array(keptVersion).openapi({ description: 'The newest first.' }) })
+  .extend({ versions: z.array(keptVersion).openapi({ description: 'The versions, newest first.' }) })
   .openapi('KeptVersions')
 
 const namedVersion = stateShape.extend(keptVersion.shape).openapi('NamedVersion')
@@ -35,15 +35,15 @@ const namedVersion = stateShape.extend(keptVersion.shape).openapi('NamedVersion'
 const nameRequest = z
   .strictObject({
     name: z.string(),
-    version: z.number().int().min(1).optional().openapi({ description: 'The latest by default.' }),
-    replace: z.boolean().optional().openapi({ description: 'Replaces a name that somebody else has given.' }),
+    version: z.number().int().min(1).optional().openapi({ description: 'Defaults to the latest version.' }),
+    replace: z.boolean().optional().openapi({ description: 'Whether to replace a name set by another user.' }),
   })
   .openapi('NameVersionRequest', { example: { name: 'Approved draft' } })
 
 const versionQuery = z.strictObject({
   version: z
     .string()
-    .regex(/^[1-9]\d{0,14}$/, 'is not a positive integer')
+    .regex(/^[1-9]\d{0,14}$/, 'must be a positive integer')
     .transform(Number)
     .openapi({ type: 'integer', minimum: 1 }),
 })
@@ -60,9 +60,9 @@ function addList(to: Endpoints, versions: DocumentVersions): void {
     path: VERSIONS,
     operationId: 'listVersions',
     summary: 'List the named versions and checkpoints of a document',
-    description: 'They outlive the history. `GET /v1/docs/{docID}?version=N` reads one.',
+    description: 'These versions survive history compaction. Read one with `GET /v1/docs/{docID}?version=N`.',
     query: noQuery,
-    answers: { 200: { description: 'All of them.', schema: versionList } },
+    answers: { 200: { description: 'All named versions and checkpoints.', schema: versionList } },
     refusals: ['NOT_FOUND', 'GONE'],
     handle: async ({ caller, document }) => ({ status: 200, body: await versions.list(caller, document) }),
   })
@@ -75,10 +75,10 @@ function addName(to: Endpoints, versions: DocumentVersions): void {
     operationId: 'nameVersion',
     summary: 'Name a version, and keep it until it is deleted',
     description:
-      'For writers. A request with `version` is safe to repeat. Renaming what somebody else has named needs `replace`.',
+      'For writers. A request with `version` is idempotent. Set `replace` to rename a version named by another user.',
     query: noQuery,
     body: nameRequest,
-    answers: { 200: { description: 'The version is kept.', schema: namedVersion } },
+    answers: { 200: { description: 'The named version.', schema: namedVersion } },
     refusals: [
       'NOT_FOUND',
       'GONE',
@@ -101,7 +101,7 @@ function addDelete(to: Endpoints, versions: DocumentVersions): void {
     path: VERSIONS,
     operationId: 'deleteVersion',
     summary: 'Delete a named version',
-    description: 'For writers. The version can still be read while it is in the history, or a checkpoint.',
+    description: 'For writers. The version can still be read while it is in the history or is a checkpoint.',
     query: versionQuery,
     answers: { 200: { description: 'The versions that remain.', schema: versionList } },
     refusals: ['NOT_FOUND', 'GONE', 'CONDITION_FAILED'],

@@ -17,30 +17,30 @@ const patch = z.strictObject({
 const idRange = z.strictObject({ actor: z.string(), first: z.number().int(), last: z.number().int() })
 
 const entry = z.strictObject({
-  version: z.number().int().openapi({ description: 'The version that it led to.' }),
-  changes: z.number().int().openapi({ description: 'How many changes it combines.' }),
-  who: z.string().optional().openapi({ description: 'As the server verified it: `user:ID` or `node:NAME`.' }),
+  version: z.number().int().openapi({ description: 'The document version after this entry.' }),
+  changes: z.number().int().openapi({ description: 'The number of changes combined in this entry.' }),
+  who: z.string().optional().openapi({ description: 'The server-verified author: `user:ID` or `node:NAME`.' }),
   node: z.string(),
   authors: z
     .array(z.strictObject({ who: z.string().optional(), node: z.string() }))
     .optional()
-    .openapi({ description: 'With `together=true`: everybody who took part, if there were several.' }),
-  madeAt: time.openapi({ description: 'By the clock of the device.' }),
-  time: time.openapi({ description: 'When it was stored.' }),
+    .openapi({ description: 'With `together=true`: all authors, if there were several.' }),
+  madeAt: time.openapi({ description: 'When the change was made, according to the device clock.' }),
+  time: time.openapi({ description: 'When the change was stored.' }),
   message: z.string().optional(),
   patches: z.array(patch),
-  ids: z.array(idRange).optional().openapi({ description: 'With `ids=true`: the ids of what it wrote.' }),
+  ids: z.array(idRange).optional().openapi({ description: 'With `ids=true`: the ids of the written content.' }),
 })
 
 export const together: z.ZodType<boolean> = z
   .enum(['true', 'false'])
   .default('false')
   .transform((value) => value === 'true')
-  .openapi({ description: 'Lists what several devices edited at the same time as one entry.' })
+  .openapi({ description: 'Combines simultaneous edits from several devices into one entry.' })
 
 export const historyAnswer: z.ZodType<unknown> = stateShape
   .extend({
-    entries: z.array(entry).openapi({ description: 'The newest first.' }),
-    next: z.number().int().optional().openapi({ description: '`before` of the next page; absent on the last.' }),
+    entries: z.array(entry).openapi({ description: 'The entries, newest first.' }),
+    next: z.number().int().optional().openapi({ description: 'The `before` value for the next page, if any.' }),
   })
   .openapi('History')

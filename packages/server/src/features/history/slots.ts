@@ -107,7 +107,7 @@ export class Slots {
     const bytes = content && blocksOf(content).at(-1)
     const now = await this.#options.store.head(head.key)
     if (bytes !== undefined && now?.version === head.version) return bytes
-    throw new StoreError('STORE_CONFLICT', 'a kept version was removed while it was read')
+    throw new StoreError('STORE_CONFLICT', 'a saved version was removed while being read')
   }
 
   async load(slot: Slot): Promise<Doc> {

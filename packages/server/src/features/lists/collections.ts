@@ -64,7 +64,7 @@ export class Collections implements DocumentCollections {
     const { collectionMatchesMax } = this.#options.limits
     const all = [...(this.#tenants.get(tenant)?.values() ?? [])]
     if (all.reduce((sum, { matches }) => sum + matches, 0) <= collectionMatchesMax) return
-    const message = `the open lists of this tenant have more than ${collectionMatchesMax} documents together`
+    const message = `the open lists of this tenant match more than ${collectionMatchesMax} documents together`
     throw new SessionRefusal('payload_too_large', message)
   }
 

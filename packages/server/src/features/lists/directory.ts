@@ -72,7 +72,7 @@ export class Directory {
       for (const head of page.items) this.note(head)
       if (this.#documents.size > documentsMax) {
         const found = `the tenant has more than ${documentsMax} documents${prefix && ` in ${truncate(prefix, 40)}`}`
-        throw new SessionRefusal('payload_too_large', `${found}: list a longer prefix, or page through GET /v1/docs`)
+        throw new SessionRefusal('payload_too_large', `${found}: use a longer prefix, or page through GET /v1/docs`)
       }
       cursor = page.cursor
     } while (cursor !== undefined)

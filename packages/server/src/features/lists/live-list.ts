@@ -192,7 +192,7 @@ export class LiveList implements HostedDocument, QueryListener {
   }
 
   async submit(): Promise<Verdict> {
-    const refusal = new SessionRefusal('permission_denied', 'a list cannot be changed: open one of its documents')
+    const refusal = new SessionRefusal('permission_denied', 'a list is read-only: open one of its documents to edit it')
     return { accepted: 0, version: this.feed.version, refusal }
   }
 

@@ -8,19 +8,19 @@ import { pageLimit } from '../../http/schemas/requests.ts'
 import type { DocumentCollections } from '../../session-documents.ts'
 
 const query = {
-  prefix: z.string().optional().openapi({ description: 'What the ids begin with.', example: 'card/' }),
+  prefix: z.string().optional().openapi({ description: 'The document id prefix to match.', example: 'card/' }),
   fields: z.string().optional().openapi({
-    description: 'Root fields to show, separated by commas: those with text, numbers and booleans.',
+    description: 'Comma-separated root fields to return. Only text, number and boolean fields are supported.',
     example: 'title,status,due',
   }),
   where: z.string().optional().openapi({
     description: 'Conditions on these fields as JSON, or words to search for.',
     example: '{"status":"open"}',
   }),
-  cursor: z.string().optional().openapi({ description: 'Of the page before, with the same other parameters.' }),
-  sort: z.string().optional().openapi({ description: 'One of the fields, or `id`; with a minus in descending order.' }),
+  cursor: z.string().optional().openapi({ description: 'Cursor from the previous page of the same query.' }),
+  sort: z.string().optional().openapi({ description: 'A field or `id` to sort by; prefix `-` for descending.' }),
   locale: z.string().optional().openapi({
-    description: 'Sorts texts as this language does, with digits as numbers.',
+    description: 'The locale for sorting text. Digit sequences are compared numerically.',
     example: 'de',
   }),
 }
@@ -31,7 +31,7 @@ export function addListRoute(to: Endpoints, collections: DocumentCollections): v
     path: '/v1/lists',
     operationId: 'listFields',
     summary: 'List documents with some of their fields',
-    description: 'Documents that the caller may read, and that match. Fields that hold nothing are left out.',
+    description: 'Returns the matching documents that the caller may read. Fields without a value are omitted.',
     query: z.strictObject({ ...query, limit: pageLimit(to.options.limits) }),
     answers: { 200: { description: 'One page, in order.', schema: fieldList } },
     refusals: ['LIMIT_EXCEEDED'],
@@ -58,7 +58,7 @@ function conditionsOf(where: string | undefined): unknown {
   try {
     return JSON.parse(where)
   } catch (cause) {
-    throw new ServerError('BODY_INVALID', '`where` begins like JSON, and is none', { cause })
+    throw new ServerError('BODY_INVALID', '`where` begins like JSON but is not valid JSON', { cause })
   }
 }
 

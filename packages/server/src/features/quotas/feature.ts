@@ -9,7 +9,7 @@ import { tenantQuotas } from './service.ts'
 import type { TenantQuotas } from './types.ts'
 
 const tooFast = (retryAfterMs: number): SessionRefusal =>
-  new SessionRefusal('rate_limited', 'the tenant makes too many operations per second', { retryAfterMs })
+  new SessionRefusal('rate_limited', 'the tenant exceeded its limit of operations per second', { retryAfterMs })
 
 export const quotasFeature: Feature<{ quotas?: Quotas }, { quotas?: TenantQuotas | undefined }> = {
   attach: (parts, { quotas }) =>

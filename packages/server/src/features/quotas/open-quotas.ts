@@ -59,7 +59,7 @@ export async function openQuotas({ store, random, nowMs, onWarning }: QuotasOpti
     await shares.read()
   }
   const timer = setInterval(() => {
-    beat().catch((error: unknown) => onWarning('limits could not be compared with other servers', error))
+    beat().catch((error: unknown) => onWarning('could not synchronize quota usage with other servers', error))
   }, BEAT_MS).unref()
   const unwatch = store.watch?.((event) =>
     use.changedElsewhere(event.type === 'commit' ? ownerOf(event.key).tenant : undefined),

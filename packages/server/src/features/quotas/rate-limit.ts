@@ -13,7 +13,7 @@ export function countRequest(c: Context<HttpEnv>, quotas: TenantQuotas, tenant: 
   const { max, available, waitMs } = allowance
   tell(c, allowance)
   if (waitMs === 0) return
-  throw new ServerError('RATE_LIMITED', `the tenant makes more than ${max} operations per second`, {
+  throw new ServerError('RATE_LIMITED', `the tenant exceeded its limit of ${max} operations per second`, {
     extra: { 'violated-policies': [NAME], retryAfterSeconds: secondsOf(waitMs), available },
   })
 }

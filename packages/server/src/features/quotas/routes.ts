@@ -10,10 +10,10 @@ export function addLimitsRoutes(to: Endpoints, quotas: TenantQuotas): void {
     method: 'get',
     path: '/v1/limits',
     operationId: 'getLimits',
-    summary: 'Show the limits of the tenant, and what it uses',
+    summary: 'Show the limits and usage of the tenant',
     description: 'For owners of all documents.',
     query: noQuery,
-    answers: { 200: { description: 'Limits and use.', schema: quotaAnswer } },
+    answers: { 200: { description: 'The limits and current usage.', schema: quotaAnswer } },
     refusals: [],
     handle: async ({ caller }) => ({ status: 200, body: await quotas.show(caller) }),
   })
@@ -21,13 +21,13 @@ export function addLimitsRoutes(to: Endpoints, quotas: TenantQuotas): void {
     method: 'put',
     path: '/v1/limits',
     operationId: 'putLimits',
-    summary: 'Set limits of a tenant',
+    summary: 'Set the limits of a tenant',
     description:
-      'For operators, with the tenant in `X-Tenant-ID`. Limits that are left out stay as they are. All servers of the store follow at once.',
+      'For operators, with the tenant in `X-Tenant-ID`. Omitted limits are unchanged. Takes effect immediately on all servers that share the store.',
     isForOperators: true,
     query: noQuery,
     body: limitSettings,
-    answers: { 200: { description: 'Limits and use.', schema: quotaAnswer } },
+    answers: { 200: { description: 'The limits and current usage.', schema: quotaAnswer } },
     refusals: [],
     async handle({ caller, body, once }) {
       const changed = await once(() => quotas.set(caller.tenant, body))

@@ -5,7 +5,7 @@ import type { LimitChange } from './types.ts'
 const amounts = (absent: string): z.ZodObject =>
   z.strictObject({
     documents: z.number().int().optional(),
-    bytes: z.number().int().optional().openapi({ description: 'Of documents and their history, as they are stored.' }),
+    bytes: z.number().int().optional().openapi({ description: 'The stored size of documents and their history.' }),
     connections: z.number().int().optional().openapi({ description: 'Live connections.' }),
     operationsPerSecond: z.number().int().optional().openapi({ description: absent }),
   })
@@ -13,8 +13,8 @@ const amounts = (absent: string): z.ZodObject =>
 export const quotaAnswer: z.ZodType<unknown> = z
   .strictObject({
     tenant: z.string(),
-    limits: amounts('What is absent has no limit.'),
-    used: amounts('What is absent is not counted.'),
+    limits: amounts('The limits. Omitted resources are unlimited.'),
+    used: amounts('The current usage. Omitted resources are not measured.'),
   })
   .openapi('TenantLimits')
 
@@ -23,6 +23,6 @@ const limit = z.union([z.int().min(0), z.null(), z.literal('default')]).optional
 export const limitSettings: z.ZodType<LimitChange> = z
   .strictObject({ documents: limit, bytes: limit, connections: limit, operationsPerSecond: limit })
   .openapi('LimitSettings', {
-    description: 'A number, `null` for no limit, or `default` for what is set for all tenants.',
+    description: 'A number, `null` for no limit, or `default` for the default limit of all tenants.',
     example: { documents: 1000, operationsPerSecond: null },
   })

@@ -34,7 +34,7 @@ export class ErasureDamage {
     const lines = [
       named.length > 0 &&
         `damaged documents may keep their name and roles: repair ${named.join(', ')}${more}, then repeat the erasure`,
-      this.#hasAnswers && 'damaged remembered answers may be theirs, and stay until they expire',
+      this.#hasAnswers && 'damaged idempotency records may belong to this person, and remain until they expire',
     ]
     return lines.filter((line) => line !== false)
   }

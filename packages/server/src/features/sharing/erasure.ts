@@ -65,7 +65,7 @@ const EVERYTHING = '*'
 const OTHER_SERVERS_SETTLE_MS = 1_000
 const PAGE = 1_000
 const LISTED_MAX = 1_000
-const LAST_OWNER = { title: 'Documents would have no owner', advice: 'Make somebody else an owner of them first.' }
+const LAST_OWNER = { title: 'Documents would have no owner', advice: 'Add another owner to these documents first.' }
 
 /** @param cursor from the previous receipt, if the erasure did not finish in one request. */
 export async function erasePerson(
@@ -91,7 +91,7 @@ export async function erasePerson(
     if (cursor === undefined) await eraseFromTenant(options, eraser, { who, erased, damage })
     return eraseFromDocuments(options, eraser, { who, erased, damage }, cursor)
   })
-  const onDisk = next === undefined ? await scrub(options) : 'the files of the store are cleaned by the last request'
+  const onDisk = next === undefined ? await scrub(options) : 'the store files are scrubbed by the final request'
   const damaged = damage.documents.length > 0 && { damaged: damage.documents }
   const hash = await recordOrDefer(audit, entryBy(caller, { event: 'person erased', who, erased, ...damaged }))
   const remains = [...damage.remains, ...REMAINS, options.store.watch && STALLED_SERVERS, onDisk]

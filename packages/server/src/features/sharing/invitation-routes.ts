@@ -24,7 +24,7 @@ export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitati
     summary: 'List the open invitations of a document',
     description: 'For owners. The tokens are not stored, so they are not shown.',
     query: noQuery,
-    answers: { 200: { description: 'Invitations that somebody can still accept.', schema: invitationList } },
+    answers: { 200: { description: 'The invitations that can still be accepted.', schema: invitationList } },
     refusals: ['NOT_FOUND', 'GONE'],
     handle: async ({ caller, document }) => ({ status: 200, body: await invitations.list(caller, document) }),
   })
@@ -33,7 +33,7 @@ export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitati
     path: INVITATIONS,
     operationId: 'createInvitation',
     summary: 'Invite people to a document',
-    description: 'For owners. Put the token into a link of your application, after `#`, so that it appears in no log.',
+    description: 'For owners. Put the token in the fragment (after `#`) of a link to your app, to keep it out of logs.',
     query: noQuery,
     body: z
       .strictObject({
@@ -44,14 +44,14 @@ export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitati
           .min(1)
           .max(USES_MAX)
           .default(1)
-          .openapi({ description: 'How often it may be accepted.' }),
+          .openapi({ description: 'How many times the invitation can be accepted.' }),
         expiresIn: z
           .number()
           .int()
           .min(1)
           .max(365 * DAY)
           .default(7 * DAY)
-          .openapi({ description: 'Seconds until it ends.' }),
+          .openapi({ description: 'Seconds until the invitation expires.' }),
       })
       .openapi('InvitationRequest', { example: { role: 'writer' } }),
     answers: { 201: { description: 'The invitation, with its token.', schema: newInvitation } },
@@ -65,10 +65,10 @@ export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitati
     method: 'delete',
     path: INVITATIONS,
     operationId: 'deleteInvitation',
-    summary: 'Take an invitation back',
-    description: 'For owners. Roles that were accepted stay.',
+    summary: 'Revoke an invitation',
+    description: 'For owners. Users who have already accepted the invitation keep their roles.',
     query: z.strictObject({ id: z.string().openapi({ description: 'The id of the invitation.' }) }),
-    answers: { 200: { description: 'Nobody can accept it any more.', schema: documentState } },
+    answers: { 200: { description: 'The invitation was revoked.', schema: documentState } },
     refusals: ['NOT_FOUND', 'GONE'],
     handle: async ({ caller, document, query }) => ({
       status: 200,
@@ -80,7 +80,7 @@ export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitati
     path: '/v1/docs/{docID}/access',
     operationId: 'acceptInvitation',
     summary: 'Accept an invitation',
-    description: 'Grants the caller the role that the invitation offers. Whoever has a stronger role keeps it.',
+    description: 'Grants the caller the role that the invitation offers. A caller with a higher role keeps it.',
     query: noQuery,
     body: z
       .strictObject({ invitation: z.string().min(1).max(TOKEN_UNITS_MAX) })

@@ -72,7 +72,7 @@ export class InvitationEditor implements DocumentInvitations {
       this.#requireOwner(caller, existing)
       const open = this.#open(existing)
       if (open.length >= INVITATIONS_MAX) {
-        throw new ServerError('LIMIT_EXCEEDED', `a document has at most ${INVITATIONS_MAX} open invitations`)
+        throw new ServerError('LIMIT_EXCEEDED', `a document can have at most ${INVITATIONS_MAX} open invitations`)
       }
       const before = grantsOf(existing.head)
       // The first grant locks everyone else out of an open document, so record its owner now.
@@ -126,7 +126,7 @@ export class InvitationEditor implements DocumentInvitations {
       const open = this.#open(existing)
       const invitation = open.find(({ hash }) => isHashOf(hash, token)) ?? invalid()
       if (suspendedOf(existing.head) !== undefined) {
-        throw new ServerError('PERMISSION_DENIED', 'the document is closed after a restore', { words: CLOSED })
+        throw new ServerError('PERMISSION_DENIED', 'the document was closed after a restore', { words: CLOSED })
       }
       // The creator may have left a group or lost their token's role, which only their current credential shows.
       if (invitation.by === who && this.#denial(caller, existing) !== undefined) {

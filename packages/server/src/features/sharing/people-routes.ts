@@ -14,9 +14,9 @@ export function addPeopleRoutes(to: Endpoints, people: People): void {
     method: 'get',
     path: PERSON,
     operationId: 'getPerson',
-    summary: 'List what names a person, device or key',
+    summary: 'List the data that refers to a person, device or key',
     description:
-      'For owners of all documents, and for people about themselves. A page examines `limit` documents that the caller may read, and shows those that have something of the person.',
+      'For owners of all documents, and for users looking up their own data. Each page scans `limit` documents that the caller may read, and returns those that refer to the person.',
     query: z.strictObject({ cursor, limit: pageLimit(to.options.limits) }),
     answers: { 200: { description: 'Rules and keys, and one page of documents.', schema: personAnswer } },
     refusals: ['LIMIT_EXCEEDED'],
@@ -31,9 +31,9 @@ export function addPeopleRoutes(to: Endpoints, people: People): void {
     operationId: 'signOutPerson',
     summary: 'Sign a person out',
     description:
-      'For owners of all documents, and for people themselves. Takes back the tokens that were issued until now, or only one: open sessions end, and the person has to sign in again.',
+      'For owners of all documents, and for users signing themselves out. Revokes all tokens issued so far, or a single token: open sessions end, and the user must sign in again.',
     query: z.strictObject({
-      id: z.string().min(1).max(1024).optional().openapi({ description: 'The `jti` of the only token to take back.' }),
+      id: z.string().min(1).max(1024).optional().openapi({ description: 'The `jti` of a single token to revoke.' }),
     }),
     answers: { 200: { description: 'Signed out.', schema: signedOut } },
     refusals: [],
@@ -43,9 +43,9 @@ export function addPeopleRoutes(to: Endpoints, people: People): void {
     method: 'delete',
     path: PERSON,
     operationId: 'erasePerson',
-    summary: 'Erase what names a person, device or key',
+    summary: 'Erase references to a person, device or key',
     description:
-      'For owners of all documents. Takes away roles, rules and keys, and compacts the history of documents that names them. Their changes stay. Repeat it with the `cursor` of the answer, if it has one.',
+      'For owners of all documents. Removes their roles, rules and keys, and compacts document histories that refer to them. Their changes are kept. If the response has a `cursor`, repeat the request with it.',
     query: z.strictObject({ cursor }),
     answers: { 200: { description: 'What was erased, and what remains.', schema: erasureReceipt } },
     refusals: ['PRECONDITION_FAILED'],

@@ -7,7 +7,7 @@ import { documentType } from '../../http/schemas/operations.ts'
 const who = z.string().openapi({ description: '`user:ID`, `node:NAME` or `key:ID`.' })
 const time = z.string().openapi({ format: 'date-time' })
 const count = z.number().int()
-const cursor = z.string().optional().openapi({ description: 'Where to go on; absent at the end.' })
+const cursor = z.string().optional().openapi({ description: 'The cursor for the next page; absent on the last page.' })
 
 const key = z.strictObject({
   id: z.string(),
@@ -24,10 +24,10 @@ const document = z.strictObject({
   id: z.string(),
   type: documentType,
   role: z.enum(roles).openapi({ description: 'The role that the document grants them by name.' }),
-  suspendedRole: z.enum(roles).optional().openapi({ description: 'Of a document that was closed after a restore.' }),
-  invitations: count.openapi({ description: 'Open invitations that they have made.' }),
+  suspendedRole: z.enum(roles).optional().openapi({ description: 'Their role before a restore closed the document.' }),
+  invitations: count.openapi({ description: 'The number of open invitations that they created.' }),
   wrote: z.boolean(),
-  firstChange: time.optional().openapi({ description: 'Of those that the history still has.' }),
+  firstChange: time.optional().openapi({ description: 'The time of their first change that is still in the history.' }),
   lastChange: time.optional(),
 })
 
@@ -44,12 +44,12 @@ export const erasureReceipt: z.ZodType<unknown> = z
       invitations: count,
       rules: count,
       keys: count,
-      histories: count.openapi({ description: 'Documents whose history named them, and was compacted.' }),
-      answers: count.openapi({ description: 'Remembered answers to their requests.' }),
+      histories: count.openapi({ description: 'The number of document histories compacted to remove their name.' }),
+      answers: count.openapi({ description: 'The number of stored responses to their requests.' }),
     }),
     remains: z.array(z.string()).openapi({ description: 'What the server cannot erase.' }),
     damaged: z.array(z.string()).optional().openapi({
-      description: 'Damaged documents that this request passed over. Repair them, then repeat the erasure.',
+      description: 'Damaged documents that this request skipped. Repair them, then repeat the erasure.',
     }),
     audit: z.string().optional().openapi({ description: 'The hash of the line in the audit log, if there is one.' }),
     cursor,
@@ -60,6 +60,6 @@ export const signedOut: z.ZodType<unknown> = z
   .strictObject({
     who,
     token: z.string().optional(),
-    time: time.openapi({ description: 'Tokens issued until then do not count.' }),
+    time: time.openapi({ description: 'Tokens issued up to this time are revoked.' }),
   })
   .openapi('SignedOut')

@@ -11,7 +11,7 @@ const RULES = '/v1/access/rules'
 
 export function addRuleRoutes(to: Endpoints, access: TenantAccess): void {
   const { limits } = to.options
-  const answers = { 200: { description: 'The rules as they are now.', schema: ruleList } }
+  const answers = { 200: { description: 'The current rules.', schema: ruleList } }
   addEndpoint(to, {
     method: 'get',
     path: RULES,
@@ -29,7 +29,7 @@ export function addRuleRoutes(to: Endpoints, access: TenantAccess): void {
     operationId: 'putRule',
     summary: 'Add a rule, or replace the one for the same documents and people',
     description:
-      'With its first rule, a tenant allows only what rules, grants and roles of keys and tokens allow. After the answer, nothing that the rules forbid is accepted.',
+      'Once a tenant has a rule, access is denied unless a rule, a grant or the role of a key or token allows it. After the response, requests that the rules forbid are refused.',
     query: noQuery,
     body: rule(limits),
     answers,
@@ -44,7 +44,7 @@ export function addRuleRoutes(to: Endpoints, access: TenantAccess): void {
     path: RULES,
     operationId: 'deleteRule',
     summary: 'Remove a rule',
-    description: 'Without any rule left, only grants and roles of keys and tokens allow anything.',
+    description: 'After the last rule is removed, only grants and the roles of keys and tokens give access.',
     query: z.strictObject({ documents: pattern(limits), who }),
     answers,
     refusals: [],
@@ -57,8 +57,8 @@ export function addRuleRoutes(to: Endpoints, access: TenantAccess): void {
     method: 'get',
     path: '/v1/access/closed',
     operationId: 'listClosedDocuments',
-    summary: 'List the documents that were closed when a device brought them back after a restore',
-    description: 'For owners of all documents. Follow `cursor` to the end, also after an empty page.',
+    summary: 'List the documents that were closed when a device recovered them after a restore',
+    description: 'For owners of all documents. Follow `cursor` to the end, even after an empty page.',
     query: z.strictObject({ documents: pattern(limits).optional(), cursor: z.string().optional() }),
     answers: { 200: { description: 'The documents with their remaining and suspended roles.', schema: closedList } },
     refusals: [],
@@ -68,15 +68,15 @@ export function addRuleRoutes(to: Endpoints, access: TenantAccess): void {
     method: 'get',
     path: '/v1/access/explain',
     operationId: 'explainAccess',
-    summary: 'Say whether somebody may do something, and what decides',
+    summary: 'Explain whether an action is allowed, and why',
     description:
-      'Without `who` about the caller. Owners may ask about others, whose keys and tokens count as without a role.',
+      '`who` defaults to the caller. Owners may ask about others; the roles of their keys and tokens are ignored.',
     query: z.strictObject({
       who: who.optional(),
       groups: z.string().max(1024).optional().openapi({ description: 'Groups of that person, separated by commas.' }),
       document: z.string().min(1).max(limits.documentIdBytesMax),
       action: z.enum(['read', 'write', 'grant', 'delete', 'recover']),
-      field: z.string().optional().openapi({ description: 'Of a write: the root field.' }),
+      field: z.string().optional().openapi({ description: 'For a write, the root field to check.' }),
     }),
     answers: { 200: { description: 'The answer.', schema: explanation } },
     refusals: [],

@@ -18,12 +18,12 @@ export const who: z.ZodType<string> = z
 
 const role: z.ZodType<Role> = z.enum(roles)
 
-const fieldName = z.string().refine((text) => isUsableText(text, FIELD_BYTES_MAX), 'is no name of a field')
+const fieldName = z.string().refine((text) => isUsableText(text, FIELD_BYTES_MAX), 'must be a valid field name')
 
 const fields = z
   .record(fieldName, role)
-  .refine((all) => Object.keys(all).length <= FIELDS_MAX, `has more than ${FIELDS_MAX} fields`)
-  .openapi({ description: 'The role that a change of a root field needs, where that is not `writer`.' })
+  .refine((all) => Object.keys(all).length <= FIELDS_MAX, `must have at most ${FIELDS_MAX} fields`)
+  .openapi({ description: 'The role required to change each root field, if other than `writer`.' })
 
 export function rule(limits: Pick<ServerLimits, 'documentIdBytesMax'>): z.ZodType<TenantRule> {
   return z.strictObject({ documents: pattern(limits), who, role, fields: fields.optional() }).openapi('TenantRule', {

@@ -27,7 +27,7 @@ export async function signOutPerson(
 ): Promise<SignedOut> {
   const { tenant } = caller
   if (!who.startsWith('user:')) {
-    const detail = `${JSON.stringify(who)} is not user:ID: for a device or program, use joinery keys revoke`
+    const detail = `expected user:ID, got ${JSON.stringify(who)}: for a device or program, use joinery keys revoke`
     throw new ServerError('ID_INVALID', detail)
   }
   if (who !== ownNameOf(caller)) {

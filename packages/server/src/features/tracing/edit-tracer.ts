@@ -53,7 +53,7 @@ export class EditTracer {
     const failure = await this.#exporter.check()
     if (failure === undefined || this.#isClosed) return
     const { origin } = new URL(this.#options.endpoint)
-    failure.message = `checking ${origin} at the start: ${failure.message}`
+    failure.message = `the startup check of ${origin} failed: ${failure.message}`
     this.#options.onFailure(failure)
   }
 

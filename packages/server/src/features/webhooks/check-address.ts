@@ -13,11 +13,11 @@ export function checkAddress(text: string, { unitsMax, mayBePrivate }: AddressRu
   const refuse = (reason: string): never => {
     throw new WebhookError('WEBHOOK_URL', reason)
   }
-  if (text.length > unitsMax) refuse(`the address has ${text.length} characters; the limit is ${unitsMax}`)
-  if (!URL.canParse(text)) refuse('the address is not a URL')
+  if (text.length > unitsMax) refuse(`the webhook URL has ${text.length} characters; the limit is ${unitsMax}`)
+  if (!URL.canParse(text)) refuse('the webhook address is not a valid URL')
   const url = new URL(text)
-  if (url.protocol !== 'http:' && url.protocol !== 'https:') refuse('the address does not begin with http or https')
-  if (url.username !== '' || url.password !== '') refuse('the address contains a user or password')
+  if (url.protocol !== 'http:' && url.protocol !== 'https:') refuse('the webhook URL must use http or https')
+  if (url.username !== '' || url.password !== '') refuse('the webhook URL must not contain a user name or password')
   const address = addressIn(url)
   if (!mayBePrivate && address !== undefined && !isPublicAddress(address)) refuse(new PrivateAddress().message)
   // The parser drops or encodes invisible characters, so store the parsed URL to show what is really called.

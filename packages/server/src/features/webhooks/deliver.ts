@@ -64,7 +64,7 @@ export function openCourier({ mayBePrivate, nowMs, deliveryMsMax, webhookAnswerU
         ...(signal && { signal }),
       })
       const late = setTimeout(
-        () => request.destroy(new Error(`no answer within ${deliveryMsMax / 1000} s`)),
+        () => request.destroy(new Error(`the receiver did not respond within ${deliveryMsMax / 1000} s`)),
         deliveryMsMax,
       )
       request.on('error', (error: NodeJS.ErrnoException) => {

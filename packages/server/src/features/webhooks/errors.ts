@@ -4,8 +4,8 @@ import { type RefusalClass, refusalClass } from '@joinery/http'
 export const webhookErrors = {
   WEBHOOK_URL: {
     status: 400,
-    title: 'The server cannot send events there',
-    advice: 'Use an http or https address without user and password that other machines can reach.',
+    title: 'The webhook URL is not allowed',
+    advice: 'Use a publicly reachable http or https URL without a user name or password.',
   },
   WEBHOOK_UNKNOWN: {
     status: 404,

@@ -171,7 +171,7 @@ class ServerWebhooks implements Webhooks {
       mayBePrivate: this.#options.privateWebhooks,
     })
     if (this.#book.of(tenant).length >= this.#limits.webhooksTenantMax) {
-      throw new ServerError('LIMIT_EXCEEDED', `a tenant has at most ${this.#limits.webhooksTenantMax} webhooks`)
+      throw new ServerError('LIMIT_EXCEEDED', `a tenant can have at most ${this.#limits.webhooksTenantMax} webhooks`)
     }
     const webhook: StoredWebhook = {
       id: `wh_${Buffer.from(random(ID_BYTES)).toString('hex')}`,

@@ -46,7 +46,7 @@ export class PrivateAddress extends Error {
   override readonly name = 'PrivateAddress'
 
   constructor() {
-    super('the address belongs to this machine or a private network: joinery serve --private-webhooks allows that')
+    super('the address is on this machine or a private network: use joinery serve --private-webhooks to allow it')
   }
 }
 
@@ -60,7 +60,7 @@ export function addressIn({ hostname }: URL): string | undefined {
 export const publicLookup: LookupFunction = (hostname, options, done) => {
   lookup(hostname, { ...options, all: true }, (error, found) => {
     const [first] = found ?? []
-    if (error !== null || first === undefined) return done(error ?? new Error('the name has no address'), '')
+    if (error !== null || first === undefined) return done(error ?? new Error('the host name did not resolve'), '')
     if (!found.every(({ address }) => isPublicAddress(address))) return done(new PrivateAddress(), '')
     if (options.all) return done(null, found)
     done(null, first.address, first.family)

@@ -17,7 +17,7 @@ import type { TenantWebhooks } from './types.ts'
 const WEBHOOKS = '/v1/webhooks'
 
 export function addWebhookRoutes(to: Endpoints<WebhookErrorCode>, webhooks: TenantWebhooks): void {
-  const list = { 200: { description: 'The webhooks as they are now.', schema: webhookList } }
+  const list = { 200: { description: 'The current webhooks.', schema: webhookList } }
   addEndpoint(to, {
     method: 'get',
     path: WEBHOOKS,
@@ -33,9 +33,9 @@ export function addWebhookRoutes(to: Endpoints<WebhookErrorCode>, webhooks: Tena
     method: 'post',
     path: WEBHOOKS,
     operationId: 'createWebhook',
-    summary: 'Send events about changes of documents to an address',
+    summary: 'Create a webhook for document changes',
     description:
-      'For owners of all documents. Events begin with the next change, and are signed with the secret in the answer.',
+      'For owners of all documents. Events begin with the next change, and are signed with the secret in the response.',
     query: noQuery,
     body: webhookRequest(to.options.limits),
     answers: { 201: { description: 'The webhook, with its secret.', schema: newWebhook } },
@@ -63,7 +63,7 @@ export function addWebhookRoutes(to: Endpoints<WebhookErrorCode>, webhooks: Tena
     summary: 'Send a test event',
     description: 'For owners of all documents. The event has the type `webhook.test`, and is sent once.',
     query: webhookId,
-    answers: { 200: { description: 'What became of it.', schema: webhookTrial } },
+    answers: { 200: { description: 'The delivery result.', schema: webhookTrial } },
     refusals: ['WEBHOOK_UNKNOWN'],
     handle: async ({ caller, query }) => ({ status: 200, body: await webhooks.try(caller, query.id) }),
   })
@@ -72,9 +72,9 @@ export function addWebhookRoutes(to: Endpoints<WebhookErrorCode>, webhooks: Tena
     path: `${WEBHOOKS}/refused`,
     operationId: 'listRefusedEvents',
     summary: 'List the events that the receiver has refused',
-    description: 'For owners of all documents. One for each document: later events of it wait behind the first one.',
+    description: 'For owners of all documents. Lists one event per document; its later events are queued behind it.',
     query: webhookId,
-    answers: { 200: { description: 'The events, with the answer of the receiver.', schema: refusedList } },
+    answers: { 200: { description: 'The events, with the response from the receiver.', schema: refusedList } },
     refusals: ['WEBHOOK_UNKNOWN'],
     handle: async ({ caller, query }) => ({ status: 200, body: { refused: await webhooks.refused(caller, query.id) } }),
   })
@@ -82,8 +82,8 @@ export function addWebhookRoutes(to: Endpoints<WebhookErrorCode>, webhooks: Tena
     method: 'post',
     path: `${WEBHOOKS}/replay`,
     operationId: 'replayEvents',
-    summary: 'Send refused events again at once',
-    description: 'For owners of all documents. A webhook that was disabled begins again where it was.',
+    summary: 'Resend refused events immediately',
+    description: 'For owners of all documents. A disabled webhook resumes where it left off.',
     query: replayQuery,
     answers: list,
     refusals: ['WEBHOOK_UNKNOWN'],

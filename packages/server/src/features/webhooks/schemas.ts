@@ -9,7 +9,7 @@ export const webhookId: z.ZodObject<{ id: z.ZodString }> = z.strictObject({ id: 
 export function webhookRequest(limits: Pick<ServerLimits, 'documentIdBytesMax'>): z.ZodType<WebhookOptions> {
   return z
     .strictObject({
-      url: z.string().openapi({ description: 'Where events are sent, by `POST`.' }),
+      url: z.string().openapi({ description: 'The URL that receives events as `POST` requests.' }),
       documents: pattern(limits).optional(),
     })
     .openapi('WebhookRequest', { example: { url: 'https://app.example/joinery', documents: 'plans/*' } })
@@ -25,9 +25,9 @@ const webhook = z.strictObject({
   failing: z
     .strictObject({ since: time, reason: z.string() })
     .optional()
-    .openapi({ description: 'Why events wait. Absent while the receiver accepts them.' }),
+    .openapi({ description: 'Why events are delayed. Absent while the receiver accepts them.' }),
   disabledAt: time.optional().openapi({
-    description: 'Since when nothing is sent, because the receiver responded with 410 or accepted nothing for days.',
+    description: 'When delivery was disabled, because the receiver responded with 410 or accepted nothing for days.',
   }),
 })
 
@@ -35,7 +35,7 @@ export const replayQuery: z.ZodObject<{ id: z.ZodString; since: z.ZodOptional<z.
   since: z.iso
     .datetime({ offset: true })
     .optional()
-    .openapi({ description: 'Also sends events again that were accepted after this moment.' }),
+    .openapi({ description: 'Also resends events that were accepted after this time.' }),
 })
 
 export const refusedList: z.ZodType<unknown> = z
@@ -49,9 +49,9 @@ export const refusedList: z.ZodType<unknown> = z
         attempts: z.number().int(),
         next: time
           .optional()
-          .openapi({ description: 'When the event is sent again. Absent where the server has given up.' }),
+          .openapi({ description: 'The time of the next retry. Absent if the server has given up.' }),
         reason: z.string(),
-        answer: z.string().optional().openapi({ description: 'How the answer of the receiver begins.' }),
+        answer: z.string().optional().openapi({ description: 'The start of the response body from the receiver.' }),
       }),
     ),
   })
@@ -60,14 +60,14 @@ export const refusedList: z.ZodType<unknown> = z
 export const webhookList: z.ZodType<unknown> = z.strictObject({ webhooks: z.array(webhook) }).openapi('WebhookList')
 
 export const newWebhook: z.ZodType<unknown> = webhook
-  .extend({ secret: z.string().openapi({ description: 'Verifies the signatures. It is not shown again.' }) })
+  .extend({ secret: z.string().openapi({ description: 'The secret for verifying signatures. Shown only once.' }) })
   .openapi('NewWebhook')
 
 export const webhookTrial: z.ZodType<unknown> = z
   .strictObject({
     delivered: z.boolean(),
-    status: z.number().int().optional().openapi({ description: 'Of the answer; absent where there was none.' }),
-    reason: z.string().optional().openapi({ description: 'Why it was not delivered.' }),
-    text: z.string().optional().openapi({ description: 'How the answer begins, if it was not delivered.' }),
+    status: z.number().int().optional().openapi({ description: 'The HTTP status; absent if there was no response.' }),
+    reason: z.string().optional().openapi({ description: 'Why the event was not delivered.' }),
+    text: z.string().optional().openapi({ description: 'The start of the response body, if delivery failed.' }),
   })
   .openapi('WebhookTrial')

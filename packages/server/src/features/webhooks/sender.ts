@@ -126,7 +126,7 @@ export class WebhookSender {
     }
     await Promise.all([...this.#requests.values()].map(({ done }) => done))
     if (!isLoaded) return
-    await this.#save().catch((error: unknown) => onWarning(`the position of ${this.#name} was not stored`, error))
+    await this.#save().catch((error: unknown) => onWarning(`the position of ${this.#name} could not be stored`, error))
   }
 
   async #load(): Promise<void> {
@@ -274,7 +274,7 @@ export class WebhookSender {
     const isGone = answer.status === GONE
     if (this.isDisabled || !(isGone || this.#refused.isReceiverLost(moment))) return
     this.#place = { ...this.#place, disabledAt: new Date(moment.nowMs).toISOString() }
-    warn(`is disabled, because its receiver ${isGone ? 'wants no more events' : 'has accepted nothing for days'}`)
+    warn(`is disabled, because its receiver ${isGone ? 'responded with 410 Gone' : 'has accepted nothing for days'}`)
   }
 
   get #name(): string {

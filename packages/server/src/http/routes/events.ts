@@ -17,10 +17,10 @@ export function addEventRoutes(to: Endpoints): void {
     operationId: 'followDocument',
     summary: 'Follow the value of a document',
     description:
-      'Server-Sent Events: `snapshot` with the document, then `patch` with JSON Patch (RFC 6902) for what changed, and `end` with a code when it was deleted or may not be followed any more. `Last-Event-ID` takes up where an earlier stream stopped.',
+      'Server-Sent Events: `snapshot` with the document, then `patch` with JSON Patch (RFC 6902) for what changed, and `end` with a code when the document is deleted or access is lost. Send `Last-Event-ID` to resume an earlier stream.',
     query: noQuery,
     mediaType: 'text/event-stream',
-    answers: { 200: { description: 'Events, until one side ends it.', schema: z.string() } },
+    answers: { 200: { description: 'Events, until either side closes the stream.', schema: z.string() } },
     refusals: ['NOT_FOUND', 'GONE'],
     async handle({ caller, document, lastEventId, gone, visit }) {
       const since = lastEventId === undefined ? undefined : sinceOf(lastEventId)

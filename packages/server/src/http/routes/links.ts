@@ -33,7 +33,7 @@ export function addLinkRoutes({ app, load, bodies, options }: Endpoints, links: 
       const source = c.env?.incoming ?? c.req.raw.body
       const body = await bodies.read(source, { tenant, contentLength: c.req.header('content-length') })
       const link = known ?? opened(c, links)
-      if (!link.receive(body)) throw new ServerError('BODY_INVALID', 'these are no frames; the connection has ended')
+      if (!link.receive(body)) throw new ServerError('BODY_INVALID', 'malformed sync frames; the connection was closed')
       return c.text(link.name, known === undefined ? 201 : 200)
     } finally {
       visit.leave()
@@ -57,21 +57,21 @@ export function addLinkRoutes({ app, load, bodies, options }: Endpoints, links: 
 }
 
 function opened(c: Context<HttpEnv>, links: HttpLinks<SessionEvents>): SessionLink {
-  const link = links.open() ?? refuse('OVERLOADED', `${links.size} sessions over requests already`)
+  const link = links.open() ?? refuse('OVERLOADED', `the server already has ${links.size} HTTP sync sessions`)
   link.events.sentBy(senderOf(c))
   return link
 }
 
 function linkOf(c: Context<HttpEnv>, links: HttpLinks<SessionEvents>): SessionLink {
   const link = links.find(c.req.header(LINK_HEADER) ?? '')
-  return link ?? refuse('LINK_UNKNOWN', `${LINK_HEADER} names no connection that is open`)
+  return link ?? refuse('LINK_UNKNOWN', `${LINK_HEADER} does not identify an open connection`)
 }
 
 /** Like `linkOf`, but also checks that the request is the next in its direction's sequence. */
 function nextOf(c: Context<HttpEnv>, links: HttpLinks<SessionEvents>, kind: 'asked' | 'brought'): SessionLink {
   const link = linkOf(c, links)
   if (link.isNext(kind, Number(c.req.header(TURN_HEADER)))) return link
-  return refuse('LINK_UNKNOWN', `${TURN_HEADER} is not the next one: an answer was lost, and the connection has ended`)
+  return refuse('LINK_UNKNOWN', `${TURN_HEADER} is out of sequence: a response was lost, so the connection was closed`)
 }
 
 function refuse(code: ServerErrorCode, detail: string): never {

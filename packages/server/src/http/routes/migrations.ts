@@ -8,7 +8,7 @@ import { noQuery } from '../schemas/requests.ts'
 const migration = z.strictObject({
   change: z
     .base64()
-    .openapi({ format: 'byte', description: 'What `migration.change(snapshot)` of core returns, base64.' }),
+    .openapi({ format: 'byte', description: 'The base64-encoded result of `migration.change(snapshot)` in core.' }),
 })
 
 /** Fits the largest change in base64, plus the surrounding JSON. */
@@ -17,7 +17,7 @@ const bodyBytesMax = Math.ceil(limits.changeBytesMax / 3) * 4 + 1_024
 const answer = z.object({
   accepted: z
     .boolean()
-    .openapi({ description: 'False if the document had taken another migration of this name, or began with it.' }),
+    .openapi({ description: 'False if the document already had another migration of this name, or started with it.' }),
   storeId: z.string(),
 })
 
@@ -27,7 +27,7 @@ export function addMigrationRoute(to: Endpoints): void {
     path: '/v1/docs/{docID}/migrations',
     operationId: 'migrateDocument',
     summary: 'Migrate a document to a new schema, once',
-    description: 'Clients do this by themselves for documents that they open with migrations.',
+    description: 'Clients do this automatically for documents that they open with migrations.',
     query: noQuery,
     body: migration,
     bodyBytesMax,

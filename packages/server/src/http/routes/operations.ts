@@ -24,9 +24,9 @@ function addApply(to: Endpoints): void {
     method: 'post',
     path: OPERATIONS,
     operationId: 'applyOperations',
-    summary: 'Apply operations and learn what others did',
+    summary: 'Apply operations and fetch changes from other nodes',
     description:
-      'All operations are stored, or none. Creates the document when it is not there and `since` is 0 or absent.',
+      'Operations are stored atomically. Creates the document if it does not exist and `since` is 0 or absent.',
     query: z.strictObject({ snapshot, ids }),
     body: opsBody(limits),
     answers: { 200: { description: 'Stored durably.', schema: opsAnswer } },
@@ -76,7 +76,7 @@ function addLog(to: Endpoints): void {
     operationId: 'readDocumentLog',
     summary: 'Read the operation log of a document',
     description:
-      'What was stored after version `since`, oldest first. With `wait`, an empty answer is put off until there is news.',
+      'Returns operations stored after version `since`, oldest first. With `wait`, long-polls if there are none yet.',
     query: z.strictObject({
       since,
       limit: pageLimit(limits),
@@ -127,14 +127,14 @@ function addTenantLog(to: Endpoints): void {
     operationId: 'readTenantLog',
     summary: 'Read the operation log of the tenant',
     description:
-      'What was stored in any document after position `since`, in the order of arrival. Compacted history is missing.',
+      'Returns operations on all documents after position `since`, in order of arrival. Compacted history is omitted.',
     query: z.strictObject({ since, limit: pageLimit(limits), storeId: z.string().optional() }),
     answers: { 200: { description: 'One page.', schema: tenantLogAnswer } },
     refusals: ['STORE_MISMATCH'],
     async handle({ caller, query: { since, limit, storeId } }) {
       const answer = await service.tenantLog(caller, { since, limit })
       if (storeId !== undefined && storeId !== answer.storeId) {
-        throw new ServerError('STORE_MISMATCH', 'positions of another store mean nothing here: read again from 0', {
+        throw new ServerError('STORE_MISMATCH', 'the log position belongs to another store: read again from 0', {
           extra: { storeId: answer.storeId },
         })
       }

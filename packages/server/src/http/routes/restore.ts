@@ -12,7 +12,7 @@ export function addRestoreRoute(to: Endpoints): void {
     path: '/v1/docs/{docID}/restore',
     operationId: 'restoreVersion',
     summary: 'Restore an earlier version of a document',
-    description: 'Writes the difference to that version as a new version. Every value gets the type that it had.',
+    description: 'Writes the difference from that version as a new version. Every value regains its earlier type.',
     query: noQuery,
     body: z
       .strictObject({ version: z.number().int().min(1).max(Number.MAX_SAFE_INTEGER), message })

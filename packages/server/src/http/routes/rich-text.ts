@@ -21,7 +21,7 @@ const path = z
   .string()
   .transform((text, context) => {
     const { data } = steps.safeParse(parsePath(text))
-    if (data === undefined) context.addIssue('is not the name of a field, or a JSON array of names, indices and ids')
+    if (data === undefined) context.addIssue('must be a field name, or a JSON array of names, indices and ids')
     return data ?? z.NEVER
   })
   .openapi({ type: 'string', description: 'The name of a field, or the `path` of an operation as JSON.' })
@@ -32,8 +32,8 @@ export function addRichTextRoute(to: Endpoints): void {
     method: 'get',
     path: '/v1/docs/{docID}/richtext',
     operationId: 'readRichText',
-    summary: 'Read a rich text of a document',
-    description: 'To write it, send a SetRichTextOperation with the `version` of this answer as `since`.',
+    summary: 'Read a rich text field of a document',
+    description: 'To write it, send a SetRichTextOperation with the `version` of this response as `since`.',
     query: z.strictObject({ path, format: z.enum(FORMATS).default('markdown'), version: atVersion }),
     answers: { 200: { description: 'The text; empty if the field was never written.', schema: richTextValue } },
     refusals: ['NOT_FOUND', 'GONE', 'VERSION_UNKNOWN', 'VERSION_GONE', 'POSITION_INVALID', 'TYPE_MISMATCH'],

@@ -3,9 +3,9 @@ import { z } from '@hono/zod-openapi'
 import { roles } from '@joinery/sync'
 import { documentType, jsonValue } from './operations.ts'
 
-const version = z.number().int().min(0).openapi({ description: 'Grows by one per stored change of the document.' })
-const incarnation = z.string().openapi({ description: 'One life of the document, from creation to deletion.' })
-const storeId = z.string().openapi({ description: 'Scope of all versions and positions of this server.' })
+const version = z.number().int().min(0).openapi({ description: 'Incremented for each stored change to the document.' })
+const incarnation = z.string().openapi({ description: 'Identifies one document lifetime, from creation to deletion.' })
+const storeId = z.string().openapi({ description: 'The store that all versions and positions refer to.' })
 const operation = z.looseObject({}).openapi('Operation', { description: 'An operation, as it was sent.' })
 const ids = z
   .array(z.string())
@@ -16,7 +16,7 @@ const idRuns = z
   .optional()
   .openapi({
     description:
-      'The same with `Accept: application/json;ids=runs`: a first id, and how many have consecutive counters.',
+      'Element ids as runs, with `Accept: application/json;ids=runs`: a first id and a count of consecutive counters.',
   })
 const changes = z
   .strictObject({
@@ -35,7 +35,7 @@ const changes = z
   .optional()
   .openapi({
     description:
-      'Instead of the snapshot, with `Accept: application/json;changes=VERSION` where nobody else wrote since: JSON Patch, and `splice` for stretches of texts and lists.',
+      'Replaces the snapshot with `Accept: application/json;changes=VERSION`, if nobody else has written since that version: JSON Patch, plus `splice` for ranges of text and lists.',
   })
 
 const bytes = z
@@ -69,7 +69,7 @@ export const grantAnswer: z.ZodType<unknown> = stateShape.extend(grant).openapi(
 
 const grants = z.array(z.strictObject(grant))
 const suspended = grants.openapi({
-  description: 'Of a document that was closed after a restore: the roles that count again when an owner grants them.',
+  description: 'For a document closed after a restore, the roles that are suspended until an owner grants them again.',
 })
 
 export const closedList: z.ZodType<unknown> = z
@@ -87,9 +87,9 @@ const invitation = z
   .strictObject({
     id: z.string(),
     role: z.enum(roles),
-    uses: z.number().int().openapi({ description: 'How often it may still be accepted.' }),
+    uses: z.number().int().openapi({ description: 'How many more times the invitation can be accepted.' }),
     expiresAt: z.string().openapi({ format: 'date-time' }),
-    by: z.string().optional().openapi({ description: 'Who made it; absent for a key that acts for the tenant.' }),
+    by: z.string().optional().openapi({ description: 'The creator; absent for a key that acts for the tenant.' }),
   })
   .openapi('Invitation')
 
@@ -98,7 +98,7 @@ export const invitationList: z.ZodType<unknown> = stateShape
   .openapi('InvitationList')
 
 export const newInvitation: z.ZodType<unknown> = stateShape
-  .extend({ invitation, token: z.string().openapi({ description: 'What accepts it. It is not shown again.' }) })
+  .extend({ invitation, token: z.string().openapi({ description: 'The token for accepting it. Shown only once.' }) })
   .openapi('NewInvitation')
 
 export const ruleShape: z.ZodType<unknown> = z.strictObject({
@@ -113,7 +113,7 @@ export const ruleList: z.ZodType<unknown> = z.strictObject({ rules: z.array(rule
 export const explanation: z.ZodType<unknown> = z
   .strictObject({
     allowed: z.boolean(),
-    role: z.enum(roles).openapi({ description: 'In this document.' }),
+    role: z.enum(roles).openapi({ description: 'The role in this document.' }),
     reason: z.string(),
     source: z.strictObject({
       by: z.enum(['default', 'tenant', 'credential', 'grant', 'rule', 'nobody', 'scope']),
@@ -126,7 +126,7 @@ export const explanation: z.ZodType<unknown> = z
 export const documentList: z.ZodType<unknown> = z
   .strictObject({
     documents: z.array(stateShape),
-    cursor: z.string().optional().openapi({ description: 'Of the next page; absent on the last.' }),
+    cursor: z.string().optional().openapi({ description: 'The cursor for the next page; absent on the last page.' }),
   })
   .openapi('DocumentList')
 
@@ -135,14 +135,14 @@ const plain = z.union([z.string(), z.number(), z.boolean()])
 export const fieldList: z.ZodType<unknown> = z
   .strictObject({
     items: z.array(z.strictObject({ id: z.string(), fields: z.record(z.string(), plain) })),
-    cursor: z.string().optional().openapi({ description: 'Of the next page; absent on the last.' }),
+    cursor: z.string().optional().openapi({ description: 'The cursor for the next page; absent on the last page.' }),
   })
   .openapi('FieldList')
 
 const logged = {
   version,
-  node: z.string().openapi({ description: 'X-Node-ID of who sent it.' }),
-  time: z.string().openapi({ description: 'When it was stored, RFC 3339.', format: 'date-time' }),
+  node: z.string().openapi({ description: 'The X-Node-ID of the sender.' }),
+  time: z.string().openapi({ description: 'When the operation was stored (RFC 3339).', format: 'date-time' }),
   op: operation,
 }
 
@@ -155,18 +155,18 @@ export const opsAnswer: z.ZodType<unknown> = stateShape
     createdIds: z
       .array(z.string())
       .optional()
-      .openapi({ description: 'Ids of the records and nodes that `create` operations have made, in their order.' }),
+      .openapi({ description: 'Ids of the records and nodes created by `create` operations, in order.' }),
     ops: z.array(z.strictObject(logged)).openapi({ description: 'What other nodes did after `since`, oldest first.' }),
     truncated: z
       .boolean()
-      .openapi({ description: 'There is more than `ops` shows: read on with GET, or take the snapshot.' }),
+      .openapi({ description: 'Whether `ops` is incomplete. If so, fetch the rest with GET, or use the snapshot.' }),
   })
   .openapi('OpsAnswer')
 
 export const logAnswer: z.ZodType<unknown> = stateShape
   .extend({
     ops: z.array(z.strictObject(logged)),
-    next: z.number().int().optional().openapi({ description: 'The `since` of the next page; absent on the last.' }),
+    next: z.number().int().optional().openapi({ description: 'The `since` value for the next page, if any.' }),
   })
   .openapi('LogAnswer')
 
@@ -175,12 +175,12 @@ export const tenantLogAnswer: z.ZodType<unknown> = z
     storeId,
     ops: z.array(
       z.strictObject({
-        position: z.number().int().openapi({ description: 'Place in the order of arrival.' }),
+        position: z.number().int().openapi({ description: 'The position in the tenant log, in order of arrival.' }),
         id: z.string(),
         incarnation,
         ...logged,
       }),
     ),
-    next: z.number().int().optional().openapi({ description: 'The `since` of the next page; absent on the last.' }),
+    next: z.number().int().optional().openapi({ description: 'The `since` value for the next page, if any.' }),
   })
   .openapi('TenantLogAnswer')

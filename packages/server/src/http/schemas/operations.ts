@@ -40,7 +40,7 @@ const contentType = z.union([valueType, structType])
 export const documentTypes = [...VALUE_TYPES, 'doc'] as readonly DocumentType[]
 
 export const documentType = z.enum([...VALUE_TYPES, 'doc']).openapi('DocumentType', {
-  description: 'What a document can be: a value of one type, or `doc` with several fields.',
+  description: 'The type of a document: a single value type, or `doc` for several fields.',
 }) as unknown as z.ZodType<DocumentType>
 
 /** A required JSON value. `null` is accepted, but a missing value is not. */
@@ -64,9 +64,9 @@ const jsonObject = z
 function listOf<T>(item: z.ZodType<T>, { min = 0, max = Number.MAX_SAFE_INTEGER } = {}): z.ZodType<readonly T[]> {
   const any = (item as unknown) === jsonValue
   const check = (value: unknown, context: z.core.$RefinementCtx<unknown>): void => {
-    if (!Array.isArray(value)) context.addIssue('is not an array')
+    if (!Array.isArray(value)) context.addIssue('must be an array')
     else if (value.length < min || value.length > max)
-      context.addIssue(`has fewer than ${min} or more than ${max} elements`)
+      context.addIssue(`must have between ${min} and ${max} elements`)
     else if (!any) {
       const bad = value.findIndex((element) => !item.safeParse(element).success)
       if (bad >= 0) forwardIssues(context, item.safeParse(value[bad]), [bad])
@@ -89,16 +89,16 @@ const PATH_STEPS_MAX = 32
 const key = z.string()
 const elementId = z
   .string()
-  .openapi({ description: 'Id of an element, as `?ids=true` shows them, or the `$id` of a record.' })
+  .openapi({ description: 'An element id, as returned with `?ids=true`, or the `$id` of a record.' })
 /** An integer that may exceed 2^53. For nanosecond timestamps, the rounding error is under a microsecond. */
 const wholeNumber = z
   .number()
   .min(0)
-  .refine(Number.isInteger, 'is not a whole number')
+  .refine(Number.isInteger, 'must be an integer')
   .openapi({ type: 'integer', format: 'int64' })
-const nanoseconds = z.union([wholeNumber, z.string().regex(/^\d{1,20}$/, 'is not a number of nanoseconds')]).openapi({
+const nanoseconds = z.union([wholeNumber, z.string().regex(/^\d{1,20}$/, 'must be a number of nanoseconds')]).openapi({
   description:
-    'Nanoseconds since 1970 as a number, or as decimal digits in a string. Kept to the microsecond, which both carry. 0 or absent: server time.',
+    'Nanoseconds since 1970, as a number or a decimal string. Stored with microsecond precision, which both forms preserve. If 0 or absent, the server time is used.',
 })
 
 const setRegister = z
@@ -121,14 +121,14 @@ const decrement = z
   .openapi('DecrementOperation', { example: { type: 'decrement', by: 1 } })
 const transfer = z
   .strictObject({ type: z.literal('transfer'), to: z.string(), amount: count })
-  .openapi('TransferOperation', { description: 'Hands rights to another actor (`replica~epoch`).' })
+  .openapi('TransferOperation', { description: 'Transfers rights to another actor (`replica~epoch`).' })
 const enable = z.strictObject({ type: z.literal('enable') }).openapi('EnableOperation')
 const disable = z.strictObject({ type: z.literal('disable') }).openapi('DisableOperation')
 
 const placed = { index: count.optional(), after: elementId.nullable().optional() }
 const onePlace = (op: { readonly index?: unknown; readonly after?: unknown }): boolean =>
   (op.index === undefined) !== (op.after === undefined)
-const PLACE = 'takes either "index" or "after" (an element id, or null for the start)'
+const PLACE = 'requires either "index" or "after" (an element id, or null for the start)'
 
 const insertElements = z
   .strictObject({ type: z.literal('insert'), ...placed, values: listOf(jsonValue) })
@@ -161,15 +161,15 @@ const atMostOnePlace = (op: {
 }): boolean => [op.index, op.after, op.before].filter((place) => place !== undefined).length <= 1
 const createRecord = z
   .strictObject({ type: z.literal('create'), values: values.optional(), types: types.optional(), ...placed, ...beside })
-  .refine(atMostOnePlace, 'takes at most one of "index", "after" and "before"')
+  .refine(atMostOnePlace, 'must have at most one of "index", "after" and "before"')
   .openapi('CreateRecordOperation', {
     description:
-      'Creates a record at `index`, `after` an id (null: the start) or `before` one; by default at the end. The answer has its id in `createdIds`.',
+      'Creates a record at `index`, `after` an id (null: the start) or `before` one; by default at the end. Its id is returned in `createdIds`.',
     example: { type: 'create', values: { title: 'Bread', done: false } },
   })
 const moveElement = z
   .strictObject({ type: z.literal('move'), id: elementId, ...beside })
-  .refine(atMostOnePlace, 'takes at most one of "after" and "before"')
+  .refine(atMostOnePlace, 'must have at most one of "after" and "before"')
   .openapi('MoveElementOperation', {
     description: 'Moves an element `after` an id (null: the start) or `before` one; by default to the end.',
   })
@@ -177,7 +177,7 @@ const setFields = z
   .strictObject({ type: z.literal('set'), values, types: types.optional() })
   .openapi('SetFieldsOperation', {
     description:
-      'Writes some fields of a record, each by its own type. With `since`, only what differs from that version.',
+      'Sets fields of a record, each according to its type. With `since`, writes only what differs from that version.',
     example: { type: 'set', values: { done: true } },
   })
 const setRichText = z
@@ -188,19 +188,19 @@ const setRichText = z
     prosemirror: z.looseObject({ type: z.literal('doc') }).optional(),
     names: z.enum(NAMES).optional().openapi({
       description:
-        'The editor that names new nodes and marks; `basic` is `prosemirror-schema-basic`. By default as in the text.',
+        'The editor schema for new nodes and marks; `basic` is `prosemirror-schema-basic`. Defaults to the one in use.',
     }),
   })
   .refine(
     (op) => [op.markdown, op.html, op.prosemirror].filter((content) => content !== undefined).length === 1,
-    'takes one of "markdown", "html" and "prosemirror"',
+    'must have exactly one of "markdown", "html" and "prosemirror"',
   )
   .openapi('SetRichTextOperation', {
     description:
-      'Writes the difference between this and the rich text at `since`, given as one of `markdown`, `html` and `prosemirror`. What the format cannot express stays.',
+      'Takes content as one of `markdown`, `html` and `prosemirror`, and writes its difference from the rich text at `since`. Content that the format cannot express is preserved.',
     example: { type: 'set', markdown: '# Soup\n\nAdd **salt**.' },
   })
-const RANGE = 'takes either "index" (with "count") or "ids"'
+const RANGE = 'requires either "index" (with "count") or "ids"'
 const deleteElements = z
   .strictObject({
     type: z.literal('delete'),
@@ -238,7 +238,7 @@ const jsonPatch = z
       .openapi({ description: 'Refuses a step whose parent is missing, instead of creating it.' }),
   })
   .openapi('JsonPatchOperation', {
-    description: 'A JSON Patch (RFC 6902). Elements that are moved within their array keep what others write in them.',
+    description: 'A JSON Patch (RFC 6902). Elements moved within their array keep concurrent edits made by others.',
     example: { type: 'patch', patch: [{ op: 'add', path: '/tags/-', value: 'home' }] },
   })
 
@@ -248,13 +248,13 @@ const updateKey = z
   .superRefine((op, context) => forwardIssues(context, contentOperations[op.of].safeParse(op.op), ['op']))
   .openapi('UpdateKeyOperation', {
     description:
-      'Applies an operation `op` of type `of` to the value at a key, which begins to be when it is not there.',
+      'Applies an operation `op` of type `of` to the value at a key, creating the value if it does not exist.',
     example: { type: 'update', key: 'votes', of: 'gcounter', op: { type: 'increment' } },
   })
 
-const nodeId = z.string().openapi({ description: 'Id of a node, as the value of the tree has it.' })
+const nodeId = z.string().openapi({ description: 'A node id, as it appears in the value of the tree.' })
 const nodePlace = { parent: nodeId.nullable().optional(), before: nodeId.nullable().optional() }
-const PLACED = 'as the last child of `parent`, or before the sibling `before`; without both, as the last at the top'
+const PLACED = 'as the last child of `parent`, or before the sibling `before`; by default as the last top-level node'
 const createNode = z
   .strictObject({
     type: z.literal('create'),
@@ -264,16 +264,16 @@ const createNode = z
     types: types.optional(),
   })
   .openapi('CreateNodeOperation', {
-    description: `Creates a node, ${PLACED}. The answer has its id in \`createdIds\`.`,
+    description: `Creates a node, ${PLACED}. Its id is returned in \`createdIds\`.`,
     example: { type: 'create', values: { title: 'Recipes' } },
   })
 const moveNode = z
   .strictObject({ type: z.literal('move'), id: nodeId, ...nodePlace })
-  .openapi('MoveNodeOperation', { description: `Moves a node with everything below it, ${PLACED}.` })
+  .openapi('MoveNodeOperation', { description: `Moves a node and its descendants, ${PLACED}.` })
 const deleteNode = z.strictObject({ type: z.literal('delete'), id: nodeId }).openapi('DeleteNodeOperation')
 const restoreNode = z
   .strictObject({ type: z.literal('restore'), id: nodeId })
-  .openapi('RestoreNodeOperation', { description: 'Brings a deleted node back, with everything deleted with it.' })
+  .openapi('RestoreNodeOperation', { description: 'Restores a deleted node and everything deleted with it.' })
 const updateNode = z
   .strictObject({ type: z.literal('update'), id: nodeId, key, of: contentType, op: z.looseObject({}) })
   .superRefine((op, context) => forwardIssues(context, contentOperations[op.of].safeParse(op.op), ['op']))
@@ -324,11 +324,11 @@ export const pathOperation: z.ZodType<Operation> = z
   .superRefine((op, context) => {
     const { path: _path, of: types, ...rest } = op
     const type = Array.isArray(types) ? types.at(-1) : types
-    if (rest.type === 'update') context.addIssue('reaches below a key by its "path", not by "update"')
+    if (rest.type === 'update') context.addIssue('must use "path" instead of "update" to address a nested value')
     else if (type !== undefined) forwardIssues(context, contentOperations[type as ContentType].safeParse(rest), [])
   })
   .openapi('PathOperation', {
     description:
-      'An operation of the type at `path`, with two members more: `path` is the field, then keys, indices or element ids; `of` the type at the path, or the types of all along it (others default to what is there, to what other records have there, or to `ormap`). The type `record` has SetFieldsOperation, and `richtext` SetRichTextOperation.',
+      'An operation on the value at `path`, with two additional members. `path` is the field, followed by keys, indices or element ids. `of` is the type at the path, or the types of all its steps (omitted types default to the existing type, then to the type in other records, then to `ormap`). The type `record` supports SetFieldsOperation, and `richtext` supports SetRichTextOperation.',
     example: { path: ['tags'], of: 'orset', type: 'add', elem: 'home' },
   }) as unknown as z.ZodType<Operation>

@@ -19,16 +19,16 @@ export const message: z.ZodType<string | undefined> = z
   .string()
   .max(limits.noteBytesMax)
   .optional()
-  .openapi({ description: 'Why, for the history of the document.' })
+  .openapi({ description: 'A description of the change, shown in the document history.' })
 
 /** Returns the body schema for operation requests: a union discriminated by `type`. */
 export function opsBody({ opsPerRequestMax: opsMax }: ServerLimits): z.ZodType<OpsBody> {
   const base = {
     since: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER).optional().openapi({
-      description: 'The version whose state the operations were made on. 0 or absent: the state as it is now.',
+      description: 'The version that the operations are based on. If 0 or absent, the current version.',
     }),
-    storeId: z.string().optional().openapi({ description: 'Of the answer that `since` comes from.' }),
-    incarnation: z.string().optional().openapi({ description: 'Of the answer that `since` comes from.' }),
+    storeId: z.string().optional().openapi({ description: 'The `storeId` of the response that `since` comes from.' }),
+    incarnation: z.string().optional().openapi({ description: 'The `incarnation` of the version in `since`.' }),
     message,
   }
   const bodyOf = (type: DocumentType, op: z.ZodType<Operation>): z.ZodObject =>
@@ -45,9 +45,9 @@ export function opsBody({ opsPerRequestMax: opsMax }: ServerLimits): z.ZodType<O
 function decimal(max: number): z.ZodType<number> {
   return z
     .string()
-    .regex(/^\d{1,16}$/, 'is not a non-negative integer')
+    .regex(/^\d{1,16}$/, 'must be a non-negative integer')
     .transform(Number)
-    .refine((n) => n <= max, `is more than ${max}`)
+    .refine((n) => n <= max, `must be at most ${max}`)
     .openapi({ type: 'integer', minimum: 0, maximum: max }) as unknown as z.ZodType<number>
 }
 
@@ -69,7 +69,7 @@ export const bytes: z.ZodType<boolean | undefined> = flag
 
 export const snapshot: z.ZodType<boolean | undefined> = flag
   .optional()
-  .openapi({ type: 'boolean', default: true, description: 'Show the value afterwards.' })
+  .openapi({ type: 'boolean', default: true, description: 'Include the resulting value in the response.' })
 
 export const since: z.ZodType<number> = decimal(Number.MAX_SAFE_INTEGER)
   .optional()
@@ -78,21 +78,21 @@ export const since: z.ZodType<number> = decimal(Number.MAX_SAFE_INTEGER)
 
 export const before: z.ZodType<number | undefined> = decimal(Number.MAX_SAFE_INTEGER)
   .optional()
-  .openapi({ type: 'integer', minimum: 0, description: 'A version: only older changes are shown.' })
+  .openapi({ type: 'integer', minimum: 0, description: 'Return only changes older than this version.' })
 
 export const withIds: z.ZodType<boolean> = z
   .enum(['true', 'false'])
   .default('false')
   .transform((value) => value === 'true')
-  .openapi({ type: 'boolean', default: false, description: 'Whether to tell the ids of what was written.' })
+  .openapi({ type: 'boolean', default: false, description: 'Whether to include the ids of written content.' })
 
 export const atVersion: z.ZodType<number | undefined> = decimal(Number.MAX_SAFE_INTEGER)
   .optional()
-  .openapi({ type: 'integer', minimum: 1, description: 'An earlier version: shows the document as it was.' })
+  .openapi({ type: 'integer', minimum: 1, description: 'Return the document as of this earlier version.' })
 
 export function pageLimit({ pageSizeMax, pageSizeDefault }: ServerLimits): z.ZodType<number> {
   return decimal(pageSizeMax)
-    .refine((n) => n > 0, 'is less than 1')
+    .refine((n) => n > 0, 'must be at least 1')
     .optional()
     .transform((n) => n ?? pageSizeDefault)
     .openapi({ type: 'integer', minimum: 1, maximum: pageSizeMax, default: pageSizeDefault })
@@ -111,13 +111,13 @@ export function wait({ waitMsMax }: ServerLimits): z.ZodType<number> {
       minimum: 0,
       maximum,
       default: 0,
-      description: 'Seconds to wait for the first operation, if there is none. An empty answer may come earlier.',
+      description: 'Seconds to wait for the first operation, if there is none. An empty response may come earlier.',
     })
 }
 
 export function pattern({ documentIdBytesMax }: Pick<ServerLimits, 'documentIdBytesMax'>): z.ZodType<string> {
   return z
     .string()
-    .refine((text) => isUsableText(text, documentIdBytesMax), `is not 1 to ${documentIdBytesMax} bytes of usable text`)
-    .openapi({ description: 'Document ids; `*` stands for any text, also with slashes.' })
+    .refine((text) => isUsableText(text, documentIdBytesMax), `must be 1 to ${documentIdBytesMax} printable bytes`)
+    .openapi({ description: 'A document id pattern; `*` matches any text, including slashes.' })
 }
