@@ -89,7 +89,7 @@ export async function askServer<A>(
   { url, tenant, key }: AccessOptions,
   request: (api: HostApi, headers: Readonly<Record<string, string>>) => Promise<A>,
 ): Promise<A> {
-  const advice = 'Start a server with joinery serve, or give the address of a running one with --url.'
+  const advice = 'Start a server with joinery serve, or point to a running one with --url.'
   const headers = { 'X-Tenant-ID': Buffer.from(tenant).toString('latin1'), 'X-Node-ID': 'joinery-access' }
   try {
     return await request(hostApi({ url, key, advice }), headers)

@@ -8,7 +8,7 @@ type Checked = AuditCheck & { readonly path: string }
 export function addAudit(program: Command, environment: Environment, done: (status: number) => void): void {
   program
     .command('audit')
-    .description('check that nobody has changed an audit log')
+    .description('check that an audit log has not been modified')
     .argument('<file...>', 'the file that joinery serve --audit writes, and its rotated files in any order')
     .action(async (paths: readonly string[]) => {
       const { checkAuditFile } = await import('@joinery/server')

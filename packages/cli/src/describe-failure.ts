@@ -16,15 +16,15 @@ import { HostRefusal } from './host-api.ts'
 
 const storeAdvice: Partial<Record<StoreError['code'], string>> = {
   STORE_LOCKED:
-    'Only one process can use a store (with PostgreSQL: an owner slot of it): stop the server or command that uses it, then try again.',
+    'A store (with PostgreSQL, each owner slot) can be used by only one process at a time: stop the server or command that is using it, then try again.',
   STORE_FORMAT:
-    'Check that --store names a Joinery store, and that this version of joinery is not older than the one that wrote it.',
-  STORE_FULL: 'Free some disk space; no acknowledged write is lost.',
+    'Check that --store points to a Joinery store, and that this version of joinery is not older than the one that wrote it.',
+  STORE_FULL: 'Free up disk space. No acknowledged writes were lost.',
   STORE_IO:
-    'For a database or bucket, check its address and its log. For a directory, check its permissions, the free space and the disk.\n  Even reading a store in a directory needs write access: if that is read-only, use a copy of it.',
-  STORE_GONE: 'Find out what has removed its files. Stop every program that uses a store before you replace it.',
-  STORE_ARGUMENT: 'joinery serve --help shows the addresses that --store accepts.',
-  STORE_UNFINISHED: 'Run the same migrate or restore again to complete it, or remove the store.',
+    'For a database or bucket, check its address and its log. For a directory, check its permissions, the free space and the disk.\n  Even reading a store requires write access to its directory; if the directory is read-only, use a copy.',
+  STORE_GONE: 'Find out what removed the store files. Stop every program that uses a store before you replace it.',
+  STORE_ARGUMENT: 'See joinery serve --help for the addresses that --store accepts.',
+  STORE_UNFINISHED: 'Run the same migrate or restore command again to complete it, or remove the store.',
 }
 
 const INSTALL = 'Install it next to joinery; add -g if joinery is installed globally.'
@@ -34,39 +34,39 @@ const DAMAGED =
 
 /** Advice and exit status. The status tells scripts whether to retry, to check the data, or to use another target. */
 const dataAdvice: Readonly<Record<DataError['code'], readonly [string, number]>> = {
-  DATA_TARGET_IS_SOURCE: ['Give a different store to fill.', 2],
+  DATA_TARGET_IS_SOURCE: ['Specify a destination store that differs from the source.', 2],
   DATA_NOT_BACKUP: ['Use joinery import, which adds documents to a store.', 2],
-  DATA_NOT_FOUND: ['Check the names: joinery docs ls lists the documents of a running server.', 1],
-  DATA_DIFFERS: ['Stop every program that writes to one of the stores, then run the same command again.', 3],
+  DATA_NOT_FOUND: ['Check the tenant and document ids. Run joinery docs ls to list documents on a running server.', 1],
+  DATA_DIFFERS: ['Stop every program that writes to either store, then run the same command again.', 3],
   DATA_DAMAGED: ['Nothing after that line was read. Use another copy of the file.', 3],
   DATA_TRUNCATED: ['The file is incomplete: copying or writing it was interrupted. Use another copy.', 3],
   DATA_FORMAT: [
     'Check that the file is an archive and not empty. Use a version of joinery at least as new as the one that wrote it.',
     3,
   ],
-  DATA_TARGET_NOT_EMPTY: ['Give an empty store; nothing was written to this one.', 4],
+  DATA_TARGET_NOT_EMPTY: ['Specify an empty store; nothing was written to this one.', 4],
   DATA_EXISTS: [
-    'Use --existing skip to keep the documents of the store. That also completes an interrupted import.',
+    'Use --existing skip to keep the documents already in the store. This also completes an interrupted import.',
     4,
   ],
   DATA_INTERRUPTED: [
-    'Run the same command again: it continues where it stopped. Add --existing skip to an import.',
+    'Run the same command again to resume. For an import, add --existing skip.',
     130,
   ],
 }
 
 /** Advice for errors of nodes and transports, and for those that a running node returns. */
 const nodeAdvice: Readonly<Record<string, string>> = {
-  NODE_NOT_RUNNING: 'Start it with joinery node start, and give the same --store or --control here.',
-  NODE_DOCUMENT_MISSING: 'joinery node ls lists the documents; joinery node set creates one.',
-  NODE_NOT_REPLICATED: 'joinery node status shows which other nodes are connected.',
+  NODE_NOT_RUNNING: 'Start the node with joinery node start, and pass the same --store or --control here.',
+  NODE_DOCUMENT_MISSING: 'List documents with joinery node ls, or create one with joinery node set.',
+  NODE_NOT_REPLICATED: 'Run joinery node status to see which other nodes are connected.',
   NODE_NOT_HANDED_OVER:
-    'The node keeps running. joinery node status shows which other nodes are connected; --force leaves without them.',
-  NODE_STORE_SHARED: 'Give --store sqlite:PATH or leveldb:DIR.',
-  NODE_KEY_FILE: 'joinery node keygen creates keys and secrets; the lines of a node list are NAME ed25519:KEY.',
+    'The node is still running. Run joinery node status to list connected nodes, or use --force to leave anyway.',
+  NODE_STORE_SHARED: 'Use --store sqlite:PATH or leveldb:DIR.',
+  NODE_KEY_FILE: 'Create keys and secrets with joinery node keygen. Each line of a node list must be NAME ed25519:KEY.',
   TRANSPORT_ADDRESS: 'Use tcp://HOST:PORT, ws://HOST:PORT/PATH or wss://HOST/PATH.',
   TRANSPORT_UNAVAILABLE:
-    'Give --listen (or --libp2p) an address of this machine that is free; --advertise is the address that other nodes dial.',
+    'Set --listen (or --libp2p) to an unused address on this machine; use --advertise for the address that other nodes dial.',
   TRANSPORT_LIBP2P_MISSING: INSTALL,
 }
 
@@ -80,7 +80,7 @@ function storeAdviceFor(error: StoreError): string | undefined {
 export function describeFailure(error: unknown): Failure {
   if (error instanceof StoreUrlError) return failure(error.message, error.advice, 2)
   if (error instanceof DamagedDataError) return failure(error.message, error.advice, 3)
-  if (error instanceof DamagedRecordError) return withCode(error, 'Run joinery verify, which says what to do.', 3)
+  if (error instanceof DamagedRecordError) return withCode(error, 'Run joinery verify for recovery steps.', 3)
   if (error instanceof DataError) return withCode(error, ...dataAdvice[error.code])
   if (error instanceof StoreError) return withCode(error, storeAdviceFor(error))
   if (error instanceof NodeError || error instanceof TransportError || error instanceof NodeRefusal) {

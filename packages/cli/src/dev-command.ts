@@ -17,7 +17,7 @@ export function addDev(program: Command, environment: Environment, done: (status
   program
     .command('dev')
     .description(
-      'run a sync server for development together with a command, which finds the address of the server in JOINERY_URL',
+      'run a development sync server alongside a command, passing it the server address in JOINERY_URL',
     )
     .argument('<command...>', 'for example: -- vite --open')
     .option('--addr <address>', 'HOST:PORT to listen on', ADDRESS)

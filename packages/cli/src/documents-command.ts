@@ -15,7 +15,7 @@ interface Flags {
 export function addDocuments(program: Command, environment: Environment): void {
   const docs = program
     .command('docs')
-    .description('read documents of a running server (set JOINERY_API_KEY if it requires a key)')
+    .description('read documents from a running server (set JOINERY_API_KEY if it requires a key)')
   const command = (name: string, description: string): Command =>
     docs
       .command(name)
@@ -55,7 +55,7 @@ export function addDocuments(program: Command, environment: Environment): void {
 }
 
 function optionsOf({ url, tenant, json }: Flags, { variables }: Environment): ServerOptions {
-  if (!tenant) throw new UsageError('the tenant is missing', 'Give --tenant, or set TENANT.')
+  if (!tenant) throw new UsageError('no tenant specified', 'Specify --tenant, or set TENANT.')
   if (!/^https?:\/\//.test(url) || !URL.canParse(url)) {
     throw new UsageError(
       `${JSON.stringify(url)} is not the address of a server`,
@@ -67,5 +67,5 @@ function optionsOf({ url, tenant, json }: Flags, { variables }: Environment): Se
 
 function version(text: string): number {
   if (/^\d{1,15}$/.test(text)) return Number(text)
-  throw new UsageError(`${JSON.stringify(text)} is not a version`, 'Versions are whole numbers, 0 or more.')
+  throw new UsageError(`${JSON.stringify(text)} is not a version number`, 'Expected a non-negative integer.')
 }

@@ -108,7 +108,7 @@ async function ask<A>(target: string, options: ServerOptions, signal?: AbortSign
     'X-Node-ID': 'joinery-docs',
     ...(apiKey === undefined ? {} : { 'X-API-Key': apiKey }),
   }
-  const advice = 'Start a server with joinery serve, or give the address of a running one with --url.'
+  const advice = 'Start a server with joinery serve, or point to a running one with --url.'
   let answer: Response
   try {
     answer = await fetch(new URL(target, url), { headers, ...(signal === undefined ? {} : { signal }) })

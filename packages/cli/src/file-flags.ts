@@ -20,11 +20,11 @@ export function fileFlags(command: Command): Command {
   return command
     .option(
       '--files <url>',
-      'where files of documents are kept: folder:PATH, postgres://USER@HOST/DATABASE or s3://BUCKET/PREFIX (env FILES; beside the store if left out)',
+      'where document files are stored: folder:PATH, postgres://USER@HOST/DATABASE or s3://BUCKET/PREFIX (env FILES; beside the store if left out)',
     )
     .option(
       '--keep-files <days>',
-      `how long files are kept that no document refers to any more (env KEEP_FILES, default ${KEPT_DAYS})`,
+      `how long to keep files that no document references (env KEEP_FILES, default ${KEPT_DAYS})`,
       (text) => wholeNumber('--keep-files (KEEP_FILES)', text),
     )
     .option('--largest-file <mib>', `largest file, in MiB (env LARGEST_FILE, default ${LARGEST_MIB})`, (text) =>
@@ -32,7 +32,7 @@ export function fileFlags(command: Command): Command {
     )
     .option(
       '--tenant-files <mib>',
-      `room for the files of each tenant, in MiB (env TENANT_FILES, default ${TENANT_MIB})`,
+      `file storage quota per tenant, in MiB (env TENANT_FILES, default ${TENANT_MIB})`,
       (text) => wholeNumber('--tenant-files (TENANT_FILES)', text),
     )
 }

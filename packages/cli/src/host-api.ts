@@ -121,7 +121,7 @@ function bodyOf(response: Response): Promise<unknown> {
 
 function foreignAnswer({ url, status, statusText }: Response, advice: string): UsageError {
   const answer = `${status} ${statusText}`.trim()
-  return new UsageError(`the answer of ${new URL(url).origin} is not from Joinery: ${answer}`, advice)
+  return new UsageError(`${new URL(url).origin} did not return a Joinery response: ${answer}`, advice)
 }
 
 async function reach(target: string, advice: string, init: RequestInit): Promise<Response> {

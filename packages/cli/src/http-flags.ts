@@ -19,7 +19,7 @@ export function httpFlags(command: Command, defaultAddress: string): Command {
     .option('--tls-key <file>', 'PEM private key of that certificate (env TLS_KEY)')
     .option(
       '--allow-origin <origin>',
-      'allow web pages of this origin to use the API; repeatable (env ALLOW_ORIGIN, comma-separated)',
+      'allow web pages from this origin to use the API; repeatable (env ALLOW_ORIGIN, comma-separated)',
       collectAll,
     )
     .option('--insecure', 'accept requests from other machines even without API keys (env INSECURE=true)')

@@ -20,21 +20,21 @@ export function addKeys(program: Command, environment: Environment): void {
     keys
       .command(name)
       .description(description)
-      .option('--store <url>', `the store of the server (env STORE, default ${defaultStoreUrl})`)
+      .option('--store <url>', `the server's store (env STORE, default ${defaultStoreUrl})`)
       .option('--json', 'print JSON', false)
   const load = () => import('./keys.ts')
   command('create', 'create a key and print it; it cannot be printed again')
     .option('--tenant <id>', 'the tenant whose documents the key gives access to')
-    .option('--operator', 'open the console of the server for all tenants, instead of the documents of one')
-    .option('--name <text>', 'a name to recognise the key by', '')
-    .option('--role <role>', `what the key allows: ${ROLES.join(', ')}; without it, everything`, (role) =>
+    .option('--operator', 'grant access to the server console for all tenants, instead of the documents of one tenant')
+    .option('--name <text>', 'a descriptive name for the key', '')
+    .option('--role <role>', `role of the key: ${ROLES.join(', ')}; unrestricted if omitted`, (role) =>
       choice('--role', role, ROLES),
     )
-    .option('--documents <pattern>', "only documents that match, such as 'plans/*'; can be repeated", collect)
+    .option('--documents <pattern>', "restrict the key to matching documents, such as 'plans/*'; repeatable", collect)
     .option('--expires <time>', 'when the key expires, such as 90d, 12h or 30m from now', (time) =>
       durationMs('--expires', time),
     )
-    .option('--node <name>', 'the only device that may use the key; no other can write as this device')
+    .option('--node <name>', 'the only device that may use the key; no other client can write as this device')
     .action(async ({ operator: isOperator, ...flags }: CreateFlags) => {
       const { documents, node } = flags
       const tenant = isOperator ? operatorTenant(flags) : text('--tenant', tenantIn(flags), 1, TENANT_BYTES_MAX)
@@ -64,7 +64,7 @@ function tenantIn({ tenant }: CreateFlags): string {
   if (tenant !== undefined) return tenant
   throw new UsageError(
     'either --tenant or --operator is required',
-    'Use --tenant with the tenant, or --operator for the console.',
+    'Use --tenant ID for a tenant key, or --operator for a console key.',
   )
 }
 
@@ -72,8 +72,8 @@ function tenantIn({ tenant }: CreateFlags): string {
 function operatorTenant({ tenant, role, documents, node }: CreateFlags): string {
   if ((tenant ?? role ?? documents ?? node) === undefined) return ''
   throw new UsageError(
-    '--operator was given together with limits of a tenant',
-    'Leave out --tenant, --role, --documents and --node.',
+    '--operator was given together with options that apply only to tenant keys',
+    'Omit --tenant, --role, --documents and --node.',
   )
 }
 

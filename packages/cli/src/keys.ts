@@ -23,11 +23,11 @@ type Served = 'here' | 'perhaps' | 'nowhere'
 const REFRESH_S = defaultServerLimits.keysRefreshMs / 1000
 
 const EFFECT: Readonly<Record<Served, string>> = {
-  here: 'From now on, every request to the running server needs a key of its tenant.\n',
+  here: 'From now on, every request to the running server requires an API key for its tenant.\n',
   perhaps:
-    'Every request to the servers of this database needs a key of its tenant. ' +
+    'Every request to the servers using this database requires an API key for its tenant. ' +
     `Running servers enforce this within ${REFRESH_S} seconds.\n`,
-  nowhere: 'A server started on this store will require a key of its tenant with every request.\n',
+  nowhere: 'A server started on this store will require an API key for its tenant with every request.\n',
 }
 
 export interface KeysOptions {
@@ -49,10 +49,10 @@ export async function createKey(options: CreateKeyOptions, environment: Environm
     if (options.json) return
     environment.stderr.write(
       isOperator
-        ? `Created key ${created.id} of an operator. Store it now, it cannot be shown again. ` +
+        ? `Created operator key ${created.id}. Save it now; it cannot be shown again. ` +
             `It opens the console of the server, at /console.\n${EFFECT[served]}`
-        : `Created key ${created.id} of tenant ${printable(created.tenant)}. Store it now, it cannot be shown again. ` +
-            `Send it in the header X-API-Key.\n${EFFECT[served]}`,
+        : `Created key ${created.id} for tenant ${printable(created.tenant)}. Save it now; it cannot be shown again. ` +
+            `Send it in the X-API-Key header.\n${EFFECT[served]}`,
     )
   })
 }
@@ -78,12 +78,12 @@ export async function revokeKey(
     if (revoked === undefined) {
       throw new UsageError(
         `there is no key ${JSON.stringify(options.id)}`,
-        'joinery keys list prints the ids of all keys.',
+        'Run joinery keys list to see all key ids.',
       )
     }
     printLine(environment.stdout, options.json ? revoked : keyLine(revoked, environment.nowMs()))
     if (served === 'perhaps') {
-      environment.stderr.write(`Running servers of this database reject the key within ${REFRESH_S} seconds.\n`)
+      environment.stderr.write(`Running servers on this database will reject the key within ${REFRESH_S} seconds.\n`)
     }
   })
 }
@@ -96,7 +96,7 @@ async function withKeys(
 ): Promise<void> {
   const url = parseStoreUrl(options.store)
   if (url.kind === 'memory') {
-    throw new UsageError('keys in a memory store would be lost at once', 'Give --store the store of the server.')
+    throw new UsageError('keys in a memory store would be lost at once', 'Set --store to the store the server uses.')
   }
   const opened = await openOrRunning(url, stderr, () => open(url, stderr))
   if ('running' in opened) return await run(opened.running.keys, 'here')

@@ -15,21 +15,21 @@ interface Flags extends LimitsOptions {
 }
 
 export function addLimits(program: Command, environment: Environment): void {
-  const limits = program.command('limits').description('limit what tenants may use; servers follow at once')
+  const limits = program.command('limits').description('manage tenant quotas; servers apply changes immediately')
   const command = (name: string, description: string): Command =>
     limits
       .command(name)
       .description(description)
-      .option('--store <url>', `the store of the server (env STORE, default ${defaultStoreUrl})`)
+      .option('--store <url>', `the server's store (env STORE, default ${defaultStoreUrl})`)
       .option('--json', 'print JSON', false)
   const load = () => import('./tenant-limits.ts')
-  command('set', 'set limits of a tenant, or of all tenants that have none of their own')
-    .argument('[tenant]', 'without it, for all')
-    .option('--documents <count>', 'how many documents', limit('--documents', wholeNumber))
-    .option('--bytes <size>', 'room for documents and their history, such as 500MiB', limit('--bytes', bytes))
-    .option('--connections <count>', 'live connections at a time', limit('--connections', wholeNumber))
-    .option('--operations <count>', 'operations per second', limit('--operations', wholeNumber))
-    .addHelpText('after', '\nInstead of a number: "none" for no limit, "default" for what is set for all tenants.')
+  command('set', 'set limits for a tenant, or the defaults for tenants that have none of their own')
+    .argument('[tenant]', 'tenant id; omit to set the defaults')
+    .option('--documents <count>', 'maximum number of documents', limit('--documents', wholeNumber))
+    .option('--bytes <size>', 'quota for documents and their history, such as 500MiB', limit('--bytes', bytes))
+    .option('--connections <count>', 'maximum concurrent live connections', limit('--connections', wholeNumber))
+    .option('--operations <count>', 'maximum operations per second', limit('--operations', wholeNumber))
+    .addHelpText('after', '\nInstead of a number, use "none" for no limit or "default" for the limit for all tenants.')
     .action(async (tenant: string | undefined, flags: Flags) => {
       const { documents, bytes: room, connections, operations } = flags
       const settings = {
@@ -39,14 +39,14 @@ export function addLimits(program: Command, environment: Environment): void {
         operationsPerSecond: settingOf(operations),
       }
       if (Object.values(settings).every((value) => value === undefined)) {
-        throw new UsageError('there is no limit to set', 'Give --documents, --bytes, --connections or --operations.')
+        throw new UsageError('there is no limit to set', 'Specify --documents, --bytes, --connections or --operations.')
       }
       await (await load()).setLimits({ tenant, settings }, flags, environment)
     })
   command('ls', 'list the limits that are set').action(async (flags: Flags) =>
     (await load()).listLimits(flags, environment),
   )
-  command('show', 'show the limits of a tenant, and what it uses')
+  command('show', 'show the limits and current usage of a tenant')
     .argument('<tenant>', 'id of the tenant')
     .action(async (tenant: string, flags: Flags) => (await load()).showLimits(tenant, flags, environment))
 }

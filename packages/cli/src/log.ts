@@ -35,7 +35,7 @@ export function createLog({ level, output }: LogOptions): Logger {
       output.write(output.isTTY ? readable(line) : line)
       if (lines === 0 || lost() - reported > lines) return
       reported += lines
-      logger.warn({ lines }, 'log lines are missing here: they could not be written')
+      logger.warn({ lines }, 'log lines were dropped because they could not be written')
     },
   })
   return logger

@@ -20,7 +20,7 @@ export function logLevelFlag(command: Command): Command {
 export function choice<Choice extends string>(option: string, text: string, choices: readonly Choice[]): Choice {
   const chosen = choices.find((known) => known === text)
   if (chosen !== undefined) return chosen
-  throw new UsageError(`${option} cannot be ${JSON.stringify(text)}`, `Use ${choices.join(', ')}.`)
+  throw new UsageError(`${option} cannot be ${JSON.stringify(text)}`, `Expected one of: ${choices.join(', ')}.`)
 }
 
 /** Matches `(env NAME, default VALUE)` in an option's help text. */
@@ -73,7 +73,7 @@ export function defined<T extends object>(members: T): Defined<T> {
 /** Parses a non-negative integer. */
 export function wholeNumber(option: string, text: string): number {
   if (/^\d{1,15}$/.test(text)) return Number(text)
-  throw new UsageError(`${option} is ${JSON.stringify(text)}`, 'Use a whole number, 0 or more.')
+  throw new UsageError(`${option} is ${JSON.stringify(text)}, which is invalid`, 'Expected a non-negative integer.')
 }
 
 const UNITS_BYTES = { '': 1, KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30 } as const
@@ -83,7 +83,7 @@ export function bytes(option: string, text: string): number {
   const [, count = '', unit = '?'] = /^(\d{1,15})(KiB|MiB|GiB|)$/.exec(text) ?? []
   const size = Number(count) * (UNITS_BYTES[unit as keyof typeof UNITS_BYTES] ?? Number.NaN)
   if (Number.isSafeInteger(size)) return size
-  throw new UsageError(`${option} is ${JSON.stringify(text)}`, 'Use a number with KiB, MiB or GiB, such as 500MiB.')
+  throw new UsageError(`${option} is ${JSON.stringify(text)}, not a valid size`, 'Use KiB, MiB or GiB, as in 500MiB.')
 }
 
 const UNITS_MS = { m: 60_000, h: 3_600_000, d: 86_400_000 } as const
@@ -94,7 +94,7 @@ export function durationMs(option: string, text: string): number {
   const [, count = '', unit = ''] = /^([1-9]\d{0,9})([mhd])$/.exec(text) ?? []
   const ms = Number(count) * (UNITS_MS[unit as keyof typeof UNITS_MS] ?? 0)
   if (ms > 0 && ms <= DAYS_MAX * UNITS_MS.d) return ms
-  throw new UsageError(`${option} is ${JSON.stringify(text)}`, 'Use a number with m, h or d, such as 90d or 12h.')
+  throw new UsageError(`${option} is ${JSON.stringify(text)}, not a valid duration`, 'Use m, h or d, as in 90d or 12h.')
 }
 
 /** Parses a boolean environment variable. Returns false if it is unset. */

@@ -40,7 +40,7 @@ export class OtelVariables {
   }
 
   integer(name: string, min: number): number | undefined {
-    return this.parsed(name, `a whole number, ${min} or more`, (text) =>
+    return this.parsed(name, `an integer of at least ${min}`, (text) =>
       /^\d+$/.test(text) && Number(text) >= min ? Math.min(Number(text), INTEGER_MAX) : undefined,
     )
   }

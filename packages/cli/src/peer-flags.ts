@@ -10,7 +10,7 @@ export function peerFlags(command: Command): Command {
   return command
     .option(
       '--peer-addr <host:port>',
-      'with PostgreSQL: where other servers on the same database reach this one, :PORT for this machine only (env PEER_ADDR)',
+      'address at which other servers on the same PostgreSQL database reach this one, or :PORT for this machine only (env PEER_ADDR)',
     )
-    .option('--peer-secret, --peer-secret-file <file>', 'file with the secret of these servers (env PEER_SECRET_FILE)')
+    .option('--peer-secret, --peer-secret-file <file>', 'file with the secret shared by peers (env PEER_SECRET_FILE)')
 }

@@ -20,17 +20,17 @@ export async function peerNetwork(
 ): Promise<PeerNetwork | undefined> {
   if (peerAddr === undefined && peerSecretFile === undefined) return undefined
   if (peerAddr === undefined || peerSecretFile === undefined) {
-    throw new UsageError('--peer-addr and --peer-secret go together', 'Give both, on all servers.')
+    throw new UsageError('--peer-addr and --peer-secret go together', 'Specify both options on every server.')
   }
   if (url.kind !== 'postgres') {
-    const advice = 'Give --store postgres://…, or leave out --peer-addr.'
-    throw new UsageError('only servers on one PostgreSQL work together', advice)
+    const advice = 'Use --store postgres://…, or omit --peer-addr.'
+    throw new UsageError('only servers on one PostgreSQL database can be peers', advice)
   }
   const listen = `tcp://${addressOf(peerAddr)}`
   const scheduler = nodeScheduler(() => performance.now())
   const network = new PeerNetwork({ listen, secret: readSecret(peerSecretFile), random, scheduler })
   await tryListening(listen).catch((error: Error) => {
-    throw new UsageError(`--peer-addr: ${error.message}`, 'Give a free port, and an address of this machine.')
+    throw new UsageError(`--peer-addr: ${error.message}`, 'Use a free port and an address of this machine.')
   })
   return network
 }
@@ -44,20 +44,20 @@ function addressOf(peerAddr: string): string {
   }
   if (EVERYWHERE.test(peerAddr)) {
     throw new UsageError(
-      `--peer-addr ${peerAddr} does not say where others reach this server`,
-      'Give the address or name of this machine in your network.',
+      `--peer-addr ${peerAddr} is a wildcard; expected the address where others reach this server`,
+      'Use the IP address or host name of this machine on your network.',
     )
   }
   return peerAddr.startsWith(':') ? `127.0.0.1${peerAddr}` : peerAddr
 }
 
 function readSecret(path: string): Uint8Array {
-  const advice = 'Make one with: (umask 077; openssl rand -hex 32 > FILE). All servers need the same secret.'
+  const advice = 'Generate a secret with: (umask 077; openssl rand -hex 32 > FILE). All servers need the same secret.'
   try {
     const secret = readSecretFile(path)
     if (secret.length >= SECRET_BYTES_MIN) return secret
   } catch (error) {
     throw new UsageError(`--peer-secret: ${(error as Error).message}`, advice)
   }
-  throw new UsageError(`--peer-secret: ${path} has less than ${SECRET_BYTES_MIN} bytes`, advice)
+  throw new UsageError(`--peer-secret: ${path} contains less than ${SECRET_BYTES_MIN} bytes`, advice)
 }

@@ -74,8 +74,8 @@ export async function erasePerson(who: string, options: AccessOptions, { stdout 
   } while (cursor !== undefined)
   if (damaged.size === 0) return
   throw new DamagedDataError(
-    printable(`the erasure is incomplete, because these documents are damaged: ${[...damaged].join(', ')}`),
-    'Run joinery verify, which says how to repair them. Then repeat the erasure.',
+    printable(`the erasure is incomplete because these documents are damaged: ${[...damaged].join(', ')}`),
+    'Run joinery verify for repair steps, then repeat the erasure.',
   )
 }
 

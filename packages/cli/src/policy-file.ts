@@ -7,7 +7,7 @@ import { UsageError } from './failure.ts'
 export async function readPolicy(path: string): Promise<PreviewingPolicy> {
   const { policy } = await load(path)
   if (typeof policy === 'function') return policy as PreviewingPolicy
-  throw new UsageError(`${path} exports no function "policy"`, 'Write: export function policy(request) { … }')
+  throw new UsageError(`${path} exports no function "policy"`, 'Expected: export function policy(request) { … }')
 }
 
 async function load(path: string): Promise<{ readonly policy?: unknown }> {
@@ -15,6 +15,6 @@ async function load(path: string): Promise<{ readonly policy?: unknown }> {
     return await import(pathToFileURL(resolve(path)).href)
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error)
-    throw new UsageError(`cannot load ${path}: ${reason}`, 'Give the path of a JavaScript module.')
+    throw new UsageError(`cannot load ${path}: ${reason}`, 'Specify the path to a JavaScript module.')
   }
 }

@@ -53,7 +53,7 @@ export async function reopen(
   const closed: ClosedDocument[] = []
   for await (const document of closedDocuments(options, documents)) closed.push(document)
   if (closed.length === 0) {
-    throw new UsageError(`no closed document matches ${documents}`, 'joinery access closed lists them.')
+    throw new UsageError(`no closed document matches ${documents}`, 'List closed documents with joinery access closed.')
   }
   const leftOut = Object.keys(given).filter((who) => who !== RULES && given[who] === 'none')
   await requireNoRuleFor(leftOut, new Set(closed.map(({ id }) => id)), options)
@@ -70,12 +70,12 @@ export async function reopen(
     if (suspended.length === 0 && grants.every(({ role }) => role === 'none')) unknown.push(id)
     else printLine(stdout, options.json ? { id, grants } : row(id, textOf(grants)))
     const isOwned = [...remaining, ...grants].some(({ role }) => role === 'owner')
-    if (!isOwned && !unknown.includes(id)) printLine(stderr, row(`warning: ${id} grants nobody the role owner`))
+    if (!isOwned && !unknown.includes(id)) printLine(stderr, row(`warning: ${id} has no owner grant`))
     for (const who of leftOut) await warnIfAllowed(who, id, options, stderr)
   }
   if (unknown.length === 0) return
   const detail = `the backup has no roles for these documents, which stay closed: ${unknown.join(', ')}`
-  throw new UsageError(detail, 'Name an owner, such as --grant user:ID=owner.')
+  throw new UsageError(detail, 'Assign an owner, for example with --grant user:ID=owner.')
 }
 
 /** Throws if a rule, possibly restored from the backup, would still admit someone whose grant is being dropped. */

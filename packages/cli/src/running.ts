@@ -27,7 +27,7 @@ export async function warnIfIncomplete(opened: Opened, stderr: Output): Promise<
   const steps = 'store' in opened ? opened.store.identity.missingSteps : await opened.running.missingWrites?.()
   if (steps === undefined) return
   stderr.write(
-    'Warning: the store lacks acknowledged writes: it is an older copy, or the disk has lost them. joinery verify says what to do.\n',
+    'Warning: the store lacks acknowledged writes: it is an older copy, or the disk has lost them. Run joinery verify for recovery steps.\n',
   )
 }
 

@@ -21,22 +21,22 @@ export function addServe(program: Command, environment: Environment, done: (stat
       '--store <url>',
       `sqlite:PATH, leveldb:DIR, postgres://USER@HOST/DATABASE or memory: (env STORE, default ${defaultStoreUrl})`,
     )
-    .option('--policy <file>', 'a JavaScript module whose function "policy" decides who may do what (env POLICY)')
+    .option('--policy <file>', 'a JavaScript module whose exported "policy" function authorizes requests (env POLICY)')
     .option('--audit <file>', 'log all permission changes to this file (env AUDIT)')
     .option('--private-webhooks', 'let webhooks call this machine and private networks (env PRIVATE_WEBHOOKS=true)')
     .option('--demo', 'serve the sample application at / and create its first list (env DEMO=true)')
     .option(
       '--demo-people',
-      'let people share lists in the sample application, without passwords: for this machine only (env DEMO_PEOPLE=true)',
+      'let users share lists in the sample application without passwords; for local use only (env DEMO_PEOPLE=true)',
     )
     .option(
       '--console <on|off>',
-      'serve the console for operators at /console (env SERVE_CONSOLE, default on)',
+      'serve the operator console at /console (env SERVE_CONSOLE, default on)',
       (text) => choice('--console (SERVE_CONSOLE)', text, ['on', 'off']),
     )
     .option(
       '--keep-history <versions>',
-      `versions of each document to keep in its history, or all (env KEEP_HISTORY, default ${serviceLimits.historyVersionsMin})`,
+      `number of versions to keep per document, or "all" (env KEEP_HISTORY, default ${serviceLimits.historyVersionsMin})`,
       (text) => (text === 'all' ? Number.POSITIVE_INFINITY : wholeNumber('--keep-history (KEEP_HISTORY)', text)),
     )
     .option(
@@ -46,7 +46,7 @@ export function addServe(program: Command, environment: Environment, done: (stat
     )
     .option(
       '--compact-every <seconds>',
-      `shortest time between two compactions of a document (env COMPACT_EVERY, default ${serviceLimits.compactionMsMin / 1000})`,
+      `minimum interval between compactions of a document (env COMPACT_EVERY, default ${serviceLimits.compactionMsMin / 1000})`,
       (text) => wholeNumber('--compact-every (COMPACT_EVERY)', text) * 1000,
     )
   logLevelFlag(serve).action(async (options: ServeOptions) => {

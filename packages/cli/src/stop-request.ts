@@ -28,8 +28,8 @@ export async function storeLoss({ lost }: Store, logger: Logger): Promise<number
   logger.fatal(
     { failure: shownFailure(reason) },
     reason instanceof DamagedStoreError
-      ? 'the store is damaged: stopping; joinery verify says what to do'
-      : 'the store has to be reopened: stopping, so that the supervisor restarts the process',
+      ? 'the store is damaged: stopping; run joinery verify for recovery steps'
+      : 'the store has to be reopened: exiting so that the supervisor can restart the process',
   )
   return 1
 }

@@ -23,6 +23,6 @@ export function tenantCommand(parent: Command, name: string, description: string
 }
 
 export function tenantOptions({ url, tenant, json }: TenantFlags, { variables }: Environment): AccessOptions {
-  if (!tenant) throw new UsageError('the tenant is missing', 'Give --tenant, or set TENANT.')
+  if (!tenant) throw new UsageError('no tenant specified', 'Specify --tenant, or set TENANT.')
   return { url, tenant, json, key: variables.JOINERY_API_KEY }
 }

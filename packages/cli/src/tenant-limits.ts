@@ -54,7 +54,7 @@ async function withLimits(
 ): Promise<void> {
   const url = parseStoreUrl(address)
   if (url.kind === 'memory') {
-    throw new UsageError('limits in a memory store would be lost at once', 'Give --store the store of the server.')
+    throw new UsageError('limits in a memory store would be lost on exit', 'Set --store to the store the server uses.')
   }
   const opened = await openOrRunning(url, stderr)
   if ('running' in opened) return await run(opened.running.limits)

@@ -13,7 +13,7 @@ const SECONDS_MAX = 2_000_000
 export function keepAliveFlag(command: Command): Command {
   return command.option(
     '--keep-alive <seconds>',
-    `how long idle HTTP connections stay open; use more than the load balancer's idle timeout (env KEEP_ALIVE, default ${KEEP_ALIVE_S})`,
+    `how long idle HTTP connections stay open; set it higher than the load balancer's idle timeout (env KEEP_ALIVE, default ${KEEP_ALIVE_S})`,
     milliseconds('--keep-alive (KEEP_ALIVE)'),
   )
 }
@@ -21,7 +21,7 @@ export function keepAliveFlag(command: Command): Command {
 export function waitFlag(command: Command): Command {
   return command.option(
     '--longest-wait <seconds>',
-    `how long a long-polling request may wait; use less than the load balancer's timeout (env LONGEST_WAIT, default ${WAIT_S})`,
+    `how long a long-polling request may wait; set it lower than the load balancer's timeout (env LONGEST_WAIT, default ${WAIT_S})`,
     milliseconds('--longest-wait (LONGEST_WAIT)'),
   )
 }

@@ -12,13 +12,13 @@ export interface TlsOptions {
 export async function readTls({ tlsCert, tlsKey }: TlsOptions): Promise<TlsIdentity | undefined> {
   if (tlsCert === undefined && tlsKey === undefined) return undefined
   if (tlsCert === undefined || tlsKey === undefined) {
-    throw new UsageError('--tls-cert and --tls-key go together', 'Give both, or neither.')
+    throw new UsageError('--tls-cert and --tls-key go together', 'Specify both options or neither.')
   }
   const read = async (path: string): Promise<Uint8Array> => {
     try {
       return Buffer.from(secretText(await readFile(path)))
     } catch (error) {
-      throw new UsageError(`cannot read ${path}: ${(error as Error).message}`, 'Give the path of a readable PEM file.')
+      throw new UsageError(`cannot read ${path}: ${(error as Error).message}`, 'Pass the path to a readable PEM file.')
     }
   }
   return { cert: await read(tlsCert), key: await read(tlsKey) }

@@ -23,32 +23,32 @@ export function tokenFlags(command: Command): Command {
   return command
     .option(
       '--jwks <url>',
-      "accept tokens of people: URL or file of the sign-in service's discovery document or key set (env JWKS)",
+      "accept user tokens: URL or file of the identity provider's discovery document or key set (env JWKS)",
     )
-    .option('--jwt-issuer <issuer>', 'the issuer that tokens must name (env JWT_ISSUER)')
+    .option('--jwt-issuer <issuer>', 'the required token issuer (env JWT_ISSUER)')
     .option(
       '--jwt-audience <audience>',
-      'the audience that tokens must name, or several with commas (env JWT_AUDIENCE)',
+      'accepted token audiences, comma-separated (env JWT_AUDIENCE)',
     )
-    .option('--jwt-tenant <tenant>', 'the tenant of all tokens (env JWT_TENANT)')
+    .option('--jwt-tenant <tenant>', 'the tenant that all tokens belong to (env JWT_TENANT)')
     .option(
       '--jwt-tenant-claim <claim>',
-      'name or path of the claim with the tenant; "tenant" unless --jwt-tenant is set (env JWT_TENANT_CLAIM)',
+      'name or path of the claim containing the tenant; "tenant" unless --jwt-tenant is set (env JWT_TENANT_CLAIM)',
     )
-    .option('--jwt-user-claim <claim>', "the claim with the person's id (env JWT_USER_CLAIM, default sub)")
-    .option('--jwt-groups-claim <claim>', "the claim with the person's groups (env JWT_GROUPS_CLAIM, default groups)")
+    .option('--jwt-user-claim <claim>', "the claim containing the user id (env JWT_USER_CLAIM, default sub)")
+    .option('--jwt-groups-claim <claim>', "the claim listing the user's groups (env JWT_GROUPS_CLAIM, default groups)")
     .option(
       '--jwt-role-claim <claim>',
-      'the claim with the role in all documents, or "off" to ignore roles in tokens (env JWT_ROLE_CLAIM)',
+      'the claim containing the role for all documents, or "off" to ignore roles in tokens (env JWT_ROLE_CLAIM)',
     )
     .option(
       '--jwt-backdated <seconds>',
-      'how far the issuer dates "iat" back; 300 for Entra ID, otherwise 0 (env JWT_BACKDATED)',
+      'how far the issuer backdates "iat"; 300 for Entra ID, otherwise 0 (env JWT_BACKDATED)',
       (text) => wholeNumber('--jwt-backdated (JWT_BACKDATED)', text),
     )
     .option(
       '--jwt-secret-file <file>',
-      'instead of --jwks: file with the secret of tokens signed with HS256 (env JWT_SECRET_FILE)',
+      'file containing the HS256 signing secret, as an alternative to --jwks (env JWT_SECRET_FILE)',
     )
 }
 
@@ -57,16 +57,16 @@ export async function readTokenOptions(flags: TokenFlags): Promise<TokenOptions 
   const { jwks, jwtSecretFile: file, jwtIssuer: issuer, jwtAudience: audience } = flags
   if (jwks === undefined && file === undefined) {
     if (issuer === undefined && audience === undefined) return undefined
-    throw new UsageError('--jwt-issuer and --jwt-audience need keys', 'Give --jwks or --jwt-secret-file as well.')
+    throw new UsageError('--jwt-issuer and --jwt-audience need keys to verify JWTs', 'Add --jwks or --jwt-secret-file.')
   }
   if (jwks !== undefined && file !== undefined) {
     throw new UsageError(
       '--jwks and --jwt-secret-file exclude each other',
-      'Give the one that your sign-in service uses.',
+      'Specify only the one that your identity provider uses.',
     )
   }
   if (issuer === undefined || audience === undefined) {
-    throw new UsageError('tokens need --jwt-issuer and --jwt-audience', 'Give the "iss" and "aud" of the tokens.')
+    throw new UsageError('tokens need --jwt-issuer and --jwt-audience', 'Set them to the "iss" and "aud" claims.')
   }
   return {
     jwks,
@@ -88,6 +88,6 @@ async function readSecret(path: string): Promise<string> {
   try {
     return secretText(await readFile(path)).replace(/\r?\n$/, '')
   } catch (error) {
-    throw new UsageError(`cannot read ${path}: ${(error as Error).message}`, 'Give the path of a readable file.')
+    throw new UsageError(`cannot read ${path}: ${(error as Error).message}`, 'Specify the path to a readable file.')
   }
 }

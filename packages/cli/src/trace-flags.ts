@@ -19,7 +19,7 @@ export function traceFlags(command: Command): Command {
     )
     .option(
       '--trace-ratio <share>',
-      'the share of edits to trace, by default 1 (env: OTEL_TRACES_SAMPLER_ARG)',
+      'the fraction of edits to trace, by default 1 (env: OTEL_TRACES_SAMPLER_ARG)',
       ratioFlag,
     )
 }
@@ -33,7 +33,7 @@ function ratioFlag(text: string): number {
   const share = ratioIn(text)
   if (share !== undefined) return share
   throw new UsageError(
-    `--trace-ratio (OTEL_TRACES_SAMPLER_ARG) is ${JSON.stringify(text)}`,
+    `--trace-ratio (OTEL_TRACES_SAMPLER_ARG) is ${JSON.stringify(text)}, which is not a valid ratio`,
     'Use a number from 0 to 1, such as 0.01.',
   )
 }
@@ -75,7 +75,7 @@ function collectorOf(otel: OtelVariables): Pick<TraceOptions, 'endpoint' | 'appe
   if (exporter === 'none') return undefined
   const own = otel.parsed(
     'OTEL_EXPORTER_OTLP_TRACES_ENDPOINT',
-    'an http or https URL without user and password',
+    'an http or https URL without a user name or password',
     (url) => (refusalOf(url) === undefined ? url : undefined),
   )
   if (own !== undefined) return { endpoint: own, appendPath: false }
@@ -92,7 +92,7 @@ function checked(endpoint: string): string {
 function refusalOf(endpoint: string): UsageError | undefined {
   const { protocol, username, password } = new URL(URL.canParse(endpoint) ? endpoint : 'none:')
   if (username !== '' || password !== '') {
-    return new UsageError('--otlp-endpoint contains a user or password', 'Put them into OTEL_EXPORTER_OTLP_HEADERS.')
+    return new UsageError('--otlp-endpoint contains a user or password', 'Move them to OTEL_EXPORTER_OTLP_HEADERS.')
   }
   if (protocol === 'http:' || protocol === 'https:') return undefined
   return new UsageError(

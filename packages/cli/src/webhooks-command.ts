@@ -8,7 +8,7 @@ export function addWebhooks(program: Command, environment: Environment): void {
   const webhooks = program
     .command('webhooks')
     .description(
-      'send events about changes of documents to your own servers (set JOINERY_API_KEY if the server requires a key)',
+      'send document change events to your own servers (set JOINERY_API_KEY if the server requires a key)',
     )
   const load = () => import('./webhooks.ts')
   tenantCommand(webhooks, 'add', 'add a webhook and print its secret; it cannot be printed again')
@@ -17,7 +17,7 @@ export function addWebhooks(program: Command, environment: Environment): void {
     .action(async (url: string, flags: TenantFlags & { readonly documents?: string }) =>
       (await load()).addWebhook({ url, documents: flags.documents }, tenantOptions(flags, environment), environment),
     )
-  tenantCommand(webhooks, 'ls', 'list the webhooks, and why events wait').action(async (flags: TenantFlags) =>
+  tenantCommand(webhooks, 'ls', 'list webhooks and any delivery problems').action(async (flags: TenantFlags) =>
     (await load()).listWebhooks(tenantOptions(flags, environment), environment),
   )
   tenantCommand(webhooks, 'rm', 'remove a webhook')
@@ -30,14 +30,14 @@ export function addWebhooks(program: Command, environment: Environment): void {
     .action(async (id: string, flags: TenantFlags) =>
       (await load()).testWebhook(id, tenantOptions(flags, environment), environment),
     )
-  tenantCommand(webhooks, 'refused', 'list the events that the receiver has refused, with its answer')
+  tenantCommand(webhooks, 'refused', 'list events that the receiver refused, with its responses')
     .argument('<id>', 'the id that joinery webhooks ls prints')
     .action(async (id: string, flags: TenantFlags) =>
       (await load()).listRefused(id, tenantOptions(flags, environment), environment),
     )
-  tenantCommand(webhooks, 'replay', 'send refused events again at once, also if the webhook was disabled')
+  tenantCommand(webhooks, 'replay', 'resend refused events immediately, even if the webhook was disabled')
     .argument('<id>', 'the id that joinery webhooks ls prints')
-    .option('--last <time>', 'also send the events of the last time again, such as 3d, 12h or 30m', (time) =>
+    .option('--last <time>', 'also resend all events from this recent period, such as 3d, 12h or 30m', (time) =>
       durationMs('--last', time),
     )
     .action(async (id: string, { last, ...flags }: TenantFlags & { readonly last?: number }) =>

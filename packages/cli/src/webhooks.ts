@@ -22,7 +22,7 @@ export async function addWebhook(
   const added = await askServer(options, (api, headers) => api.send<NewWebhook>('POST', WEBHOOKS, webhook, headers))
   printLine(stdout, options.json ? added : added.secret)
   if (options.json) return
-  stderr.write(`Added webhook ${added.id}. Store its secret now, it cannot be shown again. It verifies the events.\n`)
+  stderr.write(`Added webhook ${added.id}. Save its secret now; it cannot be shown again. Use it to verify events.\n`)
 }
 
 export async function listWebhooks(options: AccessOptions, { stdout }: Environment): Promise<void> {
@@ -39,7 +39,7 @@ export async function testWebhook(id: string, options: AccessOptions, { stdout }
   const path = `${WEBHOOKS}/test?${new URLSearchParams({ id })}`
   const trial = await askServer(options, (api, headers) => api.send<WebhookTrial>('POST', path, undefined, headers))
   if (options.json) return printLine(stdout, trial)
-  if (!trial.delivered) throw new UsageError(`not delivered: ${trial.reason}`, 'Check the address and its server.')
+  if (!trial.delivered) throw new UsageError(`event not delivered: ${trial.reason}`, 'Check the URL and its server.')
   printLine(stdout, `delivered\tstatus ${trial.status}`)
 }
 

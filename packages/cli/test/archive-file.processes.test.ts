@@ -15,7 +15,7 @@ test('of two commands that write one file, the first to finish keeps it', async 
   await slow.write(Buffer.from('the longer output of the slow one'))
   await fast.write(Buffer.from('fast'))
   await fast.end()
-  await expect(slow.end()).rejects.toThrow('exists already')
+  await expect(slow.end()).rejects.toThrow('already exists')
   await slow.discard()
   expect(readFileSync(path, 'utf8')).toBe('fast')
   expect(readdirSync(directory)).toEqual(['nightly.jsonl'])

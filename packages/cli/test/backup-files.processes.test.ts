@@ -122,7 +122,7 @@ test('a file that is damaged in its place is reported, and all others are saved'
   expect(stderr).toMatch(/damaged files were left out: [0-9a-f]{64} of "trip" of "acme"/)
   const to = `sqlite:${join(directory, 'to.sqlite')}`
   const warned = await done(joineryHere(['restore', file, '--store', to]))
-  expect(warned.stderr).toContain('Warning: the archive lacks files')
+  expect(warned.stderr).toContain('Warning: the archive omits files')
   const server = await serve(['--store', to])
   await expectPictures(server, pictures.slice(0, 2))
   await server.stop()

@@ -25,7 +25,7 @@ test('limits and keys are restored, webhooks are not, and the commands say so', 
   await said('limits', 'set', 'acme', '--documents', '7', '--store', from)
   const key = (await said('keys', 'create', '--tenant', 'acme', '--store', from)).trim()
   const file = join(directory, 'backup.jsonl')
-  const leftOut = { code: 0, stderr: expect.stringContaining('1 webhook is left out (1 of acme)') }
+  const leftOut = { code: 0, stderr: expect.stringContaining('1 webhook is not included (1 for tenant acme)') }
   expect(await joineryHere(['backup', '--store', from, file])).toMatchObject(leftOut)
   await server.stop()
   expect(await joineryHere(['backup', '--store', from, `${file}.2`])).toMatchObject(leftOut)

@@ -76,7 +76,7 @@ test.each(['leveldb', 'sqlite'] as const)('--rebuild replaces a damaged %s store
     code: 'STORE_FORMAT',
   })
   await expect(openOrRebuild(url, { ...options, hasPeers: false }, openStore)).rejects.toMatchObject({
-    advice: 'Name some of them with --join.',
+    advice: 'Specify them with --join.',
   })
   const store = await openOrRebuild(url, options, openStore)
   expect(await store.value('name')).toBeUndefined()

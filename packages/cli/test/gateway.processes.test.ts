@@ -36,7 +36,7 @@ test.each(answers)('%s is reported as the answer of something else', async (_, s
     const { code, stderr } = await joineryHere(command)
     expect([code, stderr], command.join(' ')).toEqual([
       2,
-      expect.stringContaining(`the answer of ${url} is not from Joinery: ${status}`),
+      expect.stringContaining(`${url} did not return a Joinery response: ${status}`),
     ])
   }
 })
@@ -55,7 +55,7 @@ test.each([301, 302, 303])(
     const api = hostApi({ url, key: undefined, advice: 'Say where it is.' })
     for (const method of ['PUT', 'POST', 'DELETE'] as const) {
       await expect(api.send(method, '/here', {}), method).rejects.toThrow(
-        `the answer of ${url} is not from Joinery: ${status}`,
+        `${url} did not return a Joinery response: ${status}`,
       )
     }
     expect(await api.get('/here')).toEqual({ found: true })

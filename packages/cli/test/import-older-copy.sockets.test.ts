@@ -81,7 +81,7 @@ test.each([
 test.each(['damaged', 'late'])('the %s backup adds nothing to an older copy in the store', async (name) => {
   const { store, run } = await backups()
   await run('restore', 'early')
-  expect(await run('import', name)).toMatchObject({ code: 0, stderr: expect.stringMatching(/"plan".* are left out/) })
+  expect(await run('import', name)).toMatchObject({ code: 0, stderr: expect.stringMatching(/"plan".* were skipped/) })
   const server = await startPeople({ store })
   expect((await server.call('bob', 'GET', 'docs/plan')).status).toBe(200)
   expect(await secretsFor(server, 'bob')).toEqual({ version: false, file: false })

@@ -25,7 +25,7 @@ test('an import warns of rules that its target lacks', async () => {
   await fill(source, 2)
   await setRules(source)
   await joineryHere(['backup', '--store', source, backup])
-  expect(await importing()).toContain('the rules of tenant "acme" are not imported')
+  expect(await importing()).toContain('the rules of tenant "acme" were not imported')
   await setRules(target)
   expect(await importing()).not.toContain('rules')
 })

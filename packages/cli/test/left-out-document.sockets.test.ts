@@ -118,7 +118,7 @@ test.each([
   await run(command, 'later', 'again')
   for (const store of ['restored', 'again']) {
     const { stderr } = await run('import', 'early', store, '--existing', 'skip')
-    expect(stderr).toMatch(/"plan" of tenant "acme" is closed to everybody, because .* without its name/)
+    expect(stderr).toMatch(/"plan" of tenant "acme" is closed to everybody, because .* unidentified document/)
     expect(await statusForBen(storeOf(store), 'plan')).toBe(403)
     expect(await statusForBen(storeOf(store), 'other')).toBe(200)
   }
@@ -126,7 +126,7 @@ test.each([
 
 test('a device brings a document of unknown name back closed, and begins new ones as usual', async () => {
   const { run, storeOf, medium } = await leaveOutUnnamed(DELETE_HEAD)
-  expect((await run('restore', 'damaged', 'restored')).stderr).toContain('until you run joinery forget-left-out')
+  expect((await run('restore', 'damaged', 'restored')).stderr).toContain('Until you run joinery forget-left-out')
   const server = await startPeople({ store: storeOf('restored') })
   const ben = server.client('ben', { storage: memoryStore({ medium }) })
   ben.open('plan', schema)

@@ -53,7 +53,7 @@ const rulesOf = (store: string) =>
 
 test('lost rules close their tenant', async () => {
   const { directory, file, store, stderr } = await restoredWithout('group:finance')
-  expect(stderr).toContain('empty list of rules: "acme".')
+  expect(stderr).toContain('empty rule list: "acme".')
   expect(await rulesOf(store)).toEqual({ acme: [], open: undefined })
   const imported = await joineryHere(['import', file, '--store', `sqlite:${join(directory, 'other.sqlite')}`])
   expect(imported).toMatchObject({ code: 0, stderr: expect.stringContaining('Left out the damaged setting') })

@@ -49,7 +49,7 @@ test('lost lines are counted, and reported once the log can be written again', a
   isFull = false
   log.info('fourth')
   log.info('fifth')
-  expect(lines).toEqual(['first', 'fourth', 'log lines are missing here: they could not be written', 'fifth'])
+  expect(lines).toEqual(['first', 'fourth', 'log lines were dropped because they could not be written', 'fifth'])
   expect(await withLog({ text: async () => 'other 1\n' }, output).text()).toMatch(
     /^other 1\n# HELP .+\n# TYPE .+\njoinery_log_lines_lost_total 2\n$/,
   )

@@ -107,7 +107,7 @@ describe('an error has line and cause for', () => {
     ['something behind the last', '{\n"id":"a"}\nend', /^line 3: /],
     ['a record that is no object', '[{"id":"a"},\n3]', /^line 2: 3 is not a JSON object/],
     ['no id', '{"id":"a"}\n{"name":"b"}', /^line 2: "id" is missing/],
-    ['an id that is a number', '{"id":1}', /^line 1: "id" is not text/],
+    ['an id that is a number', '{"id":1}', /^line 1: "id" must be a string/],
     ['an answer of the API', '{"vms":[{"id":"a"}]}', /"vms" contains the records/],
     [
       'a long number',

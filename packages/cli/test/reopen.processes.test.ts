@@ -48,7 +48,7 @@ test('a restore keeps invitations unless told otherwise, and closed documents ar
   await fill(path)
   await joineryHere(['backup', '--store', `sqlite:${path}`, file])
   const { stderr } = await joineryHere(['restore', file, '--store', restored])
-  expect(stderr).toMatch(/invitations came back: 1\.[\s\S]*--withdraw-invitations[\s\S]*as they were at the backup/)
+  expect(stderr).toMatch(/invitations restored: 1\.[\s\S]*--withdraw-invitations[\s\S]*as of the backup/)
   const strict = await joineryHere([
     'restore',
     file,
@@ -56,7 +56,7 @@ test('a restore keeps invitations unless told otherwise, and closed documents ar
     `sqlite:${join(folder, 'c')}`,
     '--withdraw-invitations',
   ])
-  expect(strict.stderr).toContain('invitations were withdrawn: 1.')
+  expect(strict.stderr).toContain('invitations withdrawn: 1.')
   expect([await invitationsIn(join(folder, 'b')), await invitationsIn(join(folder, 'c'))]).toEqual([invitations, []])
   const server = await serve(['--store', restored])
   const access = async (...args: string[]) => {
@@ -64,7 +64,7 @@ test('a restore keeps invitations unless told otherwise, and closed documents ar
     return finished.code === 0 ? finished.stdout : `${finished.code} ${finished.stderr}`
   }
   const unowned = await joineryHere(['access', 'reopen', 'unowned', '--url', server.url, '--tenant', 'acme'])
-  expect(unowned).toMatchObject({ code: 0, stderr: 'warning: unowned grants nobody the role owner\n' })
+  expect(unowned).toMatchObject({ code: 0, stderr: 'warning: unowned has no owner grant\n' })
   expect(await access('reopen', 'solo')).toBe('solo\tuser:ann=owner\n')
   expect(await access('closed')).toBe(
     'plans/a\tuser:ann=owner\tsuspended: user:ben=writer user:cleo=reader rules\nsalaries\tuser:ben=reader\tsuspended: -\n',

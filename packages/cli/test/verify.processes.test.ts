@@ -130,7 +130,7 @@ test.each(['leveldb', 'sqlite'])('damage to the files of %s under a server gets 
   writeFileSync(harmed, bytes.fill(0, at, at + 200), { flag: 'r+' })
   for (const command of [['backup', file], ['verify']]) {
     const live = await joineryHere([...command, ...store])
-    expect(live).toMatchObject({ code: 3, stderr: expect.stringContaining('Stop the server if it still runs') })
+    expect(live).toMatchObject({ code: 3, stderr: expect.stringContaining('Stop the server if it is still running') })
   }
   expect(existsSync(file)).toBe(false)
   await server.close()
@@ -188,7 +188,7 @@ test('a damaged named version is named, and its repair is reported as a deletion
 
   const found = await joineryHere(['verify', '--store', store])
   expect(found).toMatchObject({ code: 3, stdout: expect.stringContaining(`damaged ${version}`) })
-  expect(found.stderr).toContain('--repair deletes it. Afterwards name that version again')
+  expect(found.stderr).toContain('--repair deletes it. If the version is still in the document history, name it again')
   const server = await serve(['--store', store])
   const repaired = await joineryHere(['verify', '--store', store, '--repair'])
   expect(repaired).toMatchObject({ code: 0, stdout: expect.stringContaining(`deleted ${version}`) })

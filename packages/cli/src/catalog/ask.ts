@@ -71,8 +71,8 @@ export async function setFields(entry: string, metadata: string, target: HostTar
 }
 
 function objectIn(text: string): object {
-  const advice = `Give it as one argument, such as '{"status":"completed"}'.`
-  return objectArgument(text, { rule: 'metadata is a JSON object', advice })
+  const advice = `Pass it as a single argument, such as '{"status":"completed"}'.`
+  return objectArgument(text, { rule: 'invalid argument: make sure the metadata is a JSON object', advice })
 }
 
 export async function removeEntry(entry: string, target: HostTarget): Promise<void> {

@@ -15,7 +15,7 @@ const DEFAULT_DATA = 'joinery-catalog'
 const DEFAULT_PEER = 'http://127.0.0.1:8080'
 
 export function addCatalog(program: Command, environment: Environment, done: (status: number) => void): void {
-  const catalog = program.command('catalog').description('a catalog of snapshots and images that every node can write')
+  const catalog = program.command('catalog').description('manage a snapshot and image catalog, writable on any node')
   addServe(catalog, environment, done)
   addQueries(catalog, environment, done)
   catalog
@@ -35,12 +35,12 @@ interface ServeFlags extends Omit<CatalogServeOptions, 'name' | 'join' | 'store'
 function addServe(catalog: Command, environment: Environment, done: (status: number) => void): void {
   const serve = catalog
     .command('serve')
-    .description('run a node of the catalog until it is stopped')
-    .option('--data <dir>', `LevelDB directory of the data (env DATA, default ${DEFAULT_DATA})`)
+    .description('run a catalog node until it is stopped')
+    .option('--data <dir>', `LevelDB data directory (env DATA, default ${DEFAULT_DATA})`)
     .option('--store <url>', 'sqlite:PATH or memory:, instead of --data (env STORE)')
     .option('--node-id <name>', 'name of this node, unique in the catalog (env NODE)')
     .option('--peers <address>', 'other nodes: tcp://HOST:PORT, comma-separated or repeated (env PEERS)', collectAll)
-    .option('--rebuild', 'if the data is damaged, keep it under another name and fetch all entries from the peers')
+    .option('--rebuild', 'if the data is damaged, move it aside and fetch all entries from the peers')
     .option('--index <field>', 'metadata field to index, instead of the default fields; repeatable', collect)
   linkFlags(gossipFlags(httpFlags(serve, DEFAULT_ADDRESS))).action(async (flags: ServeFlags, command: Command) => {
     const store = storeOf(flags, command)
@@ -59,7 +59,7 @@ function addServe(catalog: Command, environment: Environment, done: (status: num
 /** Picks the store. Precedence: the `--data` or `--store` flag, then the STORE variable, then the DATA variable. */
 function storeOf({ data, store }: ServeFlags, command: Command): string {
   const [hasData, hasStore] = ['data', 'store'].map((name) => command.getOptionValueSource(name) === 'cli')
-  if (hasData && hasStore) throw new UsageError('--data and --store exclude each other', 'Give only one of them.')
+  if (hasData && hasStore) throw new UsageError('--data and --store exclude each other', 'Use only one of them.')
   return hasData || store === undefined ? `leveldb:${data}` : store
 }
 
@@ -81,7 +81,7 @@ function addQueries(catalog: Command, environment: Environment, done: (status: n
   const query = ({ peer, apiKey, json }: QueryFlags): QueryOptions => ({
     url: peer,
     key: apiKey,
-    advice: 'Start a node with joinery catalog serve, or give the address of a running one with --peer.',
+    advice: 'Start a node with joinery catalog serve, or point to a running one with --peer.',
     json,
   })
   const ask = () => import('./ask.ts')
@@ -93,7 +93,7 @@ function addQueries(catalog: Command, environment: Environment, done: (status: n
   command('query', 'find entries; docs/guides/catalog.md describes the query language')
     .argument('<query>')
     .option('--type <type>', 'snapshots or images')
-    .option('--sort <field>', 'sort by this field or by id; a minus before the name reverses the order')
+    .option('--sort <field>', 'sort by this field or by id; prefix the name with - to reverse the order')
     .option('--fields <names>', 'metadata fields to print, comma-separated')
     .action(async (q: string, { type, sort, fields, ...flags }: QueryFlags & Omit<Query, 'q'>) =>
       (await ask()).printEntries({ q, type, sort, fields }, query(flags), environment),
@@ -117,20 +117,20 @@ function addQueries(catalog: Command, environment: Environment, done: (status: n
   command('rm', 'remove an entry')
     .argument('<entry>', 'snapshots/ID or images/ID')
     .action(async (entry: string, flags: QueryFlags) => (await ask()).removeEntry(entry, query(flags)))
-  command('import', 'add the entries of a file: JSON Lines, a JSON array or CSV')
-    .argument('<file>', 'the file, or - for the standard input')
+  command('import', 'import entries from a file: JSON Lines, a JSON array or CSV')
+    .argument('<file>', 'the file, or - for standard input')
     .option('--type <type>', 'snapshots or images, for entries without a type')
     .action(async (file: string, { type, ...flags }: QueryFlags & { readonly type?: string }) =>
       (await import('./import.ts')).importEntries({ file, type, ...query(flags) }, environment),
     )
-  command('export', 'write entries into a file that joinery catalog import can read')
-    .argument('[file]', `a new file; ${STDOUT} is the standard output`, STDOUT)
-    .option('--format <format>', 'jsonl, json or csv (default: from the name of the file, otherwise jsonl)')
-    .option('--type <type>', 'only snapshots or only images')
+  command('export', 'export entries to a file that joinery catalog import can read')
+    .argument('[file]', `the file to create, or ${STDOUT} for standard output`, STDOUT)
+    .option('--format <format>', 'jsonl, json or csv (default: inferred from the file name, otherwise jsonl)')
+    .option('--type <type>', 'export only this type: snapshots or images')
     .action(async (file: string, { type, format, ...flags }: QueryFlags & ExportFlags) =>
       (await import('./export.ts')).exportEntries({ file, type, format, ...query(flags) }, environment),
     )
-  command('sync', 'transfer changes between two nodes, in both directions, until they are equal')
+  command('sync', 'transfer changes between two nodes, in both directions, until they converge')
     .argument('<other>', 'HTTP API of the other node')
     .action(async (other: string, flags: QueryFlags) =>
       (await ask()).syncNodes({ ...query(flags), other }, environment),

@@ -47,13 +47,13 @@ export async function importEntries({ file, type, ...target }: ImportOptions, { 
 
 function check({ fields, line }: FileRecord, typeOfAll: string | undefined): void {
   const { type = typeOfAll, id, metadata = {}, ...others } = fields
-  const advice = `Nothing was written. An entry looks like ${shape.example}.`
+  const advice = `Nothing was written. Expected an entry such as ${shape.example}.`
   if (typeof type !== 'string' || !isKind(type)) {
-    const what = type === undefined ? 'the type is missing' : `${JSON.stringify(type)} is not a type`
-    refuseLine(line, what, `Nothing was written. Use ${kinds.join(' or ')}, or give --type for all entries.`)
+    const what = type === undefined ? '"type" is missing' : `unknown entry type ${JSON.stringify(type)}`
+    refuseLine(line, what, `Nothing was written. Use ${kinds.join(' or ')}, or pass --type for all entries.`)
   }
   const [other] = Object.keys(others)
-  if (other !== undefined) refuseLine(line, `${JSON.stringify(other)} has to be inside "metadata"`, advice)
+  if (other !== undefined) refuseLine(line, `field ${JSON.stringify(other)} must be inside "metadata"`, advice)
   try {
     checkId(id as string, catalogLimits)
     checkMetadata(metadata as JsonValue, catalogLimits)

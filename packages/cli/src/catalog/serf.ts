@@ -9,12 +9,12 @@ import type { Gossip } from './gossips.ts'
 export function serfOf({ serf: agent, serfAuthFile }: GossipOptions): Gossip | undefined {
   if (agent === undefined) {
     if (serfAuthFile === undefined) return undefined
-    throw new UsageError('--serf-auth-file needs --serf', 'Give the address of the Serf agent with --serf HOST:PORT.')
+    throw new UsageError('--serf-auth-file needs --serf', 'Specify the Serf agent with --serf HOST:PORT.')
   }
   try {
     parseAgentAddress(agent)
   } catch (error) {
-    throw new UsageError((error as Error).message, 'Give --serf the RPC address of the agent, such as 127.0.0.1:7373.')
+    throw new UsageError((error as Error).message, 'Set --serf to the RPC address, such as 127.0.0.1:7373.')
   }
   const key = serfAuthFile === undefined ? {} : { authKey: Buffer.from(readSecretFile(serfAuthFile)).toString('utf8') }
   return {

@@ -69,7 +69,7 @@ function peeringIn(options: CatalogServeOptions, gossips: readonly Gossip[], par
   if (key !== undefined || nodes !== undefined || secret !== undefined) return peeringOf(options, parts)
   if (join.length > 0 || gossips.length > 0) {
     const option = `--${gossips[0]?.name ?? 'peers'}`
-    throw new UsageError(`${option} needs a way to authenticate nodes`, 'Give --secret, or --key and --nodes, as well.')
+    throw new UsageError(`${option} needs a way to authenticate nodes`, 'Add --secret, or both --key and --nodes.')
   }
   return { transports: [], digestKey: clusterKeys(cluster).digestKey, publicKey: 'none; this node has no peers' }
 }

@@ -16,7 +16,7 @@ const DEFAULT_URL = 'http://127.0.0.1:8090'
 export function addCluster(program: Command, environment: Environment, done: (status: number) => void): void {
   const cluster = program
     .command('cluster')
-    .description('metadata of virtual machines and nodes that every region can write')
+    .description('manage virtual machine and node metadata, writable in any region')
   addStart(cluster, environment, done)
   addQueries(cluster, environment, done)
   cluster
@@ -38,9 +38,9 @@ interface StartFlags extends HostOptions {
 }
 
 function addStart(cluster: Command, environment: Environment, done: (status: number) => void): void {
-  const start = cluster.command('start').description('run a node of a cluster until it is stopped')
+  const start = cluster.command('start').description('run a cluster node until it is stopped')
   httpFlags(peeringFlags(start, DEFAULT_STORE), DEFAULT_ADDRESS)
-    .option('--anti-entropy-interval <ms>', 'longest time between two comparisons with other nodes (default 30000)')
+    .option('--anti-entropy-interval <ms>', 'maximum interval between comparisons with other nodes (default 30000)')
     .option('--gossip-fanout <count>', 'number of nodes that a change is sent to directly (default 3)')
     .option('--heartbeat <ms>', 'how often the node reports its load (default 5000)')
     .action(async (flags: StartFlags) => {
@@ -81,7 +81,7 @@ function addQueries(cluster: Command, environment: Environment, done: (status: n
   const query = ({ url, json }: QueryFlags): QueryOptions => ({
     url,
     key: set(environment.variables.API_KEY),
-    advice: 'Start a node with joinery cluster start, or give the address of a running one with --url.',
+    advice: 'Start a node with joinery cluster start, or point to a running one with --url.',
     json,
   })
   const ask = () => import('./ask.ts')
@@ -107,25 +107,25 @@ function addQueries(cluster: Command, environment: Environment, done: (status: n
     (await ask()).printNodes(query(flags), environment),
   )
   command('reclaim', 'take over the credits that the node held before its store was restored, copied or moved')
-    .requiredOption('--gone', 'confirm that the earlier store is gone: otherwise both could spend the same credits')
+    .requiredOption('--gone', 'confirm that the previous store is gone; otherwise both could spend the same credits')
     .action(async (flags: QueryFlags) => (await ask()).reclaimCredits(query(flags), environment))
   command('conflicts', 'list fields that were written concurrently, and the values that won').action(
     async (flags: QueryFlags) => (await ask()).printConflicts(query(flags), environment),
   )
-  command('stats', 'print statistics of the cluster, as this node sees it').action(async (flags: QueryFlags) =>
+  command('stats', 'print cluster statistics as seen by this node').action(async (flags: QueryFlags) =>
     (await ask()).printStats(query(flags), environment),
   )
   command('watch', 'print changes as they happen').action(async (flags: QueryFlags) =>
     (await ask()).watchCluster(query(flags), environment),
   )
-  command('import', 'write an inventory from a file: JSON Lines, a JSON array or CSV')
-    .argument('<file>', 'the file, or - for the standard input')
+  command('import', 'import an inventory from a file: JSON Lines, a JSON array or CSV')
+    .argument('<file>', 'the file, or - for standard input')
     .action(async (file: string, flags: QueryFlags) =>
       (await inventory()).importInventory(file, query(flags), environment),
     )
   command('compare', 'shadow mode: compare the inventory of another system with the cluster')
-    .argument('<file>', 'the inventory of the other system, or - for the standard input')
-    .option('--mirror', 'write the differences into the cluster', false)
+    .argument('<file>', 'the inventory of the other system, or - for standard input')
+    .option('--mirror', 'apply the differences to the cluster', false)
     .action(async (file: string, { mirror, ...flags }: QueryFlags & { readonly mirror: boolean }) =>
       done(await (await inventory()).compareInventory(file, { mirror }, query(flags), environment)),
     )

@@ -39,8 +39,8 @@ const BATCH = 500
 
 /** Runs the demo. Returns exit status 0 once all nodes have converged. */
 export async function demo({ regions, vms }: DemoOptions, environment: Environment): Promise<number> {
-  if (regions < 2 || regions > REGIONS_MAX) throw new UsageError('--regions is out of range', 'Use 2 to 9.')
-  if (vms < CONTESTED || vms > VMS_MAX) throw new UsageError('--vms is out of range', 'Use 10 to 100000.')
+  if (regions < 2 || regions > REGIONS_MAX) throw new UsageError('--regions is out of range', 'Use 2 to 9 regions.')
+  if (vms < CONTESTED || vms > VMS_MAX) throw new UsageError('--vms is out of range', 'Use 10 to 100000 VMs.')
   const folder = await mkdtemp(join(tmpdir(), 'joinery-cluster-'))
   const nodes: DemoNode[] = []
   try {
@@ -138,7 +138,7 @@ async function untilEqual(nodes: readonly DemoNode[], vms: number): Promise<void
     if (digests.size === 1 && all.every(({ cluster }) => cluster.vms === vms)) return
     await delay(20)
   }
-  throw new Error(`the nodes did not become equal within ${EQUAL_MS / 1000} s`)
+  throw new Error(`the nodes did not converge within ${EQUAL_MS / 1000} s`)
 }
 
 function seconds(sinceMs: number): string {
@@ -159,7 +159,7 @@ async function startNode(name: string, folder: string, joined: string | undefine
     name,
     url,
     address,
-    api: hostApi({ url, key: undefined, advice: 'This command started the node itself: run it again.' }),
+    api: hostApi({ url, key: undefined, advice: 'The demo started this node itself. Run the demo again.' }),
     child,
   }
 }
@@ -174,7 +174,7 @@ function announced(name: string, child: ChildProcess): Promise<string> {
       child.kill('SIGKILL')
       reject(new Error(`${name} did not start ${how}`))
     }
-    child.once('exit', () => fail('at all'))
+    child.once('exit', () => fail('because its process exited'))
     child.stdout?.on('data', (chunk: Uint8Array) => {
       text += String(chunk)
       if (!/store +\S+\n/.test(text)) return

@@ -12,16 +12,16 @@ import type { Environment, Output } from '../environment.ts'
 import { UsageError } from '../failure.ts'
 import { STDOUT } from '../options.ts'
 
-const SAVE_IT = 'An archive is checked before it is used: save it to a file.'
+const SAVE_IT = 'Save the archive to a regular file first: it is read once to validate it and again to load it.'
 
 /** Returns a function that opens a new read stream on each call. Rejects pipes and other read-once sources. */
 export async function fileBytes(path: string): Promise<OpenBytes> {
   const stats = await stat(path).catch((error: Error) => {
-    if (path === STDOUT) throw new UsageError('the standard input can be read only once', SAVE_IT)
-    throw new UsageError(`cannot read ${path}: ${error.message}`, 'Give the path of an archive.')
+    if (path === STDOUT) throw new UsageError('standard input can be read only once', SAVE_IT)
+    throw new UsageError(`cannot read ${path}: ${error.message}`, 'Specify the path to an archive.')
   })
   if (stats.isFIFO() || stats.isSocket() || stats.isCharacterDevice()) {
-    throw new UsageError(`${path} can be read only once`, SAVE_IT)
+    throw new UsageError(`${path} is a pipe, socket or device, so it can be read only once`, SAVE_IT)
   }
   return () => createReadStream(path)
 }
@@ -72,7 +72,7 @@ export function openSink({ path, gzip }: Pick<WriteOptions, 'path' | 'gzip'>, st
 /** Refuses to overwrite a file, which may be the only copy of a backup. */
 export function requireNew(path: string): void {
   if (path === STDOUT || !existsSync(path)) return
-  throw new UsageError(`${path} exists already`, 'Give another name, or move the file.')
+  throw new UsageError(`${path} already exists`, 'Choose a different name, or move the existing file.')
 }
 
 function streamSink(target: Writable, gzip: boolean): Sink {

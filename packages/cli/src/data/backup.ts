@@ -65,7 +65,7 @@ async function write(
     const known = await filesKnownTo(opened)
     await files.openFrom(url, { ...options, ...known }, selection.scope)
     if (selection.content === 'everything') await files.nameOmitted(known)
-    if (options.files === false) environment.stderr.write('Files are left out; joinery copy-files saves them.\n')
+    if (options.files === false) environment.stderr.write('Files are skipped; joinery copy-files saves them.\n')
     if (selection.content === 'everything') environment.stderr.write(await webhooksLeftOut(opened))
     const { total, chunks } = await archiveOf(opened, { ...selection, damage }, environment)
     const all = (await files.areThere(selection.scope)) ? archiveWithFiles(chunks, files.read(selection.scope)) : chunks
@@ -77,7 +77,7 @@ async function write(
     if (damage.records.length > 0 || damage.store !== undefined) {
       throw new DamagedDataError(
         'the store is damaged',
-        'All other data is written. Run joinery verify, which says what to do.',
+        'All undamaged data was written. Run joinery verify for recovery steps.',
       )
     }
   } catch (error) {

@@ -49,7 +49,7 @@ export async function copyFilesBetween({ from, to, json }: CopyFilesOptions, env
   let target: FileStore | undefined
   try {
     if (!(await hasFiles(source, {}))) await requireEmpty(source, start, sourceUrl, environment)
-    target = await openPlace(targetUrl, variables, { advice: 'Check the address of --to.', isTarget: true })
+    target = await openPlace(targetUrl, variables, { advice: 'Check the address passed to --to.', isTarget: true })
     const damaged: DamagedFile[] = []
     const copying = copyFiles(source, target, {
       deletions: start.of?.deletions ?? [],
@@ -87,7 +87,7 @@ async function endAt(address: string, role: 'source' | 'target', { stderr }: Env
     // A database may hold only files and no store. On other errors, warn and use the default file location.
     const { message } = error as Error
     if (!message.includes('has no store in schema')) {
-      stderr.write(`Warning: cannot ask the store where its files are (${message}); using ${formatFilesUrl(named)}.\n`)
+      stderr.write(`Warning: cannot get the store's file location (${message}); using ${formatFilesUrl(named)}.\n`)
     }
     return { named }
   }
@@ -107,6 +107,6 @@ async function requireEmpty(source: FileStore, { of }: End, url: FilesUrl, envir
     const owner = of.known === undefined || of.known === formatFilesUrl(url) ? of.owner : undefined
     await requireFilesOf(source, { ...of, owner, url, advice: ADVICE }, environment)
   } else if (url.kind === 'folder' && !existsSync(url.path)) {
-    throw new UsageError(`there is no folder ${url.path}`, 'Check the path, and that its disk is mounted.')
+    throw new UsageError(`there is no folder ${url.path}`, 'Check that the path is correct and its disk is mounted.')
   } else environment.stderr.write(`There are no files in ${formatFilesUrl(url)}.\n`)
 }

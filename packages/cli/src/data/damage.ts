@@ -42,7 +42,7 @@ export function adviseToStop(opened: Opened, error: unknown): unknown {
   if (!('running' in opened && error instanceof DamagedStoreError)) return error
   return new DamagedDataError(
     `the running server cannot read all data: ${error.message}`,
-    'Stop the server if it still runs, and run this command again: it then reads all that is intact.',
+    'Stop the server if it is still running, then rerun this command to read all undamaged data.',
   )
 }
 

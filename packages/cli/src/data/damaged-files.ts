@@ -5,15 +5,15 @@ import { DamagedDataError } from './damage.ts'
 const NAMED_MAX = 5
 
 const ADVICE =
-  'All other data is written. Add the files to their documents again, or restore them from an earlier backup.'
+  'All other data was written. Add the files to their documents again, or restore them from an earlier backup.'
 
 export const MISSING_ADVICE =
-  'If files are missing, check that the server and this command use the right --files. If they are lost for good, run joinery claim-files to stop reporting them.'
+  'If files are missing, check that the server and this command use the correct --files location. If the files are permanently lost, run joinery claim-files to stop reporting them.'
 
 export const nameOfFile = ({ tenant, document, hash }: DamagedFile): string =>
   `${hash} of ${JSON.stringify(document)} of ${JSON.stringify(tenant)}`
 
-export const LACKS_FILES_WARNING: string = `Warning: the archive lacks files that were damaged or missing. ${ADVICE}\n`
+export const LACKS_FILES_WARNING: string = `Warning: the archive omits files that were damaged or missing. ${ADVICE}\n`
 
 /** Returns a function that recovers tenant and document ids from folder names, for files with a damaged record. */
 export function namingBy(listed: readonly DamagedFile[]): (file: DamagedFile) => DamagedFile {

@@ -8,8 +8,8 @@ import { type ScopeFlags, scopeOf } from './scope.ts'
 
 const STORES = 'sqlite:PATH, leveldb:DIR or postgres://USER@HOST/DATABASE'
 const SOURCE = 'the store to read; a server may have it open'
-const FILES_SOURCE = 'where the files of documents are, if the server does not say it'
-const FILES_TARGET = 'where to put the files of documents, if not beside the store'
+const FILES_SOURCE = 'location of document files, if the server does not report it'
+const FILES_TARGET = 'where to write document files, if not next to the store'
 const KEEP_VERSIONS = '1000'
 
 interface Flags extends ScopeFlags, FilesFlag {
@@ -27,15 +27,15 @@ export function addData(program: Command, environment: Environment): void {
   addCopyFiles(program, environment)
   addClaimFiles(program, environment)
   filesFlag(gzipFlag(hashFlags(storeFlag(program.command('backup'), SOURCE))), FILES_SOURCE)
-    .description('write a complete store into a file, even while a server uses it')
-    .argument('<file>', `a new file, compressed if its name ends in .gz; ${STDOUT} is the standard output`)
+    .description('back up an entire store to a file, even while a server is using it')
+    .argument('<file>', `the file to create (compressed if it ends in .gz), or ${STDOUT} for standard output`)
     .action(async (file: string, flags: FileFlags) => {
       const { backupStore } = await import('./backup.ts')
       return backupStore({ ...flags, file }, environment)
     })
-  filesFlag(hashFlags(storeFlag(program.command('restore'), 'the empty store to fill')), FILES_TARGET)
-    .description('fill an empty store from a backup, then compare them; an interrupted run can be continued')
-    .argument('<file>', 'a file that joinery backup wrote')
+  filesFlag(hashFlags(storeFlag(program.command('restore'), 'the empty store to restore into')), FILES_TARGET)
+    .description('restore a backup into an empty store and verify the result; an interrupted run can be resumed')
+    .argument('<file>', 'a file created by joinery backup')
     .option('--withdraw-invitations', 'withdraw all invitations: some may have been used or withdrawn since the backup')
     .action(async (file: string, flags: Flags & { readonly withdrawInvitations?: boolean }) => {
       const { restoreStore } = await import('./restore.ts')
@@ -44,17 +44,17 @@ export function addData(program: Command, environment: Environment): void {
   addMarkRestored(program, environment)
   addForgetLeftOut(program, environment)
   filesFlag(scopeFlags(gzipFlag(hashFlags(storeFlag(program.command('export'), SOURCE)))), FILES_SOURCE)
-    .description('write documents as JSON lines, with readable values')
-    .argument('[file]', `a new file, compressed if its name ends in .gz; ${STDOUT} is the standard output`, STDOUT)
+    .description('export documents as JSON Lines, with human-readable values')
+    .argument('[file]', `the file to create (compressed if it ends in .gz), or ${STDOUT} for standard output`, STDOUT)
     .action(async (file: string, flags: FileFlags) => {
       const scope = scopeOf(flags)
       const { exportDocuments } = await import('./backup.ts')
       return exportDocuments({ ...flags, file, scope }, environment)
     })
   filesFlag(scopeFlags(hashFlags(storeFlag(program.command('import'), 'the store to add documents to'))), FILES_TARGET)
-    .description('add the documents of an export or a backup to a store')
-    .argument('<file>', 'a file that joinery export or joinery backup wrote')
-    .option('--existing <what>', 'refuse or skip documents that exist in the store, or were deleted there', 'refuse')
+    .description('import documents from an export or a backup into a store')
+    .argument('<file>', 'a file created by joinery export or joinery backup')
+    .option('--existing <what>', 'how to handle documents that already exist or were deleted: refuse or skip', 'refuse')
     .action(async (file: string, flags: Flags & { readonly existing: string }) => {
       const existing = choice('--existing', flags.existing, ['refuse', 'skip'])
       const scope = scopeOf(flags)
@@ -64,7 +64,7 @@ export function addData(program: Command, environment: Environment): void {
   addVerify(program, environment)
   scopeFlags(storeFlag(program.command('compact'), 'the store to compact; a server may have it open'))
     .description('replace the older history of documents with snapshots')
-    .option('--keep <versions>', 'versions of each document to keep in its history', KEEP_VERSIONS)
+    .option('--keep <versions>', 'number of versions of each document to keep in its history', KEEP_VERSIONS)
     .option('--json', 'print JSON', false)
     .action(async (flags: Flags & { readonly keep: string }) => {
       const keepVersions = wholeNumber('--keep', flags.keep)
@@ -75,8 +75,8 @@ export function addData(program: Command, environment: Environment): void {
 }
 
 function addMarkRestored(program: Command, environment: Environment): void {
-  storeFlag(program.command('mark-restored'), 'the store that was set back; stop its servers first')
-    .description('give a store a new id after its files, a dump or a snapshot of its disk were put back')
+  storeFlag(program.command('mark-restored'), 'the store that was rolled back; stop its servers first')
+    .description('assign a new id to a store that was restored from a file copy, a dump or a disk snapshot')
     .option('--json', 'print JSON', false)
     .action(async (flags: { readonly store: string; readonly json: boolean }) => {
       const { markRestored } = await import('./mark-restored.ts')
@@ -86,7 +86,7 @@ function addMarkRestored(program: Command, environment: Environment): void {
 
 function addForgetLeftOut(program: Command, environment: Environment): void {
   storeFlag(program.command('forget-left-out'), 'the restored store; stop its server first, unless it is PostgreSQL')
-    .description('stop closing documents that a backup may have left out without their names')
+    .description('stop closing documents that may be among the unidentified ones omitted from a backup')
     .option('--json', 'print JSON', false)
     .action(async (flags: { readonly store: string; readonly json: boolean }) => {
       const { forgetLeftOut } = await import('./forget-left-out.ts')
@@ -97,12 +97,12 @@ function addForgetLeftOut(program: Command, environment: Environment): void {
 function addCopyFiles(program: Command, environment: Environment): void {
   program
     .command('copy-files')
-    .description('copy the files of documents to another place, or save them; a later run copies what is new')
+    .description('copy or back up document files to another location; later runs copy only new data')
     .requiredOption(
       '--from <url>',
-      'the store whose files to copy, or where they are: folder:PATH or s3://BUCKET/PREFIX',
+      'the source store, or its file location: folder:PATH or s3://BUCKET/PREFIX',
     )
-    .requiredOption('--to <url>', 'the same for the copy')
+    .requiredOption('--to <url>', 'the destination store or file location, in the same format as --from')
     .option('--json', 'print JSON', false)
     .action(async (flags: { readonly from: string; readonly to: string; readonly json: boolean }) => {
       const { copyFilesBetween } = await import('./copy-files.ts')
@@ -111,8 +111,8 @@ function addCopyFiles(program: Command, environment: Environment): void {
 }
 
 function addClaimFiles(program: Command, environment: Environment): void {
-  storeFlag(program.command('claim-files'), 'the store that owns the files from now on; a server may have it open')
-    .description('make a store the only owner of its place for files, so that its servers remove unused files there')
+  storeFlag(program.command('claim-files'), 'the store that will own the files; a server may have it open')
+    .description('make a store the sole owner of its file location, so that its servers remove unused files there')
     .option('--files <url>', `${FILES_SOURCE}: folder:PATH, postgres://USER@HOST/DATABASE or s3://BUCKET/PREFIX`)
     .option('--json', 'print JSON', false)
     .action(async (flags: { readonly store: string; readonly files?: string; readonly json: boolean }) => {
@@ -123,9 +123,9 @@ function addClaimFiles(program: Command, environment: Environment): void {
 
 function addVerify(program: Command, environment: Environment): void {
   filesFlag(scopeFlags(storeFlag(program.command('verify'), SOURCE)), FILES_SOURCE)
-    .description('check a store and its files for damage, and say what to do about it')
-    .option('--extract <file>', 'write what is readable of damaged documents into a new file, as JSON lines')
-    .option('--repair', 'replace damaged documents with what is readable of them', false)
+    .description('check a store and its files for damage, and suggest recovery steps')
+    .option('--extract <file>', 'write the readable parts of damaged documents to a new file, as JSON Lines')
+    .option('--repair', 'replace damaged documents with their readable parts', false)
     .option('--json', 'print JSON lines', false)
     .action(async (flags: Flags & { readonly extract?: string; readonly repair: boolean }) => {
       const scope = scopeOf(flags)
@@ -136,9 +136,9 @@ function addVerify(program: Command, environment: Environment): void {
 
 function addMigrate(program: Command, environment: Environment): void {
   filesFlag(hashFlags(program.command('migrate')), FILES_TARGET)
-    .description('copy a store into an empty one, then compare them; an interrupted run can be continued')
+    .description('copy a store into an empty one and verify the result; an interrupted run can be resumed')
     .requiredOption('--from <url>', `the store to copy: ${STORES}`)
-    .requiredOption('--to <url>', 'the store to fill; created if it does not exist')
+    .requiredOption('--to <url>', 'the destination store; created if it does not exist')
     .action(async (flags: Omit<Flags, 'store'> & { readonly from: string; readonly to: string }) => {
       const { migrateStore } = await import('./migrate.ts')
       return migrateStore(flags, environment)
@@ -152,11 +152,11 @@ function storeFlag(command: Command, what: string): Command {
 function filesFlag(command: Command, what: string): Command {
   return command
     .option('--files <url>', `${what}: folder:PATH, postgres://USER@HOST/DATABASE or s3://BUCKET/PREFIX`)
-    .option('--no-files', 'leave out the files of documents')
+    .option('--no-files', 'skip document files')
 }
 
 function gzipFlag(command: Command): Command {
-  return command.option('--gzip', 'compress the output, whatever the name of the file', false)
+  return command.option('--gzip', 'compress the output regardless of the file name', false)
 }
 
 function hashFlags(command: Command): Command {

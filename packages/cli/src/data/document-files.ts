@@ -166,7 +166,7 @@ export class DocumentFiles {
     await markFiles(files, store)
     if ((await standingOf(files, await filesOwner(store))) !== 'foreign') return
     this.#work.environment.stderr.write(
-      'The place for files belongs to another store. If that one is no longer in use, run joinery claim-files.\n',
+      'The file location belongs to another store. If that store is no longer in use, run joinery claim-files.\n',
     )
   }
 
@@ -317,7 +317,7 @@ export class DocumentFiles {
 
   reportLeftOut(archive: string): void {
     if (this.#leftOut === 0) {
-      const text = `The archive was made without its ${this.#omitted.length} files; joinery copy-files brings them back.\n`
+      const text = `The archive was created without its ${this.#omitted.length} files; restore them with joinery copy-files.\n`
       if (this.#omitted.length > 0) this.#work.environment.stderr.write(text)
       return
     }

@@ -59,7 +59,7 @@ async function listOf<Item>(items: AsyncIterable<Item>): Promise<readonly Item[]
 export function lastingFiles(text: string): FilesUrl {
   const url = parseFilesUrl(text)
   if (url.kind !== 'memory') return url
-  throw new UsageError('files in memory are lost when the process exits', 'Use a folder, a database or a bucket.')
+  throw new UsageError('in-memory files would be lost when the command exits', 'Use a folder, a database or a bucket.')
 }
 
 /** Resolves a store's file location. Throws `UsageError` if only the server process can access it. */
@@ -67,7 +67,7 @@ export function placeOfFiles(store: StoreUrl, place: string | undefined, advice:
   if (place === UNKNOWN_FILES_PLACE) {
     throw new UsageError('the files of this store are kept by a program that embeds the server', advice)
   }
-  if (place === 'memory:') throw new UsageError('the files of this store are in the memory of its server', advice)
+  if (place === 'memory:') throw new UsageError('the files of this store are only in the memory of its server', advice)
   return place === undefined ? filesBeside(store) : lastingFiles(place)
 }
 
@@ -117,7 +117,7 @@ export async function requireFilesOf(
   const standing = await standingOf(files, owner ?? { storeId: '', hasWritten: false, hasGap: false })
   if (standing === 'missing') {
     throw new MissingFilesError(
-      `the files that this store has written are missing from ${place}`,
+      `the files written by this store are missing from ${place}`,
       `Check that the location is correct and mounted. If the files are lost, run joinery claim-files. ${advice}`,
     )
   }
@@ -129,7 +129,7 @@ export async function requireFilesOf(
   if (place === usual && known === undefined) return
   // A server creates the folder with the first file, so this is not an error.
   const isAbsent = url.kind === 'folder' && !existsSync(url.path)
-  stderr.write(`No files are included: there is ${isAbsent ? `no folder ${url.path}` : `none in ${place}`}.\n`)
+  stderr.write(`No files are included: there ${isAbsent ? `is no folder ${url.path}` : `are none in ${place}`}.\n`)
 }
 
 /** The file storage is empty even though the store has written files to it. */

@@ -22,5 +22,5 @@ export function interruption(
 }
 
 export function interrupted(): DataError {
-  return new DataError('DATA_INTERRUPTED', 'interrupted before the command was complete')
+  return new DataError('DATA_INTERRUPTED', 'the command was interrupted before it finished')
 }

@@ -10,8 +10,8 @@ export function printLeftOut(stderr: Output, { records, store }: Pick<LeftOut, '
 }
 
 const CLOSED_BECAUSE = {
-  remains: 'the store may have later versions or files of it',
-  unnamed: 'it may be one that a backup left out without its name (joinery forget-left-out ends this)',
+  remains: 'the store may contain newer versions or files that belong to it',
+  unnamed: 'it may be an unidentified document omitted from a backup (joinery forget-left-out disables this check)',
 }
 
 /** Prints the documents that an import closed, or whose versions and files it skipped, as grants may be stale. */
@@ -19,12 +19,12 @@ export function printGuarded(stderr: Output, { closed, withheld }: ImportGuard):
   const print = (text: string) => stderr.write(`${printable(text)}\n`)
   for (const { key, reason } of closed) {
     print(
-      `The ${describeRecord({ type: 'head', ...key })} is closed to everybody, because ${CLOSED_BECAUSE[reason]}. Name its owner with joinery access reopen.`,
+      `The ${describeRecord({ type: 'head', ...key })} is closed to everybody, because ${CLOSED_BECAUSE[reason]}. Assign an owner with joinery access reopen.`,
     )
   }
   for (const key of withheld) {
     print(
-      `Warning: kept versions and files of the ${describeRecord({ type: 'head', ...key })} are left out, because they may be later than its grants in the store. To get them, restore the later backup, then import from the earlier one.`,
+      `Warning: kept versions and files of the ${describeRecord({ type: 'head', ...key })} were skipped because they may be newer than its grants in the store. To recover them, restore the newer backup, then import from the older one.`,
     )
   }
 }
@@ -34,25 +34,25 @@ export function leftOutAdvice(leftOut: LeftOut): string {
   const { store, records, closedTenants, hasNoKeys, isSignedOut, outdatedRules = {}, outdatedKeys = 0 } = leftOut
   const tenants = closedTenants.map((tenant) => printable(JSON.stringify(tenant))).join(', ')
   const lines = [
-    'All other data is restored. Devices bring back the documents they have, or import them from an earlier backup.',
+    'All other data was restored. Let devices re-upload the missing documents, or import them from an earlier backup.',
     documentsAmong(records).length > 0 &&
-      'A document that was left out comes back closed to everybody, even if it had been deleted: delete it again, or name its owner with joinery access reopen.',
+      'An omitted document is closed to everybody when it reappears, even if it had been deleted: delete it again, or assign an owner with joinery access reopen.',
     unnamedMarksOf(leftOut).length > 0 &&
-      'Names of documents may be lost, so every missing document that may be one of them comes back closed, until you run joinery forget-left-out.',
+      'Some document ids may have been lost. Until you run joinery forget-left-out, any missing document that could be one of them is closed when it reappears.',
     tenants !== '' &&
-      `Rules may be lost, so these tenants have an empty list of rules: ${tenants}. Set their rules again before people connect.`,
+      `Access rules may have been lost, so these tenants now have an empty rule list: ${tenants}. Set their rules again before users connect.`,
     ...Object.entries(outdatedRules).map(([tenant, rules]) =>
       printable(
-        `The rules of ${JSON.stringify(tenant)} may be outdated, so its list is empty. Check these and set them again: ${rules}`,
+        `The rules of ${JSON.stringify(tenant)} may be outdated, so they were cleared. Review them and set them again: ${rules}`,
       ),
     ),
-    outdatedKeys > 0 && 'The revocation of a key may be lost, so all API keys are revoked. Run joinery keys create.',
-    hasNoKeys && 'No API key is left, and the server requires one. Run joinery keys create.',
-    isSignedOut && 'Sign-outs may be lost, so all tokens issued before the backup are revoked.',
+    outdatedKeys > 0 && 'A key revocation may have been lost, so all API keys were revoked. Run joinery keys create.',
+    hasNoKeys && 'No API key is left, but the server requires one. Run joinery keys create.',
+    isSignedOut && 'Sign-outs may have been lost, so all tokens issued before the backup were revoked.',
     records.some(({ type, id }) => type === 'value' && /^(key|limits)\//.test(id)) &&
-      'Create the keys and set the limits that are named above again.',
+      'Recreate the keys and limits listed above.',
     store !== undefined &&
-      'Any write may be among the lost ones, also one that took access away or deleted a document. Compare roles and deletions with the audit log.',
+      'Any write may have been lost, including one that revoked access or deleted a document. Compare roles and deletions with the audit log.',
   ]
   return lines.filter((line) => line !== false).join('\n')
 }

@@ -44,7 +44,7 @@ export async function migrateStore(options: MigrateOptions, environment: Environ
 
   async function copy(source: Store, target: Store): Promise<void> {
     await copies.openFor(target, to, options)
-    if (options.files === false) stderr.write('Files are left out; joinery copy-files copies them.\n')
+    if (options.files === false) stderr.write('Files are skipped; joinery copy-files copies them.\n')
     stderr.write(await webhooksLeftOut({ store: source }))
     const migrating = migrate({
       from: withMissingSettings(source, nowMs),

@@ -2,20 +2,20 @@
 
 function invitationsNote(count: number, areWithdrawn: boolean): string {
   if (count === 0) return ''
-  if (areWithdrawn) return `Open invitations were withdrawn: ${count}.\n`
-  return `Open invitations came back: ${count}. Those that were used or withdrawn since the backup let people in again.
-Withdraw them again, or restore into an empty store with --withdraw-invitations to withdraw all.
+  if (areWithdrawn) return `Pending invitations withdrawn: ${count}.\n`
+  return `Pending invitations restored: ${count}. Any that were used or withdrawn since the backup are valid again.
+Withdraw them again, or restore into an empty store with --withdraw-invitations to withdraw them all.
 `
 }
 
 export function restoreWarning(invitations: number, areWithdrawn: boolean): string {
-  return `${invitationsNote(invitations, areWithdrawn)}Permissions are now as they were at the backup. Before people connect, repeat what was done since:
+  return `${invitationsNote(invitations, areWithdrawn)}Permissions are now as of the backup. Before users connect, redo any later changes:
   roles and rules that were removed or added, keys that were revoked or created, sign-outs, erasures
   and deletions of documents. The audit log has all of these except the deletions.
 If repeating a deletion returns 404, PUT an empty document under the id and DELETE it, or a device may bring it back.
 The server has no rights in existing bounded counters, so it cannot decrement them over HTTP. Read the value,
 then DELETE the document and PUT it again, or continue in a new field.
-When a device brings back a document in which a role may have ended, the document is closed until an owner
+When a device re-uploads a document in which a role may have been revoked, the document is closed until an owner
 confirms its roles. See joinery access closed and joinery access reopen.
 `
 }

@@ -100,7 +100,7 @@ async function takeLeftOut(restored: Store): Promise<LeftOut | undefined> {
 function requireWhole(leftOut: LeftOut | undefined, { stderr }: Environment): void {
   if (leftOut === undefined) return
   printLeftOut(stderr, leftOut)
-  throw new DamagedDataError('the backup was made of a damaged store, and is incomplete', leftOutAdvice(leftOut))
+  throw new DamagedDataError('the backup was taken from a damaged store and is incomplete', leftOutAdvice(leftOut))
 }
 
 const RULES = 'rules/'
@@ -110,7 +110,7 @@ async function warnOfMissingRules(store: Store, tenants: readonly string[], { st
   const present = new Set<string>()
   for (const { name } of await store.values(RULES, ({ record }) => void present.add(record.id))) present.add(name)
   for (const tenant of tenants.filter((each) => !present.has(RULES + each))) {
-    const text = `Warning: the rules of tenant ${JSON.stringify(tenant)} are not imported. Until you set them, its documents without grants are open to everybody in it.`
+    const text = `Warning: the rules of tenant ${JSON.stringify(tenant)} were not imported. Until you set them, documents without grants are open to everyone in that tenant.`
     stderr.write(`${printable(text)}\n`)
   }
 }
@@ -156,7 +156,7 @@ export async function importDocuments(options: ImportOptions, environment: Envir
         if (isUnnamedMark(name)) unnamed.push(name)
         if (name.startsWith(RULES)) ruled.push(name.slice(RULES.length))
         if (name !== leftOutValue) return
-        environment.stderr.write('Warning: the backup was made of a damaged store.\n')
+        environment.stderr.write('Warning: the backup was taken from a damaged store.\n')
         leftOut = JSON.parse(value) as LeftOut
         unnamed.push(...unnamedMarksOf(leftOut))
         printLeftOut(environment.stderr, leftOut)

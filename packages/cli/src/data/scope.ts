@@ -9,6 +9,6 @@ export interface ScopeFlags {
 
 /** All documents, those of one tenant, or one document. */
 export function scopeOf({ tenant, id }: ScopeFlags): Scope {
-  if (id !== undefined && tenant === undefined) throw new UsageError('--id needs a tenant', 'Give --tenant as well.')
+  if (id !== undefined && tenant === undefined) throw new UsageError('--id requires --tenant', 'Add --tenant ID.')
   return defined({ tenant, id })
 }

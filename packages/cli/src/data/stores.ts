@@ -8,8 +8,8 @@ export function lastingStore(text: string): StoreUrl {
   const url = parseStoreUrl(text)
   if (url.kind !== 'memory') return url
   throw new UsageError(
-    'a memory store is lost when the command ends',
-    'Give the address of a store on disk or in a database.',
+    'an in-memory store would be lost when the command exits',
+    'Specify the address of a store on disk or in a database.',
   )
 }
 

@@ -32,56 +32,56 @@ export interface VerifyFlags extends FilesFlag {
 const KINDS = {
   nothing: [
     'its content is intact',
-    'A server repairs a document whose content is intact when it meets the damage. joinery verify --repair does it now.',
+    'If the content is intact, a server repairs the document on detecting the damage. To repair it now, run joinery verify --repair.',
   ],
   grants: [
     'its content is intact, its grants are lost',
-    'After the repair a document without its grants is closed: reopen it with joinery access reopen, and grant its roles again.',
+    'After the repair, a document that lost its grants is closed: reopen it with joinery access reopen, and grant its roles again.',
   ],
   name: [
     'its content is intact; its name and number are lost, and the repair names it "Recovered after damage"',
-    'After the repair, find the version in the list of its document, and rename or delete it.',
+    'After the repair, find the version in the version list of its document, and rename or delete it.',
   ],
   changes: [
     'changes are lost',
-    'A running server that has the document in memory repairs it now: run joinery verify again. Otherwise lost changes come back when an owner opens the document on a device that has them. If no device has them, save what is readable with --extract FILE, then accept the loss with --repair.',
+    'If a running server has the document in memory, it is repairing it now: run joinery verify again. Otherwise, lost changes are recovered when an owner opens the document on a device that has them. If no device has them, save the readable parts with --extract FILE, then accept the loss with --repair.',
   ],
   refilled: [
     'a copy that a device brought back earlier makes up for the damage, possibly for all of it',
-    'A document whose content may be complete is repaired when an owner opens it on a device that has it. Or check its value with --extract FILE, then accept it with --repair.',
+    'A document whose content may be complete is repaired when an owner opens it on a device that has a copy. Alternatively, check its value with --extract FILE, then accept it with --repair.',
   ],
   place: [
     'the files that the store has written are not there',
-    'Check that the place for files is right and mounted, or give it with --files. If the files are lost, run joinery claim-files.',
+    'Check that the file location is correct and mounted, or specify it with --files. If the files are lost, run joinery claim-files.',
   ],
   version: [
     'its content is lost',
-    'Neither a device nor an import brings back a kept version, and --repair deletes it. Afterwards name that version again, if the history of its document still reaches it. Otherwise restore an earlier backup into a new store, and read the version there.',
+    'A kept version cannot be recovered from a device or by an import, and --repair deletes it. If the version is still in the document history, name it again after the repair. Otherwise, restore an earlier backup into a new store and read the version there.',
   ],
   everything: [
     'nothing of it is readable',
-    'For an unreadable document, make a backup and restore it into a new store. Devices then bring the document back, or import it from an earlier backup.',
+    'For an unreadable document, make a backup and restore it into a new store. Devices will then re-upload the document; you can also import it from an earlier backup.',
   ],
   unreadableVersion: [
     'nothing of it is readable',
-    'To get rid of an unreadable kept version, make a backup and restore it into a new store. Only an earlier backup still has the version.',
+    'To remove an unreadable kept version, make a backup and restore it into a new store. Only an earlier backup still has the version.',
   ],
   receipt: ['repeating its request fails', 'A damaged receipt is removed when it expires.'],
   value: [
     'it cannot be read',
-    'Servers treat a damaged setting as one that lets nobody in. Replace it with --repair, then set it again. If it stays damaged, make a backup and restore it into a new store.',
+    'Servers deny any access that depends on a damaged setting. Replace it with --repair, then set it again. If it stays damaged, make a backup and restore it into a new store.',
   ],
   missing: [
     'it was uploaded, but is missing from the file storage',
-    `If an import was interrupted, run it again with --existing skip. Otherwise add a missing file again, or import it from a backup. ${MISSING_ADVICE}`,
+    `If an import was interrupted, run it again with --existing skip. Otherwise, add each missing file again, or import it from a backup. ${MISSING_ADVICE}`,
   ],
   file: [
     'its content has another hash, or its record is damaged',
-    'Add a damaged file to its document again, or import it from an earlier backup.',
+    'Add each damaged file to its document again, or import it from an earlier backup.',
   ],
   writes: [
     'it lacks acknowledged writes',
-    'The store is an older copy, or the disk has lost its last writes. Devices bring back the changes they have. Repeat what else was done last, such as changes of rules, roles and keys, then accept the loss with --repair.',
+    'The store is an older copy, or the disk has lost its most recent writes. Devices will re-upload the changes they have. Redo any other recent operations, such as changes to rules, roles and keys, then accept the loss with --repair.',
   ],
   counters: [
     'positions or numbers of documents would be used twice',
@@ -89,7 +89,7 @@ const KINDS = {
   ],
   store: [
     'other damage may be hidden',
-    'Do not serve a store whose own files are damaged. Make a backup of what is readable, or take an earlier one, and restore it into a new store.',
+    'Do not serve a store whose database files are damaged. Back up the readable data, or use an earlier backup, and restore it into a new store.',
   ],
 } as const
 
@@ -190,7 +190,7 @@ export async function verify(flags: VerifyFlags, environment: Environment): Prom
 
 function uncheckedWarning(count: number): string {
   const records = count === 1 ? '1 record has' : `${count} records have`
-  return `Warning: ${records} no checksum, so damage there goes unnoticed. Either an earlier release wrote the data, or checksums were removed. joinery migrate makes a copy that has them.\n`
+  return `Warning: ${records} no checksum, so damage to that data cannot be detected. Either an earlier release wrote the data, or checksums were removed. Run joinery migrate to create a copy with checksums.\n`
 }
 
 interface Subject {
@@ -254,7 +254,7 @@ async function filesUnlessDamaged(opened: Opened, { stderr }: Environment): Prom
     return await filesKnownTo(opened)
   } catch (error) {
     if (!(error instanceof DamagedRecordError)) throw error
-    stderr.write('Warning: files are not verified, because the record of their location is damaged.\n')
+    stderr.write('Warning: files were not verified because the record of their location is damaged.\n')
     return undefined
   }
 }

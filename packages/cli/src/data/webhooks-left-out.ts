@@ -3,7 +3,7 @@ import { countWebhooks } from '@joinery/server/internal'
 import { printable } from '../printable.ts'
 import type { Opened } from '../running.ts'
 
-const ADVICE = 'In the new store, add them again with joinery webhooks add.'
+const ADVICE = 'Recreate them in the new store with joinery webhooks add.'
 const TENANTS_SHOWN_MAX = 10
 
 /** The notice to print when the number of webhooks is unknown. */
@@ -15,7 +15,7 @@ export async function webhooksLeftOut(opened: Opened): Promise<string> {
   if (counts === undefined) return NO_WEBHOOKS_IN_BACKUPS
   if (counts.size === 0) return ''
   const total = [...counts.values()].reduce((sum, count) => sum + count)
-  const tenants = [...counts.keys()].sort().map((tenant) => `${counts.get(tenant)} of ${printable(tenant)}`)
+  const tenants = [...counts.keys()].sort().map((tenant) => `${counts.get(tenant)} for tenant ${printable(tenant)}`)
   const shown = [...tenants.slice(0, TENANTS_SHOWN_MAX), ...(tenants.length > TENANTS_SHOWN_MAX ? ['…'] : [])]
-  return `${total === 1 ? '1 webhook is' : `${total} webhooks are`} left out (${shown.join(', ')}). ${ADVICE}\n`
+  return `${total === 1 ? '1 webhook is' : `${total} webhooks are`} not included (${shown.join(', ')}). ${ADVICE}\n`
 }

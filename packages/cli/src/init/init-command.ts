@@ -7,7 +7,7 @@ import { templates } from './templates.ts'
 export function addInit(program: Command, environment: Environment): void {
   program
     .command('init')
-    .description('create a small application to start from')
+    .description('create a small starter application')
     .argument('<folder>', 'a new folder; its name becomes the name of the application')
     .addOption(new Option('--template <name>', 'the framework to use').choices(Object.keys(templates)).default('react'))
     .option(

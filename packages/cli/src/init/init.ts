@@ -30,7 +30,7 @@ export async function init({ folder, template, joinery }: InitOptions, environme
     })
   } catch (error) {
     if (error instanceof UsageError) throw error
-    throw new UsageError(`${target} cannot be written: ${(error as Error).message}`, 'Use another folder.')
+    throw new UsageError(`cannot write to ${target}: ${(error as Error).message}`, 'Use another folder.')
   }
   stdout.write(nextSteps(target, template, manager))
   if (isVendored)

@@ -15,7 +15,7 @@ const PACKAGE = 'joinery'
 const VENDOR = 'vendor'
 /** Files that are in every package, in addition to those that its manifest lists. */
 const ALWAYS = ['README.md', 'LICENSE']
-const ADVICE = 'Use --joinery to name the package to depend on: a version, a URL, or file: and the path of a tarball.'
+const ADVICE = 'Use --joinery to specify the package to depend on: a version, a URL, or file:PATH for a tarball.'
 
 /** The package that this module is part of. */
 export interface RunningPackage {
@@ -31,7 +31,7 @@ export function findRunningPackage(start: string = fileURLToPath(import.meta.url
     if (manifest?.name !== PACKAGE) continue
     return { folder, manifest, isFromRegistry: isFromRegistry(folder) }
   }
-  throw new UsageError(`this command is not part of a package named ${PACKAGE}`, ADVICE)
+  throw new UsageError(`cannot find the ${PACKAGE} package that this command belongs to`, ADVICE)
 }
 
 interface Manifest {
@@ -73,7 +73,7 @@ export async function vendor({ folder, manifest }: RunningPackage, application: 
     // Ten times as fast as `npm pack`.
     await promisify(execFile)('tar', ['-czf', join(application, tarball), ...paths])
   } catch (cause) {
-    throw new UsageError(`the package ${folder} cannot be packed: ${(cause as Error).message}`, ADVICE)
+    throw new UsageError(`cannot pack the package in ${folder}: ${(cause as Error).message}`, ADVICE)
   }
   await rm(join(target, name), { recursive: true })
   return `file:${tarball}`

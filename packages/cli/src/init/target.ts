@@ -19,7 +19,7 @@ export async function checkTarget(target: string, own?: string): Promise<void> {
 
 function checkName(name: string): void {
   if (name.length > NAME_LENGTH_MAX) {
-    throw new UsageError('the name of the application is too long', `Use up to ${NAME_LENGTH_MAX} characters.`)
+    throw new UsageError('the application name is too long', `Use up to ${NAME_LENGTH_MAX} characters.`)
   }
   if (/^[a-z0-9][a-z0-9._-]*$/.test(name) && name !== 'node_modules') return
   const similar = name
@@ -27,7 +27,7 @@ function checkName(name: string): void {
     .replace(/[^a-z0-9]+/g, '-')
     .replace(/^-|-$/g, '')
   throw new UsageError(
-    `${JSON.stringify(name)} cannot be the name of an application`,
+    `${JSON.stringify(name)} is not a valid application name`,
     `Use lower-case letters, digits, "-", "." and "_", such as ${similar || 'my-app'}.`,
   )
 }

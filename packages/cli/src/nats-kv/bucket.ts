@@ -16,7 +16,7 @@ export async function put(options: BucketOptions, key: string, value: string, { 
   checkKey(key)
   // Node substitutes U+FFFD for invalid UTF-8 in arguments.
   if (value.includes('\uFFFD')) {
-    throw new UsageError('the value is not text', 'Give - as the value, and pass the bytes on the standard input.')
+    throw new UsageError('the value is not text', 'For binary data, use - as the value and pipe it to standard input.')
   }
   const content = value === STDIN ? await buffer(process.stdin) : value
   const revision = await withConnection(options.connection, async (site) =>
@@ -68,7 +68,7 @@ function checkKey(key: string): void {
   if (isKey(key)) return
   throw new UsageError(
     `${JSON.stringify(key)} is not a valid key`,
-    'Use letters, digits and -/_=, in parts separated by dots.',
+    'Use dot-separated segments of letters, digits and the characters -/_=.',
   )
 }
 

@@ -57,7 +57,7 @@ function checkedUrls(urls: string): string[] {
       )
     }
     if (!/^(?:(?:nats|tls):\/\/)?[^\s/]+$/.test(text)) {
-      throw new UsageError(`--nats-url is ${JSON.stringify(text)}`, `Use an address such as ${DEFAULT_NATS_URL}.`)
+      throw new UsageError(`invalid NATS URL ${JSON.stringify(text)}`, `Use an address such as ${DEFAULT_NATS_URL}.`)
     }
     return text
   })

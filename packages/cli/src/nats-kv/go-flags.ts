@@ -12,7 +12,7 @@ export function goTruth(option: string, value: string | true): boolean {
   if (value === true) return true
   if (/^(1|t|true)$/i.test(value)) return true
   if (/^(0|f|false)$/i.test(value)) return false
-  throw new UsageError(`${option} is ${JSON.stringify(value)}`, 'Use =true or =false.')
+  throw new UsageError(`${option} is ${JSON.stringify(value)}, which is not a boolean`, 'Use =true or =false.')
 }
 
 const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 }
@@ -27,7 +27,7 @@ export function goDuration(option: string, text: string): number {
   if (text === '0') return 0
   if (isWhole && ms <= DURATION_MS_MAX) return Math.round(ms)
   throw new UsageError(
-    `${option} is ${JSON.stringify(text)}`,
+    `${option} is ${JSON.stringify(text)}, which is not a valid duration`,
     'Use a duration such as 30s, 5m or 1h30m, or 0 to disable it.',
   )
 }

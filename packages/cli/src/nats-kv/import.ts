@@ -14,7 +14,7 @@ const WRITES_AT_ONCE = 256
 
 const shape: RecordShape = {
   key: 'key',
-  example: '{"key":"a","value":"1"}, with null to delete',
+  example: '{"key":"a","value":"1"} (a null value deletes the key)',
   table: { numbers: [], texts: ['value', 'encoding'], othersAreMetadata: false, areCellsExact: true },
 }
 
@@ -39,18 +39,18 @@ function isEncoded(value: JsonValue | undefined): boolean {
 
 /** Throws a `UsageError` for a record that cannot be written. */
 function check({ fields: { key, value, encoding }, line }: FileRecord): void {
-  const advice = `Nothing was written. A record looks like ${shape.example}.`
+  const advice = `Nothing was written. Expected a record such as ${shape.example}.`
   if (!isKey(key)) {
     refuseLine(
       line,
-      `${JSON.stringify(key)} is not a valid key: use letters, digits and -/_=, in parts separated by dots`,
+      `${JSON.stringify(key)} is not a valid key: use dot-separated segments of letters, digits and -/_=`,
       advice,
     )
   }
-  if (typeof value !== 'string' && value !== null) refuseLine(line, '"value" is neither text nor null', advice)
+  if (typeof value !== 'string' && value !== null) refuseLine(line, '"value" must be a string or null', advice)
   if (encoding === undefined || encoding === '') return
   if (encoding !== BASE64)
-    refuseLine(line, `${JSON.stringify(encoding)} is not an encoding`, `Use ${BASE64}, or leave it out.`)
+    refuseLine(line, `unsupported encoding ${JSON.stringify(encoding)}`, `Use ${BASE64}, or omit "encoding".`)
   if (value !== null && !isEncoded(value)) refuseLine(line, `the value is not valid ${BASE64}`, advice)
 }
 
@@ -68,7 +68,7 @@ function checkSizes(records: Iterable<FileRecord>, bytesMax: number): void {
     const bytes = Buffer.byteLength(writeOf(record).value ?? '')
     if (bytes <= bytesMax) continue
     const advice = 'Nothing was written. Remove the record, or raise the size limits of the server and the bucket.'
-    refuseLine(record.line, `the value has ${bytes} bytes; the limit is ${bytesMax}`, advice)
+    refuseLine(record.line, `the value is ${bytes} bytes; the limit is ${bytesMax}`, advice)
   }
 }
 

@@ -16,7 +16,7 @@ const connectionOptions: typeof import('./connection.ts').connectionOptions = as
   (await import('./connection.ts')).connectionOptions(...given)
 
 export function addNatsKv(program: Command, environment: Environment, done: (status: number) => void): void {
-  const natsKv = program.command('nats-kv').description('replicate a NATS KV bucket between sites that all write it')
+  const natsKv = program.command('nats-kv').description('replicate a NATS KV bucket across sites, writable at each')
   addSync(natsKv, environment, done)
   addTools(natsKv, environment, done)
 }
@@ -41,25 +41,25 @@ interface SyncFlags extends ConnectionFlags {
 }
 
 function addSync(natsKv: Command, environment: Environment, done: (status: number) => void): void {
-  const command = natsKv.command('sync').description('run the agent of this site until it is stopped (nats-kv-syncd)')
+  const command = natsKv.command('sync').description('run the agent for this site until it is stopped (nats-kv-syncd)')
   const sync = keepAliveFlag(connectionFlags(command))
     .option('--bucket <name>', 'the bucket to replicate; created if it does not exist', DEFAULT_BUCKET)
-    .option('--node-id <name>', 'name of this site, different at every site (env NODE_ID)')
+    .option('--node-id <name>', 'unique name of this site (env NODE_ID)')
     .option('--rep-subj <subject>', 'subject that operations are published on', 'rep.kv.ops')
     .option('--rep-stream <name>', 'stream that stores the operations', 'REPKVOPS')
     .option('--durable <name>', 'consumer that stores the position in that stream (default syncd-NODE)')
-    .option('--announce-on-start [bool]', 'compare the bucket with the other sites at the start', 'true')
+    .option('--announce-on-start [bool]', 'compare the bucket with the other sites on startup', 'true')
     .option('--announce-on-reconnect [bool]', 'compare the bucket with a site when it is reachable again', 'true')
     .option('--reconcile-every <duration>', 'how often to compare the bucket with other sites; 0 disables it', '5m')
     .option(
       '--peer-domains <names>',
       'JetStream domains of the other sites, comma-separated; those with a running agent are found automatically',
     )
-    .option('--missing <policy>', 'keys that were purged while no agent ran: restore or delete', 'restore')
+    .option('--missing <policy>', 'how to handle keys purged while no agent was running: restore or delete', 'restore')
     .option('--fetch-batch <count>', 'number of operations to fetch at once', '256')
     .option('--fetch-wait <duration>', 'how long a fetch waits for new operations', '5s')
     .option('--metrics-addr <address>', 'HOST:PORT or :PORT for /metrics and /healthz (default: not served)')
-    .option('--log-format <format>', 'json, text, or auto: text on a terminal', 'auto')
+    .option('--log-format <format>', 'json, text, or auto (text on a terminal)', 'auto')
   logLevelFlag(sync).action(async (flags: SyncFlags) => {
     const options = syncOptions(flags)
     const connection = await connectionOptions(flags, environment)
@@ -73,7 +73,7 @@ function syncOptions(flags: SyncFlags): Omit<SyncOptions, 'connection'> {
   if (node === undefined) throw new UsageError('--node-id is missing', 'Give each site its own name, such as site-a.')
   const fetchBatch = wholeNumber('--fetch-batch', flags.fetchBatch)
   if (fetchBatch < 1 || fetchBatch > FETCH_BATCH_MAX) {
-    throw new UsageError(`--fetch-batch is ${fetchBatch}, which is out of range`, `Use 1 to ${FETCH_BATCH_MAX}.`)
+    throw new UsageError(`--fetch-batch is ${fetchBatch}, which is out of range`, `Expected 1 to ${FETCH_BATCH_MAX}.`)
   }
   return {
     bucket: name('--bucket', flags.bucket),
@@ -129,21 +129,21 @@ function addTools(natsKv: Command, environment: Environment, done: (status: numb
     })
   command('put', 'write a value')
     .argument('<key>')
-    .argument('<value>', 'the value, or - for the standard input')
+    .argument('<value>', 'the value, or - for standard input')
     .action(async (key: string, value: string, flags: BucketFlags) =>
       (await bucket()).put(await connected(flags), key, value, environment),
     )
   command('get', 'print a value; exit status 1 if there is none')
     .argument('<key>')
-    .option('--raw', 'do not add a line feed to text that ends without one', false)
+    .option('--raw', 'do not append a newline to text that lacks one', false)
     .action(async (key: string, flags: BucketFlags & { readonly raw: boolean }) =>
       done(await (await bucket()).get({ ...(await connected(flags)), raw: flags.raw }, key, environment)),
     )
   command('del', 'delete a key')
     .argument('<key>')
     .action(async (key: string, flags: BucketFlags) => (await bucket()).remove(await connected(flags), key))
-  command('import', 'write the records of a file: JSON Lines such as {"key":"a","value":"1"}, a JSON array or CSV')
-    .argument('<file>', 'the file, or - for the standard input')
+  command('import', 'import records from a file: JSON Lines such as {"key":"a","value":"1"}, a JSON array or CSV')
+    .argument('<file>', 'the file, or - for standard input')
     .action(async (file: string, flags: BucketFlags) =>
       (await import('./import.ts')).importFile(await connected(flags), file, environment),
     )
@@ -158,12 +158,12 @@ function addTools(natsKv: Command, environment: Environment, done: (status: numb
 /** Validates a bucket, stream or consumer name, which must be usable as a NATS subject token. */
 function name(option: string, text: string): string {
   if (/^[\w-]{1,128}$/.test(text)) return text
-  throw new UsageError(`${option} is ${JSON.stringify(text)}`, 'Use letters, digits, - and _.')
+  throw new UsageError(`${option} is ${JSON.stringify(text)}, not a valid name`, 'Use 1-128 letters, digits, - and _.')
 }
 
 function subject(option: string, text: string): string {
   if (/^[^\s.*>]+(\.[^\s.*>]+)*$/.test(text)) return text
-  throw new UsageError(`${option} is ${JSON.stringify(text)}`, 'Use a subject without wildcards, such as rep.kv.ops.')
+  throw new UsageError(`${option} is ${JSON.stringify(text)}`, 'Expected a wildcard-free subject like rep.kv.ops.')
 }
 
 function nodeName(text: string): string {

@@ -42,10 +42,10 @@ function check(option: string, path: string, answer: Authenticator): void {
   } catch (error) {
     const { syscall, message } = error as NodeJS.ErrnoException
     if (syscall !== undefined)
-      throw new UsageError(`${option}: cannot read ${path}: ${message}`, 'Give the path of a readable file.')
+      throw new UsageError(`${option}: cannot read ${path}: ${message}`, 'Specify the path to a readable file.')
     throw new UsageError(
       `${option}: ${path} does not contain a valid secret`,
-      'Use the file as it was created, without other content.',
+      'Use the file exactly as it was generated, with no extra content.',
     )
   }
 }

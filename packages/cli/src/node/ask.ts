@@ -25,7 +25,7 @@ export function controlPathOf({ store, control }: NodeTarget): string {
   const file = storePath(parseStoreUrl(store))
   const path = file === undefined ? undefined : controlSocketPath(file)
   if (path === undefined) {
-    throw new UsageError('the control socket cannot be placed next to this store', 'Give a short path with --control.')
+    throw new UsageError('cannot place the control socket next to this store', 'Specify a short path with --control.')
   }
   return path
 }
@@ -120,7 +120,7 @@ export async function setDocument({ document, operations, replicated }: SetOptio
 function parsed(text: string): Operation {
   return objectArgument(text, {
     rule: `${text} is not a JSON object`,
-    advice: 'Give an operation such as \'{"path":["title"],"of":"lww","set":"Hello"}\'.',
+    advice: 'Specify an operation such as \'{"path":["title"],"of":"lww","set":"Hello"}\'.',
     // Rounding this nanosecond timestamp is harmless, because it is stored with microsecond precision.
     mayBeRounded: ([name]) => name === 'ts_unix_ns',
   }) as Operation

@@ -31,11 +31,11 @@ export async function openOrRebuild(
   } catch (error) {
     if (!rebuild || !(error instanceof DamagedStoreError)) throw error
     if (!hasPeers) {
-      throw new UsageError('--rebuild fetches all data from other nodes', `Name some of them with ${peersOption}.`)
+      throw new UsageError('--rebuild requires peers to fetch the data from', `Specify them with ${peersOption}.`)
     }
     const kept = putAside(url, nowMs)
     const message =
-      'the store is damaged: keeping its files under another name and fetching all data from the other nodes'
+      'the store is damaged: moving its files aside and fetching all data from the other nodes'
     logger.warn({ failure: shownFailure(error), kept }, message)
     return await open(url)
   }

@@ -11,7 +11,7 @@ const DEFAULT_STORE = 'sqlite:joinery-node.sqlite'
 export function addNode(program: Command, environment: Environment, done: (status: number) => void): void {
   const node = program
     .command('node')
-    .description('run a node, which replicates documents with others without a server')
+    .description('run a node that replicates documents peer to peer, without a server')
   addKeygen(node, environment)
   addStart(node, environment, done)
   addRequests(node, environment)
@@ -20,9 +20,9 @@ export function addNode(program: Command, environment: Environment, done: (statu
 function addKeygen(node: Command, environment: Environment): void {
   node
     .command('keygen')
-    .description('create the key of a node and print its public key, or create the secret of a cluster')
-    .option('--key <file>', 'write a new private key into this file')
-    .option('--secret <file>', 'write a new secret into this file; all nodes of the cluster need a copy')
+    .description('generate a node key and print its public key, or generate a cluster secret')
+    .option('--key <file>', 'write a new private key to this file')
+    .option('--secret <file>', 'write a new secret to this file; all nodes of the cluster need a copy')
     .action(async ({ key, secret }: { readonly key?: string; readonly secret?: string }) => {
       if ((key === undefined) === (secret === undefined)) {
         throw new UsageError(
@@ -69,7 +69,7 @@ function addRequests(node: Command, environment: Environment): void {
   command('join', 'connect the running node to another one')
     .argument('<address>')
     .action(async (address: string, flags: RequestFlags) => (await ask()).joinNode(address, flags))
-  command('leave', 'hand over all data, leave the cluster for good, and stop the node')
+  command('leave', 'hand over all data, leave the cluster permanently, and stop the node')
     .option('--force', 'leave even if no other node has all the data', false)
     .action(async (flags: RequestFlags & { readonly force: boolean }) => (await ask()).leaveCluster(flags, flags.force))
   command('ls', 'list documents').action(async (flags: RequestFlags) =>
@@ -80,7 +80,7 @@ function addRequests(node: Command, environment: Environment): void {
     .action(async (document: string, flags: RequestFlags) =>
       (await ask()).getDocument(document, flags, flags.json, environment),
     )
-  command('set', 'change or create a document; all operations together are one change')
+  command('set', 'change or create a document; all operations are applied as a single change')
     .argument('<document>')
     .argument(
       '<operation...>',
@@ -90,7 +90,7 @@ function addRequests(node: Command, environment: Environment): void {
     .action(async (document: string, operations: string[], flags: RequestFlags & { readonly replicated: boolean }) =>
       (await ask()).setDocument({ document, operations, replicated: flags.replicated }, flags),
     )
-  command('rm', 'delete a document on all nodes; it stays if another node changes it at the same time')
+  command('rm', 'delete a document on all nodes; it is kept if another node changes it concurrently')
     .argument('<document>')
     .action(async (document: string, flags: RequestFlags) => (await ask()).deleteDocument(document, flags))
 }

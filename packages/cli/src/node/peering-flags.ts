@@ -21,7 +21,7 @@ export function linkFlags(command: Command): Command {
     command
       .option(
         '--region <region>',
-        'region of this node; nodes prefer peers of their own region (env REGION, default "default")',
+        'region of this node; nodes prefer peers in their own region (env REGION, default "default")',
       )
       .option(
         '--cluster <name>',
@@ -29,7 +29,7 @@ export function linkFlags(command: Command): Command {
       )
       .option(
         '--listen <address>',
-        `address for other nodes: tcp://HOST:PORT or ws://HOST:PORT/PATH, at most one of each (env LISTEN, default ${DEFAULT_LISTEN})`,
+        `address to listen on for peers: tcp://HOST:PORT or ws://HOST:PORT/PATH, at most one of each (env LISTEN, default ${DEFAULT_LISTEN})`,
         collect,
       )
       .option('--advertise <address>', 'address that other nodes use, if it differs from --listen (env ADVERTISE)')
@@ -38,7 +38,7 @@ export function linkFlags(command: Command): Command {
         '--nodes <file>',
         'nodes that may connect, one NAME ed25519:KEY per line; reloaded when it changes (env NODES)',
       )
-      .option('--secret <file>', 'secret of the cluster, instead of keys or in addition to them (env SECRET_FILE)')
+      .option('--secret <file>', 'shared cluster secret, instead of keys or in addition to them (env SECRET_FILE)')
       .option(
         '--sign',
         'sign changes and reject unsigned ones; use it on all nodes of a cluster or on none (env SIGN=true)',
@@ -46,7 +46,7 @@ export function linkFlags(command: Command): Command {
       )
       .option(
         '--signers <file>',
-        'keys whose signatures are valid, default --nodes; never remove a key from it (env SIGNERS)',
+        'file of trusted signing keys, by default the --nodes file; never remove a key from it (env SIGNERS)',
       ),
   )
 }
@@ -57,13 +57,13 @@ export function peeringFlags(command: Command, defaultStore: string): Command {
       .option('--name <name>', 'name of this node, unique in the cluster (env NODE)')
       .option(
         '--join <address>',
-        'address of a node of the cluster to connect to; repeatable (env JOIN, comma-separated)',
+        'address of a cluster node to connect to; repeatable (env JOIN, comma-separated)',
         collectAll,
       )
       .option('--store <url>', `sqlite:PATH, leveldb:DIR or memory: (env STORE, default ${defaultStore})`)
       .option(
         '--rebuild',
-        'if the store is damaged, keep its files under another name and fetch all data from other nodes',
+        'if the store is damaged, move its files aside and fetch all data from other nodes',
       ),
   )
 }
@@ -71,5 +71,5 @@ export function peeringFlags(command: Command, defaultStore: string): Command {
 /** Returns the node name, or throws a `UsageError` that mentions `option` if it is missing. */
 export function requireName(name: string | undefined, option = '--name'): string {
   if (name !== undefined && name !== '') return name
-  throw new UsageError('the node needs a name', `Give ${option}, or set NODE.`)
+  throw new UsageError('the node needs a name', `Specify ${option}, or set NODE.`)
 }

@@ -63,8 +63,8 @@ function transportsOf(
   const webSocket = listen.find((address) => !isTcp(address))
   if (listen.length > (tcp === undefined ? 0 : 1) + (webSocket === undefined ? 0 : 1)) {
     throw new UsageError(
-      'a node can listen on one TCP and one WebSocket address',
-      'Give --listen tcp://… and --listen ws://… at most once each.',
+      'a node can listen on at most one TCP address and one WebSocket address',
+      'Specify --listen tcp://… and --listen ws://… at most once each.',
     )
   }
   const own = (address: string | undefined, isFor: boolean) => ({
@@ -85,7 +85,7 @@ function trustOf({ key, nodes, secret, sign, signers }: PeeringOptions, logger: 
     const identity = readIdentityFile(key)
     const listed = (path: string) =>
       allowListFile(path, ({ code, message }) =>
-        logger.warn({ code, message }, 'the list of nodes cannot be read: keeping the previous one'),
+        logger.warn({ code, message }, 'cannot read the node list; keeping the previous one'),
       )
     const allow = listed(nodes)
     return {
@@ -94,12 +94,12 @@ function trustOf({ key, nodes, secret, sign, signers }: PeeringOptions, logger: 
       ...(sign && { signing: { identity, signers: signers === undefined ? allow : listed(signers) } }),
     }
   }
-  if (sign) throw new UsageError('--sign needs the key of the node', 'Give --key and --nodes as well.')
+  if (sign) throw new UsageError('--sign needs the key of the node', 'Specify --key and --nodes as well.')
   if (key !== undefined || nodes !== undefined) {
-    throw new UsageError('--key and --nodes go together', 'Give both, or --secret instead.')
+    throw new UsageError('--key and --nodes go together', 'Specify both, or use --secret instead.')
   }
   if (secret === undefined) {
-    const advice = 'Give --secret, or --key and --nodes. joinery node keygen creates them.'
+    const advice = 'Specify --secret, or both --key and --nodes. Create secrets and keys with joinery node keygen.'
     throw new UsageError('the node has no way to authenticate others', advice)
   }
   return {

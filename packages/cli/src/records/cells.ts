@@ -26,9 +26,9 @@ function isExactExponent(text: string): boolean {
 export function numberIn(cell: string, separator: Separator): number {
   const text = separator === ';' && commas.test(cell) ? cell.replace(',', '.') : cell
   if (isExactExponent(text)) return Number(text)
-  if (!plain.test(text)) throw new CellError(`${JSON.stringify(cell)} is not a number such as 4 or 1.5`)
+  if (!plain.test(text)) throw new CellError(`${JSON.stringify(cell)} is not a number (examples: 4, 1.5)`)
   if (separator !== ',' && grouped.test(cell)) {
-    throw new CellError(`${JSON.stringify(cell)} may mean ${cell.replaceAll('.', '')} or ${Number(cell)}`)
+    throw new CellError(`${JSON.stringify(cell)} could mean either ${cell.replaceAll('.', '')} or ${Number(cell)}`)
   }
   if (!isExactNumber(text.replace('+', ''))) throw new CellError(inexactNumber(text))
   return Number(text)
@@ -48,6 +48,6 @@ export function jsonIn(cell: string): JsonValue {
     return parseExactJson(cell)
   } catch (error) {
     if (error instanceof InexactNumberError) throw new CellError(error.message)
-    throw new CellError(`${JSON.stringify(cell.slice(0, 100))} is not JSON such as 42, true or "text"`)
+    throw new CellError(`${JSON.stringify(cell.slice(0, 100))} is not valid JSON (examples: 42, true, "text")`)
   }
 }

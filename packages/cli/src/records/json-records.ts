@@ -46,14 +46,14 @@ function* recordsOf(text: string, spans: Iterable<Span>, shape: RecordShape): Ge
 
 /** The error message for a record without a valid key. */
 function missingKey(fields: Fields, { key }: RecordShape): string {
-  if (fields[key] !== undefined) return `${JSON.stringify(key)} is not text`
+  if (fields[key] !== undefined) return `${JSON.stringify(key)} must be a string`
   const list = Object.keys(fields).find((name) => Array.isArray(fields[name]))
-  const hint = list === undefined ? '' : `; if ${JSON.stringify(list)} contains the records, give only that array`
+  const hint = list === undefined ? '' : `; if ${JSON.stringify(list)} contains the records, pass only that array`
   return `${JSON.stringify(key)} is missing${hint}`
 }
 
 function adviceOf({ example }: RecordShape): string {
-  return `A record looks like ${example}.`
+  return `Expected a record such as ${example}.`
 }
 
 /** Throws a `UsageError` with the line of the error. */
@@ -69,7 +69,7 @@ function parseAt(text: string, { from, to }: Span, shape: RecordShape): JsonValu
     const fault = jsonFault(part)
     const at = from + fault.at
     const column = at - Math.max(text.lastIndexOf('\n', at - 1), text.lastIndexOf('\r', at - 1))
-    return refuseLine(lineCounter(text)(at), `invalid JSON: ${fault.what}, in column ${column}`, adviceOf(shape))
+    return refuseLine(lineCounter(text)(at), `invalid JSON: ${fault.what} at column ${column}`, adviceOf(shape))
   }
 }
 

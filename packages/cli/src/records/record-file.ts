@@ -10,7 +10,7 @@ import { tableRecords } from './table-records.ts'
 const STDIN = '-'
 /** The whole file is validated before anything is written, so it must fit within the maximum string length. */
 const BYTES_MAX = 500_000_000
-const TOO_LARGE = `has more than ${BYTES_MAX} bytes`
+const TOO_LARGE = `is larger than ${BYTES_MAX} bytes`
 
 /** Magic numbers of file formats that users pass by mistake. */
 const otherFormats: readonly (readonly [string, string])[] = [
@@ -39,7 +39,7 @@ async function bytesOf(path: string): Promise<Uint8Array> {
     }
   } catch (error) {
     const { message } = error as Error
-    throw new UsageError(`cannot read ${path}: ${message}`, 'Give a readable file, or - for the standard input.')
+    throw new UsageError(`cannot read ${path}: ${message}`, 'Specify a readable file, or - for standard input.')
   }
   if (bytes <= BYTES_MAX) return Buffer.concat(chunks)
   throw new UsageError(`${nameOf(path)} ${TOO_LARGE}`, 'Split it into several files.')

@@ -44,7 +44,7 @@ function refuseSum(last: Row | undefined): void {
   if (last === undefined || !isSum || !last.cells.some((cell) => cell.trim() === '')) return
   refuseLine(
     last.line,
-    'this looks like the sum of the rows above',
+    'this row looks like the sum of the rows above',
     'Remove it. If it is a record, use JSON instead of a table.',
   )
 }
@@ -63,7 +63,7 @@ function rowsOf(text: string, { at, line, separator, isPadded }: Header, { areCe
   } catch (error) {
     if (!(error instanceof CsvError)) throw error
     const { lines = 1 } = error as { readonly lines?: number }
-    const advice = 'Enclose a text that contains quotation marks in quotes, and double each of them.'
+    const advice = 'If a value contains quotation marks, double each one and enclose the value in quotes.'
     return refuseLine(line + lines - 1, 'a quotation mark is misplaced or not closed', advice)
   }
 }
@@ -78,7 +78,7 @@ function columnsOf({ cells, line }: Row, separator: Separator, shape: RecordShap
     if (column === undefined) {
       const { key, table } = shape
       const names = [key, ...table.texts, ...table.numbers].join(', ')
-      const advice = `The columns are ${names}${key === 'id' ? `, and ${METADATA}NAME for your own fields` : ''}.`
+      const advice = `Valid columns are ${names}${key === 'id' ? `, and ${METADATA}NAME for your own fields` : ''}.`
       return refuseLine(line, `column ${i + 1} has the unknown name ${JSON.stringify(title)}`, advice)
     }
     const name = `${column.isMetadata} ${column.field}`
@@ -109,8 +109,8 @@ function recordOf({ cells, line }: Row, columns: readonly (Column | undefined)[]
   const count = columns.findLastIndex((column) => column !== undefined) + 1
   if (extra >= 0 || cells.length < count) {
     const what = extra < 0 ? `the row has ${cells.length} cells` : `cell ${extra + 1} is in a column without a name`
-    const advice = 'Enclose a text that contains a separator or a line break in quotes.'
-    return refuseLine(line, `${what}, and the table has ${count} columns`, advice)
+    const advice = 'If a value contains a separator or a line break, enclose it in quotes.'
+    return refuseLine(line, `${what}, but the table has ${count} columns`, advice)
   }
   const fields: [string, JsonValue][] = []
   const metadata: [string, JsonValue][] = []
@@ -135,7 +135,7 @@ function cellValue(cell: string, { title, read }: Column, line: number): JsonVal
     return refuseLine(
       line,
       `column ${JSON.stringify(title)}: ${error.message}`,
-      'Correct it, and run the command again.',
+      'Correct the value and run the command again.',
     )
   }
 }
