@@ -133,7 +133,7 @@ export async function startCatalog(options: CatalogOptions): Promise<Catalog> {
 
 function checkIndexed(indexed: readonly string[], limits: CatalogLimits): void {
   if (indexed.length > limits.indexesMax) {
-    throw new CatalogError('CATALOG_QUERY_INVALID', `there can be at most ${limits.indexesMax} indexes`)
+    throw new CatalogError('CATALOG_QUERY_INVALID', `a catalog can have at most ${limits.indexesMax} indexes`)
   }
   for (const field of indexed) checkField(field, limits)
 }

@@ -5,9 +5,9 @@ const ownErrors = {
   CATALOG_METADATA_INVALID: {
     status: 400,
     title: 'The metadata is invalid',
-    advice: 'Send a JSON object within the limits of docs/reference/limits.md.',
+    advice: 'Send a JSON object within the limits listed in docs/reference/limits.md.',
   },
-  CATALOG_NOT_FOUND: { status: 404, title: 'There is no such entry', advice: 'Add it, or find it with a query.' },
+  CATALOG_NOT_FOUND: { status: 404, title: 'There is no such entry', advice: 'Add it, or search for its id.' },
   CATALOG_QUERY_INVALID: {
     status: 400,
     title: 'The query is invalid',
@@ -31,11 +31,11 @@ const ownErrors = {
   CATALOG_DELTA_FOREIGN: {
     status: 422,
     title: 'A delta does not belong to a catalog',
-    advice: 'Send only deltas returned by GET /crdt/delta of a catalog.',
+    advice: 'Send only deltas that a catalog node returned from GET /crdt/delta.',
   },
   CATALOG_DELTA_AHEAD: {
     status: 422,
-    title: 'A delta has a time in the future',
+    title: 'A delta has a timestamp in the future',
     advice: 'Correct the clock of the node that wrote it, or of this node.',
   },
   CATALOG_DELTA_FORKED: {
@@ -46,13 +46,13 @@ const ownErrors = {
   },
   CATALOG_DELTA_EARLY: {
     status: 503,
-    title: 'Too many deltas wait for missing ones',
-    advice: 'Send the deltas that it depends on first.',
+    title: 'Too many deltas are waiting for missing dependencies',
+    advice: 'Send the missing deltas first, then retry.',
   },
   CATALOG_VERSION_UNKNOWN: {
     status: 409,
     title: 'This version was not returned to this consumer',
-    advice: 'Request GET /crdt/delta again, and acknowledge the version in the response.',
+    advice: 'Request GET /crdt/delta again, and acknowledge the version that it returns.',
   },
 }
 

@@ -75,7 +75,7 @@ export class ShardDocuments {
   get(shard: Shard): ShardDocument | undefined {
     const document = this.#documents.get(shard)
     if (document === undefined && this.#unread.has(shard)) {
-      throw new CatalogError('OVERLOADED', `part ${shard} of the catalog was not read yet: wait for catalogLoaded`)
+      throw new CatalogError('OVERLOADED', `catalog shard ${shard} is not loaded yet: await catalogLoaded() first`)
     }
     return document
   }

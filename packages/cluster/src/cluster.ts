@@ -70,7 +70,7 @@ export class Cluster {
   }
 
   get #started(): RunningCluster {
-    return this.#running ?? fail('CLUSTER_NOT_RUNNING', 'start the node first')
+    return this.#running ?? fail('CLUSTER_NOT_RUNNING', 'the cluster node is not running: call start() first')
   }
 
   /** Throws once the store has failed, because memory may then hold changes that were never persisted. */
@@ -103,14 +103,14 @@ export class Cluster {
    */
   async updateVm(id: string, fields: VmFields, options: EditOptions = {}): Promise<Vm> {
     await this.updateVms(new Map([[id, fields]]), options)
-    return this.getVm(id) ?? fail('CLUSTER_VM_UNKNOWN', `${JSON.stringify(id)} has just been removed`)
+    return this.getVm(id) ?? fail('CLUSTER_VM_UNKNOWN', `virtual machine ${JSON.stringify(id)} was just removed`)
   }
 
   /** Batch form of `updateVm`; writes nothing if any VM is invalid. Also throws `LIMIT_EXCEEDED` above `batchMax`. */
   async updateVms(vms: ReadonlyMap<string, VmFields>, options: EditOptions = {}): Promise<void> {
     const { limits } = this
     const running = this.#usable
-    if (vms.size > limits.batchMax) fail('LIMIT_EXCEEDED', `at most ${limits.batchMax} virtual machines at a time`)
+    if (vms.size > limits.batchMax) fail('LIMIT_EXCEEDED', `a batch can contain at most ${limits.batchMax} VMs`)
     const checked = new Map(
       [...vms].map(([id, fields]) => {
         checkId('virtual machine', id, limits)
@@ -159,8 +159,8 @@ export class Cluster {
   async migrateVm(id: string, from: string, to: string, options: EditOptions = {}): Promise<Vm> {
     const { nodeId } = this.#requireVm(id)
     if (nodeId === from) return await this.assignVm(id, to, options)
-    const place = nodeId === undefined ? 'not assigned to a node' : `on ${JSON.stringify(nodeId)}`
-    return fail('CLUSTER_VM_ELSEWHERE', `${JSON.stringify(id)} is ${place}`)
+    const place = nodeId === undefined ? 'not assigned to a node' : `on node ${JSON.stringify(nodeId)}`
+    return fail('CLUSTER_VM_ELSEWHERE', `virtual machine ${JSON.stringify(id)} is ${place}`)
   }
 
   #requireVm(id: string): Vm {
@@ -245,7 +245,7 @@ export class Cluster {
   async transferCredits(resource: string, to: string, amount: number, options: EditOptions = {}): Promise<Credits> {
     checkId('resource', resource, this.limits)
     const { nodes, credits } = this.#usable
-    const actor = nodes.actorOf(to) ?? fail('CLUSTER_NODE_SILENT', `${JSON.stringify(to)} sends no heartbeats`)
+    const actor = nodes.actorOf(to) ?? fail('CLUSTER_NODE_SILENT', `no heartbeat from node ${JSON.stringify(to)}`)
     return await credits.transfer(resource, actor, amount, options)
   }
 
@@ -256,10 +256,10 @@ export class Cluster {
   async reclaimCredits(): Promise<readonly Credits[]> {
     const { nodes, credits } = this.#usable
     if (this.status().isSigned)
-      fail('CLUSTER_CREDITS_SIGNED', 'only the previous store can sign a transfer of its credits')
+      fail('CLUSTER_CREDITS_SIGNED', 'cannot reclaim credits: only the previous store can sign their transfer')
     const behind = nodes.neverInSync().filter((id) => id !== this.#options.nodeId)
     if (behind.length > 0) {
-      fail('CLUSTER_NODES_UNMET', `since its start, this node has not been in sync with ${behind.join(', ')}`)
+      fail('CLUSTER_NODES_UNMET', `this node has not synced with ${behind.join(', ')} since it started`)
     }
     await credits.reclaim()
     return await credits.all()

@@ -5,7 +5,7 @@ const ownErrors = {
   CLUSTER_VM_UNKNOWN: {
     status: 404,
     title: 'There is no such virtual machine',
-    advice: 'Create it with PUT. It may exist in another region and not have arrived here yet.',
+    advice: 'Create it with PUT. If it was created in another region, it may not have been replicated here yet.',
   },
   CLUSTER_NODE_UNKNOWN: {
     status: 404,
@@ -25,32 +25,32 @@ const ownErrors = {
   CLUSTER_VM_ELSEWHERE: {
     status: 409,
     title: 'The virtual machine is on another node',
-    advice: 'Read its current node and decide again.',
+    advice: 'Check which node it is assigned to now, then retry if necessary.',
   },
   CLUSTER_CREDITS_INSUFFICIENT: {
     status: 409,
-    title: 'This node does not hold that many credits',
-    advice: 'Take fewer, or have another node transfer some of its own.',
+    title: 'This node does not hold enough credits',
+    advice: 'Take fewer credits, or transfer some from another node.',
   },
   CLUSTER_CREDITS_SIGNED: {
     status: 409,
-    title: 'Credits of a previous store cannot be reclaimed where changes are signed',
+    title: 'Credits of a previous store cannot be reclaimed when changes are signed',
     advice: 'Add the same number of new credits: those of the previous store can no longer be spent.',
   },
   CLUSTER_NODE_SILENT: {
     status: 409,
-    title: 'The node sends no heartbeats',
-    advice: 'Try again once the node is alive.',
+    title: 'The node is not sending heartbeats',
+    advice: 'Try again once the node is back online.',
   },
   CLUSTER_NODES_UNMET: {
     status: 409,
-    title: 'Other nodes may know of credits that were already spent',
-    advice: 'Try again once this node is in sync with them. Remove nodes that are gone for good.',
+    title: 'This node may not know about all spent credits yet',
+    advice: 'Try again once this node has synced with the others. Remove nodes that are permanently gone.',
   },
   CLUSTER_NOT_RUNNING: {
     status: 503,
     title: 'The cluster node is not running',
-    advice: 'Start it first.',
+    advice: 'Start the node first.',
   },
 }
 

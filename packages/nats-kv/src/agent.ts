@@ -92,7 +92,7 @@ class RunningAgent implements Agent {
     const store = new ClockStore(this.#site, (error) => this.#fail(error))
     watchConnection(this.#site, (error) => this.#fail(refused(error)))
     answerPing(this.#site, this.#instance)
-    void this.#site.connection.closed().then((error) => this.#fail(error ?? new Error('the connection is closed')))
+    void this.#site.connection.closed().then((error) => this.#fail(error ?? new Error('NATS connection closed')))
     const { name: stream, durable } = this.#options.operations
     await store.takeOver({ instance: this.#instance, node_id: node, stream, durable })
     const isSameBucket = await store.isSameBucket()
@@ -202,7 +202,7 @@ class RunningAgent implements Agent {
     })
     const own = { instance: this.#instance, beganMs: this.#beganMs }
     const onNameTaken = (): void => {
-      this.#fail(new NatsKvError('NATS_KV_NODE_TAKEN', `another site also has the name ${site.node}`))
+      this.#fail(new NatsKvError('NATS_KV_NODE_TAKEN', `another site is already using the node id ${site.node}`))
     }
     const peers = new Peers(site, { source: this.#source, replica, reconcile, own, onNameTaken })
     return {
@@ -237,7 +237,7 @@ class RunningAgent implements Agent {
 
   #logOverride({ key, lost, won }: Override): void {
     this.#overrides += 1
-    this.#site.logger.info({ key, lost, won }, 'a write lost against a concurrent one')
+    this.#site.logger.info({ key, lost, won }, 'a write was overridden by a concurrent write')
   }
 }
 

@@ -33,21 +33,21 @@ export type NatsKvErrorCode =
 
 /** What the operator should do. */
 export const natsKvAdvice: Readonly<Record<NatsKvErrorCode, string>> = {
-  NATS_KV_UNREACHABLE: 'Check --nats-url and the credentials, and that the server runs with JetStream.',
-  NATS_KV_FORBIDDEN: 'Grant the permission at the server, or use another user with --creds, --nkey or --user.',
+  NATS_KV_UNREACHABLE: 'Check --nats-url and the credentials, and that JetStream is enabled on the server.',
+  NATS_KV_FORBIDDEN: 'Grant the permission on the server, or switch user with --creds, --nkey or --user.',
   NATS_KV_BUCKET_MISSING: 'Check the name, or create the bucket with joinery nats-kv sync.',
-  NATS_KV_BUCKET_EXPIRES: 'Use a bucket without a TTL: entries that expire at one site would return from another.',
+  NATS_KV_BUCKET_EXPIRES: 'Use a bucket without a TTL: other sites would restore the expired entries.',
   NATS_KV_BUCKET_COPIED: 'Use a separate bucket at each site, not a mirror.',
-  NATS_KV_BUCKET_REMADE: 'Start it again: it continues with the current bucket.',
+  NATS_KV_BUCKET_REMADE: 'Restart the agent to continue with the current bucket.',
   NATS_KV_AGENT_RUNS: 'Run only one agent per bucket and site: stop the other one first.',
   NATS_KV_NODE_TAKEN: 'Use a different --node-id at each site.',
   NATS_KV_REPLACED: 'Run only one agent per bucket and site.',
   NATS_KV_STREAM: 'Use another --rep-stream, or a different --durable for each bucket.',
-  NATS_KV_STREAM_GONE: 'Start the agent again: it recreates them, and the sites compare their buckets.',
+  NATS_KV_STREAM_GONE: 'Restart the agent: it recreates the stream and consumer, and the sites resync.',
   NATS_KV_OPERATION: 'See docs/guides/nats-kv.md for the format of operations.',
-  NATS_KV_REFUSED: 'Check the limits of the bucket and the storage of the server.',
-  NATS_KV_TOO_LARGE: 'Raise max_payload of the server, or the maximum value size of the bucket, at every site.',
-  NATS_KV_AGENT_MISSING: 'Start one with joinery nats-kv sync.',
+  NATS_KV_REFUSED: 'Check the bucket limits and the storage available to the NATS server.',
+  NATS_KV_TOO_LARGE: 'Raise max_payload on the server, or the maximum value size of the bucket, at every site.',
+  NATS_KV_AGENT_MISSING: 'Start an agent with joinery nats-kv sync.',
 }
 
 export class NatsKvError extends Error {

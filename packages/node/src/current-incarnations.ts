@@ -14,7 +14,7 @@ const ordinal = /^[1-9]\d{0,14}$/
 export function checkDocumentName(document: string): void {
   const bytes = Buffer.byteLength(document)
   if (bytes === 0 || bytes > documentNameBytesMax || control.test(document) || !isWellFormed(document)) {
-    const message = `the name of a document has 1 to ${documentNameBytesMax} bytes, without control characters`
+    const message = `a document name must be 1 to ${documentNameBytesMax} bytes with no control characters`
     throw new NodeError('NODE_DOCUMENT_INVALID', message)
   }
 }

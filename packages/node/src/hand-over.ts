@@ -31,7 +31,7 @@ export class HandOver {
   constructor(options: HandOverOptions) {
     this.#options = options
     const { scheduler, handOverMsMax } = options
-    const late = new NodeError('NODE_NOT_HANDED_OVER', 'no other node had all that this one has in time')
+    const late = new NodeError('NODE_NOT_HANDED_OVER', 'the handover timed out before any peer had all the data')
     const cancelLate = scheduler.after(handOverMsMax, () => this.#reject(late))
     this.done = new Promise<void>((resolve, reject) => {
       this.#resolve = resolve

@@ -32,7 +32,7 @@ export class IncarnationStore {
   /** Throws `NODE_STORE_SHARED`. */
   constructor(store: Store, limits: StoreLimits) {
     if (store.identity.seat !== undefined) {
-      throw new NodeError('NODE_STORE_SHARED', 'a node has its store to itself, and others may own this one, too')
+      throw new NodeError('NODE_STORE_SHARED', 'a node requires an exclusive store, but this store can be shared')
     }
     this.#store = store
     this.#limits = limits
@@ -81,7 +81,7 @@ export class IncarnationStore {
     }
     const content = await readContent(this.#store, head, { pageEntriesMax: this.#limits.readEntriesMax })
     // No other process writes here, so a missing part means damage.
-    if (content === undefined) throw new StoreError('STORE_IO', 'the snapshot or a change of a document is missing')
+    if (content === undefined) throw new StoreError('STORE_IO', 'a stored document is missing its snapshot or a change')
     return blocksOf(content)
   }
 

@@ -94,7 +94,7 @@ function listText(bytes: Buffer): string {
 
 function readBytes(path: string): Buffer {
   if (stats(path).size > BigInt(keyFileBytesMax)) {
-    throw new NodeError('NODE_KEY_FILE', `${path} has more than ${keyFileBytesMax} bytes`)
+    throw new NodeError('NODE_KEY_FILE', `the key file ${path} must not be more than ${keyFileBytesMax} bytes`)
   }
   return speaking(path, () => readFileSync(path))
 }

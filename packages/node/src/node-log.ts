@@ -29,7 +29,7 @@ export function nodeLog({ logger, scheduler, limits }: NodeLogOptions): NodeObse
   return {
     connected: ({ node, region, address }) => say('info', { peer: node, region, address }, 'connected'),
     disconnected: (node) => say('info', { peer: node }, 'disconnected'),
-    refused: (code, { node, remote, detail }) => say('warn', { code, peer: node, remote, detail }, 'no connection'),
+    refused: (code, { node, remote, detail }) => say('warn', { code, peer: node, remote, detail }, 'connection failed'),
     storeFailed: (error, document) => say('error', { document, ...described(error) }, 'the store failed'),
     output: (output) => sayOutput(output, say),
   }
@@ -55,18 +55,18 @@ function sayOutput(output: Output, say: (level: Level, members: object, message:
           peer: output.from,
           isProven: output.proof !== undefined,
         },
-        'two histories of one actor',
+        'fork detected: an actor has two histories',
       )
       break
     case 'renewed':
       say(
         'warn',
         { document: output.life.document },
-        'others know more of this node than it does: it writes on as another actor',
+        'peers have changes from this node that it has lost: continuing under a new actor id',
       )
       break
     case 'diverged':
-      say('error', { document: output.life.document }, 'a peer has another state of the same version')
+      say('error', { document: output.life.document }, 'a peer has a different state at the same version')
       break
     case 'too-large':
       say(
@@ -76,7 +76,7 @@ function sayOutput(output: Output, say: (level: Level, members: object, message:
       )
       break
     case 'repaired':
-      say('info', { document: output.life.document }, 'a damaged document was fetched from peers')
+      say('info', { document: output.life.document }, 'a damaged document was restored from peers')
       break
     case 'peer-refused':
       say('warn', { peer: output.from, code: output.code }, 'refused a message from a peer')

@@ -182,7 +182,7 @@ class RunningNode implements JoineryNode {
 
   #requireWriting(document: string): void {
     checkDocumentName(document)
-    if (this.#isLeaving) throw new NodeError('NODE_STOPPED', 'the node is leaving')
+    if (this.#isLeaving) throw new NodeError('NODE_STOPPED', 'the node is leaving the cluster')
     const full = this.storeFull
     if (full !== undefined) throw refusalOf(full)
   }
@@ -223,7 +223,7 @@ class RunningNode implements JoineryNode {
     if (state.length > presenceBytesMax) {
       throw new NodeError(
         'NODE_PRESENCE_TOO_LARGE',
-        `presence has ${state.length} bytes; the limit is ${presenceBytesMax}`,
+        `the presence state is ${state.length} bytes; the limit is ${presenceBytesMax}`,
       )
     }
     this.#require().loop.take({ type: 'presence', state })
@@ -372,8 +372,8 @@ class RunningNode implements JoineryNode {
 function refusalOf(cause: StoreError): ReplicationError {
   const why =
     cause.code === 'STORE_FULL'
-      ? 'the disk is full: make room, then read whether it was stored'
-      : 'the store has to be opened again: start the node again'
+      ? 'the disk is full: free up space, then check whether the change was stored'
+      : 'the store has to be opened again: restart the node'
   return new ReplicationError('REPLICATION_STORE', why, { cause })
 }
 

@@ -60,6 +60,6 @@ export function requireSigning(incarnations: readonly StoredIncarnation[], isSig
   const isOther = ({ ended, summary }: StoredIncarnation): boolean =>
     !ended && summary !== undefined && summary !== '' && isSignedSummary(summary) !== isSigning
   if (!incarnations.some(isOther)) return
-  const [has, does] = isSigning ? ['without', 'signs'] : ['with', 'does not sign']
-  throw new NodeError('NODE_STORE_SIGNING', `the store has changes ${has} signatures, and the node ${does}`)
+  const [has, does] = isSigning ? ['unsigned', 'enabled'] : ['signed', 'disabled']
+  throw new NodeError('NODE_STORE_SIGNING', `the store contains ${has} changes, but signing is ${does} on this node`)
 }

@@ -37,7 +37,7 @@ function decodeUtf16(bytes: Uint8Array, encoding: string): string {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes)
   } catch (cause) {
-    throw new EncodingError('it begins as UTF-16 and is damaged: save it as UTF-8', { cause })
+    throw new EncodingError('the file has a UTF-16 byte order mark but is damaged: save it as UTF-8', { cause })
   }
 }
 
@@ -50,7 +50,7 @@ function misfit(bytes: Uint8Array): string {
     const text = bytes.subarray(from, end)
     if (!isUtf8(text)) {
       const column = new TextDecoder().decode(text).indexOf('\ufffd') + 1
-      return `line ${line}, column ${column} is not UTF-8, but perhaps Latin-1 or Windows-1252: save the file as UTF-8`
+      return `line ${line}, column ${column} is not UTF-8 (it may be Latin-1 or Windows-1252): save the file as UTF-8`
     }
     from = end + 1
   }

@@ -33,7 +33,7 @@ export class Transports {
   join(address: string): () => void {
     const transport = this.#transports.find(({ schemes }) => schemes.some((scheme) => address.startsWith(scheme)))
     if (transport === undefined) {
-      throw new TransportError('TRANSPORT_ADDRESS', `no transport of this node dials ${JSON.stringify(address)}`)
+      throw new TransportError('TRANSPORT_ADDRESS', `no configured transport supports ${JSON.stringify(address)}`)
     }
     return transport.join(address)
   }

@@ -17,7 +17,7 @@ export type FilesUrl =
     }
 
 const ADVICE =
-  'Use folder:PATH for a directory, postgres://USER@HOST/DATABASE for a database, s3://BUCKET/PREFIX for a bucket, or memory: for what does not last.'
+  'Use folder:PATH for a directory, postgres://USER@HOST/DATABASE for a database, s3://BUCKET/PREFIX for a bucket, or memory: for temporary storage.'
 
 /** Throws `StoreUrlError`. */
 function refuse(message: string): never {
@@ -39,7 +39,7 @@ export function parseFilesUrl(text: string): FilesUrl {
   if (scheme === 'folder' && rest !== '') return { kind: 'folder', path: resolve(rest) }
   if (scheme === 's3') return parseS3(text)
   if (scheme !== undefined && scheme !== 'folder' && scheme !== 'memory') return filesBeside(parseStoreUrl(text))
-  return refuse(`${quoteUrl(text)} is not a place for files`)
+  return refuse(`${quoteUrl(text)} is not a valid file store URL`)
 }
 
 /** Formats a location in the syntax of `parseFilesUrl`, without passwords. */
@@ -57,11 +57,11 @@ const PREFIX = /^(\/[\w.-]+)*\/?$/
 const ENDPOINT = /^https?:\/\/[^/]+(\/[\w.~-]+)*\/?$/
 
 function parseS3(text: string): FilesUrl {
-  const url = URL.canParse(text) ? new URL(text) : refuse(`${quoteUrl(text)} is not the address of a bucket`)
+  const url = URL.canParse(text) ? new URL(text) : refuse(`${quoteUrl(text)} is not a valid S3 bucket URL`)
   const { hostname: bucket, pathname, searchParams } = url
   const { endpoint, region, ...others } = Object.fromEntries(searchParams)
   const isKnown = NAME.test(bucket) && PREFIX.test(pathname) && Object.keys(others).length === 0
-  if (!isKnown || url.username !== '') refuse('a bucket is s3://BUCKET/PREFIX?endpoint=URL&region=NAME, without a key')
+  if (!isKnown || url.username !== '') refuse('expected s3://BUCKET/PREFIX?endpoint=URL&region=NAME, no credentials')
   if (endpoint !== undefined && !ENDPOINT.test(endpoint)) {
     refuse(`expected an endpoint such as https://storage.example.com/s3, got ${quoteUrl(endpoint)}`)
   }
@@ -98,7 +98,7 @@ export async function openFileStore(url: FilesUrl, variables: Variables = proces
         AWS_SECRET_ACCESS_KEY: secretAccessKey,
         AWS_SESSION_TOKEN: sessionToken,
       } = variables
-      if (!accessKeyId || !secretAccessKey) refuse('the bucket needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY')
+      if (!accessKeyId || !secretAccessKey) refuse('S3 storage requires AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY')
       const { s3Files } = await import('./files/s3.ts')
       const region = url.region ?? variables.AWS_REGION ?? 'us-east-1'
       const endpoint = url.endpoint ?? `https://s3.${region}.amazonaws.com`

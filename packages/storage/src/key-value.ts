@@ -38,7 +38,7 @@ export async function keyValueStore(values: KeyValues, options: KeyValueStoreOpt
   const limits = { ...defaultKeyValueLimits, ...options.limits }
   checkArguments(values, options)
   const names = open.get(values) ?? new Set()
-  if (names.has(name)) throw new StoreError('STORE_LOCKED', `"${name}" is already open`)
+  if (names.has(name)) throw new StoreError('STORE_LOCKED', `store "${name}" is already open`)
   open.set(values, names.add(name))
   try {
     const medium = new Medium()
@@ -95,7 +95,7 @@ function checkArguments(values: KeyValues, { limits, randomBytes }: KeyValueStor
     if (typeof values?.[name] !== 'function') throw new StoreError('STORE_ARGUMENT', `\`${name}\` is not a function`)
   }
   if (limits?.valueLengthMax !== undefined && !(limits.valueLengthMax >= 1)) {
-    throw new StoreError('STORE_ARGUMENT', '`valueLengthMax` is at least 1')
+    throw new StoreError('STORE_ARGUMENT', '`valueLengthMax` must be at least 1')
   }
   if (randomBytes === undefined && typeof crypto === 'undefined') {
     throw new StoreError('STORE_ARGUMENT', 'this platform has no crypto: pass `randomBytes`')

@@ -22,7 +22,7 @@ export interface PostgresUrl {
 export const defaultStoreUrl = 'sqlite:joinery.sqlite'
 
 const ADVICE =
-  'Use sqlite:PATH for a file, leveldb:DIR for a directory, postgres://USER@HOST/DATABASE for a database, or memory: for what does not last.'
+  'Use sqlite:PATH for a file, leveldb:DIR for a directory, postgres://USER@HOST/DATABASE for a database, or memory: for temporary storage.'
 
 /** Thrown for an invalid store URL. The message never quotes a password. */
 export class StoreUrlError extends Error {
@@ -37,14 +37,14 @@ export function parseStoreUrl(text: string): StoreUrl {
   const [, scheme, rest = ''] = /^([a-z][a-z0-9+.-]*):(.*)$/is.exec(text) ?? []
   switch (scheme) {
     case undefined:
-      throw new StoreUrlError(`${quoteUrl(text)} is not a store`)
+      throw new StoreUrlError(`${quoteUrl(text)} is not a store URL`)
     case 'memory':
-      throw new StoreUrlError('memory: takes nothing after the colon')
+      throw new StoreUrlError('the store URL "memory:" must have nothing after the colon')
     case 'sqlite':
-      if (rest === '' || rest === ':memory:') throw new StoreUrlError('sqlite: needs the path of a file')
+      if (rest === '' || rest === ':memory:') throw new StoreUrlError('a sqlite: URL needs the path to a file')
       return { kind: 'sqlite', path: resolve(rest) }
     case 'leveldb':
-      if (rest === '') throw new StoreUrlError('leveldb: needs the path of a directory')
+      if (rest === '') throw new StoreUrlError('a leveldb: URL needs the path to a directory')
       return { kind: 'leveldb', path: resolve(rest) }
     case 'postgres':
     case 'postgresql':
@@ -58,7 +58,7 @@ export function parseStoreUrl(text: string): StoreUrl {
 function parsePostgres(text: string): StoreUrl {
   const url = URL.canParse(text) ? new URL(text) : undefined
   if (!url || !/^postgres(ql)?:\/\//.test(text)) {
-    throw new StoreUrlError('the address of the PostgreSQL store cannot be read')
+    throw new StoreUrlError('the PostgreSQL URL cannot be read: expected postgres://USER@HOST/DATABASE')
   }
   const schema = url.searchParams.get('schema')
   url.searchParams.delete('schema')

@@ -166,7 +166,7 @@ describe('damage to a table of an open store', () => {
       const bytes = readFileSync(join(tables, name))
       writeFileSync(join(tables, name), bytes.fill(0, bytes.length - 300, bytes.length - 200), { flag: 'r+' })
     }
-    const damaged = { code: 'STORE_IO', isDamaged: true, message: expect.stringContaining('.ldb is not what was') }
+    const damaged = { code: 'STORE_IO', isDamaged: true, message: expect.stringContaining('.ldb is corrupt') }
     await expect(store.head(doc)).rejects.toMatchObject(damaged)
     await expect(store.setValue('other', 'value')).rejects.toMatchObject(damaged)
     expect(await store.lost).toMatchObject(damaged)

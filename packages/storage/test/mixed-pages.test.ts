@@ -137,7 +137,7 @@ describe('SQLite', { timeout: 600_000 }, () => {
     const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
     onTestFinished(() => warned.mockRestore())
     await using(open(folder), () => {})
-    expect(warned.mock.calls).toEqual([[expect.stringContaining('cannot detect outdated pages')]])
+    expect(warned.mock.calls).toEqual([[expect.stringContaining('cannot detect stale pages')]])
   })
 })
 

@@ -46,7 +46,7 @@ export function checkHistories<Scenario>(
     [
       `${name}: ${details.errorInstance instanceof Error ? details.errorInstance.message : String(details.errorInstance)}`,
       `replay: JOINERY_SEED=${details.seed} JOINERY_PATH=${details.counterexamplePath ?? ''} npx vitest run -t '${name} random histories'`,
-      `keep as packages/testing/corpus/<what-it-shows>.json: ${JSON.stringify({ suite: name, scenario })}`,
+      `save as packages/testing/corpus/<what-it-shows>.json: ${JSON.stringify({ suite: name, scenario })}`,
     ].join('\n'),
     { cause: details.errorInstance },
   )

@@ -32,7 +32,7 @@ export function replayHistory({ suite, scenario }: KeptHistory): void {
     checkLattice(subject, scenario as LatticeScenario<unknown>, inventory)
   } else if (kind === 'document' && model !== undefined) {
     checkDocument(model, scenario as DocumentScenario<unknown>, inventory)
-  } else throw new Error(`no suite ${suite}`)
+  } else throw new Error(`unknown test suite ${suite}`)
 }
 
 function replaySimulation(options: SimulationOptions): void {

@@ -57,8 +57,8 @@ export function admitDelta(given: unknown, options: AdmissionOptions): AdmittedD
   if (typeof given !== 'object' || given === null || Array.isArray(given))
     refuse('MALFORMED', 'a delta must be a JSON object')
   const { type, bytes: text } = given as { readonly type?: unknown; readonly bytes?: unknown }
-  if (type !== 'orset' && type !== 'lww' && type !== 'state') refuse('MALFORMED', 'type must be orset, lww or state')
-  if (typeof text !== 'string') refuse('MALFORMED', 'bytes must be base64 text')
+  if (type !== 'orset' && type !== 'lww' && type !== 'state') refuse('MALFORMED', '"type" must be orset, lww or state')
+  if (typeof text !== 'string') refuse('MALFORMED', '"bytes" must be a base64 string')
   try {
     return type === 'state' ? admitState(given, text, options) : admitChange(given, text, options)
   } catch (error) {
@@ -80,10 +80,10 @@ const FLAGS_KNOWN = 15
 function checkChange(text: string, options: AdmissionOptions): CheckedChange {
   const bytes = decodeBase64(text, options.limits)
   // Flags added by a later format version cannot be represented in the fields of a delta.
-  if ((bytes[1] ?? 0) > FLAGS_KNOWN) refuse('MALFORMED', 'the change has unknown flags')
+  if ((bytes[1] ?? 0) > FLAGS_KNOWN) refuse('MALFORMED', 'the change has flags that this version does not support')
   const change = readCatalogChange(bytes)
   const { shard, header, effects } = change
-  if (header.incarnation !== INCARNATION) refuse('FOREIGN', 'the change belongs to another incarnation')
+  if (header.incarnation !== INCARNATION) refuse('FOREIGN', 'the change belongs to a different catalog incarnation')
   if (header.timeMicros > options.timeMaxMicros) ahead()
   for (const effect of effects) checkEffect(effect, options)
   const clock = new Map([[header.actor as string, header.first + header.length - 1]])
@@ -99,7 +99,7 @@ function checkEffect({ id, field, effect: { write } }: RowEffect, { limits, time
   if (write === undefined) return
   if (write.timeMicros > timeMaxMicros) ahead()
   if (Buffer.byteLength(JSON.stringify(write.value)) > limits.metadataBytesMax) {
-    refuse('FOREIGN', `a value can have at most ${limits.metadataBytesMax} bytes`)
+    refuse('FOREIGN', `a metadata value must be at most ${limits.metadataBytesMax} bytes`)
   }
 }
 
@@ -109,14 +109,14 @@ function admitState(given: object, text: string, { limits, timeMaxMicros }: Admi
   const { key } = given as { readonly key?: unknown }
   const isNamed = typeof key === 'string' && key.startsWith(STATE)
   const shard = isNamed ? shardIn(documentOf(key.slice(STATE.length))) : undefined
-  if (shard === undefined) refuse('MALFORMED', 'the key of a state must name a shard of the catalog')
+  if (shard === undefined) refuse('MALFORMED', 'the key of a state delta must name a catalog shard')
   const actor = { id: READER, clock: new HybridClock(() => 0) }
   const doc = new SchemaDoc({ actor, incarnation: INCARNATION, types: onlyMaps })
   doc.apply(bytes, { timeMaxMicros })
   const state = stateOf(shard, doc)
   const fields = Object.keys(doc.toJSON() as object)
   if (fields.some((field) => !Object.hasOwn(state.entries, field)))
-    refuse('FOREIGN', 'the state contains more than entries')
+    refuse('FOREIGN', 'a state delta must contain only catalog entries')
   if (canonicalJson(state) !== canonicalJson(given)) mismatch()
   for (const entries of Object.values(state.entries)) {
     for (const [id, metadata] of Object.entries(entries)) {
@@ -131,10 +131,10 @@ function admitState(given: object, text: string, { limits, timeMaxMicros }: Admi
 
 function decodeBase64(text: string, { deltaBytesMax }: CatalogLimits): Uint8Array {
   if (text.length > Math.ceil(deltaBytesMax / 3) * 4)
-    refuse('MALFORMED', `a delta can have at most ${deltaBytesMax} bytes`)
+    refuse('MALFORMED', `a delta must be at most ${deltaBytesMax} bytes`)
   const bytes = Buffer.from(text, 'base64')
   // Node skips invalid base64 characters, so different strings could decode to the same bytes.
-  if (bytes.toString('base64') !== text) refuse('MALFORMED', 'bytes must be base64 text')
+  if (bytes.toString('base64') !== text) refuse('MALFORMED', '"bytes" must be a base64 string')
   return new Uint8Array(bytes)
 }
 
@@ -160,7 +160,7 @@ const codes: Partial<Record<CoreErrorCode, CatalogErrorCode>> = {
 function asDeltaError(cause: CoreError): CatalogError {
   const code = codes[cause.code]
   if (code !== undefined) return new CatalogError(code, cause.message, { cause })
-  return new CatalogError('CATALOG_DELTA_MALFORMED', `the bytes cannot be read: ${cause.message}`, { cause })
+  return new CatalogError('CATALOG_DELTA_MALFORMED', `cannot decode the delta: ${cause.message}`, { cause })
 }
 
 /** The latest time that is accepted. */
@@ -173,7 +173,7 @@ function refuse(why: 'MALFORMED' | 'FOREIGN' | 'MISMATCH' | 'AHEAD', detail: str
 }
 
 function mismatch(): never {
-  refuse('MISMATCH', 'the fields do not match the bytes')
+  refuse('MISMATCH', 'the JSON fields of the delta do not match its encoded bytes')
 }
 
 function ahead(): never {

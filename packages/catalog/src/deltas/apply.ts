@@ -47,7 +47,7 @@ export class DeltaApplier {
   async #apply(deltas: readonly unknown[]): Promise<Applied> {
     const { limits, wallMs } = this.#options
     if (deltas.length > limits.deltasPostMax) {
-      throw new CatalogError('CATALOG_DELTA_MALFORMED', `a request can have at most ${limits.deltasPostMax} deltas`)
+      throw new CatalogError('CATALOG_DELTA_MALFORMED', `a request can contain at most ${limits.deltasPostMax} deltas`)
     }
     const options = { limits, timeMaxMicros: timeMaxMicros(wallMs()), checked: new Map() }
     const admitted = deltas.map((delta, at) => this.#admit(delta, at, options))
@@ -81,7 +81,7 @@ export class DeltaApplier {
     const doc = documents.get(shard)?.doc
     const own = doc?.actor.id
     if (own !== undefined && (clock.get(own) ?? 0) > (doc?.known(own) ?? 0)) {
-      throw new CatalogError('CATALOG_DELTA_FORKED', `${change} claims to be by this node, which did not make it`)
+      throw new CatalogError('CATALOG_DELTA_FORKED', `${change} names this node as author but was not made here`)
     }
     const unknown = [...clock.keys()].filter((actor) => (doc?.known(actor as ActorId) ?? 0) === 0).length
     if (unknown > 0 && (doc?.version().size ?? 0) + unknown > limits.authorsMax) {

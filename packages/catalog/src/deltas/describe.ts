@@ -32,9 +32,9 @@ function rowEffect(effect: PlainEffect): RowEffect {
   const { field: kind, key } = effect
   const row = isKind(kind) ? parseRow(kind, key) : undefined
   if (row === undefined)
-    throw new CatalogError('CATALOG_DELTA_FOREIGN', 'the change writes something other than entries')
+    throw new CatalogError('CATALOG_DELTA_FOREIGN', 'a change must write only catalog entries')
   if (row.field === '' && effect.write !== undefined && effect.write.value !== null) {
-    throw new CatalogError('CATALOG_DELTA_FOREIGN', 'an addition cannot have a value')
+    throw new CatalogError('CATALOG_DELTA_FOREIGN', 'an operation that adds an entry must not have a value')
   }
   return { ...row, effect }
 }
@@ -43,7 +43,7 @@ function shardOfAll(effects: readonly RowEffect[]): Shard {
   const found = new Set(entriesIn(effects).map(shardOf))
   const [shard] = found
   if (shard === undefined || found.size > 1) {
-    throw new CatalogError('CATALOG_DELTA_FOREIGN', 'the change does not belong to a single shard of the catalog')
+    throw new CatalogError('CATALOG_DELTA_FOREIGN', 'a change must belong to exactly one catalog shard')
   }
   return shard
 }
@@ -125,7 +125,7 @@ function readKind(shard: Shard, doc: SchemaDoc, kind: Kind): StateDelta['entries
     const row = parseRow(kind, key)
     const value = map.getLww(key)
     if (row === undefined || value === undefined || map.conflicts(key).length > 0 || shardOf(row) !== shard) {
-      throw new CatalogError('CATALOG_DELTA_FOREIGN', 'the state contains something other than entries of this shard')
+      throw new CatalogError('CATALOG_DELTA_FOREIGN', 'a state delta must contain only entries of its own shard')
     }
     const fields = entries.get(row.id) ?? []
     entries.set(row.id, fields)

@@ -72,7 +72,7 @@ function clearing(namesMax: number) {
     })
     .refine(
       ({ changes, version }) => changes === undefined || version === undefined,
-      'cannot have both changes and a version',
+      'must not contain both "changes" and "version"',
     )
     .transform(({ changes, version }): Clearing => {
       if (changes !== undefined) return { changes }
@@ -80,7 +80,7 @@ function clearing(namesMax: number) {
     })
     .openapi({
       description:
-        'Names of changes, a version, or neither for everything returned since the last GET without a cursor.',
+        'Change names or a version. Omit both to acknowledge everything returned since the last GET without a cursor.',
     })
 }
 
@@ -89,9 +89,9 @@ export function addDeltaRoutes(to: CatalogEndpoints): void {
   const { deltasPageMax, deltasPageDefault, clearListMax } = catalog.limits
   addJsonEndpoint(to, 'GET /crdt/delta', {
     operationId: 'fetchDeltas',
-    summary: 'Fetch deltas that were not acknowledged',
+    summary: 'Fetch unacknowledged deltas',
     description:
-      'Those that the consumer named by `X-Node-ID` has not acknowledged, page by page. Each change comes after the changes that it depends on.',
+      'Returns the deltas that the consumer named by `X-Node-ID` has not acknowledged, page by page. Each change comes after the changes that it depends on.',
     query: pageQuery(deltasPageMax, deltasPageDefault),
     returns: deltaPage,
     errors: ['CATALOG_CURSOR_INVALID'],
@@ -102,9 +102,9 @@ export function addDeltaRoutes(to: CatalogEndpoints): void {
   })
   addJsonEndpoint(to, 'POST /crdt/delta', {
     operationId: 'applyDeltas',
-    summary: 'Apply deltas of another node',
+    summary: 'Apply deltas from another node',
     description:
-      'One or many, as returned by GET, in any order. Applying a delta twice has no effect. All are checked before the first is applied. `waiting` names changes that depend on a missing one: they are only in memory, so send them again.',
+      'Accepts one or more deltas, as returned by GET, in any order. Applying a delta twice has no effect. All are validated before the first is applied. `waiting` names changes that depend on a missing one: they are held only in memory, so send them again.',
     body: deltas,
     returns: applied,
     errors: [
@@ -122,7 +122,7 @@ export function addDeltaRoutes(to: CatalogEndpoints): void {
     operationId: 'clearDeltas',
     summary: 'Acknowledge deltas',
     description:
-      'For the consumer named by `X-Node-ID`: `{"changes": [...]}`, `{"version": N}`, or no body for everything returned since the last GET without a cursor. Returns the number of changes that were acknowledged, once that is durable.',
+      'Acknowledges deltas for the consumer named by `X-Node-ID`. Send `{"changes": [...]}`, `{"version": N}`, or no body for everything returned since the last GET without a cursor. Returns the number of acknowledged changes once the acknowledgement is durable.',
     body: clearing(clearListMax),
     returns: z.strictObject({ cleared: z.number().int() }).openapi('Cleared'),
     errors: ['CATALOG_VERSION_UNKNOWN'],

@@ -12,7 +12,7 @@ import { clock, explainedFields, shownMetadata, tag, type } from './schemas.ts'
 const metadata: z.ZodType<unknown> = z.unknown().openapi('Metadata', {
   type: 'object',
   additionalProperties: true,
-  description: 'Fields merge one by one: the latest of several concurrent writes to a field wins.',
+  description: 'Fields are merged individually. If a field is written concurrently, the latest write wins.',
 })
 const explanation = z.strictObject({ tags: z.array(tag), clock, fields: explainedFields })
 const entry = z
@@ -23,7 +23,7 @@ const written = z
   .strictObject({
     type,
     id: z.string(),
-    change: z.string().openapi({ description: 'The name of the change in deltas.' }),
+    change: z.string().openapi({ description: 'The name that identifies this change in deltas.' }),
     created: z.boolean().openapi({ description: 'Whether the entry is new.' }),
   })
   .openapi('Written')
@@ -41,7 +41,7 @@ function addRoutesOf(kind: Kind, to: CatalogEndpoints): void {
   addJsonEndpoint(to, `GET /${kind}/{id}`, {
     operationId: operation('get'),
     summary: `Read one of the ${kind}`,
-    description: 'With `explain=1`: for each field the winning write, the concurrent writes that lost, and why.',
+    description: 'With `explain=1`, also returns the winning and losing writes of each field, with the reason.',
     query: z.strictObject({ explain: flag }),
     returns: entry,
     errors: ['CATALOG_NOT_FOUND'],
@@ -80,7 +80,7 @@ function addRoutesOf(kind: Kind, to: CatalogEndpoints): void {
   addJsonEndpoint(to, `DELETE /${kind}/remove/{id}`, {
     operationId: operation('remove'),
     summary: `Remove one of the ${kind}`,
-    description: 'If another node updates the entry concurrently, it remains, with only the fields of that update.',
+    description: 'If another node updates the entry concurrently, it survives with only the fields of that update.',
     returns: written,
     errors: ['CATALOG_NOT_FOUND'],
     handle: async ({ params: { id } }) => writtenEntry(await catalog.remove({ kind, id })),

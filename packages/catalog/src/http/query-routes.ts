@@ -41,10 +41,10 @@ const status = z
     node: z.string(),
     entries: z.strictObject({ snapshots: z.number(), images: z.number() }),
     sync: z.strictObject({
-      differsSeconds: seconds('Duration of the current difference with other nodes; 0 if there is none.'),
-      averageSeconds: seconds('Average duration of past differences.'),
-      unconfirmed: z.number().int().openapi({ description: 'Changes sent that a peer has not confirmed yet.' }),
-      waiting: z.number().int().openapi({ description: 'Changes waiting for a change that they depend on.' }),
+      differsSeconds: seconds('How long this node has been out of sync; 0 if it is in sync.'),
+      averageSeconds: seconds('Average time taken to get back in sync.'),
+      unconfirmed: z.number().int().openapi({ description: 'Sent changes that a peer has not acknowledged yet.' }),
+      waiting: z.number().int().openapi({ description: 'Changes waiting for a missing dependency.' }),
     }),
   })
   .openapi('Status')
@@ -62,7 +62,7 @@ function catalogQuery(limits: CatalogLimits) {
     fields: z
       .string()
       .transform((names) => names.split(',').filter((name) => name !== ''))
-      .refine((names) => names.length <= limits.queryFieldsMax, `has more than ${limits.queryFieldsMax} names`)
+      .refine((names) => names.length <= limits.queryFieldsMax, `must list at most ${limits.queryFieldsMax} names`)
       .optional()
       .openapi({ type: 'string', description: 'Field names, separated by commas.' }),
     changed: flag,
@@ -76,7 +76,7 @@ export function addQueryRoutes(to: CatalogEndpoints): void {
     operationId: 'query',
     summary: 'Find entries',
     description:
-      'By full text and fields, in the language of docs/guides/catalog.md. Without `q`, all entries. With `changed=1`, each entry with its last write. With `natural=1`, in natural order: `snap2` before `snap10`.',
+      'Searches by full text and by field; see docs/guides/catalog.md for the query language. Omit `q` to list all entries. `changed=1` includes the last write to each entry. `natural=1` sorts in natural order: `snap2` before `snap10`.',
     query: catalogQuery(catalog.limits),
     returns: queryPage,
     errors: ['CATALOG_QUERY_INVALID', 'CATALOG_CURSOR_INVALID'],
@@ -93,7 +93,7 @@ export function addQueryRoutes(to: CatalogEndpoints): void {
     operationId: 'conflicts',
     summary: 'List entries with concurrent writes',
     description:
-      'For each field with concurrent writes the winner, the writes that lost, and why. The next write to the field ends the conflict.',
+      'Returns the winning and losing writes of each conflicting field, with the reason. The next write to the field resolves the conflict.',
     query: pageQuery(queryLimitMax, queryLimitDefault),
     returns: conflictPage,
     errors: ['CATALOG_CURSOR_INVALID'],
@@ -107,7 +107,7 @@ export function addQueryRoutes(to: CatalogEndpoints): void {
     operationId: 'status',
     summary: 'Read the status of this node',
     description:
-      'Its data, its peers, how far they are in sync, and the version hash of each part of the catalog: parts with equal hashes are equal.',
+      'Reports the data and peers of this node, their sync state, and the version hash of each catalog shard. Shards with equal hashes have the same content.',
     returns: status,
     handle() {
       const { node, ...rest } = catalog.status()
@@ -119,7 +119,7 @@ export function addQueryRoutes(to: CatalogEndpoints): void {
   addWatchEndpoint(to, {
     path: '/events',
     operationId: 'follow',
-    events: '`entry` carries the current entry, `gone` names one that was removed.',
+    events: 'An `entry` event carries the current entry; a `gone` event names a removed one.',
     watch: (send) =>
       catalog.subscribe(({ entries, origin }) => {
         for (const key of entries) {

@@ -9,7 +9,7 @@ export const tag: z.ZodType<string> = z.string().openapi({ description: '`actor:
 export const micros: z.ZodType<number> = z.number().int().openapi({ description: 'Microseconds since 1970.' })
 export const clock: z.ZodType<unknown> = z
   .record(z.string(), z.number().int())
-  .openapi({ description: 'The last change of each author.' })
+  .openapi({ description: 'The latest change from each author.' })
 
 const write = { value: z.unknown(), timestamp: micros, time: z.string(), node: z.string(), tag }
 export const explainedFields: z.ZodType<unknown> = z.record(

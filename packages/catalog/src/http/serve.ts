@@ -15,7 +15,7 @@ export interface ServeCatalogOptions extends ServeApiOptions {
 export async function serveCatalog(options: ServeCatalogOptions): Promise<RunningHost> {
   const { catalog, scheduler } = options
   const { idBytesMax: bytesMax } = catalog.limits
-  const about = `Id of an entry, percent-encoded: 1 to ${bytesMax} bytes, no control characters.`
+  const about = `Entry id, percent-encoded: 1 to ${bytesMax} bytes, no control characters.`
   return await serveApi(options, {
     info: {
       title: 'Joinery catalog',

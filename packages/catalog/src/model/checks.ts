@@ -12,9 +12,9 @@ export type Metadata = Readonly<Record<string, JsonValue>>
 /** Throws `ID_INVALID`. */
 export function checkId(id: string, { idBytesMax }: Pick<ModelLimits, 'idBytesMax'>): void {
   if (!isUsableText(id, idBytesMax)) {
-    throw new CatalogError('ID_INVALID', `an id must have 1 to ${idBytesMax} bytes and no control characters`)
+    throw new CatalogError('ID_INVALID', `an id must be 1 to ${idBytesMax} bytes with no control characters`)
   }
-  if (isDotSegment(id)) throw new CatalogError('ID_INVALID', `${id} cannot be an id: URLs cannot contain it`)
+  if (isDotSegment(id)) throw new CatalogError('ID_INVALID', `"${id}" is not a valid id: it is reserved in URL paths`)
 }
 
 /** Validates metadata and returns it in normalized form. Throws `CATALOG_METADATA_INVALID`. */
@@ -26,14 +26,14 @@ export function checkMetadata(given: unknown, limits: ModelLimits): Metadata {
   const metadata = Object.fromEntries(entries.map(([name, value]) => [name, normal(name, value)]))
   const bytes = Buffer.byteLength(JSON.stringify(metadata))
   if (bytes > limits.metadataBytesMax)
-    refuse(`metadata can have at most ${limits.metadataBytesMax} bytes, not ${bytes}`)
+    refuse(`metadata must be at most ${limits.metadataBytesMax} bytes, got ${bytes}`)
   return metadata
 }
 
 /** Throws `CATALOG_METADATA_INVALID`. */
 export function checkField(name: string, { fieldNameBytesMax }: Pick<ModelLimits, 'fieldNameBytesMax'>): void {
   if (!isUsableText(name, fieldNameBytesMax)) {
-    refuse(`the name of a field must have 1 to ${fieldNameBytesMax} bytes and no control characters`)
+    refuse(`a field name must be 1 to ${fieldNameBytesMax} bytes with no control characters`)
   }
 }
 
@@ -49,7 +49,7 @@ function normal(name: string, value: unknown): JsonValue {
 /** Returns `found`, or throws `CATALOG_NOT_FOUND` if it is undefined. */
 export function requireEntry<T>({ kind, id }: EntryKey, found: T | undefined): T {
   if (found !== undefined) return found
-  throw new CatalogError('CATALOG_NOT_FOUND', `there is no entry ${JSON.stringify(id)} among the ${kind} of this node`)
+  throw new CatalogError('CATALOG_NOT_FOUND', `entry ${JSON.stringify(id)} was not found in the ${kind} on this node`)
 }
 
 function refuse(detail: string): never {

@@ -27,7 +27,7 @@ export function readCursor(text: string, request: Request): Place {
   const isKey = key === null || typeof key === 'number' || typeof key === 'string'
   if (!isKey || typeof kind !== 'string' || !isKind(kind) || typeof id !== 'string')
     refuse('it was not returned by this endpoint')
-  if (mark !== markOf(request)) refuse('it belongs to a request with another type, query or order')
+  if (mark !== markOf(request)) refuse('it belongs to a request with a different type, query or order')
   return { key, kind, id }
 }
 

@@ -12,7 +12,7 @@ export function addNodeRoutes(to: ClusterEndpoints): void {
   addWatchEndpoint(to, {
     path: '/v1/watch',
     operationId: 'watch',
-    events: '`vm`, `node`, `resource` and `conflict` carry the current record, `gone` names one that was removed.',
+    events: '`vm`, `node`, `resource` and `conflict` events carry the current record; `gone` names a removed one.',
     watch: (send) => to.cluster.watch((event) => sendEvent(event, send)),
   })
 }
@@ -39,7 +39,7 @@ function addNodes(to: ClusterEndpoints): void {
   addJsonEndpoint(to, 'GET /v1/nodes/{node}', {
     operationId: 'getNode',
     summary: 'Read a node',
-    description: 'Its declared fields and its last heartbeat.',
+    description: 'Returns the declared fields and the last heartbeat of the node.',
     returns: node,
     errors: ['CLUSTER_NODE_UNKNOWN'],
     handle: ({ params }) => requireFound('node', params.node, cluster.getNode(params.node)),
@@ -47,7 +47,7 @@ function addNodes(to: ClusterEndpoints): void {
   addJsonEndpoint(to, 'PUT /v1/nodes/{node}', {
     operationId: 'updateNode',
     summary: 'Register a node or update its declared fields',
-    description: 'These are region, status and endpoint. A node reports its own usage.',
+    description: 'The declared fields are region, status and endpoint. Each node reports its own usage.',
     query: writeQuery,
     body: nodeBody,
     returns: node,
@@ -91,7 +91,7 @@ function addOperations(to: ClusterEndpoints): void {
     operationId: 'drill',
     summary: 'Isolate this node from the others, or reconnect it',
     description:
-      'For failure drills: an isolated node neither sends nor receives messages, but still reads and writes.',
+      'For failure drills: an isolated node neither sends nor receives messages, but still serves reads and writes.',
     body: z.strictObject({ isolated: z.boolean() }),
     returns: done,
     handle({ body }) {
@@ -102,7 +102,7 @@ function addOperations(to: ClusterEndpoints): void {
   addJsonEndpoint(to, 'POST /v1/join', {
     operationId: 'join',
     summary: 'Connect to another node of the cluster',
-    description: 'This node learns the addresses of all other nodes from it. Responds before the connection is made.',
+    description: 'This node discovers all other nodes through it. Responds before the connection is established.',
     body: z.strictObject({ address: z.string() }),
     returns: done,
     handle({ body }) {

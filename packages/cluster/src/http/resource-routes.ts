@@ -16,14 +16,14 @@ function addResources(to: ClusterEndpoints): void {
   addJsonEndpoint(to, 'GET /v1/resources', {
     operationId: 'listResources',
     summary: 'List resources',
-    description: 'Anything that the cluster shares, such as networks, pools or licences.',
+    description: 'A resource is anything that the cluster shares, such as a network, pool or licence.',
     returns: z.strictObject({ resources: z.array(resource) }).openapi('ResourceList'),
     handle: () => ({ resources: cluster.listResources() }),
   })
   addJsonEndpoint(to, 'GET /v1/resources/{resource}', {
     operationId: 'getResource',
     summary: 'Read a resource',
-    description: 'Its current fields.',
+    description: 'Returns the current fields of the resource.',
     returns: resource,
     errors: ['CLUSTER_RESOURCE_UNKNOWN'],
     handle: ({ params }) => requireFound('resource', params.resource, cluster.getResource(params.resource)),
@@ -31,10 +31,10 @@ function addResources(to: ClusterEndpoints): void {
   addJsonEndpoint(to, 'PUT /v1/resources/{resource}', {
     operationId: 'updateResource',
     summary: 'Create a resource or update some of its fields',
-    description: 'Fields are merged one by one: the latest of several concurrent writes to a field wins.',
+    description: 'Fields are merged individually. If a field is written concurrently, the latest write wins.',
     query: writeQuery,
     body: z.record(z.string(), json).openapi('ResourceFields', {
-      description: 'Fields that are not sent keep their values; null removes a field.',
+      description: 'Omitted fields keep their values; null removes a field.',
       example: { kind: 'network', cidr: '10.0.0.0/16' },
     }),
     returns: resource,
@@ -44,7 +44,7 @@ function addResources(to: ClusterEndpoints): void {
   addJsonEndpoint(to, 'DELETE /v1/resources/{resource}', {
     operationId: 'removeResource',
     summary: 'Remove a resource',
-    description: 'Its credits remain, and so do the fields that another node writes concurrently.',
+    description: 'Its credits are kept, as are any fields that another node writes concurrently.',
     query: writeQuery,
     returns: done,
     errors: ['CLUSTER_RESOURCE_UNKNOWN'],
@@ -62,7 +62,7 @@ function addCredits(to: ClusterEndpoints): void {
   addJsonEndpoint(to, 'GET /v1/credits', {
     operationId: 'listCredits',
     summary: 'Read all credits',
-    description: 'For each resource the credits available in the cluster and those that this node holds.',
+    description: 'Returns, for each resource, the credits available in the cluster and those held by this node.',
     returns: creditList,
     handle: async () => ({ credits: await cluster.credits() }),
   })
@@ -70,7 +70,7 @@ function addCredits(to: ClusterEndpoints): void {
     operationId: 'changeCredits',
     summary: 'Add, take or transfer credits',
     description:
-      'The node that adds credits holds them. A node takes only credits that it holds, so that the total never falls below zero.',
+      'Credits are held by the node that adds them. A node can take only credits that it holds, so the total never falls below zero.',
     query: writeQuery,
     body: z.discriminatedUnion('type', [
       z.strictObject({ type: z.enum(['add', 'take']), amount }),
@@ -87,9 +87,9 @@ function addCredits(to: ClusterEndpoints): void {
   })
   addJsonEndpoint(to, 'POST /v1/reclaim', {
     operationId: 'reclaimCredits',
-    summary: 'Take over the credits of the previous store of this node',
+    summary: 'Reclaim the credits held by the previous store of this node',
     description:
-      'A store that was restored, copied or moved does not hold the credits of the previous one. Take them over only if the previous store is gone for good: otherwise both could spend them.',
+      'A store that was restored, copied or moved does not hold the credits of the previous one. Reclaim them only if the previous store is permanently gone; otherwise both could spend them.',
     body: z.strictObject({ storeBefore: z.literal('gone') }),
     returns: creditList,
     errors: ['CLUSTER_NODES_UNMET', 'CLUSTER_CREDITS_SIGNED', 'STORE_UNAVAILABLE'],
@@ -102,7 +102,7 @@ function addCounters(to: ClusterEndpoints): void {
   addJsonEndpoint(to, 'GET /v1/counters', {
     operationId: 'listCounters',
     summary: 'Read all counters',
-    description: 'The sum of all increments that this node knows.',
+    description: 'Each value is the sum of all increments known to this node.',
     returns: z.strictObject({ counters: z.record(z.string(), z.number().int()) }).openapi('CounterList'),
     handle: async () => ({ counters: Object.fromEntries(await cluster.counters()) }),
   })

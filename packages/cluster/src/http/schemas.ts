@@ -63,7 +63,7 @@ export const resource: z.ZodType<unknown> = z
 export const credits: z.ZodType<unknown> = z
   .strictObject({
     resource: z.string(),
-    available: z.number().int().openapi({ description: 'In the whole cluster, as far as this node knows.' }),
+    available: z.number().int().openapi({ description: 'Credits in the whole cluster, as known to this node.' }),
     held: z.number().int().openapi({ description: 'Credits that this node can take without asking others.' }),
   })
   .openapi('Credits')
@@ -74,7 +74,7 @@ export const done: z.ZodType<unknown> = z.strictObject({}).openapi('Done')
 const writtenFields = { ...vmFields, metadata: metadata.optional() }
 
 export const vmBody: z.ZodType<VmFields> = z.strictObject(writtenFields).openapi('VmFields', {
-  description: 'Fields that are not sent keep their values. In the metadata, null removes a field.',
+  description: 'Omitted fields keep their values. In the metadata, null removes a field.',
   example: { status: 'running', cpuCores: 4, memoryMb: 8192, metadata: { owner: 'billing' } },
 }) as never
 
@@ -95,6 +95,6 @@ export const writeQuery: z.ZodType<{ readonly ack: 'stored' | 'replicated' }> = 
       type: 'string',
       enum: ['stored', 'replicated'],
       default: 'stored',
-      description: 'Respond once the write is durable on this node, or on another node as well.',
+      description: 'Whether to respond once the write is durable on this node, or also on another node.',
     }),
 })

@@ -34,7 +34,7 @@ function addReads(to: ClusterEndpoints): void {
   addJsonEndpoint(to, 'GET /v1/vms', {
     operationId: 'listVms',
     summary: 'List virtual machines',
-    description: 'In ascending order of id. To get the next page, send `next` as `after`.',
+    description: 'Sorted by id, ascending. To get the next page, send `next` as `after`.',
     query: z.strictObject({
       region: text,
       status: text,
@@ -50,7 +50,7 @@ function addReads(to: ClusterEndpoints): void {
   addJsonEndpoint(to, 'GET /v1/vms/{vm}', {
     operationId: 'getVm',
     summary: 'Read a virtual machine',
-    description: 'Its current fields and the node that it is assigned to.',
+    description: 'Returns the current fields of the virtual machine and the node that it is assigned to.',
     returns: vm,
     errors: ['CLUSTER_VM_UNKNOWN'],
     handle: ({ params }) => requireFound('vm', params.vm, cluster.getVm(params.vm)),
@@ -59,7 +59,7 @@ function addReads(to: ClusterEndpoints): void {
     operationId: 'explainVm',
     summary: 'Show who wrote each field of a virtual machine',
     description:
-      'With the time of each write. If several nodes wrote a field concurrently, the winning write comes first.',
+      'Includes the time of each write. If several nodes wrote a field concurrently, the winning write comes first.',
     returns: z.strictObject({ vm, writes: z.record(z.string(), z.array(write)) }).openapi('VmExplained'),
     errors: ['CLUSTER_VM_UNKNOWN'],
     handle: ({ params }) => cluster.explainVm(params.vm),
@@ -67,7 +67,7 @@ function addReads(to: ClusterEndpoints): void {
   addJsonEndpoint(to, 'POST /v1/inventory/compare', {
     operationId: 'compareInventory',
     summary: 'Compare the inventory of another system with the cluster',
-    description: 'Changes nothing. Only fields that a record names are compared.',
+    description: 'Read-only. Only the fields present in each record are compared.',
     body: batchBody(cluster.limits),
     returns: differences,
     errors: writeErrors,
@@ -81,7 +81,7 @@ function addWrites(to: ClusterEndpoints): void {
   addJsonEndpoint(to, 'PUT /v1/vms/{vm}', {
     operationId: 'updateVm',
     summary: 'Create a virtual machine or update some of its fields',
-    description: 'Fields are merged one by one: the latest of several concurrent writes to a field wins.',
+    description: 'Fields are merged individually. If a field is written concurrently, the latest write wins.',
     query,
     body: vmBody,
     returns: vm,
@@ -92,7 +92,7 @@ function addWrites(to: ClusterEndpoints): void {
     operationId: 'updateVms',
     summary: 'Create or update many virtual machines',
     description:
-      'All records are checked before the first is written. Several records with the same id are merged in their order.',
+      'All records are validated before any is written. Records with the same id are merged in the order given.',
     query,
     body: batchBody(cluster.limits),
     returns: z.strictObject({ written: z.number().int() }).openapi('Written'),
@@ -107,7 +107,7 @@ function addWrites(to: ClusterEndpoints): void {
     operationId: 'removeVm',
     summary: 'Remove a virtual machine and its assignment',
     description:
-      'If another node updates the virtual machine concurrently, it remains, with only the fields of that update.',
+      'If another node updates the virtual machine concurrently, it survives with only the fields of that update.',
     query,
     returns: done,
     errors: ['CLUSTER_VM_UNKNOWN'],

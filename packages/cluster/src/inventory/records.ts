@@ -18,8 +18,8 @@ const names: ReadonlySet<string> = new Set(['id', 'metadata', ...vmTexts, ...vmN
 const readOnly: ReadonlySet<string> = new Set(['nodeId', 'region', 'createdAt', 'updatedAt'])
 
 function explainUnknown(name: string): string {
-  if (readOnly.has(name)) return `"${name}" is set by the cluster itself: leave it out`
-  return `a virtual machine has no field ${JSON.stringify(name.slice(0, 100))}; it has ${[...names].join(', ')}`
+  if (readOnly.has(name)) return `"${name}" is read-only (set by the cluster): omit it`
+  return `unknown virtual machine field ${JSON.stringify(name.slice(0, 100))}; valid fields: ${[...names].join(', ')}`
 }
 
 /** Validates a record as a node would, before it is sent. Throws `ID_INVALID`, `CLUSTER_FIELD_INVALID`. */
@@ -27,7 +27,7 @@ export function checkRecord(record: InventoryRecord, limits: ClusterLimits = clu
   const { id, ...fields } = record
   checkId('virtual machine', id, limits)
   if (isDotSegment(id)) {
-    throw new ClusterError('ID_INVALID', `a virtual machine cannot be named "${id}": URLs cannot contain it`)
+    throw new ClusterError('ID_INVALID', `a virtual machine cannot be named "${id}": it is reserved in URL paths`)
   }
   const unknown = Object.keys(fields).find((name) => !names.has(name))
   if (unknown !== undefined) throw new ClusterError('CLUSTER_FIELD_INVALID', explainUnknown(unknown))

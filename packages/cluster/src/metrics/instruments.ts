@@ -16,7 +16,7 @@ export const clusterInstruments: readonly Instrument<ClusterStats>[] = [
   define('joinery_cluster_conflicts', 'Fields with concurrent writes.', ({ cluster }) => cluster.conflicts),
   define(
     'joinery_cluster_conflicts_seen_total',
-    'Fields that have had concurrent writes since the start.',
+    'Fields that have had concurrent writes since startup.',
     ({ cluster }) => cluster.conflictsSeen,
   ),
   define(
@@ -36,23 +36,23 @@ export const clusterInstruments: readonly Instrument<ClusterStats>[] = [
   ),
   define(
     'joinery_cluster_sync_seconds_total',
-    'Total duration of these differences.',
+    'Total time spent out of sync before differences were resolved.',
     ({ antiEntropy }) => antiEntropy.averageSeconds * antiEntropy.succeededSyncs,
   ),
   define(
     'joinery_cluster_differs_seconds',
-    'Duration of the current difference with other nodes; 0 if there is none.',
+    'How long this node has been out of sync; 0 if it is in sync.',
     ({ antiEntropy }) => antiEntropy.differsSeconds,
   ),
   define(
     'joinery_cluster_causal_pending',
-    'Changes waiting for a change that they depend on.',
+    'Changes waiting for a missing dependency.',
     ({ causal }) => causal.pending,
   ),
   define('joinery_cluster_pushes_total', 'Changes sent to a peer for the first time.', ({ gossip }) => gossip.pushed),
   define(
     'joinery_cluster_push_repeats_total',
-    'Changes sent again because the peer did not confirm them.',
+    'Changes resent because the peer did not acknowledge them.',
     ({ gossip }) => gossip.repeated,
   ),
   define('joinery_cluster_duplicates_total', 'Changes received more than once.', ({ gossip }) => gossip.duplicates),

@@ -9,7 +9,7 @@ import type { NodeFields, NodeUsage, VmFields } from './types.ts'
 /** Throws `ID_INVALID`. */
 export function checkId(what: string, id: string, { idBytesMax }: Pick<ClusterLimits, 'idBytesMax'>): void {
   if (typeof id !== 'string' || !isUsableText(id, idBytesMax)) {
-    const detail = `the name of a ${what} must have 1 to ${idBytesMax} bytes and no control characters`
+    const detail = `a ${what} name must be 1 to ${idBytesMax} bytes with no control characters`
     throw new ClusterError('ID_INVALID', detail)
   }
 }
@@ -33,14 +33,14 @@ export function vmFields(fields: VmFields & { readonly createdAt?: string }, lim
 
 function checkField(name: string, value: JsonValue, limits: ClusterLimits): JsonValue {
   if (texts.has(name)) return checkText(name, value, limits)
-  if (!counts.has(name)) invalid(`a virtual machine has no field ${JSON.stringify(name.slice(0, 100))}`)
+  if (!counts.has(name)) invalid(`unknown virtual machine field ${JSON.stringify(name.slice(0, 100))}`)
   if (typeof value === 'number' && Number.isFinite(value) && value >= 0) return value
-  return invalid(`${name} must be a number of at least 0`)
+  return invalid(`${name} must be a non-negative number`)
 }
 
 function checkText(name: string, value: JsonValue, { fieldBytesMax }: ClusterLimits): string {
   if (typeof value !== 'string' || !isUsableText(value, fieldBytesMax)) {
-    return invalid(`${name} must be text of 1 to ${fieldBytesMax} bytes without control characters`)
+    return invalid(`${name} must be a string of 1 to ${fieldBytesMax} bytes without control characters`)
   }
   return value
 }
@@ -50,10 +50,10 @@ function addMetadata(checked: Fields, metadata: JsonValue, limits: ClusterLimits
     invalid('the fields must be a JSON object')
   for (const [name, value] of Object.entries(metadata as Record<string, JsonValue>)) {
     if (!isUsableText(name, limits.metadataKeyBytesMax)) {
-      invalid(`the name of a field must have 1 to ${limits.metadataKeyBytesMax} bytes and no control characters`)
+      invalid(`a field name must be 1 to ${limits.metadataKeyBytesMax} bytes with no control characters`)
     }
     if (value !== null && Buffer.byteLength(JSON.stringify(value)) > limits.fieldBytesMax) {
-      invalid(`the value of ${JSON.stringify(name)} has more than ${limits.fieldBytesMax} bytes`)
+      invalid(`the value of ${JSON.stringify(name)} must be at most ${limits.fieldBytesMax} bytes`)
     }
     checked.set(metadataField(name), value ?? undefined)
   }
@@ -73,7 +73,7 @@ export function nodeFields(fields: NodeFields, limits: ClusterLimits): Fields {
   for (const [name, value] of Object.entries(fields)) {
     if (value === undefined) continue
     if (name !== 'region' && name !== 'status' && name !== 'endpoint') {
-      invalid(`a node has no field ${JSON.stringify(name.slice(0, 100))}`)
+      invalid(`unknown node field ${JSON.stringify(name.slice(0, 100))}; valid fields: region, status, endpoint`)
     }
     checked.set(name, checkText(name, value as JsonValue, limits))
   }
@@ -83,7 +83,7 @@ export function nodeFields(fields: NodeFields, limits: ClusterLimits): Fields {
 /** Throws `CLUSTER_FIELD_INVALID`. */
 export function checkUsage({ cpu, memory, disk }: NodeUsage): NodeUsage {
   for (const [name, value] of Object.entries({ cpu, memory, disk })) {
-    if (!(value >= 0 && value <= 1)) invalid(`the usage of ${name} must be a number from 0 to 1`)
+    if (!(value >= 0 && value <= 1)) invalid(`${name} usage must be a number from 0 to 1`)
   }
   return { cpu, memory, disk }
 }

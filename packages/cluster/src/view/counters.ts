@@ -17,7 +17,7 @@ export class Counters {
   /** Returns the new value. Throws `CLUSTER_FIELD_INVALID`. */
   async add(name: string, by: number, options: EditOptions): Promise<number> {
     if (!Number.isSafeInteger(by) || by === 0) {
-      throw new ClusterError('CLUSTER_FIELD_INVALID', 'the increment must be an integer other than 0')
+      throw new ClusterError('CLUSTER_FIELD_INVALID', 'the increment must be a non-zero integer')
     }
     let value = 0
     await this.#node.edit(

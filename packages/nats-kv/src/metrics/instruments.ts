@@ -17,7 +17,7 @@ const rows: readonly Row[] = [
   ['tombstones', 'Deleted keys.', ({ tombstones }) => tombstones],
   ['pending', 'Operations waiting to be read.', ({ pending }) => pending],
   ['ack_pending', 'Operations being applied.', ({ ackPending }) => ackPending],
-  ['lag', 'Operations of other sites that were not fetched yet.', ({ lag }) => lag],
+  ['lag', 'Operations from other sites that have not been fetched yet.', ({ lag }) => lag],
   ['peers', 'Other sites with a live agent.', ({ peers }) => peers.filter((peer) => peer.isThere).length],
   [
     'peers_differing',
@@ -27,21 +27,21 @@ const rows: readonly Row[] = [
   ['breaks_total', 'Lost connections to NATS.', ({ breaks = 0 }) => breaks],
   ['applied_total', 'Operations written to the bucket.', ({ operations }) => operations.applied],
   ['known_total', 'Operations whose result was already in the bucket.', ({ operations }) => operations.known],
-  ['beaten_total', 'Operations that lost against a later write.', ({ operations }) => operations.beaten],
+  ['beaten_total', 'Operations superseded by a later write.', ({ operations }) => operations.beaten],
   [
     'settled_total',
-    'Different writes with the same stamp, which were resolved.',
+    'Ties resolved between different writes with the same timestamp.',
     ({ operations }) => operations.settled,
   ],
   ['malformed_total', 'Malformed messages.', ({ operations }) => operations.malformed],
-  ['foreign_total', 'Operations of other buckets.', ({ operations }) => operations.foreign],
+  ['foreign_total', 'Operations addressed to other buckets.', ({ operations }) => operations.foreign],
   ['refused_total', 'Failed attempts to write an operation to the bucket.', ({ operations }) => operations.refused],
   [
     'kept_total',
-    'Writes that were not replicated because the value is too large or the key is unusual.',
+    'Writes that were not replicated because the value is too large or the key is unsupported.',
     ({ kept }) => kept,
   ],
-  ['overrides_total', 'Writes that lost against a concurrent one.', ({ overrides }) => overrides],
+  ['overrides_total', 'Writes overridden by a concurrent write.', ({ overrides }) => overrides],
 ]
 
 export const natsKvInstruments: readonly NatsKvInstrument[] = rows.map(([name, help, read]) => ({

@@ -46,7 +46,7 @@ async function follow({ connection, health, logger }: Watched): Promise<void> {
     } else if (status.type === 'error' && isRefusal(status.error)) {
       health.failed(connection, new Error(`NATS rejects the credentials: ${status.error.message}`))
       // Log it once, not for each attempt.
-      if (logged !== status.error.message) logger.error({ err: status.error }, 'NATS rejects the credentials')
+      if (logged !== status.error.message) logger.error({ err: status.error }, 'NATS rejected the credentials')
       logged = status.error.message
     }
   }

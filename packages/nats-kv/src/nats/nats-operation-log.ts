@@ -112,7 +112,7 @@ export class NatsOperationLog implements OperationLog {
     this.#notPublished += 1
     this.#site.logger.error(
       { key: key.slice(0, KEY_SHOWN), bytes: value?.length, bytesMax: this.#bytesMax() },
-      'a write is not replicated: the value is too large, or the key is unsupported',
+      'a write was not replicated: the value is too large, or the key is unsupported',
     )
     return undefined
   }

@@ -81,7 +81,7 @@ export function refused(error: unknown): NatsKvError {
 
 export function unreachable(cause: unknown): NatsKvError {
   const why = cause instanceof Error ? cause.message : `${cause}`
-  return new NatsKvError('NATS_KV_UNREACHABLE', `NATS cannot be used: ${why}`, { cause })
+  return new NatsKvError('NATS_KV_UNREACHABLE', `NATS is unavailable: ${why}`, { cause })
 }
 
 /** Returns whether the server is 2.10 or later, and so supports subject transforms on stream sources. */
@@ -93,9 +93,9 @@ export function isRecent({ info }: NatsConnection): boolean {
 function checkBucket(bucket: string, { config }: StreamInfo): void {
   // Newer servers also support a TTL for single entries.
   if (config.max_age > 0 || config.allow_msg_ttl) {
-    throw new NatsKvError('NATS_KV_BUCKET_EXPIRES', `entries of the bucket ${bucket} expire`)
+    throw new NatsKvError('NATS_KV_BUCKET_EXPIRES', `the bucket ${bucket} has TTLs enabled, which is not supported`)
   }
   if (config.mirror !== undefined || (config.sources ?? []).length > 0) {
-    throw new NatsKvError('NATS_KV_BUCKET_COPIED', `the bucket ${bucket} is a copy of another one`)
+    throw new NatsKvError('NATS_KV_BUCKET_COPIED', `the bucket ${bucket} must not mirror or source another stream`)
   }
 }

@@ -79,7 +79,7 @@ function json(body: Body): Uint8Array {
 }
 
 function utf8(payload: Uint8Array): string {
-  if (!isUtf8(payload)) refuse('the body is not UTF-8')
+  if (!isUtf8(payload)) refuse('the body is not valid UTF-8')
   return Buffer.from(payload.buffer, payload.byteOffset, payload.length).toString('utf8')
 }
 
@@ -88,7 +88,7 @@ function unescaped(text: string): string {
     return decodeURIComponent(text)
   } catch {
     // The URIError adds no useful detail, so it is not kept as the cause.
-    return refuse(`${OPERATION} is not percent-encoded`)
+    return refuse(`the ${OPERATION} header has invalid percent-encoding`)
   }
 }
 
@@ -96,19 +96,19 @@ function parse(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch (cause) {
-    throw new NatsKvError('NATS_KV_OPERATION', 'not an operation: the body is not JSON', { cause })
+    throw new NatsKvError('NATS_KV_OPERATION', 'invalid operation: the body is not valid JSON', { cause })
   }
 }
 
 function checked(body: unknown, { nodeBytesMax, keyBytesMax }: NatsKvLimits, ticksMax: number): Body {
   if (typeof body !== 'object' || body === null) refuse('the body is not a JSON object')
   const { op, bucket, key, value, ts, node_id: node } = body as Readonly<Record<string, unknown>>
-  if (op !== 'put' && op !== 'delete') refuse('op must be put or delete')
-  if (typeof bucket !== 'string') refuse('bucket is missing')
-  if (!isName(key, keyBytesMax) || !isKey(key)) refuse('key is not a valid key')
-  if (!isName(node, nodeBytesMax)) refuse('node_id must be text of limited length')
+  if (op !== 'put' && op !== 'delete') refuse('"op" must be "put" or "delete"')
+  if (typeof bucket !== 'string') refuse('"bucket" must be a string')
+  if (!isName(key, keyBytesMax) || !isKey(key)) refuse(`"key" must be a valid NATS key of at most ${keyBytesMax} bytes`)
+  if (!isName(node, nodeBytesMax)) refuse(`"node_id" must be a string of 1 to ${nodeBytesMax} bytes`)
   if (typeof ts !== 'number' || !Number.isSafeInteger(ts) || ts < 0 || ts > ticksMax) refuse('ts is not a valid time')
-  if (value !== undefined && typeof value !== 'string') refuse('value must be a string')
+  if (value !== undefined && typeof value !== 'string') refuse('"value" must be a string')
   return { op, bucket, key, ts, node_id: node, ...(value !== undefined && { value }) }
 }
 
@@ -128,5 +128,5 @@ function isKey(key: string): boolean {
 }
 
 function refuse(why: string): never {
-  throw new NatsKvError('NATS_KV_OPERATION', `not an operation: ${why}`)
+  throw new NatsKvError('NATS_KV_OPERATION', `invalid operation: ${why}`)
 }

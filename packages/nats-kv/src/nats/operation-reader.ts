@@ -130,13 +130,13 @@ export class OperationReader {
     const code = error instanceof NatsKvError ? error.code : undefined
     if (code === 'NATS_KV_OPERATION' || code === 'NATS_KV_TOO_LARGE') {
       this.counts[code === 'NATS_KV_OPERATION' ? 'malformed' : 'refused'] += 1
-      logger.warn({ subject, seq, code, why: (error as Error).message }, 'a message cannot be applied: skipping it')
+      logger.warn({ subject, seq, code, why: (error as Error).message }, 'skipping a message that cannot be applied')
       // Pass no reason to `term`, because servers before 2.11 do not support one.
       message.term()
       return
     }
     this.counts.refused += 1
-    logger.error({ err: error, subject, seq }, 'an operation cannot be applied now: it will be retried')
+    logger.error({ err: error, subject, seq }, 'failed to apply an operation; will retry')
     message.nak(REFUSED_MS)
   }
 }

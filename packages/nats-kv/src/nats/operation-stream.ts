@@ -115,7 +115,7 @@ export class OperationStream {
     }
     const { description = descriptionOf(bucket), deliver_subject: pushed } = before.config
     if (description !== descriptionOf(bucket) || pushed !== undefined) {
-      const message = `the consumer ${durable} of ${name} belongs to something else: ${description}`
+      const message = `the consumer ${durable} of stream ${name} is already used for another purpose: ${description}`
       throw new NatsKvError('NATS_KV_STREAM', message)
     }
     const floor = before.ack_floor.stream_seq

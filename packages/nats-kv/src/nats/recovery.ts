@@ -54,7 +54,7 @@ async function restoreStamps(site: Site, replica: Replica, isSameBucket: boolean
     const meta = parseMeta(message.string())
     const key = keyOf(bucket, message.subject)
     if (meta === undefined) {
-      site.logger.warn({ key }, 'the stored stamp of this key is invalid')
+      site.logger.warn({ key }, 'the stored timestamp of this key is invalid')
       continue
     }
     const known = { stamp: { ts: meta.ts, node: meta.node_id }, deleted: meta.deleted }

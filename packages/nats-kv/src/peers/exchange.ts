@@ -75,7 +75,7 @@ export class AgentRequests {
         return ''
       }
       default:
-        throw new Error(`unknown request ${verb}`)
+        throw new Error(`unknown request type ${verb}`)
     }
   }
 }
@@ -123,7 +123,7 @@ interface Question {
 }
 
 function readQuestion(data: Uint8Array): Question {
-  if (data.length !== SUMS_BYTES + 2) throw new Error(`a comparison needs ${SUMS_BYTES + 2} bytes, not ${data.length}`)
+  if (data.length !== SUMS_BYTES + 2) throw new Error(`expected a ${SUMS_BYTES + 2}-byte request, got ${data.length}`)
   // Copy the data to align it for `Uint32Array`. `Buffer.slice` would not copy.
   const copy = new Uint8Array(data)
   const from = (copy[SUMS_BYTES] as number) + 256 * (copy[SUMS_BYTES + 1] as number)
@@ -132,7 +132,7 @@ function readQuestion(data: Uint8Array): Question {
 
 function readKeys(keys: unknown, countMax: number): readonly string[] {
   const isList = Array.isArray(keys) && keys.length <= countMax && keys.every((key) => typeof key === 'string')
-  if (!isList) throw new Error(`a request must name up to ${countMax} keys`)
+  if (!isList) throw new Error(`the request must be an array of at most ${countMax} keys`)
   return keys
 }
 

@@ -176,7 +176,7 @@ export class ForeignSites {
       if (this.#isStopped) return
       void replica
         .read(key, (operation, revision) => log.publishToAll(operation, revision))
-        .catch((error) => logger.warn({ err: error, key }, 'an entry could not be published again'))
+        .catch((error) => logger.warn({ err: error, key }, 'failed to republish an entry'))
         .finally(leave)
     }
   }

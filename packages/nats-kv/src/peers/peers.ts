@@ -97,7 +97,7 @@ export class Peers {
   async #welcome(peer: Presence, arrival: Arrival): Promise<void> {
     const { source, reconcile: when } = this.#options
     const { node_id: node, domain } = peer
-    this.#site.logger.info({ peer: node, domain, arrival }, 'another site is connected')
+    this.#site.logger.info({ peer: node, domain, arrival }, 'connected to another site')
     const isNew = domain !== undefined && (await source.add(domain))
     if (!isNew && arrival !== 'restarted') await source.fetchNow()
     // Only one side runs the comparison: the newer agent or, after a reconnect, the one whose name sorts first.
@@ -167,7 +167,7 @@ export class Peers {
         if (!this.#isStopped)
           this.#site.logger.warn(
             { err: error, peer: peer?.node_id },
-            'a task with another site failed: it will be repeated later',
+            'an exchange with another site failed; will retry later',
           )
       })
     })

@@ -66,7 +66,7 @@ function accessError(error: unknown, name: string): NatsKvError {
 }
 
 function missing(name: string, cause: unknown): NatsKvError {
-  return new NatsKvError('NATS_KV_BUCKET_MISSING', `there is no bucket ${name}`, { cause })
+  return new NatsKvError('NATS_KV_BUCKET_MISSING', `the bucket ${name} does not exist`, { cause })
 }
 
 /** Writes concurrently, preserving the order per key. Returns the number of writes, or throws the first error. */

@@ -24,7 +24,7 @@ export async function write(bucket: KV, { key, value }: BucketWrite): Promise<nu
       const limit = connectionOf(bucket).info?.max_payload
       throw new NatsKvError(
         'NATS_KV_TOO_LARGE',
-        `${named} has ${bytes} bytes, but the limit of the server is ${limit}`,
+        `${named} is ${bytes} bytes, but the server limit is ${limit}`,
         {
           cause: error,
         },
@@ -35,7 +35,7 @@ export async function write(bucket: KV, { key, value }: BucketWrite): Promise<nu
       throw new NatsKvError('NATS_KV_REFUSED', `the bucket rejected ${named}: ${error.message}`, { cause: error })
     }
     const { maxValueSize: limit } = await bucket.status()
-    throw new NatsKvError('NATS_KV_TOO_LARGE', `${named} has ${bytes} bytes, but the limit of the bucket is ${limit}`, {
+    throw new NatsKvError('NATS_KV_TOO_LARGE', `${named} is ${bytes} bytes, but the bucket limit is ${limit}`, {
       cause: error,
     })
   }

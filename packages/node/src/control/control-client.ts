@@ -56,7 +56,7 @@ async function send(socketPath: string, method: Method, path: string, body?: unk
     throw refusal(text)
   } catch (cause) {
     if (cause instanceof NodeRefusal || cause instanceof NodeError) throw cause
-    throw new NodeError('NODE_NOT_RUNNING', `no node answers at ${socketPath}`, { cause })
+    throw new NodeError('NODE_NOT_RUNNING', `no node is responding at ${socketPath}`, { cause })
   }
 }
 
@@ -65,6 +65,6 @@ function refusal(text: string): Error {
     const { code, message } = JSON.parse(text) as { readonly code: string; readonly message: string }
     return new NodeRefusal(code, message)
   } catch (cause) {
-    return new NodeError('NODE_NOT_RUNNING', 'what answers is no node', { cause })
+    return new NodeError('NODE_NOT_RUNNING', 'the process on the control socket is not a Joinery node', { cause })
   }
 }

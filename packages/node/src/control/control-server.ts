@@ -78,7 +78,7 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
     case 'POST /docs/':
       return json(await write(nameIn(rest), await bodyOf(request), searchParams.get('ack') === 'replicated', options))
     default:
-      return json({ code: 'NODE_REQUEST_INVALID', message: 'there is no such thing to ask for' }, 404)
+      return json({ code: 'NODE_REQUEST_INVALID', message: 'unknown control socket endpoint' }, 404)
   }
 }
 
@@ -113,7 +113,7 @@ function nameIn(steps: readonly string[]): string {
   try {
     return decodeURIComponent(steps.join('/'))
   } catch (cause) {
-    throw new NodeError('NODE_DOCUMENT_INVALID', 'the name of the document cannot be read', { cause })
+    throw new NodeError('NODE_DOCUMENT_INVALID', 'the document name has invalid percent-encoding', { cause })
   }
 }
 
@@ -125,7 +125,7 @@ async function bodyOf(request: IncomingMessage): Promise<unknown> {
     return parseExactJson(text, isTimeOfWrite)
   } catch (cause) {
     if (cause instanceof InexactNumberError) throw new NodeError('NODE_REQUEST_INVALID', cause.message, { cause })
-    throw new NodeError('NODE_REQUEST_INVALID', 'this is no JSON', { cause })
+    throw new NodeError('NODE_REQUEST_INVALID', 'the request body is not valid JSON', { cause })
   }
 }
 
@@ -144,6 +144,6 @@ function fail(request: IncomingMessage, response: ServerResponse, error: unknown
   }
   const { status, body } = isRefusal
     ? json({ code, message }, code === 'NODE_DOCUMENT_MISSING' ? 404 : 400)
-    : json({ code: 'NODE_FAILED', message: 'the node failed' }, 500)
+    : json({ code: 'NODE_FAILED', message: 'internal error: see the node log' }, 500)
   response.writeHead(status, { 'content-type': 'application/json' }).end(body)
 }

@@ -45,30 +45,30 @@ function measuredIn(registry: Registry) {
   const counter = (name: string, help: string, ...labelNames: string[]) =>
     new Counter({ name, help, labelNames, registers })
   return {
-    connections: counter('joinery_node_connections_total', 'Connections to other nodes that were established.'),
+    connections: counter('joinery_node_connections_total', 'Connections established with other nodes.'),
     refusals: counter('joinery_node_refusals_total', 'Connections that failed or had to be closed, by code.', 'code'),
     peerRefusals: counter(
       'joinery_node_peer_refusals_total',
-      'Messages of peers that cannot be taken, by code.',
+      'Messages from peers that were rejected, by code.',
       'code',
     ),
     sent: counter(
       'joinery_node_messages_total',
-      'Messages for other nodes, by cause (live, repair, control).',
+      'Messages sent to other nodes, by cause (live, repair, control).',
       'cause',
     ),
-    sentBytes: counter('joinery_node_message_bytes_total', 'Bytes of these messages, by cause.', 'cause'),
-    edits: counter('joinery_node_edits_total', 'Edits of this node, by outcome (admitted, refused).', 'outcome'),
-    changes: counter('joinery_node_changes_received_total', 'Changes taken from other nodes.'),
+    sentBytes: counter('joinery_node_message_bytes_total', 'Message bytes sent to other nodes, by cause.', 'cause'),
+    edits: counter('joinery_node_edits_total', 'Edits on this node, by outcome (admitted, refused).', 'outcome'),
+    changes: counter('joinery_node_changes_received_total', 'Changes accepted from other nodes.'),
     anomalies: counter(
       'joinery_node_anomalies_total',
-      'What should not happen to a document, by kind (forked, renewed, diverged, too-large), and its end (repaired).',
+      'Document anomalies (forked, renewed, diverged, too-large) and recoveries (repaired), by kind.',
       'kind',
     ),
-    storeFailures: counter('joinery_node_store_failures_total', 'Reads and writes of the store that failed.'),
+    storeFailures: counter('joinery_node_store_failures_total', 'Failed store reads and writes.'),
     storeSeconds: new Histogram({
       name: 'joinery_node_store_write_duration_seconds',
-      help: 'Time until a write was durable.',
+      help: 'Time taken for a write to become durable.',
       buckets: SECONDS,
       registers,
     }),
@@ -104,17 +104,17 @@ function count(measured: ReturnType<typeof measuredIn>, output: Output): void {
 
 /** Name and help text of each gauge. */
 const gauges = {
-  peers: ['joinery_node_peers', 'Nodes that are connected.'],
-  members: ['joinery_node_members', 'Nodes that are known and not gone, this one included.'],
-  lives: ['joinery_node_lives', 'Incarnations of documents that are kept, including ended ones.'],
-  unstoredBytes: ['joinery_node_unstored_bytes', 'Bytes of changes that wait to be stored.'],
-  pushes: ['joinery_node_pushes', 'Pushes that nobody has confirmed yet.'],
-  early: ['joinery_node_changes_early', 'Changes that wait for others.'],
-  forks: ['joinery_node_forks', 'Actors of which two histories were met, as far as the node lists them.'],
-  waitingBytes: ['joinery_node_waiting_bytes', 'Bytes that wait to be sent, over all connections.'],
+  peers: ['joinery_node_peers', 'Connected peers.'],
+  members: ['joinery_node_members', 'Known nodes that are not marked as gone, including this one.'],
+  lives: ['joinery_node_lives', 'Stored document incarnations, including ended ones.'],
+  unstoredBytes: ['joinery_node_unstored_bytes', 'Bytes of changes waiting to be stored.'],
+  pushes: ['joinery_node_pushes', 'Pushes that have not been acknowledged yet.'],
+  early: ['joinery_node_changes_early', 'Changes waiting for a missing dependency.'],
+  forks: ['joinery_node_forks', 'Actors that this node lists as having two conflicting histories.'],
+  waitingBytes: ['joinery_node_waiting_bytes', 'Bytes waiting to be sent, across all connections.'],
   droppedMessages: [
     'joinery_node_dropped_messages',
-    'Messages that were not sent since the start: no way, or no room.',
+    'Messages dropped since startup because there was no route or no buffer space.',
   ],
 } as const
 

@@ -63,7 +63,7 @@ export async function readPieces(next: () => Promise<Fields>, onPiece: PieceList
     if (fields.kind !== 'piece') throw fields.damaged('expected a line of kind "piece"')
     const piece = { name: fields.text('name'), bytes: fields.bytes('bytes') }
     fields.end()
-    if (!NAME.test(piece.name)) throw fields.damaged(`${JSON.stringify(piece.name)} is no name of a piece`)
+    if (!NAME.test(piece.name)) throw fields.damaged(`invalid file piece name ${JSON.stringify(piece.name)}`)
     hash.add(piece)
     await onPiece(piece)
   }

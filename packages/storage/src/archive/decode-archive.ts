@@ -35,7 +35,7 @@ export async function openArchive(
     // Rethrow errors from the input stream unchanged.
     const isOfLine = error instanceof DataError && error.line !== undefined
     if (!isOfLine || lines.isLikeFirst) throw error
-    throw new DataError('DATA_FORMAT', 'this is no archive', { cause: error })
+    throw new DataError('DATA_FORMAT', 'the file is not a Joinery archive', { cause: error })
   })
   const { format, ...header } = headerOf(first)
   const hasFiles = format === archiveWithFilesFormat
@@ -84,26 +84,26 @@ class Lines {
       this.#last = read.value
       return read.value
     }
-    throw new DataError('DATA_TRUNCATED', 'the file ends before its last line', { line: (this.#last?.number ?? 0) + 1 })
+    throw new DataError('DATA_TRUNCATED', 'the archive is truncated', { line: (this.#last?.number ?? 0) + 1 })
   }
 
   /** Throws if any data follows the last line. */
   async end(): Promise<void> {
     const read = await this.#lines.next()
     if (!read.done)
-      throw new DataError('DATA_DAMAGED', 'something stands behind the last line', { line: read.value.number })
+      throw new DataError('DATA_DAMAGED', 'unexpected data after the end of the archive', { line: read.value.number })
   }
 }
 
 function headerOf(fields: Fields): ArchiveHeader & { readonly format: number } {
   if (fields.kind !== 'archive' || fields.text('joinery') !== 'archive') {
-    throw new DataError('DATA_FORMAT', 'this is no archive')
+    throw new DataError('DATA_FORMAT', 'the file is not a Joinery archive')
   }
   const format = fields.whole('format')
   if (format > archiveWithFilesFormat) {
     throw new DataError(
       'DATA_FORMAT',
-      `the archive has format ${format}, this version reads up to ${archiveWithFilesFormat}`,
+      `the archive has format ${format}, but this version reads only up to ${archiveWithFilesFormat}`,
     )
   }
   const content = fields.text('content')
@@ -131,7 +131,7 @@ async function* itemsOf(
       return totals
     }
     const item = await itemOf(fields, lines)
-    if (!order.take(item)) throw fields.damaged('the item is out of order')
+    if (!order.take(item)) throw fields.damaged('the archive record is out of order')
     hash.add(item)
     yield item
   }
@@ -146,7 +146,7 @@ async function itemOf(fields: Fields, lines: Lines): Promise<StoreItem> {
     case 'value':
       return { type: 'value', ...hostValueOf(fields) }
     default:
-      throw fields.damaged(`there is no kind ${JSON.stringify(fields.kind) ?? 'of this'} here`)
+      throw fields.damaged(`unexpected line kind ${JSON.stringify(fields.kind) ?? '(missing)'}`)
   }
 }
 
@@ -155,7 +155,7 @@ function endOf(fields: Fields, found: Totals): Totals {
   const counts = { documents: count('documents'), receipts: count('receipts'), values: count('values') }
   const said = { ...counts, hash: fields.text('hash') }
   fields.end()
-  if (!sameTotals(said, found)) throw fields.damaged(`what stands before it has the hash ${found.hash}`)
+  if (!sameTotals(said, found)) throw fields.damaged(`the archive totals do not match its content (hash ${found.hash})`)
   return found
 }
 
@@ -170,7 +170,7 @@ function receiptOf(fields: Fields): Receipt {
 function hostValueOf(fields: Fields): { readonly name: string; readonly value: string } {
   const [name, value] = [fields.text('name'), fields.text('value')]
   fields.end()
-  if (name.startsWith(ownValuePrefix)) throw fields.damaged('such a value does not leave its store')
+  if (name.startsWith(ownValuePrefix)) throw fields.damaged('an archive must not contain store-internal values')
   return { name, value }
 }
 
@@ -200,8 +200,8 @@ async function documentOf(fields: Fields, lines: Lines): Promise<StoredDocument>
     for (let at = head.compactedVersion; at < head.version; at += 1) log.push(await parts.entry('entry'))
   const document = { head, log, ...(tombstone && { tombstone }), ...(snapshot && { snapshot }) }
   const rule = misfit(document)
-  if (rule !== undefined) throw fields.damaged(`this is no document that a store can have: ${rule}`)
-  if (documentHash(document) !== hash) throw fields.damaged('the document has another hash than the line says')
+  if (rule !== undefined) throw fields.damaged(`invalid document: ${rule}`)
+  if (documentHash(document) !== hash) throw fields.damaged('the document does not match its recorded hash')
   return document
 }
 
@@ -228,7 +228,7 @@ class DocumentLines {
     this.#bytes += PART_BYTES
     for (const part of parts) this.#bytes += part.length
     if (this.#bytes <= this.#lines.documentBytesMax) return
-    throw fields.damaged(`the document that begins in line ${this.#first.number} exceeds the size limit`)
+    throw fields.damaged(`the document that starts on line ${this.#first.number} exceeds the size limit`)
   }
 
   async entry(kind: 'entry' | 'tombstone'): Promise<LogEntry> {

@@ -33,10 +33,10 @@ export class Fields {
   text(name: string): string {
     const value = this.#take(name)
     const count = piecesOf(value)
-    if (typeof value !== 'string' && count === undefined) throw this.damaged(`"${name}" is a text`)
+    if (typeof value !== 'string' && count === undefined) throw this.damaged(`"${name}" must be a string`)
     const text = count === undefined ? (value as string) : this.#join(count)
     // Reject lone surrogates, which a store would replace with U+FFFD.
-    if (/\p{Surrogate}/u.test(text)) throw this.damaged(`"${name}" must be well-formed text`)
+    if (/\p{Surrogate}/u.test(text)) throw this.damaged(`"${name}" must be well-formed Unicode`)
     return text
   }
 
@@ -72,7 +72,7 @@ export class Fields {
   /** Throws if the line has unknown fields or unused pieces. */
   end(): void {
     const [name] = this.#left
-    if (name !== undefined) throw this.damaged(`there is no member ${JSON.stringify(name)} in such a line`)
+    if (name !== undefined) throw this.damaged(`unexpected field ${JSON.stringify(name)}`)
     if (this.#used !== this.#pieces.length) throw this.damaged('the preceding "part" lines do not belong to this line')
   }
 
@@ -87,7 +87,7 @@ export class Fields {
 
   #join(count: number): string {
     const pieces = this.#pieces.slice(this.#used, this.#used + count)
-    if (count < 1 || pieces.length !== count) throw this.damaged('its pieces are not there')
+    if (count < 1 || pieces.length !== count) throw this.damaged('the "part" lines for this line are missing')
     this.#used += count
     return pieces.join('')
   }

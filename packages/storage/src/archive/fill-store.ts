@@ -27,9 +27,9 @@ export async function beginFilling(target: Store, source: string): Promise<{ rea
   const begun = await target.value(unfinishedValue)
   if (begun === source) return { isResumed: true }
   if (begun !== undefined) {
-    throw new DataError('DATA_TARGET_NOT_EMPTY', 'the target holds an interrupted copy from another source')
+    throw new DataError('DATA_TARGET_NOT_EMPTY', 'the target store contains an interrupted copy from another source')
   }
-  if (!(await isEmpty(target))) throw new DataError('DATA_TARGET_NOT_EMPTY', 'the target holds other data')
+  if (!(await isEmpty(target))) throw new DataError('DATA_TARGET_NOT_EMPTY', 'the target store is not empty')
   await target.setValue(unfinishedValue, source)
   return { isResumed: false }
 }
@@ -108,7 +108,7 @@ export async function finishFilling(
   if (!sameTotals(found, expected)) {
     throw new DataError(
       'DATA_DIFFERS',
-      `the target has ${describeTotals(found)}, the source has ${describeTotals(expected)}`,
+      `verification failed: the target has ${describeTotals(found)}, but the source has ${describeTotals(expected)}`,
     )
   }
   await onFilled?.()

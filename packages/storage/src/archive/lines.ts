@@ -75,7 +75,7 @@ export function opened({ bytes, number, isOpen }: ReadLine): Line {
   const seal = Buffer.from(bytes.subarray(Math.max(0, end))).toString('latin1')
   if (seal === `,"sum":"${sumOf(bytes.subarray(0, Math.max(0, end)))}"}`) return objectOf(bytes, number)
   if (isOpen) throw new DataError('DATA_TRUNCATED', 'the file ends in the middle of a line', { line: number })
-  throw new DataError('DATA_DAMAGED', 'its sum is not that of what it says', { line: number })
+  throw new DataError('DATA_DAMAGED', 'the line does not match its checksum', { line: number })
 }
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
@@ -85,7 +85,7 @@ function objectOf(bytes: Uint8Array, number: number): Line {
     const value: unknown = JSON.parse(utf8.decode(bytes))
     if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Line
   } catch (cause) {
-    throw new DataError('DATA_DAMAGED', 'it is no JSON', { line: number, cause })
+    throw new DataError('DATA_DAMAGED', 'the line is not valid JSON', { line: number, cause })
   }
-  throw new DataError('DATA_DAMAGED', 'it is no JSON object', { line: number })
+  throw new DataError('DATA_DAMAGED', 'the line is not a JSON object', { line: number })
 }

@@ -243,10 +243,10 @@ async function* valuesOf(store: Store, onDamaged?: OnDamaged): AsyncGenerator<St
 }
 
 export function interrupted(): DataError {
-  return new DataError('DATA_INTERRUPTED', 'interrupted before it was done')
+  return new DataError('DATA_INTERRUPTED', 'the operation was interrupted')
 }
 
 function notFound({ tenant, id }: Scope): DataError {
-  const what = id === undefined ? 'nothing' : `no document ${JSON.stringify(id)}`
-  return new DataError('DATA_NOT_FOUND', `there is ${what} of tenant ${JSON.stringify(tenant)}`)
+  const what = id === undefined ? 'no data' : `no document ${JSON.stringify(id)}`
+  return new DataError('DATA_NOT_FOUND', `tenant ${JSON.stringify(tenant)} has ${what}`)
 }

@@ -122,5 +122,5 @@ export async function* stoppable(
 
 function requireWhole({ content, scope }: ArchiveHeader): void {
   if (content === 'everything' && scope.tenant === undefined) return
-  throw new DataError('DATA_NOT_BACKUP', 'the archive has only a part of a store')
+  throw new DataError('DATA_NOT_BACKUP', 'the archive is a partial export, not a full backup')
 }

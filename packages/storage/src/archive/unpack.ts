@@ -41,7 +41,7 @@ async function* gunzipped(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uin
     yield* gunzip as AsyncIterable<Uint8Array>
   } catch (cause) {
     const code = (cause as NodeJS.ErrnoException).code
-    if (code === 'Z_BUF_ERROR') throw new DataError('DATA_TRUNCATED', 'the packed file ends before its end', { cause })
+    if (code === 'Z_BUF_ERROR') throw new DataError('DATA_TRUNCATED', 'the gzip file is truncated', { cause })
     if (code?.startsWith('Z_')) throw new DataError('DATA_DAMAGED', 'the gzip file is damaged', { cause })
     throw cause
   } finally {

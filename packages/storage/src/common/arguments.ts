@@ -15,7 +15,7 @@ export function cursorAfterReceipt({ scope, key }: ReceiptPlace): string {
 
 export function placeOfCursor(cursor: string): ReceiptPlace {
   const names = cursor.startsWith(receiptMark) ? namesIn(cursor.slice(receiptMark.length)) : undefined
-  if (!names) throw refusal('this cursor was not given by a store')
+  if (!names) throw refusal('the cursor is invalid')
   return names
 }
 
@@ -43,7 +43,7 @@ export function checkCommitArguments(commit: Commit): void {
 
 export function checkReceiptArguments({ expiresAtMs }: Receipt): void {
   if (expiresAtMs === undefined || Number.isSafeInteger(expiresAtMs)) return
-  throw refusal(`expiresAtMs must be a whole number of milliseconds, not ${expiresAtMs}`)
+  throw refusal(`expiresAtMs must be an integer, got ${expiresAtMs}`)
 }
 
 export function checkCompactionArguments(snapshot: StoredSnapshot, keepAfter: number): void {
@@ -59,17 +59,17 @@ export function checkLogArguments({ after, limit }: LogOptions): void {
 }
 
 export function checkPurgeArguments(nowMs: number): void {
-  if (Number.isNaN(nowMs)) throw refusal('nowMs is a number of milliseconds')
+  if (Number.isNaN(nowMs)) throw refusal('nowMs must be a number')
 }
 
 function checkVersion(value: number, name: string): void {
-  if (!Number.isSafeInteger(value)) throw refusal(`${name} is a whole number, not ${value}`)
-  if (value < 0) throw refusal(`${name} is not negative, but ${value} is`)
+  if (!Number.isSafeInteger(value)) throw refusal(`${name} must be an integer, got ${value}`)
+  if (value < 0) throw refusal(`${name} must be at least 0, got ${value}`)
 }
 
 export function checkLimit(limit: number): void {
-  if (!Number.isSafeInteger(limit)) throw refusal(`limit must be a whole number, not ${limit}`)
-  if (limit < 1) throw refusal(`limit must be at least 1, not ${limit}`)
+  if (!Number.isSafeInteger(limit)) throw refusal(`limit must be an integer, got ${limit}`)
+  if (limit < 1) throw refusal(`limit must be at least 1, got ${limit}`)
 }
 
 function refusal(message: string): StoreError {

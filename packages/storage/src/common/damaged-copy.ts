@@ -26,5 +26,5 @@ export async function inTemporaryDirectory(open: (directory: string) => Promise<
 }
 
 export function nothingReadable(cause?: unknown): DamagedStoreError {
-  return new DamagedStoreError('STORE_FORMAT', 'the store is damaged: nothing of it is readable', { cause })
+  return new DamagedStoreError('STORE_FORMAT', 'the store is damaged: no data is readable', { cause })
 }

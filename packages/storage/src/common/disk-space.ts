@@ -26,7 +26,7 @@ export function fullDisk(
   return () => {
     const { freeBytes, sizeBytes } = space(directory)
     if (freeBytes >= Math.min(freeBytesMin, sizeBytes * FREE_PART)) return undefined
-    return new StoreError('STORE_FULL', `the disk of ${directory} is full: ${freeBytes} bytes are free`)
+    return new StoreError('STORE_FULL', `the disk holding ${directory} is full: ${freeBytes} bytes free`)
   }
 }
 

@@ -13,23 +13,23 @@ export type HeadState = Pick<
 export function checkCommit(head: HeadState | undefined, commit: Commit): void {
   const version = head?.version ?? 0
   if (commit.expectedVersion !== version) {
-    throw conflict(`the commit was made on version ${commit.expectedVersion}, the last one is ${version}`)
+    throw conflict(`the commit expected version ${commit.expectedVersion}, but the latest is ${version}`)
   }
   const alive = head !== undefined && !head.deleted
   if (commit.kind === 'begin') {
-    if (alive) throw conflict('the document exists')
+    if (alive) throw conflict('the document already exists')
     // Reusing an ended incarnation would resurrect the deleted content.
-    if (head?.incarnation === commit.incarnation) throw conflict('this incarnation has ended')
+    if (head?.incarnation === commit.incarnation) throw conflict('this incarnation was deleted')
     return
   }
-  if (!alive) throw conflict(head ? 'the document is deleted' : 'the document does not exist')
-  if (head.incarnation !== commit.incarnation) throw conflict('the document is in another incarnation')
+  if (!alive) throw conflict(head ? 'the document was deleted' : 'the document does not exist')
+  if (head.incarnation !== commit.incarnation) throw conflict('document incarnation mismatch')
 }
 
 /** Throws `STORE_CONFLICT` unless the snapshot belongs to this head and covers the truncated part of the log. */
 export function checkCompaction(head: HeadState | undefined, snapshot: StoredSnapshot): void {
   if (!head || head.deleted) throw conflict('there is no document to compact')
-  if (head.incarnation !== snapshot.incarnation) throw conflict('the document is in another incarnation')
+  if (head.incarnation !== snapshot.incarnation) throw conflict('document incarnation mismatch')
   if (snapshot.version < head.snapshotVersion) throw conflict('a newer snapshot exists')
   if (snapshot.version > head.version) throw conflict('the snapshot is ahead of the document')
   if (snapshot.version < head.compactedVersion) throw conflict('the snapshot predates the start of the log')
@@ -37,7 +37,7 @@ export function checkCompaction(head: HeadState | undefined, snapshot: StoredSna
 
 /** Throws `STORE_CONFLICT` if the document exists or was deleted, unless `replaces` is set. */
 export function checkImport(head: HeadState | undefined, { replaces = false }: ImportOptions): void {
-  if (head && !replaces) throw conflict(head.deleted ? 'the document was deleted' : 'the document exists')
+  if (head && !replaces) throw conflict(head.deleted ? 'the document was deleted' : 'the document already exists')
 }
 
 /** Returns the error for importing an entry at a log position that another document uses. */

@@ -72,7 +72,7 @@ export class StoreCalls<Source, Writing extends Transaction, Queries extends Bas
     if (!compression || !isToCompress(compression, snapshot)) return submit(snapshot)
     const { length } = snapshot.bytes
     if (this.#compressingBytes > 0 && this.#compressingBytes + length > this.#limits.queueBytesMax) {
-      throw new StoreError('STORE_BUSY', 'too many writes wait')
+      throw new StoreError('STORE_BUSY', 'too many pending writes')
     }
     this.#compressingBytes += length
     const stored = this.#compressing.then(() => this.attempt(() => compressed(compression.codec, snapshot)))
@@ -132,7 +132,7 @@ export class StoreCalls<Source, Writing extends Transaction, Queries extends Bas
 
   attempt<T>(read: () => Answer<T>): Answer<T> {
     const refuse = (error: unknown): never => {
-      throw this.#adapter.failure(error, 'the store could not be asked')
+      throw this.#adapter.failure(error, 'cannot read the store')
     }
     try {
       const answer = read()

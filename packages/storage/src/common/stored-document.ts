@@ -7,7 +7,7 @@ import { StoreError } from '@joinery/sync/internal/store'
  */
 export function checkStoredDocument(document: StoredDocument): void {
   const rule = misfit(document)
-  if (rule !== undefined) throw new StoreError('STORE_ARGUMENT', `this is no document that a store can have: ${rule}`)
+  if (rule !== undefined) throw new StoreError('STORE_ARGUMENT', `invalid document: ${rule}`)
 }
 
 /** Returns the first invariant that a document violates, or undefined if it is consistent. */
@@ -40,13 +40,13 @@ function* headRules({ head }: StoredDocument): Iterable<Rule> {
     yield [Number.isSafeInteger(number) && number >= 0, 'versions must be whole numbers']
   }
   yield [version >= 1, 'the version must be at least 1']
-  yield [compactedVersion <= version && snapshotVersion <= version, 'nothing is ahead of the last version']
+  yield [compactedVersion <= version && snapshotVersion <= version, 'no version may exceed the head version']
 }
 
 function* tombstoneRules({ head, tombstone }: StoredDocument): Iterable<Rule> {
   if (!tombstone) return
   yield isOf(head, tombstone)
-  yield [Number.isSafeInteger(tombstone.version) && tombstone.version >= 2, 'an incarnation has changes before it ends']
+  yield [Number.isSafeInteger(tombstone.version) && tombstone.version >= 2, 'the tombstone version must be at least 2']
   yield [
     (tombstone.incarnation === head.incarnation) === head.deleted,
     'the tombstone must have the current incarnation if and only if the document is deleted',
@@ -54,10 +54,10 @@ function* tombstoneRules({ head, tombstone }: StoredDocument): Iterable<Rule> {
 }
 
 function* deletedRules({ head, tombstone, snapshot, log }: StoredDocument): Iterable<Rule> {
-  yield [tombstone?.version === head.version, 'a deleted document has the tombstone of its last version']
+  yield [tombstone?.version === head.version, 'a deleted document must end with a tombstone']
   yield [
     head.snapshotVersion === 0 && head.compactedVersion === head.version,
-    'a deleted document has no other versions',
+    'a deleted document must be fully compacted',
   ]
   yield [snapshot === undefined && log.length === 0, 'a deleted document must not have a snapshot or log']
 }
@@ -65,21 +65,21 @@ function* deletedRules({ head, tombstone, snapshot, log }: StoredDocument): Iter
 function* livingRules({ head, tombstone, snapshot, log }: StoredDocument): Iterable<Rule> {
   const { version, compactedVersion, snapshotVersion, incarnation } = head
   const base = tombstone?.version ?? 0
-  yield [version > base && compactedVersion >= base, 'an incarnation comes after the end of the one before']
-  yield [log.length === version - compactedVersion, 'the log has every version after the cut']
+  yield [version > base && compactedVersion >= base, 'an incarnation must start after the previous one']
+  yield [log.length === version - compactedVersion, 'the log length must match the head']
   for (const [i, entry] of log.entries()) {
     yield isOf(head, entry)
-    yield [entry.version === compactedVersion + i + 1, 'the log has every version after the cut']
+    yield [entry.version === compactedVersion + i + 1, 'log versions must be consecutive']
     yield [entry.incarnation === incarnation, 'the log must belong to the current incarnation']
   }
-  yield [(snapshot?.version ?? 0) === snapshotVersion, 'the snapshot is the one that the head names']
-  yield [snapshot === undefined || snapshot.incarnation === incarnation, 'the snapshot is of the current incarnation']
+  yield [(snapshot?.version ?? 0) === snapshotVersion, 'the snapshot version must match the head']
+  yield [snapshot === undefined || snapshot.incarnation === incarnation, 'the snapshot incarnation must match the head']
   const isCovered = snapshot === undefined ? compactedVersion === base : snapshotVersion >= compactedVersion
-  yield [isCovered, 'what was cut is in a snapshot']
+  yield [isCovered, 'a snapshot must cover the compacted log']
 }
 
 function isOf(head: DocumentHead, { key }: LogEntry): Rule {
-  return [key.tenant === head.key.tenant && key.id === head.key.id, 'all entries are of this document']
+  return [key.tenant === head.key.tenant && key.id === head.key.id, 'all entries must belong to the document']
 }
 
 /** The highest position that can be imported. Leaves room for the positions of later writes. */
@@ -88,8 +88,8 @@ const POSITION_MAX = 2 ** 52
 function* positionRules(document: StoredDocument): Iterable<Rule> {
   let last = 0
   for (const { position } of entriesOf(document)) {
-    yield [Number.isInteger(position) && position > last, 'positions must be increasing whole numbers']
-    yield [position <= POSITION_MAX, 'there is room for positions behind them']
+    yield [Number.isInteger(position) && position > last, 'positions must be increasing integers']
+    yield [position <= POSITION_MAX, 'positions must not exceed 2^52']
     last = position
   }
 }

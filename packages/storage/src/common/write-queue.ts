@@ -103,7 +103,7 @@ export function writeQueue<W>({ flush, schedule, after, limits }: WriteQueueOpti
   return {
     submit<T>(bytes: number, write: W): Promise<T> {
       const full = waiting.length >= limits.queueWritesMax || waitingBytes + bytes > limits.queueBytesMax
-      if (full && waiting.length > 0) return Promise.reject(new StoreError('STORE_BUSY', 'too many writes wait'))
+      if (full && waiting.length > 0) return Promise.reject(new StoreError('STORE_BUSY', 'too many pending writes'))
       return new Promise((resolve, reject) => {
         const settle = (outcome: Outcome) => (outcome.ok ? resolve(outcome.value as T) : reject(outcome.error))
         waiting.push({ bytes, write, settle })

@@ -110,7 +110,7 @@ async function asStoreError<A>(task: () => Promise<A>): Promise<A> {
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException
     const isFull = code === 'ENOSPC' || code === 'EDQUOT'
-    throw new StoreError(isFull ? 'STORE_FULL' : 'STORE_IO', `cannot access the folder for files: ${message}`, {
+    throw new StoreError(isFull ? 'STORE_FULL' : 'STORE_IO', `cannot access the file store directory: ${message}`, {
       cause,
     })
   }

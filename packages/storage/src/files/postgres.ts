@@ -43,7 +43,7 @@ export async function postgresFiles({ url, schema = 'joinery' }: PostgresFilesOp
   const address = addressOf(url, { driver, schema, limits })
   // Connect once to determine which TLS mode works.
   const first = await reach(address, false).catch((error: unknown) => {
-    throw storeFailure(error, 'cannot open the files in PostgreSQL')
+    throw storeFailure(error, 'cannot open the PostgreSQL file store')
   })
   await closeQuietly(first)
   const pool = connectionPool(address, limits.readConnectionsMax)
@@ -57,7 +57,7 @@ export async function postgresFiles({ url, schema = 'joinery' }: PostgresFilesOp
         return ask()
       })
     } catch (error) {
-      throw storeFailure(error, 'cannot access the files in PostgreSQL')
+      throw storeFailure(error, 'cannot access the PostgreSQL file store')
     }
   }
   /** Like `run`, but treats a missing table as empty. Used for reads and deletes. */
@@ -119,7 +119,7 @@ export async function postgresFiles({ url, schema = 'joinery' }: PostgresFilesOp
 async function hasTable(run: Query, schema: string): Promise<boolean> {
   const [found] = await run<{ hasSchema: boolean; hasTable: boolean }>(FIND, [])
   if (found?.hasSchema) return found.hasTable
-  throw new StoreError('STORE_IO', `the database has no schema "${schema}" that this user may use`)
+  throw new StoreError('STORE_IO', `the database has no schema "${schema}" that this user can access`)
 }
 
 async function createSchema(run: Query, schema: string): Promise<void> {

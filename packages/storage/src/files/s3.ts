@@ -21,7 +21,7 @@ export function s3Files({ prefix, ...access }: S3FilesOptions): FileStore {
     if (token !== undefined) query.set('continuation-token', token)
     const listing = parseListing(String(await send('GET', `?${query}`)))
     if (listing !== undefined && (token === undefined || listing.next !== token)) return listing
-    throw new BucketError(access.bucket, 'did not return a valid page of ListObjectsV2')
+    throw new BucketError(access.bucket, 'did not return a valid page of ListObjectsV2 results')
   }
   let exists = false
   return {

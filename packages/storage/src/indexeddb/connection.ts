@@ -52,7 +52,7 @@ export class Connection {
   /** Closes the connection and fails all later calls. Running transactions complete or fail on their own. */
   lose(code: 'STORE_GONE' | 'STORE_LOCKED', why: string): void {
     if (this.lost) return
-    this.lost = new StoreError(code, `${why}; open the store again`)
+    this.lost = new StoreError(code, `${why}; reopen the store`)
     this.close()
     this.#tellLost(this.lost)
   }
@@ -106,7 +106,7 @@ export class Connection {
     const done = completed(transaction)
     const mark = await readMark(transaction)
     if (typeof mark?.storeId !== 'string' || !(mark.lastPosition >= 0)) {
-      throw new StoreError('STORE_FORMAT', 'the mark of the store is missing or spoilt')
+      throw new StoreError('STORE_FORMAT', 'the store metadata is missing or damaged')
     }
     // Ignore a lease that expires more than `leaseMs` from now: the clock must have been set back.
     if (nowMs < mark.leaseUntilMs && mark.leaseUntilMs <= nowMs + leaseMs) {

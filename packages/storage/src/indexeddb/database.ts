@@ -57,18 +57,18 @@ function openVersion({ indexedDB, name, answerMsMax, version }: DatabaseOptions)
       else if (oldVersion === 1 && isOurs(request.result)) {
         migrateFrom1(transaction).catch((error: unknown) => {
           // Report the underlying error, which is more informative than the resulting `AbortError`.
-          refuse(storeFailure(transaction.error ?? error, 'the database could not be brought to the present format'))
+          refuse(storeFailure(transaction.error ?? error, 'cannot upgrade the database format'))
           abort(transaction)
         })
       } else if (oldVersion !== format || version !== compressedFormat || !isOurs(request.result)) {
         refuse(
-          new StoreError('STORE_FORMAT', `the database has format ${oldVersion}, this version reads format ${format}`),
+          new StoreError('STORE_FORMAT', `the database has format ${oldVersion}, expected format ${format}`),
         )
         transaction.abort()
       }
     }
     request.onblocked = () => {
-      late = new StoreError('STORE_LOCKED', 'another page keeps an older version of the database open')
+      late = new StoreError('STORE_LOCKED', 'another page has an older version of the database open')
     }
     request.onerror = () => {
       stop()
@@ -78,7 +78,7 @@ function openVersion({ indexedDB, name, answerMsMax, version }: DatabaseOptions)
       stop()
       const database = request.result
       if (!isOurs(database)) {
-        refuse(new StoreError('STORE_FORMAT', 'the database is no store, or has lost a part of itself'))
+        refuse(new StoreError('STORE_FORMAT', 'the database is damaged or not a Joinery store'))
       }
       if (refused) database.close()
       else resolve(database)

@@ -71,7 +71,7 @@ export async function openWith<S extends object>(
   let hold: Hold | undefined
   let connection: Connection | undefined
   try {
-    if (!indexedDB) throw new StoreError('STORE_IO', 'this platform has no IndexedDB')
+    if (!indexedDB) throw new StoreError('STORE_IO', 'IndexedDB is not available')
     const wait = whenLocked === 'wait'
     if (locks) hold = await holdLock({ locks, name, wait, signal })
     const { answerMsMax } = limits
@@ -104,7 +104,7 @@ export async function openWith<S extends object>(
 }
 
 async function heldBy(hold: Hold, connection: Connection) {
-  hold.onStolen = () => connection.lose('STORE_LOCKED', 'another script has stolen the lock of the store')
+  hold.onStolen = () => connection.lose('STORE_LOCKED', 'another script took over the store lock')
   if (hold.isStolen) hold.onStolen()
   return { identity: await connection.take({}), end: async () => {} }
 }

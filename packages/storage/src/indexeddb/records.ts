@@ -44,7 +44,7 @@ export interface ReceiptRecord extends Omit<Unchecked<Receipt>, 'tenant' | 'scop
 
 export function headOf({ tenant, id, living, tombstoneVersion: _, ...rest }: HeadRecord): Unchecked<DocumentHead> {
   // Any same-origin script can modify the database. A head without a version would let a conflicting commit pass.
-  if (!(rest.version > 0)) throw new StoreError('STORE_IO', 'a document in the database is spoilt')
+  if (!(rest.version > 0)) throw new StoreError('STORE_IO', 'a stored document is damaged')
   return { key: { tenant: toText(tenant), id: toText(id) }, deleted: living === undefined, ...rest }
 }
 

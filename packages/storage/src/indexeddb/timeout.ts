@@ -27,5 +27,5 @@ export function withTimeout<T>(
 }
 
 export function timeoutError(ms: number): StoreError {
-  return new StoreError('STORE_IO', `IndexedDB has not answered for ${ms / 1000} s`)
+  return new StoreError('STORE_IO', `IndexedDB timed out after ${ms / 1000} s`)
 }

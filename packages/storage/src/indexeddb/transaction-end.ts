@@ -5,7 +5,7 @@ export function completed(transaction: IDBTransaction): Promise<void> {
   const done = new Promise<void>((resolve, reject) => {
     transaction.oncomplete = () => resolve()
     // An abort without an error came from outside, such as when the connection was closed.
-    transaction.onabort = () => reject(transaction.error ?? new DOMException('ended by the browser', 'AbortError'))
+    transaction.onabort = () => reject(transaction.error ?? new DOMException('aborted by the browser', 'AbortError'))
   })
   done.catch(() => {
     // Avoid an unhandled rejection: a caller whose request fails never awaits this promise.

@@ -34,7 +34,7 @@ export function holdLock({ locks, name, wait, signal }: LockOptions): Promise<Ho
         hold.isStolen = true
         hold.onStolen?.()
       } else if (signal?.aborted)
-        reject(new StoreError('STORE_LOCKED', 'waited in vain for the store', { cause: error }))
+        reject(new StoreError('STORE_LOCKED', 'gave up waiting for the store lock', { cause: error }))
       else reject(error)
     })
   })

@@ -74,7 +74,7 @@ export class Journal {
     const needed = records.slice(0, end + 1).filter((record) => record !== undefined)
     const [last, first] = [needed[0], needed.at(-1)]
     if (last === undefined || first === undefined || last.sequence - first.sequence !== end || needed.length <= end) {
-      throw new DamagedStoreError('STORE_FORMAT', 'the store is damaged: a part of it is missing')
+      throw new DamagedStoreError('STORE_FORMAT', 'the store is damaged: a record is missing')
     }
     this.#next = last.sequence + 1
     this.#records = end

@@ -59,7 +59,7 @@ export function groupOver({
     } catch (error) {
       // The failed batch may or may not be in LevelDB's log, and anything written after it could be lost on recovery.
       // Reject all writes until the store is reopened.
-      const { message } = storeFailure(error, 'the batch failed; open the store again')
+      const { message } = storeFailure(error, 'the batch write failed; reopen the store')
       broken = presence.check() ?? new StoreError('STORE_IO', message, { cause: error })
       lose(broken)
       return writes.map(() => refused(broken!))

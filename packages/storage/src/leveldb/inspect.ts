@@ -32,10 +32,10 @@ export async function inspect(options: InspectOptions): Promise<void> {
   }
   const current = (await readFile(join(path, 'CURRENT'))).toString('latin1')
   const [, name = ''] = /^(MANIFEST-\d+)\n$/.exec(current) ?? []
-  if (name === '') throw damaged('CURRENT', 'is not what was written')
+  if (name === '') throw damaged('CURRENT', 'is corrupt')
   if (!names.includes(name)) throw damaged(name, 'is missing')
   const manifest = readManifest(await readFile(join(path, name)))
-  if (manifest === undefined) throw damaged(name, 'is not what was written')
+  if (manifest === undefined) throw damaged(name, 'is corrupt')
   await inspectFiles(manifest, options)
 }
 
@@ -68,7 +68,7 @@ async function inspectTables({ tables }: Manifest, { path, names, limits }: File
     left -= size
     if (left < 0) continue
     const bytes = await readFile(join(path, name))
-    if (bytes.length !== size || !isWholeTable(bytes)) throw damaged(name, 'is not what was written')
+    if (bytes.length !== size || !isWholeTable(bytes)) throw damaged(name, 'is corrupt')
   }
 }
 

@@ -64,7 +64,7 @@ export async function openStore({ path, random, limits }: OpenOptions): Promise<
     for (const key of [markKey, valueKey(missingStepsValue)]) tables.begin().key(key)
     const stored = await database.get(markKey)
     if (stored === undefined && wasStore)
-      throw new DamagedStoreError('STORE_FORMAT', 'the store is damaged: nothing is left in it')
+      throw new DamagedStoreError('STORE_FORMAT', 'the store is damaged: its data is missing')
     markFormat(directory)
     const record = stored
       ? decodeStore(stored)
@@ -92,7 +92,7 @@ export async function openStore({ path, random, limits }: OpenOptions): Promise<
 const openHere = new Set<string>()
 
 async function openAlone(path: string, open: () => Promise<Database>): Promise<Database> {
-  if (openHere.has(path)) throw new StoreError('STORE_LOCKED', 'this process has the store open')
+  if (openHere.has(path)) throw new StoreError('STORE_LOCKED', 'the store is already open in this process')
   openHere.add(path)
   try {
     const database = await open()
@@ -129,13 +129,13 @@ function claimDirectory(path: string): string {
   } else if (!names.includes(DATABASE) && names.includes('fence') && formats.every(isKnown)) {
     throw new DamagedStoreError(
       'STORE_FORMAT',
-      `the store is damaged: its directory ${DATABASE} is missing; to begin anew, remove all of ${directory}`,
+      `the store is damaged: its directory ${DATABASE} is missing; to start over, remove ${directory} entirely`,
     )
   } else if (formats.length === 0) {
-    throw new StoreError('STORE_FORMAT', 'the directory has other files and is no store')
+    throw new StoreError('STORE_FORMAT', 'the directory is not empty and is not a Joinery store')
   } else if (!names.includes(DATABASE) || !formats.every(isKnown)) {
     const newest = Math.max(...formats.map(Number))
-    throw new StoreError('STORE_FORMAT', `the store has format ${newest}, this version reads up to ${format}`)
+    throw new StoreError('STORE_FORMAT', `the store has format ${newest}, but this version reads only up to ${format}`)
   }
   return directory
 }

@@ -164,7 +164,7 @@ export class TableGuard {
     this.#tables.forget(table)
   }
 
-  #fail(table: TableFile, what = 'is not what was written'): never {
+  #fail(table: TableFile, what = 'is corrupt'): never {
     const message = `the store is damaged: its file ${basename(this.#tables.pathOf(table))} ${what}`
     this.#damage ??= new DamagedStoreError('STORE_IO', message)
     this.#loss.lose(this.#damage)

@@ -15,11 +15,11 @@ export function addressOf(given: string, to: Pick<Address, 'driver' | 'schema' |
   }
   const { url, encryptions } = splitTls(given)
   try {
-    if (!/^postgres(ql)?:\/\//.test(url)) throw new Error('another scheme')
+    if (!/^postgres(ql)?:\/\//.test(url)) throw new Error('unsupported URL scheme')
     const { host } = new to.driver.Client({ connectionString: url, ssl: false })
     // Unix domain sockets cannot be intercepted, and PostgreSQL does not use TLS on them.
     return { ...to, url, encryptions: host.startsWith('/') ? [false] : [...encryptions] }
   } catch {
-    throw new StoreError('STORE_ARGUMENT', 'the address of a PostgreSQL store is postgres://user@host:port/database')
+    throw new StoreError('STORE_ARGUMENT', 'expected a PostgreSQL URL such as postgres://user@host:port/database')
   }
 }

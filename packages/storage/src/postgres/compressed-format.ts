@@ -22,8 +22,8 @@ export async function enableCompression(client: Client, schema: string): Promise
       // Fence off the slot's last owner, which may only be disconnected and must not resume writing.
       await client.query('UPDATE seats SET fence = fence + 1 WHERE seat = $1', [seat])
     } else if (await isFree(client, compressionLock(schema, seat))) {
-      const message = 'cannot enable compression while a server of an earlier release has the store open'
-      const advice = 'Upgrade all servers first, then add compress=true to the address of the store.'
+      const message = 'cannot enable compression while a server running an earlier release has the store open'
+      const advice = 'Upgrade all servers first, then add compress=true to the store URL.'
       throw Object.assign(new StoreError('STORE_LOCKED', message), { advice })
     }
   }

@@ -107,7 +107,7 @@ export async function prepare(client: Client, { schema, limits }: Address): Prom
     [Object.keys(settings), Object.values(settings)],
   )
   const { version, durable, isReplica } = rows[0]!
-  if (Number(version) < serverVersionMin) throw new StoreError('STORE_IO', 'PostgreSQL 13 or later is needed')
+  if (Number(version) < serverVersionMin) throw new StoreError('STORE_IO', 'PostgreSQL 13 or later is required')
   if (isReplica) throw new StoreError('STORE_IO', 'the PostgreSQL server is a replica and cannot be written to')
   if (durable === 'off') {
     throw new StoreError('STORE_IO', 'synchronous_commit is off: acknowledged writes could be lost')

@@ -120,7 +120,7 @@ async function start(client: Client, slot: OwnerSlot, writes: Writes, names: Rea
   const [own] = owner!.rows
   if (!own) {
     await client.query('ROLLBACK')
-    throw new StoreError('STORE_LOCKED', 'another process has taken the owner slot of this one; open the store again')
+    throw new StoreError('STORE_LOCKED', 'another process took over the owner slot of this process; reopen the store')
   }
   const found = (heads!.rows as FoundRow[]).map((row) => {
     return { number: Number(row.document), head: headOf(toText(row.name), row) }

@@ -103,11 +103,11 @@ export async function migrate(client: Client, { schema, mayCreate }: MigrateOpti
     [`"${schema}".migrations`, schema],
   )
   const { exists, migrated, others, elsewhere } = rows[0]!
-  if (!migrated && others) throw new StoreError('STORE_FORMAT', `schema ${schema} has other tables and is no store`)
+  if (!migrated && others) throw new StoreError('STORE_FORMAT', `schema ${schema} is neither empty nor a Joinery store`)
   if (!migrated && !mayCreate) throw new StoreError('STORE_ARGUMENT', `the database has no store in schema ${schema}`)
   // A pooler that dropped the search path may have caused the tables to be created in `public` instead.
   if (!migrated && exists && elsewhere) {
-    const remedy = `open schema "public", where a store is, or drop schema ${schema} to begin a new one`
+    const remedy = `open schema "public", which contains a store, or drop schema ${schema} to create a new one`
     throw new StoreError('STORE_FORMAT', `schema ${schema} is empty: ${remedy}`)
   }
   // `IF NOT EXISTS` would require the CREATE privilege even if the schema exists.
@@ -124,7 +124,7 @@ export async function migrate(client: Client, { schema, mayCreate }: MigrateOpti
   const version = applied.rows[0]!.version ?? 0
   if (version > migrations.length) {
     const known = `but this version supports only up to ${migrations.length}`
-    throw new StoreError('STORE_FORMAT', `the store has migration ${version}, ${known}`)
+    throw new StoreError('STORE_FORMAT', `the store is at migration ${version}, ${known}`)
   }
   for (const [i, sql] of migrations.entries()) {
     if (i < version) continue

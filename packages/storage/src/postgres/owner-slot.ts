@@ -84,7 +84,7 @@ function refusalOf(cause: unknown, schema: string): unknown {
   if (state === '42501')
     return new StoreError('STORE_IO', `the database user has insufficient privileges on schema ${schema}`, { cause })
   if (!INCOMPLETE.includes(state)) return cause
-  const message = `schema ${schema} is incomplete, as after loading a part of a dump: ${(cause as Error).message}`
+  const message = `schema ${schema} is incomplete, possibly from a partially loaded dump: ${(cause as Error).message}`
   const advice = 'Drop the schema and load a complete dump, or restore a backup into a new store.'
   return Object.assign(new StoreError('STORE_FORMAT', message, { cause }), { advice })
 }

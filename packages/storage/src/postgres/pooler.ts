@@ -7,7 +7,7 @@ import { stateOf } from './failure.ts'
 const ROUNDS = 3
 
 const REFUSAL =
-  'the pool before PostgreSQL gives each transaction another connection, which loses locks and notifications: set pool_mode=session, or connect to PostgreSQL itself'
+  'the connection pooler in front of PostgreSQL uses transaction pooling, which breaks locks and notifications: set pool_mode=session, or connect directly to PostgreSQL'
 
 /**
  * Rejects a pooler in transaction or statement mode. Changes no session settings, because the pooler may pass the

@@ -40,7 +40,7 @@ export function openWriter(options: WriterOptions): Writer {
     })
     if (place !== slot.place) {
       await closeQuietly(made)
-      const message = `the database is another than was opened (${place}, not ${slot.place}): open the store again`
+      const message = `reconnected to a different database (${place}, expected ${slot.place}): reopen the store`
       throw new StoreError('STORE_LOCKED', message)
     }
     client = made
@@ -78,7 +78,7 @@ export function openWriter(options: WriterOptions): Writer {
       if (count === BigInt(commits) - 1n) throw cause
       await wait(address.limits.reconnectWaitMs)
     }
-    throw new StoreError('STORE_UNKNOWN', 'the connection was lost during the commit, and the outcome is not known', {
+    throw new StoreError('STORE_UNKNOWN', 'the connection was lost during the commit, so its outcome is unknown', {
       cause,
     })
   }

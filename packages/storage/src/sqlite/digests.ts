@@ -93,6 +93,6 @@ function createDigests(database: SqliteDatabase): void {
   } catch (error) {
     // A store on a full disk or with a damaged page must still open, so that it can be backed up.
     rollBack(database)
-    process.emitWarning(`The SQLite store cannot detect outdated pages until it is opened again (${String(error)})`)
+    process.emitWarning(`The SQLite store cannot detect stale pages until it is reopened (${String(error)})`)
   }
 }

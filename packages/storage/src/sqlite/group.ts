@@ -58,7 +58,7 @@ export class Group {
         }
         // A failed flush may have lost data, and a retry could falsely report success, so the failure is permanent.
         const broken =
-          gone ?? new StoreError('STORE_IO', 'the log could not be flushed; open the store again', { cause })
+          gone ?? new StoreError('STORE_IO', 'the write-ahead log could not be flushed; reopen the store', { cause })
         this.#failure = broken
         lose(broken)
         resolve(outcomes.map((outcome) => (outcome.ok ? refused(broken) : outcome)))
@@ -129,7 +129,7 @@ function runOne(write: Write<SqliteTransaction>, transaction: SqliteTransaction)
   try {
     return runWrite(write, transaction)
   } catch (cause) {
-    throw new WriteFault('a write failed half-way', { cause })
+    throw new WriteFault('a write failed partway through', { cause })
   }
 }
 

@@ -95,7 +95,7 @@ export function openStore({ path, driver, random, limits, openLog }: OpenOptions
  * Never opens an existing file, because closing it would release any POSIX locks that this process holds on it.
  */
 function createFile(path: string): string {
-  if (basename(path) === ':memory:') throw new StoreError('STORE_ARGUMENT', 'a store in memory is memoryStore()')
+  if (basename(path) === ':memory:') throw new StoreError('STORE_ARGUMENT', 'use memoryStore() instead of ":memory:"')
   const absolute = resolve(path)
   const directory = dirname(absolute)
   requireNotGone(absolute)
@@ -123,7 +123,7 @@ function requireNotGone(path: string): void {
   const caution = existsSync(log)
     ? `; if the file was moved, move ${log} with it, because it holds the latest writes`
     : ''
-  throw damaged(`its file ${isThere ? 'is empty' : 'is missing'}; to begin anew, remove ${left} as well${caution}`)
+  throw damaged(`its file ${isThere ? 'is empty' : 'is missing'}; to start over, remove ${left} as well${caution}`)
 }
 
 /** Tables in which a corrupt index would silently hide rows. For other tables, the heads reveal missing rows. */
@@ -160,9 +160,9 @@ function takeOwnership(database: SqliteDatabase, peek: Peek, isSmall: boolean): 
     bringUpToDate(database, 0, newStore)
     return
   }
-  if (application !== applicationId) throw new StoreError('STORE_FORMAT', 'this SQLite database is not a store')
+  if (application !== applicationId) throw new StoreError('STORE_FORMAT', 'this SQLite file is not a Joinery store')
   if (version > format) {
-    throw new StoreError('STORE_FORMAT', `the store has format ${version}, this version reads up to ${format}`)
+    throw new StoreError('STORE_FORMAT', `the store has format ${version}, but this version reads only up to ${format}`)
   }
   if (version < 1) throw new StoreError('STORE_FORMAT', `the store has format ${version}, which is invalid`)
   if (version < format) upgrade(database, version, isSmall && version < CHECKSUMS_FORMAT)
@@ -229,7 +229,7 @@ function prepare(database: SqliteDatabase): Statements {
   try {
     return prepareStatements(database)
   } catch (error) {
-    throw new StoreError('STORE_FORMAT', 'its tables are not those of a store', { cause: error })
+    throw new StoreError('STORE_FORMAT', 'the database tables do not match the Joinery store schema', { cause: error })
   }
 }
 
@@ -263,7 +263,7 @@ function establishIdentity(
   const notedMissing = noted && Buffer.from(noted.value).toString()
   const options = { mark, fencePath: `${file}.fence`, random, notedMissing, isMixed }
   if (row.fence_token.length === 0 && existsSync(options.fencePath)) {
-    throw damaged(`all that was written to it was in ${file}-wal, which is missing or damaged`)
+    throw damaged(`all of its data was in ${file}-wal, which is missing or damaged`)
   }
   const {
     identity,

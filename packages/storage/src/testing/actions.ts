@@ -72,7 +72,7 @@ function applyStored(model: Model, commit: Commit, stored: readonly LogEntry[]):
     const version = commit.expectedVersion + i + 1
     return { key, version, position: positions[i]!, incarnation, change, attributes }
   })
-  assertEqual(stored, expected, 'the answer to a commit')
+  assertEqual(stored, expected, 'result of a commit')
   model.apply(commit, positions)
 }
 
@@ -105,7 +105,7 @@ async function commitMany({ store, model, trace }: RunState, dice: Dice): Promis
   const refusals = () => commits.map((commit) => model.refusal(commit))
   const met = [refusals()]
   for (const { commit, stored } of winners) {
-    assertEqual(model.refusal(commit), undefined, `${describe(commit)} fits where the store put it`)
+    assertEqual(model.refusal(commit), undefined, `${describe(commit)} must be valid at its stored position`)
     applyStored(model, commit, stored)
     met.push(refusals())
   }
@@ -114,7 +114,7 @@ async function commitMany({ store, model, trace }: RunState, dice: Dice): Promis
     assertEqual(outcome, 'STORE_CONFLICT', `refusal of ${describe(commits[i]!)}`)
     assert(
       met.some((state) => state[i] === outcome),
-      `${describe(commits[i]!)} was refused though it always fitted`,
+      `${describe(commits[i]!)} was refused although it never conflicted`,
     )
   }
 }
@@ -165,7 +165,7 @@ async function arrived(store: Store, document: StoredDocument, last: number): Pr
   const { key } = document.head
   const tombstone = await store.tombstone(key)
   const log = await store.log(key, { after: 0, limit: 1_000_000 })
-  for (const { position } of [...(tombstone ? [tombstone] : []), ...log]) assert(position > last, 'it arrives last')
+  for (const { position } of [...(tombstone ? [tombstone] : []), ...log]) assert(position > last, 'must arrive last')
   const positions = log.map(({ position }) => position)
   const placed = document.log.map((entry, i) => ({ ...entry, position: positions[i]! }))
   const end = document.tombstone && tombstone && { ...document.tombstone, position: tombstone.position }
@@ -218,8 +218,8 @@ async function list({ store, model, trace }: RunState, dice: Dice): Promise<void
     items.push(...page.items)
     cursor = page.cursor
     isMore = cursor !== undefined
-    assert(items.length <= expected.length, 'a listing has no more than there is')
-    assert(!isMore || page.items.length === options.limit, 'a page is full while there is more')
+    assert(items.length <= expected.length, 'the listing returned too many items')
+    assert(!isMore || page.items.length === options.limit, 'every page but the last must be full')
   }
   assertEqual(items, expected, 'listing')
 }

@@ -125,7 +125,7 @@ export async function listAll(
     for (const { key } of page.items) ids.push(key.id)
     cursor = page.cursor
     pages += 1
-    if (pages > 10_000) throw new Error('the pages of a listing do not end')
+    if (pages > 10_000) throw new Error('the listing did not end after 10,000 pages')
   } while (cursor !== undefined)
   return { ids, pages }
 }

@@ -82,12 +82,12 @@ export const commitCases: readonly StoreCase[] = [
     assertEqual((await store.head(doc))?.attributes, 'new', 'replaced')
     await assertConflict(store, { ...append(doc, 1, { changes: ['c'] }), attributes: 'late' }, 'on an old version')
     await store.commit(append(doc, 2, { changes: ['c'] }))
-    assertEqual((await store.head(doc))?.attributes, 'new', 'kept by an append without any')
+    assertEqual((await store.head(doc))?.attributes, 'new', 'attributes after a plain append')
     await store.commit({ ...append(doc, 3, { changes: ['d'] }), attributes: '' })
-    assertEqual((await store.head(doc))?.attributes, '', 'replaced by none')
-    assertEqual((await store.documents(doc.tenant, { limit: 1 })).items[0]?.attributes, '', 'also in the list')
+    assertEqual((await store.head(doc))?.attributes, '', 'attributes after clearing')
+    assertEqual((await store.documents(doc.tenant, { limit: 1 })).items[0]?.attributes, '', 'attributes in the listing')
     await store.commit({ ...end(doc, 4), attributes: 'not read' })
-    assertEqual((await store.head(doc))?.attributes, '', 'not by the end')
+    assertEqual((await store.head(doc))?.attributes, '', 'attributes after deletion')
   }),
   test('an append without changes replaces the attributes, and the version stays', async ({ store }) => {
     await store.commit(begin(doc, { attributes: 'old' }))
@@ -136,7 +136,7 @@ export const commitCases: readonly StoreCase[] = [
     await assertConflict(store, append(doc, 2), 'append')
     await assertConflict(store, end(doc, 2), 'end')
     await assertConflict(store, begin(doc, { on: 0, incarnation: 'i2' }), 'begin as if it were new')
-    await assertConflict(store, begin(doc, { on: 1, incarnation: 'i2' }), 'begin on the version before')
+    await assertConflict(store, begin(doc, { on: 1, incarnation: 'i2' }), 'begin on the previous version')
     await assertConflict(store, begin(doc, { on: 2, incarnation: 'i1' }), 'the ended incarnation begins again')
     await store.commit(begin(doc, { on: 2, incarnation: 'i2' }))
   }),
@@ -209,8 +209,8 @@ export const commitCases: readonly StoreCase[] = [
     await store.commit(begin(doc))
     for (let version = 1; version < 50; version += 1) {
       await store.commit(append(doc, version))
-      assert((await store.head(doc))!.version === version + 1, `version ${version + 1} is the last`)
-      assertEqual((await logOf(store, doc, version)).length, 1, 'one entry after the version before')
+      assert((await store.head(doc))!.version === version + 1, `the head must be at version ${version + 1}`)
+      assertEqual((await logOf(store, doc, version)).length, 1, 'one entry after the previous version')
     }
   }),
 ]

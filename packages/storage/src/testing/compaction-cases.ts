@@ -25,7 +25,7 @@ export const compactionCases: readonly StoreCase[] = [
     assertEqual(await logOf(store, doc), ['7:7', '8:8', '9:9', '10:10'], 'log')
     assertEqual(await logOf(store, doc, 8), ['9:9', '10:10'], 'log after the snapshot')
     await assertCovers(store, 8, 6)
-    assertEqual((await store.head(doc))?.version, 10, 'the version is as before')
+    assertEqual((await store.head(doc))?.version, 10, 'the version is unchanged')
   }),
   test('all of the log may be cut, or none of it', async ({ store }) => {
     await beginTen(store)
@@ -36,7 +36,7 @@ export const compactionCases: readonly StoreCase[] = [
     assertEqual(await logOf(store, doc), [], 'all cut')
     await assertCovers(store, 10, 10)
     await store.commit(append(doc, 10, { changes: ['11'] }))
-    assertEqual(await logOf(store, doc), ['11:11'], 'and goes on')
+    assertEqual(await logOf(store, doc), ['11:11'], 'log after a later append')
   }),
   test('a snapshot replaces one that is not newer; what was cut stays cut', async ({ store }) => {
     await beginTen(store)

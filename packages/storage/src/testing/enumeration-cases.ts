@@ -11,8 +11,8 @@ async function allOf<T>(list: (options: PageOptions) => Promise<Page<T>>, limit:
     items.push(...page.items)
     cursor = page.cursor
     isMore = cursor !== undefined
-    assert(!isMore || page.items.length === limit, 'a page is full while there is more')
-    assert(items.length <= 10_000, 'the pages of a listing end')
+    assert(!isMore || page.items.length === limit, 'every page but the last must be full')
+    assert(items.length <= 10_000, 'the listing did not end after 10,000 items')
   }
   return items
 }
@@ -64,7 +64,7 @@ export const enumerationCases: readonly StoreCase[] = [
     assertEqual(await store.purgeReceipts(7), 1, 'expiries count')
     assertEqual(await store.receipt('tenant', 'scope', 'two'), receipts[1], 'the replaced one has no expiry')
     const broken = [receiptOf('three'), receiptOf('four', { expiresAtMs: 0.5 })]
-    await assertRefused(store.importReceipts(broken), 'STORE_ARGUMENT', 'half a millisecond')
+    await assertRefused(store.importReceipts(broken), 'STORE_ARGUMENT', 'a fractional expiry')
     assertEqual(await store.receipt('tenant', 'scope', 'three'), undefined, 'all or none')
   }),
   test('receipts are listed by tenant, in the order of the bytes of scope and key, in pages of any size', async ({
@@ -106,6 +106,6 @@ export const enumerationCases: readonly StoreCase[] = [
     for (const cursor of ['', 'forged', 'receipt:', 'receipt:[1,2]', 'receipt:["a"]', 'receipt:{}']) {
       await assertRefused(store.receipts('tenant', { limit: 1, cursor }), 'STORE_ARGUMENT', `cursor ${cursor}`)
     }
-    await assertRefused(store.tenants({ limit: 1, cursor: 'forged' }), 'STORE_ARGUMENT', 'a cursor of tenants')
+    await assertRefused(store.tenants({ limit: 1, cursor: 'forged' }), 'STORE_ARGUMENT', 'a tenant cursor')
   }),
 ]

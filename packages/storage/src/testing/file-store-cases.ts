@@ -50,7 +50,7 @@ export const fileStoreCases: readonly FileStoreCase[] = [
       const bytes = bytesOf('one')
       await store.write('a', bytes)
       bytes.fill(0)
-      assertEqual(await textOf(store, 'a'), 'one', 'as it was handed in')
+      assertEqual(await textOf(store, 'a'), 'one', 'the original bytes')
     },
   },
   {
@@ -76,7 +76,7 @@ export const fileStoreCases: readonly FileStoreCase[] = [
       assertEqual(changes.length, new Set(folders).size, 'each folder once')
       assertEqual((await namesIn(store, 'a/')).toSorted(), ['a/x', 'a/y/z', 'a/y0'], 'below a/')
       assertEqual(await namesIn(store, 'a/y/'), ['a/y/z'], 'below a/y/')
-      assertEqual(await namesIn(store, 'c/'), [], 'below a folder that is none')
+      assertEqual(await namesIn(store, 'c/'), [], 'listing of a missing folder')
     },
   },
   {
@@ -85,7 +85,7 @@ export const fileStoreCases: readonly FileStoreCase[] = [
       await store.write('a', bytesOf('12345'))
       for await (const { bytes, writtenMs } of store.list('')) {
         assertEqual(bytes, 5, 'its size')
-        assert(Math.abs(Date.now() - writtenMs) < 60_000, `written at ${writtenMs}`)
+        assert(Math.abs(Date.now() - writtenMs) < 60_000, `the write time ${writtenMs} must be recent`)
       }
     },
   },
@@ -106,7 +106,7 @@ export const fileStoreCases: readonly FileStoreCase[] = [
     async run({ store }) {
       const texts = Array.from({ length: 20 }, (_, i) => String(i).repeat(10_000))
       await Promise.all(texts.map((text) => store.write('a/b', bytesOf(text))))
-      assert(texts.includes((await textOf(store, 'a/b')) ?? ''), 'one of the texts')
+      assert(texts.includes((await textOf(store, 'a/b')) ?? ''), 'one write must win intact')
     },
   },
   {
@@ -115,7 +115,7 @@ export const fileStoreCases: readonly FileStoreCase[] = [
       if (other === undefined) return
       await store.write('a/b', bytesOf('one'))
       const second = await other()
-      assertEqual(await textOf(second, 'a/b'), 'one', 'at the other server')
+      assertEqual(await textOf(second, 'a/b'), 'one', 'read on the other server')
       await second.remove(['a/b'])
       assertEqual(await textOf(store, 'a/b'), undefined, 'removed by the other server')
     },

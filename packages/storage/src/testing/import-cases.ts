@@ -45,17 +45,17 @@ async function fill(store: Store, tenant = 'tenant'): Promise<readonly DocumentK
 
 export const importCases: readonly StoreCase[] = [
   test('a tombstone is found by its document, through the incarnation that follows', async ({ store }) => {
-    assertEqual(await store.tombstone(doc), undefined, 'of a document never seen')
+    assertEqual(await store.tombstone(doc), undefined, 'tombstone of an unknown document')
     await store.commit(begin(doc, { changes: ['a', 'b'] }))
-    assertEqual(await store.tombstone(doc), undefined, 'of a first incarnation')
+    assertEqual(await store.tombstone(doc), undefined, 'tombstone of a first incarnation')
     const [first] = await store.commit(end(doc, 2))
-    assertEqual(await store.tombstone(doc), first, 'of a deleted document')
+    assertEqual(await store.tombstone(doc), first, 'tombstone of a deleted document')
     await store.commit(begin(doc, { on: 3, incarnation: 'i2', changes: ['c', 'd'] }))
-    assertEqual(await store.tombstone(doc), first, 'beside the next incarnation')
+    assertEqual(await store.tombstone(doc), first, 'tombstone after recreation')
     await store.compact(doc, snapshotOf(5, 'i2'), 5)
     assertEqual(await store.tombstone(doc), first, 'after compaction')
     const [second] = await store.commit(end(doc, 5, { incarnation: 'i2' }))
-    assertEqual(await store.tombstone(doc), second, 'after the next end')
+    assertEqual(await store.tombstone(doc), second, 'after the second deletion')
   }),
   test('what another store has is here as it was there: versions, positions, snapshot, tombstone, order of arrival', async ({
     store,
@@ -119,7 +119,7 @@ export const importCases: readonly StoreCase[] = [
     const before = await tenantLogOf(store)
     for (const key of keys) await store.importDocument(await taken(other, key), { arrival: 'now' })
     const arrived = await store.tenantLog('tenant', { after: 0, limit: 1000 })
-    assertEqual((await tenantLogOf(store)).slice(0, before.length), before, 'what was there comes first')
+    assertEqual((await tenantLogOf(store)).slice(0, before.length), before, 'existing entries come first')
     const expected = await Promise.all(keys.map(async (key) => versionsOf(await taken(other, key))))
     assertEqual(
       arrived.slice(before.length).map(({ key, version }) => [key.id, version]),
@@ -136,12 +136,12 @@ export const importCases: readonly StoreCase[] = [
     await store.commit(begin(doc, { changes: ['x', 'y', 'z'] }))
     await store.compact(doc, snapshotOf(2), 1)
     const before = [await taken(store), await tenantLogOf(store)]
-    await assertRefused(store.importDocument(plain(), { arrival: 'now' }), 'STORE_CONFLICT', 'a living one')
-    await assertRefused(store.importDocument(deletedOne, { arrival: 'kept' }), 'STORE_CONFLICT', 'a living one, kept')
+    await assertRefused(store.importDocument(plain(), { arrival: 'now' }), 'STORE_CONFLICT', 'an existing document')
+    await assertRefused(store.importDocument(deletedOne, { arrival: 'kept' }), 'STORE_CONFLICT', 'existing, "kept"')
     assertEqual([await taken(store), await tenantLogOf(store)], before, 'nothing has changed')
     await store.commit(end(doc, 3))
-    await assertRefused(store.importDocument(plain(), { arrival: 'now' }), 'STORE_CONFLICT', 'a deleted one')
-    assertEqual(await tenantLogOf(store), ['doc@i1 4:end'], 'the tombstone is there')
+    await assertRefused(store.importDocument(plain(), { arrival: 'now' }), 'STORE_CONFLICT', 'a deleted document')
+    assertEqual(await tenantLogOf(store), ['doc@i1 4:end'], 'the tombstone is kept')
   }),
   test('an import may take the place of what is there, of which nothing remains', async ({ store, openOther }) => {
     const other = await openOther()
@@ -156,9 +156,9 @@ export const importCases: readonly StoreCase[] = [
         assertEqual(await taken(store), at(state), `${state.head.key.id} in place of ${before.head.key.id}`)
         const { tombstone: end, log } = at(state)
         const arrived = await store.tenantLog('tenant', { after: 0, limit: 100 })
-        assertEqual(arrived, [...(end ? [end] : []), ...log], 'and nothing else has arrived')
+        assertEqual(arrived, [...(end ? [end] : []), ...log], 'no other entries were added')
         const living = await store.documents('tenant', { limit: 10 })
-        assertEqual(living.items.length, state.head.deleted ? 0 : 1, 'listed when it lives')
+        assertEqual(living.items.length, state.head.deleted ? 0 : 1, 'listed unless deleted')
       }
     }
   }),
@@ -184,7 +184,7 @@ export const importCases: readonly StoreCase[] = [
     assertEqual(await tenantLogOf(store), [], 'no entries')
     for (const possible of [plain(), deletedOne]) {
       await store.importDocument(possible, { arrival: 'kept', replaces: true })
-      assertEqual(await taken(store), possible, 'and what one can have is not')
+      assertEqual(await taken(store), possible, 'a valid document is accepted')
     }
   }),
   test('names and bytes of any kind are imported as they are', async ({ store }) => {
@@ -223,7 +223,7 @@ export const importCases: readonly StoreCase[] = [
       const again = await reopen()
       for (const [i, key] of keys.entries()) assertEqual(await taken(again, key), states[i]!, key.id)
       const [stored] = await again.commit(begin(docAt('new')))
-      assert(stored!.position > last!.position, 'positions count on')
+      assert(stored!.position > last!.position, 'positions must keep increasing')
     }),
   ]),
 ]

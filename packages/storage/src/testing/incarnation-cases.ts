@@ -6,14 +6,14 @@ export const incarnationCases: readonly StoreCase[] = [
     await store.commit(begin(doc, { changes: ['a', 'b'], attributes: 'kind' }))
     await store.compact(doc, snapshotOf(2), 1)
     const [ended] = await store.commit(end(doc, 2, { changes: ['tombstone'] }))
-    assertEqual(ended!.version, 3, 'version of the end')
+    assertEqual(ended!.version, 3, 'version of the tombstone')
     const head = { key: doc, version: 3, incarnation: 'i1', deleted: true, attributes: 'kind' }
     assertEqual(await store.head(doc), { ...head, snapshotVersion: 0, compactedVersion: 3 }, 'head')
     assertEqual(await store.snapshot(doc), undefined, 'no snapshot')
-    assertEqual(await logOf(store, doc), [], 'the end is not part of the log')
-    assertEqual(await tenantLogOf(store), ['doc@i1 3:tombstone'], 'the tenant log has the end alone')
+    assertEqual(await logOf(store, doc), [], 'the tombstone is not in the log')
+    assertEqual(await tenantLogOf(store), ['doc@i1 3:tombstone'], 'the tenant log has only the tombstone')
     const [entry] = await store.tenantLog('tenant', { after: 0, limit: 10 })
-    assertEqual(entry, ended, 'the tombstone as it was answered')
+    assertEqual(entry, ended, 'the tombstone as it was returned')
   }),
   test('versions count on in the next incarnation, which starts with nothing of the last', async ({ store }) => {
     await store.commit(begin(doc, { changes: ['a', 'b'], attributes: 'old' }))
@@ -39,7 +39,7 @@ export const incarnationCases: readonly StoreCase[] = [
     await store.compact(doc, snapshotOf(4, 'i2'), 4)
     assertEqual(await tenantLogOf(store), ['doc@i1 2:first end'], 'after compaction')
     await store.commit(end(doc, 4, { incarnation: 'i2', changes: ['second end'] }))
-    assertEqual(await tenantLogOf(store), ['doc@i2 5:second end'], 'after the second end')
+    assertEqual(await tenantLogOf(store), ['doc@i2 5:second end'], 'after the second deletion')
   }),
   test('versions have no gaps and never come again over many incarnations', async ({ store }) => {
     let version = 0

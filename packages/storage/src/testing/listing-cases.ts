@@ -77,7 +77,7 @@ export const listingCases: readonly StoreCase[] = [
     assertEqual(await listAll(store, 'tenant', { limit: 10, deleted: true }), { ids, pages: 3 }, 'all')
     await store.commit(begin(docAt(ids[1]!), { on: 2, incarnation: 'i2' }))
     const { ids: withRevived } = await listAll(store, 'tenant')
-    assertEqual(withRevived, [ids[0], ids[1], ...kept.slice(1)], 'one lives again')
+    assertEqual(withRevived, [ids[0], ids[1], ...kept.slice(1)], 'after recreating one')
   }),
   test('a listing goes on where it was, also when documents come and go between its pages', async ({ store }) => {
     await beginAll(store, ['b', 'd', 'f', 'h'])
@@ -106,6 +106,6 @@ export const listingCases: readonly StoreCase[] = [
       await assertRefused(store.documents('tenant', { limit }), 'STORE_ARGUMENT', `limit ${limit}`)
     }
     const forged = store.documents('tenant', { limit: 1, cursor: '\u{1f9ff} not a cursor' })
-    await assertRefused(forged, 'STORE_ARGUMENT', 'a cursor that no store gave')
+    await assertRefused(forged, 'STORE_ARGUMENT', 'an invalid cursor')
   }),
 ]

@@ -19,15 +19,15 @@ export const logCases: readonly StoreCase[] = [
       const read: string[] = []
       for (;;) {
         const page = await store.log(doc, { after: read.length, limit })
-        assert(page.length <= limit, `at most ${limit}`)
+        assert(page.length <= limit, `a page must have at most ${limit} entries`)
         if (page.length === 0) break
-        assertEqual(page.length, Math.min(limit, 25 - read.length), 'a page is full while there is more')
+        assertEqual(page.length, Math.min(limit, 25 - read.length), 'every page but the last must be full')
         read.push(...brief(page))
       }
       assertEqual(read, expected, `pages of ${limit}`)
     }
     assertEqual(await logOf(store, doc, 25), [], 'after the last version')
-    assertEqual(await logOf(store, doc, 1000), [], 'after a version that is not there yet')
+    assertEqual(await logOf(store, doc, 1000), [], 'after a future version')
   }),
   test('what does not exist has an empty log', async ({ store }) => {
     assertEqual(await logOf(store, doc), [], 'document')
@@ -96,6 +96,6 @@ export const logCases: readonly StoreCase[] = [
     await store.compact(doc, snapshotOf(2), 2)
     assertEqual(await tenantLogOf(store), [], 'nothing is left')
     const [next] = await store.commit(append(doc, 2))
-    assert(next!.position > stored[1]!.position, 'the next position is larger')
+    assert(next!.position > stored[1]!.position, 'the next position must be larger')
   }),
 ]

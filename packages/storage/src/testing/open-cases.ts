@@ -84,7 +84,7 @@ export const closeCases: readonly StoreCase[] = [
       await closing
       assert(
         outcomes.every((outcome) => outcome === 'stored'),
-        'all that was begun is stored',
+        'all pending writes are stored',
       )
       const again = await reopen()
       assertEqual((await again.documents('tenant', { limit: 100 })).items.length, 51, 'documents')
@@ -97,8 +97,8 @@ export const closeCases: readonly StoreCase[] = [
 export const reopenCases: readonly StoreCase[] = [
   test('a new store has an id of its own and continues nothing', async ({ store, openOther }) => {
     const other = await openOther()
-    assert(store.identity.storeId.length > 0, 'it has an id')
-    assert(store.identity.storeId !== other.identity.storeId, 'another store has another id')
+    assert(store.identity.storeId.length > 0, 'a store must have an id')
+    assert(store.identity.storeId !== other.identity.storeId, 'different stores must have different ids')
     assertEqual([store.identity.continuous, other.identity.continuous], [false, false], 'continuous')
   }),
   test('stores at different places share nothing', async ({ store, openOther }) => {

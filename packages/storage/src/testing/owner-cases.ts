@@ -40,13 +40,13 @@ export const ownerCases: readonly StoreCase[] = needing('manyOwners', [
     assertEqual(
       all.map(({ identity }) => identity.continuous),
       [false, false, false],
-      'a slot never claimed before continues nothing',
+      'a new slot is not a continuation',
     )
     await store.commit(begin(doc, { receipt: receiptOf('key') }))
     await second.setValue('name', 'value')
     assertEqual((await third.head(doc))?.version, 1, 'a commit is read by the others')
-    assertEqual(await third.receipt('tenant', 'scope', 'key'), receiptOf('key'), 'and its receipt')
-    assertEqual(await store.value('name'), 'value', 'and a value')
+    assertEqual(await third.receipt('tenant', 'scope', 'key'), receiptOf('key'), 'the receipt is shared')
+    assertEqual(await store.value('name'), 'value', 'the value is shared')
   }),
   test('a free owner slot is claimed again and continues; present owners keep theirs', async ({ store, openAgain }) => {
     const second = await openAgain()
@@ -57,7 +57,7 @@ export const ownerCases: readonly StoreCase[] = needing('manyOwners', [
     await second.commit(begin(doc))
     await again.commit(append(doc, 1))
     const third = await openAgain()
-    assert(![second, again].some((other) => other.identity.seat === third.identity.seat), 'a slot of its own')
+    assert(![second, again].some((other) => other.identity.seat === third.identity.seat), 'slots must be unique')
   }),
   test('of owners that commit on one version exactly one wins', async ({ store, openAgain }) => {
     const owners = [store, await openAgain(), await openAgain()]
@@ -105,13 +105,13 @@ export const ownerCases: readonly StoreCase[] = needing('manyOwners', [
     await reading
     const changes = read.filter((change) => change !== 'change')
     assertEqual(changes.length, 120, 'entries')
-    assertEqual([...changes].sort(), acknowledged.flat().sort(), 'a reader that pages along has each once')
+    assertEqual([...changes].sort(), acknowledged.flat().sort(), 'a paging reader sees each entry once')
     for (const key of documents) {
       const log = await store.log(key, { after: 0, limit: 1000 })
       assertEqual(
         log.map(({ version }) => version),
         Array.from({ length: log.length }, (_, i) => i + 1),
-        'versions without gap and without repeat',
+        'versions without gaps or duplicates',
       )
     }
   }),
@@ -136,8 +136,8 @@ export const ownerCases: readonly StoreCase[] = needing('manyOwners', [
     )
     other.watch!(({ type }) => assertEqual(type, 'commit', 'type'))
     await other.commit(append(doc, 2))
-    await until(() => mine.length === 1, 'and the other way')
-    assertEqual(mine, [{ type: 'commit', key: doc, version: 3 }], 'only what the other has done')
+    await until(() => mine.length === 1, 'notification in the other direction')
+    assertEqual(mine, [{ type: 'commit', key: doc, version: 3 }], 'only commits by the other owner')
     assertEqual((await store.head(doc))?.version, 3, 'a notified commit can be read')
     assertEqual(theirs.length, 2, 'no notification of own commits')
   }),
@@ -161,6 +161,6 @@ export const ownerCases: readonly StoreCase[] = needing('manyOwners', [
     const later = heardBy(other)
     await store.commit(append(doc, 2))
     await until(() => later.length === 1, 'the later watcher is notified')
-    assertEqual(heard.length, 2, 'the first is not')
+    assertEqual(heard.length, 2, 'the stopped watcher is not notified')
   }),
 ])

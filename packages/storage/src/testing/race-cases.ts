@@ -24,7 +24,7 @@ async function appendWithRetry(store: Store, change: string): Promise<void> {
     const { version } = (await store.head(doc))!
     if ((await outcomeOf(store.commit(append(doc, version, { changes: [change] })))) === 'stored') return
   }
-  throw new Error('a writer that retries never gets its turn')
+  throw new Error('a writer failed to commit despite repeated retries')
 }
 
 export const raceCases: readonly StoreCase[] = [
@@ -122,8 +122,8 @@ export const raceCases: readonly StoreCase[] = [
     const reading = Array.from({ length: 4 }, async () => {
       for (let last = 1; !isDone; ) {
         const head = await store.head(doc)
-        assert(head !== undefined, 'a document that was begun has a head')
-        assert(head!.version >= last, 'versions never go back')
+        assert(head !== undefined, 'a created document must have a head')
+        assert(head!.version >= last, 'versions must never decrease')
         last = head!.version
         // Yield to the event loop, or a store with synchronous reads would starve the writer.
         await new Promise((resolve) => setTimeout(resolve, 0))

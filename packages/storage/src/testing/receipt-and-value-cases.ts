@@ -48,7 +48,7 @@ export const receiptCases: readonly StoreCase[] = [
       assertEqual(receipt !== undefined, at > 1000, `expiring at ${at}`)
     }
     assertEqual(await store.purgeReceipts(Number.POSITIVE_INFINITY), 2, 'all that expire')
-    assertEqual(await store.receipt('tenant', 'scope', 'for ever'), receiptOf('for ever'), 'kept for ever')
+    assertEqual(await store.receipt('tenant', 'scope', 'for ever'), receiptOf('for ever'), 'never expires')
     await assertRefused(store.purgeReceipts(Number.NaN), 'STORE_ARGUMENT', 'no moment')
   }),
   test('a purge of very many counts them all', async ({ store }) => {
@@ -58,7 +58,7 @@ export const receiptCases: readonly StoreCase[] = [
     )
     assertEqual(await store.purgeReceipts(1), 2600, 'purged')
     assertEqual(await store.receipt('tenant', 'scope', 'key 2599'), undefined, 'gone')
-    assertEqual((await store.head(docAt('key 2599')))?.version, 1, 'the documents are not')
+    assertEqual((await store.head(docAt('key 2599')))?.version, 1, 'documents are not purged')
   }),
 ]
 

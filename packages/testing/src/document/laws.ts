@@ -16,7 +16,7 @@ export function checkConvergence(play: DocumentPlay, random: SeededRandom): void
     for (const { bytes } of random.shuffle(random.some(changes, 2, 3))) doc.apply(bytes)
     supplyMissing(doc, changes)
     for (const { bytes } of random.shuffle([...changes, ...random.some(changes, 1, 4)])) doc.apply(bytes)
-    assertEqual(doc.missing(), [], 'nothing is missing with all changes')
+    assertEqual(doc.missing(), [], 'no changes may be missing after all were applied')
   }
   for (const doc of others.slice(1)) play.sync(first, doc)
   const expected = fingerprint(first)
@@ -33,7 +33,7 @@ function supplyMissing(doc: Doc, changes: readonly MadeChange[]): void {
       const wanted = changes.filter((change) => {
         return change.header.actor === actor && change.header.first <= to && lastOf(change) >= from
       })
-      assert(wanted.length > 0, `asks for ${from}..${to} of ${actor}, which nobody made`)
+      assert(wanted.length > 0, `the document requests changes ${from}..${to} of ${actor}, which do not exist`)
       for (const { bytes } of wanted) doc.apply(bytes)
     }
   }
@@ -68,7 +68,7 @@ export function checkClosedSubset(play: DocumentPlay, random: SeededRandom): voi
   const shuffled = observer()
   for (const { bytes } of random.shuffle([...subset, ...random.some(subset, 1, 3)])) shuffled.apply(bytes)
   const expected = fingerprint(inOrder)
-  assertSame(shuffled, expected, 'one subset in two orders')
+  assertSame(shuffled, expected, 'the same subset applied in two orders')
   if (subset.length === 0) return
   const loaded = Doc.load(inOrder.snapshot(), { schema: play.schema, actor: testActor('loader', 7) })
   assertSame(loaded, expected, 'a subset and its snapshot')
@@ -105,8 +105,8 @@ export function checkRestart({ replicas, changes, schema }: DocumentPlay, random
     const all = encodeBundle(changes.map(({ bytes }) => bytes))
     for (const bytes of [all, final.doc.snapshot()]) {
       const code = refusal(() => reborn.apply(bytes))
-      assert(code === 'CORE_ACTOR_REUSED' || code === 'CORE_ACTOR_FORKED', `lost state was not noticed: ${code}`)
-      assertBytes(reborn.snapshot(), before, 'what was refused changed something')
+      assert(code === 'CORE_ACTOR_REUSED' || code === 'CORE_ACTOR_FORKED', `state loss was not detected: ${code}`)
+      assertBytes(reborn.snapshot(), before, 'a rejected change modified the document')
     }
   }
   return Math.min(1, active.length)
@@ -132,7 +132,7 @@ export function checkBranches({ replicas, changes, schema }: DocumentPlay, rando
   }) as [Doc, Doc]
   const renamed = rename(one)
   assertEqual(renamed.toJSON(), one.toJSON(), 'the value of a document with a renamed branch')
-  assertEqual(renamed.known(branch.actor), branch.after, 'what stays of a renamed branch')
+  assertEqual(renamed.known(branch.actor), branch.after, 'last counter of the old actor after renaming')
   assertEqual(renamed.known(branch.heir), one.known(branch.actor), 'last counter of the new actor after renaming')
   renamed.apply(rename(other).snapshot())
   one.apply(other.snapshot())

@@ -29,7 +29,7 @@ function patched(tree: Tree | undefined, patch: Patch, depth: number): Tree {
   if (typeof step === 'number') {
     const list = tree as Tree[]
     if (!Array.isArray(list) || list[step] === undefined)
-      throw new Error(`patch into what is not there: ${JSON.stringify(patch)}`)
+      throw new Error(`the patch targets a list item that is not there: ${JSON.stringify(patch)}`)
     list[step] = patched(list[step], patch, depth + 1)
     return list
   }
@@ -64,18 +64,18 @@ function changed(tree: Tree | undefined, patch: Patch): Tree {
 
 function withoutOne(list: readonly Tree[], elem: string): Tree[] {
   const at = list.findIndex((item) => JSON.stringify(item) === elem)
-  if (at < 0) throw new Error(`removed what is not there: ${elem}`)
+  if (at < 0) throw new Error(`the patch removes an element that is not there: ${elem}`)
   return list.filter((_, i) => i !== at)
 }
 
 function spliced(tree: Tree | undefined, index: number, count: number, value: JsonValue): Tree {
   if (typeof value === 'string') {
     const text = (tree ?? '') as string
-    if (index + count > text.length) throw new Error(`patch beyond the text: ${index}+${count} of ${text.length}`)
+    if (index + count > text.length) throw new Error(`patch ${index}+${count} goes beyond text length ${text.length}`)
     return text.slice(0, index) + value + text.slice(index + count)
   }
   const list = [...((tree ?? []) as Tree[])]
-  if (index + count > list.length) throw new Error(`patch beyond the list: ${index}+${count} of ${list.length}`)
+  if (index + count > list.length) throw new Error(`patch ${index}+${count} goes beyond list length ${list.length}`)
   list.splice(index, count, ...(clone(value) as Tree[]))
   return list
 }

@@ -118,7 +118,7 @@ export class DocumentPlay {
     const seen = [...this.known(doc)]
     const done: unknown[] = []
     const bytes = doc.change(() => this.#perform(doc, ops, done))
-    assert((bytes === undefined) === (done.length === 0), 'a change is made by operations, and by nothing else')
+    assert((bytes === undefined) === (done.length === 0), 'expected a change if and only if operations were performed')
     if (bytes === undefined) return
     const header = this.#record(bytes)
     for (const op of done) {
@@ -148,8 +148,8 @@ export class DocumentPlay {
     } catch (error) {
       if (!(error instanceof Failure)) throw error
     }
-    assertBytes(doc.snapshot(), before, 'a change that failed left something behind')
-    assertEqual(doc.toJSON(), json, 'a change that failed shows')
+    assertBytes(doc.snapshot(), before, 'a failed change modified the snapshot')
+    assertEqual(doc.toJSON(), json, 'a failed change modified the document value')
   }
 
   #reload(replica: Replica): void {
@@ -157,7 +157,7 @@ export class DocumentPlay {
     const parts = [doc.snapshot()]
     replica.doc = Doc.load(parts, { schema: this.schema, actor })
     assertBytes(replica.doc.snapshot(), parts[0] as Uint8Array, 'the snapshot differs after reloading')
-    assertEqual(replica.doc.versionHash(), doc.versionHash(), 'version hash of what was loaded')
+    assertEqual(replica.doc.versionHash(), doc.versionHash(), 'the version hash differs after reloading')
     this.#watch(
       replica,
       this.#undoes ? (JSON.parse(JSON.stringify(doc.undoManager().steps())) as JsonValue) : undefined,

@@ -16,11 +16,11 @@ export function checkLaws(subject: AnySubject, run: LatticeRun, order: number): 
   const { replicas, deltas, states } = run
   const join = (...parts: readonly Uint8Array[]): Uint8Array => joined(subject, parts)
   const [final, ...others] = replicas.map(({ value }) => value.encode()) as [Uint8Array, ...Uint8Array[]]
-  for (const other of others) assertBytes(other, final, 'replicas with the same deltas have other bytes')
+  for (const other of others) assertBytes(other, final, 'replicas with the same deltas encode differently')
   const bytes = deltas.map((delta) => delta.bytes)
   const random = seededRandom(order + 1)
-  assertBytes(join(...random.shuffle(bytes)), final, 'deltas in another order')
-  assertBytes(join(...random.shuffle(states)), final, 'whole states in another order')
+  assertBytes(join(...random.shuffle(bytes)), final, 'the result depends on the order of the deltas')
+  assertBytes(join(...random.shuffle(states)), final, 'the result depends on the order of the states')
   const parts = random.shuffle([...random.shuffle(states).slice(0, 2), ...random.shuffle(bytes).slice(0, 1)])
   checkAlgebra(subject, parts as [Uint8Array, Uint8Array, Uint8Array])
   for (const state of [states[0] as Uint8Array, final]) {
@@ -56,8 +56,8 @@ export function checkRestart(subject: AnySubject, { replicas, ops }: LatticeRun,
     const reborn = subject.create(actor)
     const before = reborn.encode()
     const code = refusal(() => reborn.join(all))
-    assert(code === 'CORE_ACTOR_REUSED', `a replica without its state joined that of others: ${code}`)
-    assertBytes(reborn.encode(), before, 'what was refused changed something')
+    assert(code === 'CORE_ACTOR_REUSED', `expected CORE_ACTOR_REUSED from a replica that lost its state, got ${code}`)
+    assertBytes(reborn.encode(), before, 'a rejected join modified the state')
   }
   return Math.min(1, active.length)
 }

@@ -157,7 +157,7 @@ export class LatticePlay {
     for (const replica of this.#replicas) if (this.#isClosed(replica)) this.compare(replica, 'with some of the deltas')
     const states = this.#replicas.map(({ value }) => value.encode())
     for (const [i, { shadow }] of this.#replicas.entries()) {
-      assertBytes(shadow.encode(), states[i] as Uint8Array, 'joined deltas are not the state that was mutated')
+      assertBytes(shadow.encode(), states[i] as Uint8Array, 'joining the deltas does not reproduce the mutated state')
     }
     for (const replica of this.#replicas) {
       const twice = random.some(this.#deltas, 1, 3)

@@ -47,7 +47,7 @@ export class Checkers {
         if (peer === undefined || this.restored.has(by)) break
         if (this.excused.has(by) || this.excused.has(replicaOf(actor))) break
         if (!hasStored(peer, incarnation, actor, counter))
-          this.#fail(`${by} confirmed ${actor}:${counter} of ${incarnation.document} and does not have it on its disk`)
+          this.#fail(`${by} confirmed ${actor}:${counter} of ${incarnation.document} but does not have it on disk`)
         break
       }
       case 'send': {
@@ -88,15 +88,15 @@ export class Checkers {
   bounds(node: SimNode): void {
     const status = node.engine?.status()
     if (status === undefined) return
-    if (status.pushes > replicationLimits.pushesMax) this.#fail(`${node.name} waits for ${status.pushes} confirmations`)
-    if (status.unstoredBytes > 2 * replicationLimits.unstoredBytesMax) this.#fail(`${node.name} has too much unstored`)
+    if (status.pushes > replicationLimits.pushesMax) this.#fail(`${node.name} has ${status.pushes} unconfirmed pushes`)
+    if (status.unstoredBytes > 2 * replicationLimits.unstoredBytesMax) this.#fail(`${node.name} has a write backlog`)
   }
 
   /** Checks that the rate of unsolicited messages stays bounded under any faults. */
   traffic(messages: number, nodes: number, ms: number): void {
     const perSecond = messages / nodes / (ms / 1000)
     if (perSecond > MESSAGES_PER_SECOND_MAX)
-      this.#fail(`message storm: ${Math.round(perSecond)} messages a second from each node`)
+      this.#fail(`message storm: ${Math.round(perSecond)} messages per second from each node`)
   }
 
   /** Checks that a deleted document has the same tombstone everywhere, and that concurrent changes survive. */
@@ -124,7 +124,7 @@ export class Checkers {
     for (const { incarnation, kind, value, state, node } of operations) {
       const isLate = incarnation === shortLived && kind === 'add' && state === 'acknowledged' && !seenAtEnd.has(value)
       if (isLate && names.has(node) && !this.excused.has(node) && !present.has(value))
-        this.#fail(`lost: ${value}, which ${node} added to a document that others ended without having seen it`)
+        this.#fail(`lost: ${value}, which ${node} added to a document that other nodes deleted concurrently`)
     }
   }
 
@@ -149,7 +149,7 @@ export class Checkers {
         const isNothing = some === undefined && inMemory?.version().size === 0
         const isOther = inMemory !== undefined && !isNothing && !sameBytes(snapshot, inMemory.snapshot())
         if (isOther || !sameBytes(snapshot, document?.snapshot()))
-          this.#fail(`${node.name} and ${some?.node.name} differ in ${incarnation.document} at the end`)
+          this.#fail(`${node.name} and ${some?.node.name} did not converge on ${incarnation.document}`)
       }
       for (const problem of brokenPromises(incarnation, some?.document, promised)) this.#fail(problem)
     }
@@ -170,10 +170,10 @@ export class Checkers {
     const known = nodes.map(forksAt)
     const all = new Set(known.flatMap((names) => [...names]))
     for (const [i, names] of known.entries()) {
-      for (const name of all) if (!names.has(name)) this.#fail(`${nodes[i]?.name} does not know of the fork ${name}`)
+      for (const name of all) if (!names.has(name)) this.#fail(`${nodes[i]?.name} did not detect the fork ${name}`)
     }
     for (const { actor } of nodes[0]?.engine?.forks() ?? []) {
-      if (!this.excused.has(replicaOf(actor))) this.#fail(`${actor} is said to have forked, and did nothing wrong`)
+      if (!this.excused.has(replicaOf(actor))) this.#fail(`${actor} was wrongly reported as forked`)
     }
   }
 
@@ -185,7 +185,7 @@ export class Checkers {
       const change = part[0] === KIND_CHANGE ? openChange(part) : undefined
       if (change?.header.signature === undefined && forked.has(change?.header.actor)) continue
       const code = change === undefined ? 'no change' : changeRefusal(signing, incarnation, change)
-      if (code !== undefined) this.#fail(`${node.name} took what nobody signed in ${incarnation.document}: ${code}`)
+      if (code !== undefined) this.#fail(`${node.name} accepted unverified data in ${incarnation.document}: ${code}`)
     }
   }
 }

@@ -256,7 +256,7 @@ class Simulation {
       this.#schedule.runUntil(this.#schedule.nowMs + STEP_MS)
       if (isQuiet(core) && (this.#signers === undefined || knowSameForks(core))) return this.#schedule.nowMs - from
     }
-    this.#checkers.failures.push(`the nodes do not agree after ${CONVERGED_WITHIN_MS} ms`)
+    this.#checkers.failures.push(`the nodes did not converge within ${CONVERGED_WITHIN_MS} ms`)
     return CONVERGED_WITHIN_MS
   }
 
@@ -265,7 +265,7 @@ class Simulation {
     const endMs = this.#schedule.nowMs + CONVERGED_WITHIN_MS
     while (!knowEachOther(core)) {
       if (this.#schedule.nowMs > endMs) {
-        this.#checkers.failures.push('nodes that are there are still given up by others')
+        this.#checkers.failures.push('some running nodes are still considered dead by their peers')
         return
       }
       this.#schedule.runUntil(this.#schedule.nowMs + STEP_MS)

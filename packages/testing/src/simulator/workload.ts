@@ -180,7 +180,7 @@ export function brokenPromises(
     here.reduce((total, { votes: by, state }) => (states.includes(state) && by * sign > 0 ? total + by : total), 0)
   const least = sum(['acknowledged', 'sent'], -1) + sum(['acknowledged'], 1)
   const most = sum(['acknowledged', 'sent'], 1) + sum(['acknowledged'], -1)
-  if (votes < least || votes > most) complain(`votes are ${votes}, not between ${least} and ${most}`)
+  if (votes < least || votes > most) complain(`expected between ${least} and ${most} votes, got ${votes}`)
   const titles = here.filter(({ kind, state }) => kind === 'title' && state === 'acknowledged')
   if (titles.length > 0 && title === undefined) complain('lost: every title')
   return problems
