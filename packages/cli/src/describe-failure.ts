@@ -49,10 +49,7 @@ const dataAdvice: Readonly<Record<DataError['code'], readonly [string, number]>>
     'Use --existing skip to keep the documents already in the store. This also completes an interrupted import.',
     4,
   ],
-  DATA_INTERRUPTED: [
-    'Run the same command again to resume. For an import, add --existing skip.',
-    130,
-  ],
+  DATA_INTERRUPTED: ['Run the same command again to resume. For an import, add --existing skip.', 130],
 }
 
 /** Advice for errors of nodes and transports, and for those that a running node returns. */

@@ -16,9 +16,7 @@ interface DevFlags {
 export function addDev(program: Command, environment: Environment, done: (status: number) => void): void {
   program
     .command('dev')
-    .description(
-      'run a development sync server alongside a command, passing it the server address in JOINERY_URL',
-    )
+    .description('run a development sync server alongside a command, passing it the server address in JOINERY_URL')
     .argument('<command...>', 'for example: -- vite --open')
     .option('--addr <address>', 'HOST:PORT to listen on', ADDRESS)
     .option('--store <url>', 'where the server keeps its documents; see joinery serve --help', STORE)

@@ -29,10 +29,8 @@ export function addServe(program: Command, environment: Environment, done: (stat
       '--demo-people',
       'let users share lists in the sample application without passwords; for local use only (env DEMO_PEOPLE=true)',
     )
-    .option(
-      '--console <on|off>',
-      'serve the operator console at /console (env SERVE_CONSOLE, default on)',
-      (text) => choice('--console (SERVE_CONSOLE)', text, ['on', 'off']),
+    .option('--console <on|off>', 'serve the operator console at /console (env SERVE_CONSOLE, default on)', (text) =>
+      choice('--console (SERVE_CONSOLE)', text, ['on', 'off']),
     )
     .option(
       '--keep-history <versions>',

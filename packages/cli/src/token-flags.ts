@@ -26,16 +26,13 @@ export function tokenFlags(command: Command): Command {
       "accept user tokens: URL or file of the identity provider's discovery document or key set (env JWKS)",
     )
     .option('--jwt-issuer <issuer>', 'the required token issuer (env JWT_ISSUER)')
-    .option(
-      '--jwt-audience <audience>',
-      'accepted token audiences, comma-separated (env JWT_AUDIENCE)',
-    )
+    .option('--jwt-audience <audience>', 'accepted token audiences, comma-separated (env JWT_AUDIENCE)')
     .option('--jwt-tenant <tenant>', 'the tenant that all tokens belong to (env JWT_TENANT)')
     .option(
       '--jwt-tenant-claim <claim>',
       'name or path of the claim containing the tenant; "tenant" unless --jwt-tenant is set (env JWT_TENANT_CLAIM)',
     )
-    .option('--jwt-user-claim <claim>', "the claim containing the user id (env JWT_USER_CLAIM, default sub)")
+    .option('--jwt-user-claim <claim>', 'the claim containing the user id (env JWT_USER_CLAIM, default sub)')
     .option('--jwt-groups-claim <claim>', "the claim listing the user's groups (env JWT_GROUPS_CLAIM, default groups)")
     .option(
       '--jwt-role-claim <claim>',

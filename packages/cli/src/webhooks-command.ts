@@ -7,9 +7,7 @@ import { type TenantFlags, tenantCommand, tenantOptions } from './tenant-flags.t
 export function addWebhooks(program: Command, environment: Environment): void {
   const webhooks = program
     .command('webhooks')
-    .description(
-      'send document change events to your own servers (set JOINERY_API_KEY if the server requires a key)',
-    )
+    .description('send document change events to your own servers (set JOINERY_API_KEY if the server requires a key)')
   const load = () => import('./webhooks.ts')
   tenantCommand(webhooks, 'add', 'add a webhook and print its secret; it cannot be printed again')
     .argument('<address>', 'where events are sent, such as https://app.example/joinery')

@@ -131,7 +131,7 @@ test.each(['leveldb', 'sqlite'] as const)('any damage to a file of %s', { timeou
       const label = `seed ${SEED}: ${name} ${harm} at ${at}`
       const { store, backup, restore, restored, ids } = await rescued(kind, killed, (to) => apply(join(to, name), at))
       expect(ids.length, `${label}\n${backup.stderr}`).toBeGreaterThanOrEqual(readableMin(name, harm, at))
-      if (restored === undefined) expect(backup.stderr, label).toContain('nothing of it is readable')
+      if (restored === undefined) expect(backup.stderr, label).toContain('no data is readable')
       else await withStore(restored, (opened) => expectClosed(opened, revokedKey, label))
       if (ids.length === ALL) continue
       expect(backup.stderr, label).toMatch(/damaged|lacks acknowledged writes/)

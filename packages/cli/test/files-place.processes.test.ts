@@ -244,7 +244,7 @@ test('a bucket that refuses the key is reported at the start', async () => {
   const files = `s3://files?endpoint=http://127.0.0.1:${(bucket.address() as AddressInfo).port}`
   const key = { AWS_ACCESS_KEY_ID: 'id', AWS_SECRET_ACCESS_KEY: 'secret' }
   const server = await serve(['--store', 'memory:', '--files', files], key)
-  await expect.poll(() => server.stderr()).toMatch(/403 InvalidAccessKeyId.*the place for files cannot be used/)
+  await expect.poll(() => server.stderr()).toMatch(/403 InvalidAccessKeyId.*the file storage cannot be used/)
 })
 
 const served = async (url: string): Promise<number> =>

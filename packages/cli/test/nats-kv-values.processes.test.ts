@@ -67,14 +67,9 @@ describe('a value', () => {
       'the server',
       'config',
       'x'.repeat(70_000),
-      /"large" has 70000 bytes, but the limit of the server is 65536 \(NATS_KV_TOO_LARGE/,
+      /"large" is 70000 bytes, but the server limit is 65536 \(NATS_KV_TOO_LARGE/,
     ],
-    [
-      'its bucket',
-      'small',
-      'x'.repeat(100),
-      /"large" has 100 bytes, but the limit of the bucket is 10 \(NATS_KV_TOO_LARGE/,
-    ],
+    ['its bucket', 'small', 'x'.repeat(100), /"large" is 100 bytes, but the bucket limit is 10 \(NATS_KV_TOO_LARGE/],
   ])('that exceeds the limit of %s is rejected, with the limit', async (_, bucket, value, said) => {
     const { code, stderr } = await kv('put', 'large', value, '--bucket', bucket)
     expect(code).toBe(1)

@@ -82,7 +82,7 @@ export async function openBackend(options: BackendOptions): Promise<Backend> {
   const onWarning = (message: string, cause: unknown): void => log.failed(cause, {}, message)
   const onDamaged = (error: DamagedRecordError): void => {
     metrics.damaged?.(error.record.type)
-    onWarning(`${error.message}; joinery verify says what to do`, error)
+    onWarning(`${error.message}; run joinery verify for repair instructions`, error)
   }
   const settings = withReplacedSettings(store, nowMs, onDamaged, onWarning)
   const keys = await openKeyRing({ store: settings, random, now: nowMs, audit })
@@ -90,7 +90,7 @@ export async function openBackend(options: BackendOptions): Promise<Backend> {
   const signOuts = await openSignOuts({ store: settings, random, nowMs })
   const rules = await openRuleBook({ store: settings, random, onWarning })
   const watched = watchedStore(settings, (error) =>
-    onWarning(`${error.message}; joinery verify says what to do`, error),
+    onWarning(`${error.message}; run joinery verify for repair instructions`, error),
   )
   const quotas = await openQuotas({ store: watched, random, nowMs, onWarning })
   const webhooks = await openWebhooks({ ...options, store: watched, onWarning, onDelivery: metrics.delivered })

@@ -31,8 +31,7 @@ export function readCatalogChange(bytes: Uint8Array): CatalogChange {
 function rowEffect(effect: PlainEffect): RowEffect {
   const { field: kind, key } = effect
   const row = isKind(kind) ? parseRow(kind, key) : undefined
-  if (row === undefined)
-    throw new CatalogError('CATALOG_DELTA_FOREIGN', 'a change must write only catalog entries')
+  if (row === undefined) throw new CatalogError('CATALOG_DELTA_FOREIGN', 'a change must write only catalog entries')
   if (row.field === '' && effect.write !== undefined && effect.write.value !== null) {
     throw new CatalogError('CATALOG_DELTA_FOREIGN', 'an operation that adds an entry must not have a value')
   }

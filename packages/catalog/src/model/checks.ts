@@ -25,8 +25,7 @@ export function checkMetadata(given: unknown, limits: ModelLimits): Metadata {
   for (const [name] of entries) checkField(name, limits)
   const metadata = Object.fromEntries(entries.map(([name, value]) => [name, normal(name, value)]))
   const bytes = Buffer.byteLength(JSON.stringify(metadata))
-  if (bytes > limits.metadataBytesMax)
-    refuse(`metadata must be at most ${limits.metadataBytesMax} bytes, got ${bytes}`)
+  if (bytes > limits.metadataBytesMax) refuse(`metadata must be at most ${limits.metadataBytesMax} bytes, got ${bytes}`)
   return metadata
 }
 

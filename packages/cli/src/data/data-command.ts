@@ -98,10 +98,7 @@ function addCopyFiles(program: Command, environment: Environment): void {
   program
     .command('copy-files')
     .description('copy or back up document files to another location; later runs copy only new data')
-    .requiredOption(
-      '--from <url>',
-      'the source store, or its file location: folder:PATH or s3://BUCKET/PREFIX',
-    )
+    .requiredOption('--from <url>', 'the source store, or its file location: folder:PATH or s3://BUCKET/PREFIX')
     .requiredOption('--to <url>', 'the destination store or file location, in the same format as --from')
     .option('--json', 'print JSON', false)
     .action(async (flags: { readonly from: string; readonly to: string; readonly json: boolean }) => {

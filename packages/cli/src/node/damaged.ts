@@ -34,8 +34,7 @@ export async function openOrRebuild(
       throw new UsageError('--rebuild requires peers to fetch the data from', `Specify them with ${peersOption}.`)
     }
     const kept = putAside(url, nowMs)
-    const message =
-      'the store is damaged: moving its files aside and fetching all data from the other nodes'
+    const message = 'the store is damaged: moving its files aside and fetching all data from the other nodes'
     logger.warn({ failure: shownFailure(error), kept }, message)
     return await open(url)
   }

@@ -61,10 +61,7 @@ export function peeringFlags(command: Command, defaultStore: string): Command {
         collectAll,
       )
       .option('--store <url>', `sqlite:PATH, leveldb:DIR or memory: (env STORE, default ${defaultStore})`)
-      .option(
-        '--rebuild',
-        'if the store is damaged, move its files aside and fetch all data from other nodes',
-      ),
+      .option('--rebuild', 'if the store is damaged, move its files aside and fetch all data from other nodes'),
   )
 }
 

@@ -75,8 +75,7 @@ function warnOfOtherNodes(files: readonly KeptFile[], nodeId: string, path: stri
 function parseRecord(bytes: Uint8Array, path: string): KeptFile[] {
   try {
     const record = JSON.parse(Buffer.from(bytes).toString()) as KeptFile
-    if (typeof record.scope !== 'string' || record.file.hash !== record.hash)
-      throw new Error('invalid file record')
+    if (typeof record.scope !== 'string' || record.file.hash !== record.hash) throw new Error('invalid file record')
     return [record]
   } catch (error) {
     process.emitWarning(`ignoring corrupt record ${path}. If its file was unsent, add it again (${String(error)})`)

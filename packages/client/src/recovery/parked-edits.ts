@@ -73,8 +73,7 @@ export class ParkedEdits<S extends FieldSpecs> {
     const copy: ParkedEdit = {
       id: this.#copy.drawName(),
       code: 'incarnation_mismatch',
-      message:
-        'the document cannot be merged with the restored server copy; the previous content is in doc.refused',
+      message: 'the document cannot be merged with the restored server copy; the previous content is in doc.refused',
       madeAtMs: storedAtMs ?? Math.floor(state.actor.clock.wallMicros() / 1000),
       patches: [],
       value: state.doc.toJSON() as JsonValue,

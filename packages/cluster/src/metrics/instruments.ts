@@ -44,11 +44,7 @@ export const clusterInstruments: readonly Instrument<ClusterStats>[] = [
     'How long this node has been out of sync; 0 if it is in sync.',
     ({ antiEntropy }) => antiEntropy.differsSeconds,
   ),
-  define(
-    'joinery_cluster_causal_pending',
-    'Changes waiting for a missing dependency.',
-    ({ causal }) => causal.pending,
-  ),
+  define('joinery_cluster_causal_pending', 'Changes waiting for a missing dependency.', ({ causal }) => causal.pending),
   define('joinery_cluster_pushes_total', 'Changes sent to a peer for the first time.', ({ gossip }) => gossip.pushed),
   define(
     'joinery_cluster_push_repeats_total',

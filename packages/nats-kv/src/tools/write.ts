@@ -22,13 +22,9 @@ export async function write(bucket: KV, { key, value }: BucketWrite): Promise<nu
     const bytes = value === null ? 0 : Buffer.byteLength(value)
     if (error instanceof InvalidArgumentError && error.message.includes('max_payload')) {
       const limit = connectionOf(bucket).info?.max_payload
-      throw new NatsKvError(
-        'NATS_KV_TOO_LARGE',
-        `${named} is ${bytes} bytes, but the server limit is ${limit}`,
-        {
-          cause: error,
-        },
-      )
+      throw new NatsKvError('NATS_KV_TOO_LARGE', `${named} is ${bytes} bytes, but the server limit is ${limit}`, {
+        cause: error,
+      })
     }
     if (!(error instanceof JetStreamApiError)) throw error
     if (error.code !== TOO_LARGE) {

@@ -24,13 +24,9 @@ export function viewerOf(sent: string | undefined, { access, keys, loopbackOnly 
   if (record !== undefined) return { key: record.id, ...(!record.isOperator && { tenant: record.tenant }) }
   // Until there are keys, everybody on this machine can read and write everything.
   if (access.isOpen() && loopbackOnly) return {}
-  throw new ServerError(
-    'UNAUTHENTICATED',
-    'the console requires an operator key or an unrestricted tenant key',
-    {
-      words: { title: 'The console is for operators', advice: 'Create a key with `joinery keys create --operator`.' },
-    },
-  )
+  throw new ServerError('UNAUTHENTICATED', 'the console requires an operator key or an unrestricted tenant key', {
+    words: { title: 'The console is for operators', advice: 'Create a key with `joinery keys create --operator`.' },
+  })
 }
 
 /** Returns the tenant that a request targets. Throws `FORBIDDEN` if the viewer belongs to another tenant. */

@@ -82,7 +82,7 @@ test('a renewed token that is too long is reported with the limit, until there i
   const doc = client.open('plan', schema)
   await until(() => client.status.online, 'greeted')
   count = 400
-  await expect.poll(() => client.status.lastError?.message).toMatch(/it has 2\d{4} bytes, and the limit is 16384/)
+  await expect.poll(() => client.status.lastError?.message).toMatch(/expected at most 16384 bytes, got 2\d{4}$/)
   doc.change(({ items }) => items.push('bread'))
   const headers = { Authorization: `Bearer ${await login.sign('anna', { groups: groups(count) })}` }
   const refused = await fetch(`${url}/v1/docs`, { headers })

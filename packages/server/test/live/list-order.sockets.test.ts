@@ -49,7 +49,9 @@ test('an invalid locale, and the cursor of another one, are refused', async () =
   for (const query of [{ locale: 'de_DE' }, { locale: '' }, { locale: 'sv', cursor }, { cursor }]) {
     expect((await get(at, query)).status).toBe(400)
   }
-  expect(() => collection(at.client('ben'), 'food/', options).find({ locale: 'de_DE' })).toThrow('not a language tag')
+  expect(() => collection(at.client('ben'), 'food/', options).find({ locale: 'de_DE' })).toThrow(
+    'must be a language tag',
+  )
 })
 
 test('live lists have the first documents in the order of their own language', async () => {

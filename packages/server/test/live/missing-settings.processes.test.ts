@@ -58,7 +58,7 @@ test.each(['this', 'an earlier'])(
     const server = await startPeople({ store })
     expect((await server.call('eve', 'GET', 'docs/bill')).status).toBe(403)
     expect((await server.call('other:eve', 'PUT', 'docs/bill', { type: 'lww', value: 1 })).status).toBeLessThan(300)
-    expect(server.logged.join('')).toContain('joinery verify says what to do')
+    expect(server.logged.join('')).toContain('run joinery verify for repair instructions')
     expect(await verify()).toEqual(['rules/acme'])
     await verify(async () => true)
     expect([await verify(), await store.value('rules/acme')]).toEqual([[], '[]'])

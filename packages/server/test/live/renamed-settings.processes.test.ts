@@ -37,7 +37,7 @@ test.each([
   await rename('rules/', at)
   const server = await startPeople({ store })
   expect((await server.call('eve', 'GET', 'docs/bill')).status).toBe(403)
-  expect(server.logged.join('')).toContain('joinery verify says what to do')
+  expect(server.logged.join('')).toContain('run joinery verify for repair instructions')
 })
 
 test('a sign-out whose name is damaged holds in a running server, and after a restart', async () => {

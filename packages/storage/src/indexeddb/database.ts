@@ -61,9 +61,7 @@ function openVersion({ indexedDB, name, answerMsMax, version }: DatabaseOptions)
           abort(transaction)
         })
       } else if (oldVersion !== format || version !== compressedFormat || !isOurs(request.result)) {
-        refuse(
-          new StoreError('STORE_FORMAT', `the database has format ${oldVersion}, expected format ${format}`),
-        )
+        refuse(new StoreError('STORE_FORMAT', `the database has format ${oldVersion}, expected format ${format}`))
         transaction.abort()
       }
     }

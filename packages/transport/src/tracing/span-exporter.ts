@@ -111,9 +111,7 @@ export class SpanExporter {
   add(span: Span): void {
     if (this.#isClosed) return
     if (this.#spans.length >= this.#setting('queueSpansMax')) {
-      this.#report(
-        new ExportError('OTLP_QUEUE_FULL', `dropping new spans: ${this.#spans.length} are already queued`),
-      )
+      this.#report(new ExportError('OTLP_QUEUE_FULL', `dropping new spans: ${this.#spans.length} are already queued`))
       return
     }
     this.#spans.push(span)

@@ -57,8 +57,7 @@ function obstacleTo(
   wanted: readonly Block[],
   { schema = ANY_SCHEMA }: ReplaceOptions,
 ): string | undefined {
-  if (units === EMBED && count === 1 && own.isStruck(from))
-    return 'Content suggested for deletion cannot be changed.'
+  if (units === EMBED && count === 1 && own.isStruck(from)) return 'Content suggested for deletion cannot be changed.'
   const [{ block }, shall] = [pairs[at] as Pair, wanted[at] as Block]
   const isEdited = shall.runs.length > block.runs.length || !isSameHead(block, shall)
   const { type } = suggestedHead(own, block) ?? block

@@ -34,12 +34,12 @@ export async function rememberFilesPlace(
     (known) => known ?? usual,
     (error: unknown) => {
       if (!(error instanceof DamagedRecordError)) throw error
-      logger.warn({ to: place }, 'the record of where files are kept was damaged, and is written again')
+      logger.warn({ to: place }, 'the record of the file location is damaged; rewriting it')
     },
   )
   if (before === place) return
   if (before !== undefined && (await mayHaveFiles(before, variables))) {
-    logger.warn({ from: before, to: place }, 'files were kept in another place: joinery copy-files copies them')
+    logger.warn({ from: before, to: place }, 'files remain in the old location; joinery copy-files copies them')
   }
   await setFilesPlace(store, place === usual ? undefined : place)
 }

@@ -161,10 +161,7 @@ export class Keeper implements KeptVersions {
     try {
       await this.writing(key, () => this.prune(key))
     } catch (cause) {
-      this.#options.onWarning?.(
-        `old versions of ${labelOf(key)} could not be removed; will retry later`,
-        cause,
-      )
+      this.#options.onWarning?.(`old versions of ${labelOf(key)} could not be removed; will retry later`, cause)
     }
   }
 

@@ -65,8 +65,7 @@ function listOf<T>(item: z.ZodType<T>, { min = 0, max = Number.MAX_SAFE_INTEGER 
   const any = (item as unknown) === jsonValue
   const check = (value: unknown, context: z.core.$RefinementCtx<unknown>): void => {
     if (!Array.isArray(value)) context.addIssue('must be an array')
-    else if (value.length < min || value.length > max)
-      context.addIssue(`must have between ${min} and ${max} elements`)
+    else if (value.length < min || value.length > max) context.addIssue(`must have between ${min} and ${max} elements`)
     else if (!any) {
       const bad = value.findIndex((element) => !item.safeParse(element).success)
       if (bad >= 0) forwardIssues(context, item.safeParse(value[bad]), [bad])

@@ -360,8 +360,7 @@ export class SyncSession implements DocumentSession {
 
   #greeted(welcome: Welcome): void {
     if (this.#welcome !== undefined) throw new SessionRefusal('malformed', 'duplicate welcome frame')
-    if (welcome.version > this.#newest)
-      throw new SessionRefusal('unsupported_version', 'unsupported protocol version')
+    if (welcome.version > this.#newest) throw new SessionRefusal('unsupported_version', 'unsupported protocol version')
     if (welcome.version === protocolVersions.deflating && this.#packer === undefined) {
       // Version 2 requires compression, which this client lacks. Reconnect and offer only version 1.
       this.#newest = protocolVersions.oldest

@@ -257,7 +257,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
   /** Replaces the client's credential. Tabs that share a connection may send several at once; the last one wins. */
   #renew(hello: Hello): void {
     if (this.host.renew === undefined || !supports(this.#greeting, 'auth')) {
-      throw new SessionRefusal('malformed', 'credentials are not renewed here')
+      throw new SessionRefusal('malformed', 'credential renewal is not supported')
     }
     this.#frames.spend(renewalFrames)
     const isBusy = this.#renewal !== undefined

@@ -26,8 +26,7 @@ export function isHistory(payload: Uint8Array): boolean {
 export function snapshotOfHistory(payload: Uint8Array): Uint8Array | SessionRefusal {
   try {
     const doc = Doc.load(partsOf(payload), { actor: { id: READER, clock: new HybridClock(() => 0) } })
-    if (doc.missing().length > 0)
-      return new SessionRefusal('malformed', 'the history has missing dependencies')
+    if (doc.missing().length > 0) return new SessionRefusal('malformed', 'the history has missing dependencies')
     const snapshot = doc.snapshot()
     if (snapshot.length <= recoveryBytesMax) return snapshot
     return new SessionRefusal('payload_too_large', `history size ${snapshot.length} exceeds ${recoveryBytesMax}`)
