@@ -57,11 +57,20 @@ function withSources(from) {
   return JSON.stringify(map)
 }
 
+/**
+ * Lets declarations compile without `@types/ws`. As a dependency, it would add Node's globals to browser projects.
+ * @param {string} declarations
+ */
+function withOptionalWsTypes(declarations) {
+  return declarations.replace(/^.* from 'ws';$/gm, '// @ts-ignore: untyped unless @types/ws is installed\n$&')
+}
+
 /** @param {string} from @param {string} to */
 function put(from, to) {
   if (from.endsWith('.d.ts')) {
     // Without the map to a source that is not there.
-    writeFileSync(to, withPaths(readFileSync(from, 'utf8').replace(/^\/\/# sourceMappingURL=.*\n?/m, ''), to))
+    const code = readFileSync(from, 'utf8').replace(/^\/\/# sourceMappingURL=.*\n?/m, '')
+    writeFileSync(to, withPaths(withOptionalWsTypes(code), to))
   } else if (from.endsWith('.js')) writeFileSync(to, withPaths(readFileSync(from, 'utf8'), to))
   else if (from.endsWith('.js.map')) writeFileSync(to, withSources(from))
   else copyFileSync(from, to)

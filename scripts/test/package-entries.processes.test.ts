@@ -5,25 +5,31 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } fr
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { type BuildOptions, build, buildSync, type Platform } from 'esbuild'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { entries } from '../package/entries.mjs'
 import { readManifest, root } from '../package/packages.mjs'
 
 let app = ''
 
-beforeAll(() => {
-  app = mkdtempSync(join(tmpdir(), 'joinery-linked-'))
-  writeFileSync(join(app, 'package.json'), '{"type":"module"}')
+/** Creates a project that has the package, its dependencies, and `others`. */
+function linkedProject(others: readonly string[] = []): string {
+  const project = mkdtempSync(join(tmpdir(), 'joinery-linked-'))
+  writeFileSync(join(project, 'package.json'), '{"type":"module"}')
   for (const name of ['package.json', 'lib']) {
     const filter = (path: string) => !path.endsWith('.map')
-    cpSync(join(root, name), join(app, 'node_modules/joinery', name), { recursive: true, filter })
+    cpSync(join(root, name), join(project, 'node_modules/joinery', name), { recursive: true, filter })
   }
   const { dependencies, optionalDependencies } = readManifest(root)
-  for (const name of Object.keys({ ...dependencies, ...optionalDependencies })) {
-    const link = join(app, 'node_modules', name)
+  for (const name of [...Object.keys({ ...dependencies, ...optionalDependencies }), ...others]) {
+    const link = join(project, 'node_modules', name)
     mkdirSync(dirname(link), { recursive: true })
     symlinkSync(join(root, 'node_modules', name), link)
   }
+  return project
+}
+
+beforeAll(() => {
+  app = linkedProject()
 })
 
 afterAll(() => rmSync(app, { recursive: true, force: true }))
@@ -53,7 +59,7 @@ test('what the packages export only for each other cannot be imported', () => {
   expect(node(program)).toBe(`${'ERR_PACKAGE_PATH_NOT_EXPORTED\n'.repeat(5)}false true\n`)
 })
 
-test('the modules behind frozen entry points still have every listed value and type', () => {
+test('the modules behind frozen entry points still have every listed value', () => {
   const frozen = entries.filter((entry) => entry.frozen)
   // Linking checks the values, without running the test suites among these modules.
   const entryPoints = frozen.map(({ file }) => join(root, file))
@@ -66,12 +72,17 @@ test('the modules behind frozen entry points still have every listed value and t
     outdir: app,
     write: false,
   })
-  const declarations = entryPoints.map((file) => file.replace(/js$/, 'd.ts'))
-  const flags = ['--strict', '--noEmit', '--module', 'nodenext', '--listFiles', ...declarations]
+})
+
+test('every entry point type-checks in a strict project with only the types of Node and React', () => {
+  const cwd = linkedProject([...Object.keys(readManifest(root).peerDependencies), '@types/node', '@types/react'])
+  onTestFinished(() => rmSync(cwd, { recursive: true, force: true }))
+  const modules = entries.filter(({ file }) => file.endsWith('.js'))
+  writeFileSync(join(cwd, 'all.ts'), modules.map(({ specifier }, i) => `export * as e${i} from '${specifier}'`).join('\n'))
+  const flags = ['--strict', '--noEmit', '--module', 'nodenext', '--types', 'node', 'all.ts']
   const tsc = join(root, 'node_modules/typescript/bin/tsc')
-  const { stdout } = spawnSync(process.execPath, [tsc, ...flags], { cwd: app, encoding: 'utf8' })
-  expect(stdout).toContain('lib/sync/dist/keyed-mutex.d.ts')
-  expect(stdout.match(/.*\/frozen\/.*error TS.*/g)).toBeNull()
+  const { stdout, status } = spawnSync(process.execPath, [tsc, ...flags], { cwd, encoding: 'utf8' })
+  expect([stdout, status]).toEqual(['', 0])
 })
 
 test('in Node it exports run beside the library', () => {
