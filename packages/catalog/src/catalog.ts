@@ -1,4 +1,4 @@
-/** A catalog: 256 documents of a replication node, an indexed table of their entries, and the exchange of deltas. */
+/** A catalog shards its entries over 256 replicated documents, indexes them for queries, and exchanges deltas. */
 import type { ChangeHeader, Doc, SchemaDoc } from '@joinery/core'
 import { type JoineryNode, type NodeOptions, type NodeStatus, type StopOptions, startNode } from '@joinery/node'
 import type { Scheduler, Store } from '@joinery/sync'
@@ -36,7 +36,7 @@ export const indexedByDefault: readonly string[] = ['status', 'name', 'size', 'c
 
 /** The result of a write. */
 export interface Written extends EntryKey {
-  /** The name of the change in deltas. */
+  /** The name that identifies this change in the `change` field of a delta. */
   readonly change: string
   /** Whether the entry is new. */
   readonly created: boolean
@@ -51,7 +51,7 @@ export interface CatalogNews {
 export interface CatalogStatus {
   readonly entries: Readonly<Record<Kind, number>>
   readonly consumers: number
-  /** Deltas received since the start. */
+  /** The number of deltas received since startup, by outcome. */
   readonly deltas: Readonly<Record<'applied' | 'stale' | 'waiting' | 'refused', number>>
   readonly node: NodeStatus
 }
@@ -71,10 +71,10 @@ export interface Catalog {
   add(entry: EntryKey, metadata?: unknown): Promise<Written>
   /** Writes fields of an existing entry. Throws the same errors as `add`, and `CATALOG_NOT_FOUND`. */
   update(entry: EntryKey, metadata: unknown): Promise<Written>
-  /** Removes an entry. Concurrent updates of other nodes survive. Throws `CATALOG_NOT_FOUND`. */
+  /** Removes an entry. Concurrent updates from other nodes survive. Throws `CATALOG_NOT_FOUND`. */
   remove(entry: EntryKey): Promise<Written>
   get(entry: EntryKey): QueryItem | undefined
-  /** Returns the current writes of each field. Throws `CATALOG_NOT_FOUND`. */
+  /** Returns the winning and losing writes for each field. Throws `CATALOG_NOT_FOUND`. */
   explain(entry: EntryKey): Explanation
   /** Throws `CATALOG_NOT_FOUND`. */
   lastWrite(entry: EntryKey): LastWrite
@@ -84,19 +84,19 @@ export interface Catalog {
   query(request: QueryRequest): QueryPage
   /** Returns deltas that a consumer has not acknowledged. Throws `CATALOG_CURSOR_INVALID`. */
   deltas(consumer: string, options?: PageOptions): DeltaPage
-  /** Applies deltas of other nodes. All are checked before the first is applied. Throws `CATALOG_DELTA_*`. */
+  /** Applies deltas from other nodes, after validating the whole batch. Throws `CATALOG_DELTA_*`. */
   apply(deltas: readonly unknown[]): Promise<Applied>
   /** Acknowledges deltas. Returns the number of acknowledged changes. Throws `CATALOG_VERSION_UNKNOWN`. */
   clear(consumer: string, clearing: Clearing): Promise<number>
   /** Calls the listener after each change. Returns an unsubscribe function. Listeners must not throw. */
   subscribe(listener: (news: CatalogNews) => void): () => void
   status(): CatalogStatus
-  /** The version hash of each shard with data: shards with equal hashes are equal. */
+  /** Returns the version hash of each non-empty shard. Equal hashes mean equal content. */
   versions(): Readonly<Record<string, string>>
   stop(options?: StopOptions): Promise<void>
 }
 
-/** All shards stay in memory, with room for other documents of the same node. */
+/** High enough to keep all shards in memory and leave room for the node's other documents. */
 const DOCUMENTS_LOADED_MAX = 2 * shards.length
 
 const documentsOf = new WeakMap<Catalog, ShardDocuments>()

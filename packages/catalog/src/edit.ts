@@ -14,7 +14,7 @@ export async function editDocument(
   return await mapErrors(
     edit().catch(async (error: unknown) => {
       if (!(error instanceof ReplicationError) || error.code !== 'REPLICATION_DAMAGED') throw error
-      // Peers may have just restored the lost data. An empty submit waits until it is durable.
+      // Peers may have just restored the lost data. An empty submit waits until that data is durable.
       await node.submit(document, [])
       return await edit()
     }),

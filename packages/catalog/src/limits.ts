@@ -7,23 +7,23 @@ const ownLimits = {
   idBytesMax: 512,
   /** Maximum size of a metadata field name. */
   fieldNameBytesMax: 256,
-  /** Maximum metadata fields in one request. */
+  /** Maximum number of metadata fields in one request. */
   fieldsMax: 256,
   /** Maximum JSON size of the metadata in one request. A change must fit into one message between nodes. */
   metadataBytesMax: 131_072,
-  /** Maximum names in the `fields` parameter. */
+  /** Maximum number of names in the `fields` parameter. */
   queryFieldsMax: 64,
-  /** Maximum indexed fields. Each index costs memory for every entry and time for every write. */
+  /** Maximum number of indexed fields. Each index costs memory for every entry and time for every write. */
   indexesMax: 32,
-  /** Maximum deltas in one response. */
+  /** Maximum number of deltas in one response. */
   deltasPageMax: 1_000,
   /** Default number of deltas in one response. */
   deltasPageDefault: 100,
   /** Maximum size of the changes in one response. The first change is returned whatever its size. */
   deltasPageBytesMax: 4_194_304,
-  /** Maximum deltas in one request. */
+  /** Maximum number of deltas in one request. */
   deltasPostMax: 1_000,
-  /** Maximum size of the change or state in one delta. A state holds one of the catalog's 256 shards. */
+  /** Maximum size of the change or snapshot in one delta. A snapshot holds one of the catalog's 256 shards. */
   deltaBytesMax: 16_777_216,
   /** Maximum authors per shard. Each adds a version vector entry, and forged deltas could name any number. */
   authorsMax: 4_096,
@@ -31,7 +31,7 @@ const ownLimits = {
   consumersMax: 1_000,
   /** Maximum unacknowledged pages per consumer. The oldest is dropped, and its deltas are returned again. */
   consumerVersionsMax: 100,
-  /** Maximum change names in one acknowledgement. */
+  /** Maximum number of change names in one acknowledgement. */
   clearListMax: 10_000,
 } as const
 

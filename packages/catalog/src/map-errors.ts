@@ -4,7 +4,7 @@ import { StoreError } from '@joinery/sync'
 import { ReplicationError } from '@joinery/sync/replication'
 import { CatalogError, type CatalogErrorCode } from './errors.ts'
 
-/** Turns the expected errors of node, replication and store into a `CatalogError`. */
+/** Awaits `work` and rethrows known node, replication and store errors as a `CatalogError`. */
 export async function mapErrors<T>(work: Promise<T>): Promise<T> {
   try {
     return await work

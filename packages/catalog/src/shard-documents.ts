@@ -80,7 +80,7 @@ export class ShardDocuments {
     return document
   }
 
-  /** Reads the documents with concurrent writes. */
+  /** Loads the documents that contain concurrent writes. */
   async loadContested(): Promise<void> {
     await this.#readAll([...this.#unread].filter(([, { isContested }]) => isContested).map(([shard]) => shard))
   }
@@ -90,7 +90,7 @@ export class ShardDocuments {
     return this.#unread.get(shard)?.isContested === false ? undefined : this.get(shard)?.doc
   }
 
-  /** The version hash of each shard with data. */
+  /** Returns the version hash of each non-empty shard. */
   versions(): Readonly<Record<string, string>> {
     const known = shards.map((shard) => [shard, this.#unread.get(shard)?.version ?? this.#hashOf(shard)] as const)
     return Object.fromEntries(known.filter((each): each is [Shard, string] => each[1] !== undefined))
@@ -118,7 +118,7 @@ export class ShardDocuments {
     if (document !== undefined) document.ownDurable = Math.max(document.ownDurable, counter)
   }
 
-  /** Stores the indexes that are out of date. */
+  /** Flushes pending index updates to the store. */
   async stop(): Promise<void> {
     await this.#indexer.stop()
   }

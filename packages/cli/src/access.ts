@@ -1,4 +1,4 @@
-/** `joinery access set|ls|rm|explain`: rules of a tenant, over the HTTP API of a running server. */
+/** `joinery access set|ls|rm|explain`: manages a tenant's access rules through the HTTP API of a running server. */
 
 import type { Environment } from './environment.ts'
 import { UsageError } from './failure.ts'

@@ -25,7 +25,7 @@ function faultsOf(files: readonly Checked[]): string[] {
   if (broken.length > 0) {
     return broken.map(({ path, lines }) => {
       const where = files.length > 1 ? `${path}: ` : ''
-      return `${where}line ${lines + 1} does not follow the one before: the file was changed there`
+      return `${where}line ${lines + 1} does not follow from the previous line's hash: the file was modified`
     })
   }
   const { firsts, lasts } = endsOf(files)
@@ -47,6 +47,6 @@ function summaryOf(files: readonly Checked[]): string {
   const { firsts, lasts } = endsOf(files)
   const lines = files.reduce((sum, file) => sum + file.lines, 0)
   const follows = firsts[0]?.follows
-  const start = follows === undefined ? '' : `\nthe first follows a line in an earlier file, with the hash ${follows}`
+  const start = follows === undefined ? '' : `\nthe log continues an earlier file that ends with the hash ${follows}`
   return `${lines} lines, unchanged; the last has the hash ${(lasts[0] ?? files[0])?.last}${start}`
 }

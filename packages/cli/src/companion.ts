@@ -12,13 +12,13 @@ export interface Companion {
   stop(): Promise<void>
 }
 
-/** A command that has not stopped after this time is killed. */
+/** The grace period between SIGTERM and SIGKILL. */
 const STOP_MS_MAX = 5000
 
-/** Starts the command on the terminal of this process, with the address of the server in `JOINERY_URL`. */
+/** Starts the command with inherited stdio, passing the server's address in `JOINERY_URL`. */
 export function startCompanion(command: readonly string[], url: string, { variables, stderr }: Environment): Companion {
   const [program = '', ...args] = command
-  // On Windows, the commands of npm packages are scripts, which need a shell.
+  // On Windows, npm installs executables as scripts, which need a shell.
   const shell = process.platform === 'win32'
   const child = spawn(program, args, { stdio: 'inherit', shell, env: { ...variables, JOINERY_URL: url } })
   const ended = new Promise<number>((resolve) => {

@@ -1,8 +1,8 @@
-/** The consoles for operators. Catalogs and clusters serve theirs at `/`, and sync servers at `/console`. */
+/** The admin web consoles, served at `/` by catalog and cluster nodes and at `/console` by sync servers. */
 import type { SiteOptions } from '@joinery/http'
 import { ownFile } from './own-file.ts'
 
-/** `npm run build` puts the pages into this package, one for each kind of host. */
+/** `npm run build` writes the console pages to this folder, one for each type of server. */
 export const consoleFolder: string = ownFile('dist/console')
 
 export function consoleSite(host: 'catalog' | 'cluster'): SiteOptions {

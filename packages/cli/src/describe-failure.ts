@@ -52,7 +52,7 @@ const dataAdvice: Readonly<Record<DataError['code'], readonly [string, number]>>
   DATA_INTERRUPTED: ['Run the same command again to resume. For an import, add --existing skip.', 130],
 }
 
-/** Advice for errors of nodes and transports, and for those that a running node returns. */
+/** Advice for node and transport errors, including error responses from a running node. */
 const nodeAdvice: Readonly<Record<string, string>> = {
   NODE_NOT_RUNNING: 'Start the node with joinery node start, and pass the same --store or --control here.',
   NODE_DOCUMENT_MISSING: 'List documents with joinery node ls, or create one with joinery node set.',
@@ -73,7 +73,7 @@ function storeAdviceFor(error: StoreError): string | undefined {
   return error instanceof DamagedStoreError ? DAMAGED : storeAdvice[error.code]
 }
 
-/** The message for an error, and the exit status. An unexpected error is shown with its stack. */
+/** Returns the message and exit status for an error. An unexpected error is shown with its stack. */
 export function describeFailure(error: unknown): Failure {
   if (error instanceof StoreUrlError) return failure(error.message, error.advice, 2)
   if (error instanceof DamagedDataError) return failure(error.message, error.advice, 3)

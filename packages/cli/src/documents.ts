@@ -1,4 +1,4 @@
-/** `joinery docs ls|get|diff|tail`: reads documents of a running server over its HTTP API. */
+/** `joinery docs ls|get|diff|tail`: reads documents from a running server over its HTTP API. */
 
 import type { Environment } from './environment.ts'
 import { UsageError } from './failure.ts'

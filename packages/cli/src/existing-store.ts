@@ -28,7 +28,7 @@ export async function openExisting(url: StoreUrl): Promise<Store> {
   return await openStore(url, { mayCreate: false })
 }
 
-/** Opens a store. A missing one is created, which is reported in case its address was mistyped. */
+/** Opens a store. If it does not exist, creates it and tells the user, in case the address was mistyped. */
 export async function openOrCreate(url: StoreUrl, stderr: Output): Promise<Store> {
   const existing = await openIfPresent(url)
   if (existing !== undefined) return existing
@@ -37,7 +37,7 @@ export async function openOrCreate(url: StoreUrl, stderr: Output): Promise<Store
   return store
 }
 
-/** Opens a store. For a missing one, warns and returns an empty store in memory. */
+/** Opens a store. If it does not exist, warns and returns an empty in-memory store. */
 export async function openOrWarn(url: StoreUrl, stderr: Output): Promise<Store> {
   const existing = await openIfPresent(url)
   if (existing !== undefined) return existing
@@ -55,7 +55,7 @@ export async function openIfPresent(url: StoreUrl): Promise<Store | undefined> {
   }
 }
 
-/** An empty or missing file with a leftover fence or WAL file is a damaged store, not a new one. */
+/** An empty or missing file with a leftover `.fence` or `-wal` file is a damaged store, not a new one. */
 function isNewFile(path: string): boolean {
   const isEmpty = !existsSync(path) || statSync(path).size === 0
   return isEmpty && !existsSync(`${path}.fence`) && !existsSync(`${path}-wal`)

@@ -4,7 +4,7 @@ export interface Failure {
   readonly exitCode: number
 }
 
-/** Wrong use of a command, with advice for the user. Exit status 2, as in shells. */
+/** A command-line usage error, with advice for the user. Exits with the conventional status 2. */
 export class UsageError extends Error {
   override readonly name = 'UsageError'
   readonly advice: string

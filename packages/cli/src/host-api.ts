@@ -1,4 +1,4 @@
-/** A client for the HTTP API of a running host. */
+/** A client for the HTTP API of a running host: a sync server, a catalog node or a cluster node. */
 import { fetchWrite } from '@joinery/transport/redirects'
 import { UsageError } from './failure.ts'
 
@@ -15,7 +15,6 @@ export interface QueryOptions extends HostTarget {
   readonly json: boolean
 }
 
-/** Additional headers. */
 type Headers = Readonly<Record<string, string>>
 
 export interface HostApi {
@@ -33,7 +32,7 @@ export interface HostEvent {
   readonly data: string
 }
 
-/** An error that a host returned. */
+/** An error response from a Joinery HTTP API. */
 export class HostRefusal extends Error {
   override readonly name = 'HostRefusal'
   readonly code: string

@@ -1,4 +1,4 @@
-/** `joinery keys create|list|revoke`: in the store itself, or through the server that has it open. */
+/** `joinery keys create|list|revoke`: manages API keys, in the store directly or through its running server. */
 
 import {
   defaultServerLimits,
@@ -17,7 +17,7 @@ import { type Output, printLine } from './output.ts'
 import { printable, row } from './printable.ts'
 import { openOrRunning } from './running.ts'
 
-/** Whether a server uses the store: the one we are connected to, possibly some on the same database, or none. */
+/** Whether a server is using the store. `here`: we are connected to it. `perhaps`: unknown, as with PostgreSQL. */
 type Served = 'here' | 'perhaps' | 'nowhere'
 
 const REFRESH_S = defaultServerLimits.keysRefreshMs / 1000

@@ -1,4 +1,4 @@
-/** Metrics that the CLI adds to a host's own. The table in the metrics reference is generated from these. */
+/** Logging metrics that the CLI adds to every server. The metrics reference is generated from these definitions. */
 import { type Instrument, instrument, metricsText } from '@joinery/http'
 import type { Output } from './output.ts'
 

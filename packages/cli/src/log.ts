@@ -14,7 +14,7 @@ export interface LogOptions {
 /** Log fields that would contain a secret if request headers were ever logged. */
 const SECRETS = ['apiKey', 'headers["x-api-key"]', 'headers.authorization', 'headers.cookie']
 
-/** `key` is usually a name, such as that of a KV key. It is a secret only if it is an API key or a token. */
+/** The `key` log field usually holds a harmless name, so it is redacted only if it looks like an API key or a JWT. */
 const credential = /^(?:jk_[0-9a-f]{16}_|eyJ[\w-]+\.[\w-]+\.)/
 
 const redact = {
@@ -23,11 +23,11 @@ const redact = {
     name === 'key' && typeof value === 'string' && !credential.test(value) ? value : '[Redacted]',
 }
 
-/** The log of a server. Lines that cannot be written are dropped and counted. */
+/** Creates a server's logger. Lines that cannot be written are dropped and counted. */
 export function createLog({ level, output }: LogOptions): Logger {
   const options = { level, base: null, redact, timestamp: pino.stdTimeFunctions.isoTime }
   const { lost = () => 0 } = output
-  /** The dropped lines that the log has already reported. */
+  /** The number of dropped lines reported so far. */
   let reported = 0
   const logger = pino(options, {
     write(line: string) {

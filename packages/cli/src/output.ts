@@ -32,7 +32,7 @@ type Stream = Writable & { readonly fd: number; readonly isTTY?: boolean }
 /** Maximum output buffered for a stalled reader. Further lines are dropped to bound memory use. */
 const UNREAD_BYTES_MAX = 1024 * 1024
 
-/** @param fail ends the command when a write fails; without it, failed writes are only counted. */
+/** @param fail called to terminate the command when a write fails; without it, failed writes are only counted. */
 export function outputOver(stream: Stream, fail?: (error: NodeJS.ErrnoException) => void): Output {
   let end = fail
   let lost = 0

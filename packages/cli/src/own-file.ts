@@ -4,7 +4,7 @@
  */
 import { fileURLToPath } from 'node:url'
 
-/** @param path relative to the folder of the package */
+/** @param path relative to the package root */
 export function ownFile(path: string): string {
   return fileURLToPath(new URL(`../${path}`, import.meta.url))
 }

@@ -1,4 +1,4 @@
-/** The options of `joinery serve` for several servers on one database. */
+/** The options of `joinery serve` for running several servers that share a database. */
 import type { Command } from 'commander'
 
 export interface PeerFlags {

@@ -1,4 +1,4 @@
-/** The connections of `joinery serve` to other servers on the same database. */
+/** Connects `joinery serve` to the other servers that share its database. */
 import { readSecretFile } from '@joinery/node'
 import { nodeScheduler, PeerNetwork } from '@joinery/server'
 import type { StoreUrl } from '@joinery/storage/url'

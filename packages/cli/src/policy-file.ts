@@ -1,4 +1,4 @@
-/** The policy of `joinery serve --policy FILE`: a module that exports a function `policy`. */
+/** Loads the module given to `joinery serve --policy FILE`, which must export a function named `policy`. */
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { PreviewingPolicy } from '@joinery/server'

@@ -1,4 +1,4 @@
-/** `joinery serve`: runs a server with the options of the command line. */
+/** `joinery serve`: runs a server configured from the command line. */
 import { tryAddress } from '@joinery/http'
 import {
   type AuditFile,
@@ -36,11 +36,11 @@ const DAY_MS = 86_400_000
 
 export interface ServeOptions extends HttpOptions, TokenFlags, FileFlags, PeerFlags, TraceFlags {
   readonly store: string
-  /** The longest wait of a long-polling request, in milliseconds. */
+  /** The maximum time that a long-polling request may wait, in milliseconds. */
   readonly longestWait?: number
   /** How many versions of each document to keep in its history. */
   readonly keepHistory?: number
-  /** How long checkpoints are kept. */
+  /** The number of days to keep checkpoints (snapshots of older versions). */
   readonly keepHistoryDays?: number
   /** The shortest time between two compactions of a document, in milliseconds. */
   readonly compactEvery?: number
@@ -56,7 +56,7 @@ export interface ServeOptions extends HttpOptions, TokenFlags, FileFlags, PeerFl
   readonly demo: boolean
   /** Let people sign in to the sample application by choosing a name. */
   readonly demoPeople?: boolean
-  /** A command to run next to the server; when it ends, so does the server. */
+  /** A command to run alongside the server. The server stops when the command exits. */
   readonly command?: readonly string[]
   readonly logLevel: LogLevel
 }
@@ -143,7 +143,7 @@ async function openAudit(path: string, nowMs: () => number): Promise<AuditFile> 
   try {
     return await openAuditFile({ path, nowMs })
   } catch (error) {
-    throw new UsageError(`cannot open the audit log: ${(error as Error).message}`, 'Give the path of another file.')
+    throw new UsageError(`cannot open the audit log: ${(error as Error).message}`, 'Specify a writable file.')
   }
 }
 
@@ -165,7 +165,7 @@ function announce(
   const details = [
     ...(demo
       ? [
-          `  app     ${server.url}/  ${demoPeople ? '(be two people in two windows)' : '(open it in two windows)'}`,
+          `  app     ${server.url}/  ${demoPeople ? '(pick a different user per window)' : '(open it in two windows)'}`,
           `  pages   ${server.url}/pages/`,
         ]
       : []),

@@ -1,4 +1,4 @@
-/** The reasons for which a server stops: a signal, or a store that has to be reopened. */
+/** Shutdown triggers for a server: a signal, or a store failure that requires a restart. */
 import { shownFailure } from '@joinery/http'
 import { DamagedStoreError, type Store } from '@joinery/sync'
 import type { Logger } from 'pino'

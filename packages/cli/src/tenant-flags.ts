@@ -1,4 +1,4 @@
-/** Options of commands that ask a running server about one tenant. */
+/** Options shared by the commands that manage one tenant on a running server. */
 import type { Command } from 'commander'
 import type { AccessOptions } from './access.ts'
 import type { Environment } from './environment.ts'

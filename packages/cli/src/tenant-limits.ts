@@ -1,4 +1,4 @@
-/** `joinery limits set|ls|show`: in the store itself, or through the server that has it open. */
+/** `joinery limits set|ls|show`: manages tenant quotas, in the store directly or through its running server. */
 
 import { type LimitAdmin, limitNames, openLimitAdmin, type TenantChange, type TenantSettings } from '@joinery/server'
 import { parseStoreUrl } from '@joinery/storage/url'

@@ -1,4 +1,4 @@
-/** Timeouts that have to match the load balancer in front of a host. */
+/** Timeouts that must be compatible with those of the load balancer in front of the server. */
 import type { Command } from 'commander'
 import { UsageError } from './failure.ts'
 import { wholeNumber } from './options.ts'

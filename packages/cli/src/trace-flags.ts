@@ -10,7 +10,7 @@ export interface TraceFlags {
   readonly traceRatio?: number
 }
 
-/** The colon in `(env: NAME` hides these variables from `applyFallbacks`: they depend on others and are read below. */
+/** The colon in `(env: NAME)` makes `applyFallbacks` skip these interdependent variables, which are read below. */
 export function traceFlags(command: Command): Command {
   return command
     .option(
@@ -111,7 +111,7 @@ function ratioOf(otel: OtelVariables): number | undefined {
   return otel.parsed('OTEL_TRACES_SAMPLER_ARG', 'a number from 0 to 1', ratioIn)
 }
 
-/** Headers may be secret, so the error does not repeat them. */
+/** Headers may be secret, so the error message does not include them. */
 function generalHeaders(otel: OtelVariables): Readonly<Record<string, string>> {
   const headers = pairsIn(otel.text('OTEL_EXPORTER_OTLP_HEADERS') ?? '')
   if (headers !== undefined) return headers

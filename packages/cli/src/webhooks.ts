@@ -1,4 +1,4 @@
-/** `joinery webhooks add|ls|rm|test|refused|replay`, over the HTTP API of a running server. */
+/** `joinery webhooks add|ls|rm|test|refused|replay`: manages webhooks through the HTTP API of a running server. */
 
 import type { NewWebhook, RefusedDelivery, Webhook, WebhookOptions, WebhookTrial } from '@joinery/server'
 import { type AccessOptions, askServer } from './access.ts'
@@ -72,7 +72,7 @@ function print({ webhooks }: Webhooks, { json }: AccessOptions, stdout: Environm
   }
   for (const { id, url, documents = '*', failing, disabledAt } of webhooks) {
     const isOk = failing === undefined && disabledAt === undefined
-    const since = disabledAt === undefined ? `waits since ${failing?.since}` : `disabled since ${disabledAt}`
+    const since = disabledAt === undefined ? `failing since ${failing?.since}` : `disabled since ${disabledAt}`
     const state = isOk ? 'ok' : `${since}${failing ? `: ${failing.reason}` : ''}`
     printLine(stdout, row(id, url, documents, state))
   }

@@ -5,10 +5,10 @@
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
 
 const BYTES_MAX = 16 * 1024 * 1024
-/** How often the size is checked until it has reached the limit. */
+/** How often to poll the young generation's size until it reaches the limit. */
 const LOOK_MS = 250
 
-/** Stops the growth at the limit. Returns a function that ends the checks. */
+/** Stops the young generation from growing once it reaches `bytesMax`. Returns a function that cancels the polling. */
 export function boundYoungGeneration(bytesMax: number = BYTES_MAX): () => void {
   const timer = setInterval(() => {
     if (youngBytes() < bytesMax) return

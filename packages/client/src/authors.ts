@@ -3,14 +3,14 @@ import type { RichText, Text } from '@joinery/core'
 import { authors, type WrittenStretch } from '@joinery/core/authors'
 import type { HistoryEntry, HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 
-/** A part of a text that one person wrote within a minute. */
+/** A run of text written by one person within the same minute. */
 export interface AuthoredPart {
   readonly from: number
   readonly to: number
   readonly text: string
-  /** The author as verified by the server: `user:ID` or `node:NAME`. Otherwise undefined. */
+  /** The author as verified by the server: `user:ID` or `node:NAME`. Undefined if there is no verified author. */
   readonly who: string | undefined
-  /** The device; undefined for the initial content of a document. */
+  /** The author's device id. Undefined for the initial content of a document. */
   readonly node: string | undefined
   /** Unix time in milliseconds. Undefined if the part is unsent or older than the server's retained history. */
   readonly madeAtMs: number | undefined
@@ -62,7 +62,7 @@ async function entriesOf(doc: DocumentWithHistory, stretches: readonly WrittenSt
   return found
 }
 
-/** Returns whether the stretch begins before the history entries read so far. */
+/** Returns whether the start of this run of text is older than all history entries read so far. */
 function isMissing({ actor, first }: WrittenStretch, entries: readonly HistoryEntry[]): boolean {
   return !entries.some(({ ids = [] }) => ids.some((range) => range.actor === actor && range.first <= first))
 }
@@ -88,7 +88,7 @@ function partsOf(stretch: WrittenStretch, entries: readonly HistoryEntry[]): Aut
 
 const NOTHING: Found = { last: Number.POSITIVE_INFINITY, entry: undefined }
 
-/** Returns the entry that contains a dot, if any, and the last counter for which the result is the same. */
+/** Finds the history entry for `actor` and `counter`, if any. The result also holds for all counters up to `last`. */
 function find(entries: readonly HistoryEntry[], actor: string, counter: number): Found {
   let next = Number.POSITIVE_INFINITY
   for (const entry of entries) {

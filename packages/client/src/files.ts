@@ -1,5 +1,5 @@
 /**
- * Files and images of documents.
+ * File and image attachments for documents.
  *
  *     const files = openFiles(client)
  *     const photo = await files.add(doc, blob, { name: 'plan.png' })
@@ -124,7 +124,7 @@ class ClientFiles implements Files {
       known = next
       void this.#refresh()
     }
-    // Another person may have signed in, or the server was restored from a backup.
+    // Refresh the upload queue when another user signs in or the server is restored from a backup.
     this.#endStatus = client.onStatus(watch)
     watch()
     this.#endGivingWay = giveWayToDocuments(client, this.#ledger, this.#uploads)
@@ -151,7 +151,7 @@ class ClientFiles implements Files {
     const turn = turnOfEdits(this.#parts, idOf(document))
     const scope = await this.#owner.scope()
     const origin = await presentOrigin(this.#parts, idOf(document))
-    // A blob may only refer to a file on disk, which can change or vanish. So the bytes that are hashed are stored.
+    // A blob may be backed by a disk file that can change or vanish, so store the very bytes that are hashed.
     const bytes = await blob.arrayBuffer()
     const hash = await hashOf(bytes)
     if (turn.isOver) throw turnOverError()
@@ -180,7 +180,7 @@ class ClientFiles implements Files {
     }
     await this.#downloads.noteStored(nameOfKey(key))
     await this.#uploads.changed()
-    // The caller would store the reference in the next person's copy.
+    // If another user has signed in, the caller would write the file reference into that user's copy of the document.
     if (turn.isOver) throw turnOverError()
     return file
   }
@@ -300,12 +300,12 @@ class ClientFiles implements Files {
       // Do not cache after a user switch: the download may have used the new user's permissions.
       if ((await this.#owner.scope()) !== key.scope) return
       if (file.size > this.#limits.keptBytesMax && (await this.#ledger.get(key)) === undefined) return
-      // The download may replace damaged content of a file that was added here.
+      // The download may replace damaged content of a file that was added on this device.
       await this.#ledger.put(key, (kept) => ({ ...key, file, ...kept, usedMs }), content)
       await trimFiles(this.#ledger, this.#limits.keptBytesMax)
     }
     await keep().catch(() => {
-      // The file can be downloaded again.
+      // Caching is best effort: the file can be downloaded again.
     })
     return content
   }

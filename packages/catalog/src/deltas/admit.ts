@@ -21,11 +21,11 @@ import { documentOf, type Shard, shardIn } from '../model/shards.ts'
 import { canonicalJson } from './delta.ts'
 import { changeName, deltasOf, type RowEffect, readCatalogChange, stateOf } from './describe.ts'
 
-/** The incarnation of all documents of the catalog. They are never deleted, so each has only this one. */
+/** Catalog documents are never deleted and re-created, so their incarnation id is constant. */
 const INCARNATION = '1'
 const READER = actorId(replicaId('reader'), new Uint8Array(12))
 const STATE = 'catalog:'
-/** A state that contains any other type is rejected. */
+/** Supports only OR-maps, so that a state delta containing any other CRDT type is rejected. */
 const onlyMaps: TypeTable = (tag, place) => (tag === tags.ormap ? new OrMap(place) : undefined)
 
 /** A delta that passed all checks. */
@@ -34,7 +34,7 @@ export interface AdmittedDelta {
   /** The change name, shared by all deltas with the same bytes. */
   readonly change: string
   readonly bytes: Uint8Array
-  /** The last change of each author in the delta. */
+  /** Each author's highest operation counter in the delta. */
   readonly clock: ReadonlyMap<string, number>
 }
 
@@ -42,7 +42,7 @@ export interface AdmissionOptions {
   readonly limits: CatalogLimits
   /** The latest accepted timestamp, in microseconds since 1970. */
   readonly timeMaxMicros: number
-  /** Changes of this request that were already checked, by their bytes: several deltas can belong to one change. */
+  /** Per-request cache of validated changes, keyed by base64 encoding, because several deltas can share a change. */
   readonly checked: Map<string, CheckedChange>
 }
 
@@ -163,7 +163,7 @@ function asDeltaError(cause: CoreError): CatalogError {
   return new CatalogError('CATALOG_DELTA_MALFORMED', `cannot decode the delta: ${cause.message}`, { cause })
 }
 
-/** The latest time that is accepted. */
+/** Returns the latest acceptable timestamp, allowing for clock drift. */
 export function timeMaxMicros(nowMs: number): number {
   return (nowMs + coreLimits.clockDriftMsMax) * 1000
 }

@@ -1,4 +1,4 @@
-/** Applies deltas of other nodes. All deltas of a request are checked before the first is applied. */
+/** Applies deltas from other nodes. All deltas in a request are checked before the first is applied. */
 import type { ActorId } from '@joinery/core'
 import type { JoineryNode } from '@joinery/node'
 import { ReplicationError } from '@joinery/sync/replication'
@@ -81,7 +81,7 @@ export class DeltaApplier {
     const doc = documents.get(shard)?.doc
     const own = doc?.actor.id
     if (own !== undefined && (clock.get(own) ?? 0) > (doc?.known(own) ?? 0)) {
-      throw new CatalogError('CATALOG_DELTA_FORKED', `${change} names this node as author but was not made here`)
+      throw new CatalogError('CATALOG_DELTA_FORKED', `${change} is attributed to this node, which never made it`)
     }
     const unknown = [...clock.keys()].filter((actor) => (doc?.known(actor as ActorId) ?? 0) === 0).length
     if (unknown > 0 && (doc?.version().size ?? 0) + unknown > limits.authorsMax) {

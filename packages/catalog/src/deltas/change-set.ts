@@ -5,7 +5,7 @@
 import { type ActorId, VersionVector } from '@joinery/core'
 import { type Shard, shards } from '../model/shards.ts'
 
-/** One change, or all changes that a state contains. */
+/** One change, or all changes contained in a snapshot of a shard. */
 export type ChangeRange =
   | { readonly shard: Shard; readonly actor: string; readonly first: number; readonly last: number }
   | { readonly shard: Shard; readonly clock: Readonly<Record<string, number>> }
@@ -16,7 +16,7 @@ interface Author {
   readonly beyond: Map<number, number>
 }
 
-/** By shard and author: the prefix, then the first and last counter of each change beyond it. */
+/** Per shard and author: the end of the contiguous prefix, then the first and last counter of each later change. */
 export type ChangeSetJson = Readonly<Record<Shard, Readonly<Record<string, readonly number[]>>>>
 
 export class ChangeSet {

@@ -177,12 +177,12 @@ export class Consumers {
   }
 }
 
-/** Returns false if the mark could not be stored, for instance on a full disk. */
+/** Sets the `USED` key. Returns false if the write fails, for example on a full disk. */
 async function markUsed(store: ConsumersOptions['store']): Promise<boolean> {
   return await store.setValue(USED, '1').then(
     () => true,
     () => {
-      // Versions then start at random numbers, which is always safe.
+      // Page versions will start at random numbers, which is always safe.
       return false
     },
   )

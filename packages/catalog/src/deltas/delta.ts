@@ -40,7 +40,7 @@ export interface FieldWrite {
 export interface LwwDelta extends Common {
   readonly type: 'lww'
   readonly fields: Readonly<Record<string, FieldWrite>>
-  /** By field: the tags of the writes that this change replaced or removed. */
+  /** For each field, the tags of the writes that this change replaced or removed. */
   readonly removed: Readonly<Record<string, readonly string[]>>
 }
 

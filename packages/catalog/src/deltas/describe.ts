@@ -13,7 +13,7 @@ export interface RowEffect extends Row {
   readonly effect: PlainEffect
 }
 
-/** A decoded change of one shard. */
+/** A decoded change to one shard. */
 export interface CatalogChange {
   readonly shard: Shard
   readonly header: ChangeHeader
@@ -104,7 +104,7 @@ function fieldsOf(rows: readonly RowEffect[]): Pick<LwwDelta, 'fields' | 'remove
   return { fields: Object.fromEntries(fields), removed: Object.fromEntries(removed) }
 }
 
-/** A whole shard as one delta. */
+/** Encodes a whole shard as a single delta. */
 export function stateOf(shard: Shard, doc: SchemaDoc): StateDelta {
   return {
     change: `${shard}.${doc.versionHash()}`,

@@ -7,12 +7,11 @@ import type { Consumer } from './consumers.ts'
 import type { Delta } from './delta.ts'
 import { changeName, deltasOf, readCatalogChange, stateOf } from './describe.ts'
 
-/** The document of a shard. */
 export interface ShardDocument {
   readonly doc: SchemaDoc
-  /** The last durable change of this node. Later ones must not leave the node yet. */
+  /** The counter of this node's last durable change. Later changes must not be sent yet. */
   readonly ownDurable: number
-  /** Undefined if changes after this version were compacted into a snapshot. */
+  /** Returns undefined if the changes after `version` were compacted into a snapshot. */
   changesSince(version: VersionVector): readonly Uint8Array[] | undefined
 }
 
@@ -49,7 +48,7 @@ export function readFeed(consumer: Consumer, { document, cursor, ...limits }: Fe
   return { deltas: page.deltas, version, ...(page.next !== undefined && { cursor: page.next }) }
 }
 
-/** A change or state that the consumer has not acknowledged. */
+/** A change or shard snapshot that the consumer has not acknowledged. */
 interface Pending {
   readonly name: string
   readonly range: ChangeRange

@@ -8,7 +8,7 @@ import type { QueryItem } from '../query/query.ts'
 import type { CatalogEndpoints } from './endpoints.ts'
 import { clock, explainedFields, shownMetadata, tag, type } from './schemas.ts'
 
-/** Checked by the catalog itself, whose errors are more precise. */
+/** Accepts any value: the catalog validates the metadata and reports more precise errors. */
 const metadata: z.ZodType<unknown> = z.unknown().openapi('Metadata', {
   type: 'object',
   additionalProperties: true,

@@ -83,7 +83,7 @@ export function addQueryRoutes(to: CatalogEndpoints): void {
     async handle({ query: { type, changed, ...rest } }) {
       const { items, ...page } = catalog.query({ kind: type, ...rest })
       if (changed) await catalogLoaded(catalog, items)
-      // An entry may have been removed while its document was read.
+      // An entry may have been removed while its document was loading.
       const lastWrite = (item: EntryKey): object | undefined =>
         catalog.get(item) && { changed: catalog.lastWrite(item) }
       return { items: items.map((item) => ({ ...shown(item), ...(changed && lastWrite(item)) })), ...page }

@@ -11,7 +11,7 @@ export interface ServeCatalogOptions extends ServeApiOptions {
   readonly catalog: Catalog
 }
 
-/** Serves a catalog that is running. Throws `StartError`. */
+/** Serves a running catalog over HTTP. Throws `StartError`. */
 export async function serveCatalog(options: ServeCatalogOptions): Promise<RunningHost> {
   const { catalog, scheduler } = options
   const { idBytesMax: bytesMax } = catalog.limits

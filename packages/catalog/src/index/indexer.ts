@@ -16,7 +16,7 @@ const REST_MS_MIN = 20
 const REST_MS_MAX = 1_000
 /** The pause after a failed write. */
 const FAILED_MS = 10_000
-/** Maximum changes stored next to a shard's packed entries before it is repacked. */
+/** The maximum number of incremental changes stored for a shard before its entries are repacked. */
 const CHANGES_MAX = 64
 /** Time limit for writing indexes during shutdown. */
 const STOP_MS = 2_000
@@ -34,7 +34,7 @@ export class Indexer {
   readonly #options: IndexerOptions
   /** Shards whose stored index is out of date, the one that has waited longest first. */
   readonly #due = new Set<Shard>()
-  /** The state of each shard's stored packed entries, if the table holds the same packed entries. */
+  /** The document state at which each shard was packed. Set only while the store and the table hold the same data. */
   readonly #stored = new Map<Shard, string>()
   #cancel: (() => void) | undefined
   #isStopped = false
@@ -43,7 +43,7 @@ export class Indexer {
     this.#options = options
   }
 
-  /** Loads a shard's stored index into the table. Returns its document summary, or undefined if it is unusable. */
+  /** Loads a shard's stored index into the table. Returns its document summary, or undefined on failure. */
   async open(shard: Shard): Promise<IndexedDocument | undefined> {
     const { values, table, node } = this.#options
     const state = durableStateOf(node, documentOf(shard))

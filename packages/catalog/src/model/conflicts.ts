@@ -1,4 +1,4 @@
-/** Entries with concurrent writes, page by page. A page reads only as many shards as it needs. */
+/** Pages through the entries that have concurrent writes, reading only as many shards as each page needs. */
 import type { SchemaDoc } from '@joinery/core'
 import { readCursor, writeCursor } from '../query/cursor.ts'
 import { type ExplainedField, explainFields } from './explain.ts'
@@ -45,7 +45,7 @@ export class Conflicts {
     this.#docOf = docOf
   }
 
-  /** Returns a page, ordered by shard and then id on every node. Throws `CATALOG_CURSOR_INVALID`. */
+  /** Returns a page of conflicts. All nodes use the same order: by shard, then id. Throws `CATALOG_CURSOR_INVALID`. */
   read({ limit, cursor }: ConflictsOptions): ConflictPage {
     const after = cursor === undefined ? undefined : readCursor(cursor, request)
     const first = after === undefined ? 0 : shards.indexOf(shardOf(after))
@@ -75,7 +75,7 @@ export class Conflicts {
   }
 }
 
-/** Entries with concurrent writes, and their fields. */
+/** Returns the entries that have concurrent writes, with the names of the affected fields. */
 export function contestedIn(doc: SchemaDoc): Contested[] {
   const found: Contested[] = []
   for (const kind of kinds) {

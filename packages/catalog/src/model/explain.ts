@@ -1,4 +1,4 @@
-/** The current writes of an entry: for each field the winner, the concurrent writes that lost, and why. */
+/** Explains each field of an entry: which write won, which concurrent writes lost, and why. */
 import type { JsonValue, KeyWrite, SchemaDoc } from '@joinery/core'
 import type { EntryKey } from './kinds.ts'
 import { rowKey } from './rows.ts'
@@ -14,9 +14,9 @@ export interface ExplainedWrite {
   readonly tag: string
 }
 
-/** A concurrent write that lost against the winner. */
+/** A concurrent write that lost to the winning write. */
 export interface OverriddenWrite extends ExplainedWrite {
-  /** Why the write lost. `older`; `node`: same time, smaller node id; `epoch`: same time and node, other epoch. */
+  /** Why the write lost: an `older` timestamp, or a tie that was broken by `node` id or, failing that, by `epoch`. */
   readonly because: 'older' | 'node' | 'epoch'
 }
 
@@ -25,7 +25,7 @@ export interface ExplainedField extends ExplainedWrite {
 }
 
 export interface Explanation {
-  /** Additions that were not removed. Empty if the entry exists only because of concurrent updates. */
+  /** The entry's live OR-Set tags. Empty if the entry exists only because of concurrent updates. */
   readonly tags: readonly string[]
   /** The highest counter of each author among the entry's current writes. */
   readonly clock: Readonly<Record<string, number>>
@@ -59,7 +59,7 @@ export function explainFields(
   )
 }
 
-/** Undefined if the entry does not exist. */
+/** Returns undefined if the entry does not exist. */
 export function lastWriteOf(doc: SchemaDoc, entry: EntryKey, fields: readonly string[]): LastWrite | undefined {
   let last: KeyWrite | undefined
   for (const write of writesOf(doc, entry, ['', ...fields])) {

@@ -18,7 +18,7 @@ export function isKind(text: string): text is Kind {
   return (kinds as readonly string[]).includes(text)
 }
 
-/** Keys of deltas: `snapshots:snap1` for membership, `snapshot_metadata:snap1` for metadata. */
+/** Delta keys look like `snapshots:snap1` for membership and `snapshot_metadata:snap1` for metadata. */
 const metadataNames: Readonly<Record<Kind, string>> = { snapshots: 'snapshot_metadata', images: 'image_metadata' }
 
 export function membershipKey({ kind, id }: EntryKey): string {

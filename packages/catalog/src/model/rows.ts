@@ -5,7 +5,7 @@
  */
 import type { EntryKey, Kind } from './kinds.ts'
 
-/** Never part of an id or field. */
+/** Cannot occur in an id or a field name. */
 const SEPARATOR = '\u0000'
 
 /** Returns the row key of a field. Without `field`, returns the key that records the entry's addition. */
@@ -14,7 +14,7 @@ export function rowKey(id: string, field = ''): string {
 }
 
 export interface Row extends EntryKey {
-  /** Empty in the row that records the addition. */
+  /** Empty in the row that records that the entry was added. */
   readonly field: string
 }
 

@@ -22,7 +22,7 @@ export function documentOf(shard: Shard): string {
   return PREFIX + shard
 }
 
-/** Undefined for documents that do not belong to the catalog. */
+/** Returns the shard that a document holds, or undefined if the document is not part of the catalog. */
 export function shardIn(document: string): Shard | undefined {
   const shard = document.slice(PREFIX.length)
   return document.startsWith(PREFIX) && /^[0-9a-f]{2}$/.test(shard) ? shard : undefined

@@ -1,4 +1,4 @@
-/** Tags of additions and writes: the dot of the change that made them, as `actor:counter`. */
+/** A tag identifies an addition or a write by its operation id (dot), formatted as `actor:counter`. */
 import type { Dot } from '@joinery/core'
 
 export function tagOf({ actor, counter }: Dot): string {

@@ -2,7 +2,7 @@
 import { type Expression, parseQuery as parse, QueryError, type QueryLimits } from '@joinery/query'
 import { CatalogError } from '../errors.ts'
 
-/** Undefined for an empty query. Throws `CATALOG_QUERY_INVALID`. */
+/** Returns undefined for an empty query. Throws `CATALOG_QUERY_INVALID`. */
 export function parseQuery(text: string, limits: QueryLimits): Expression | undefined {
   return refusing(() => parse(text, limits))
 }

@@ -1,4 +1,4 @@
-/** Runs a query over both kinds of entries and returns one page of the matching ones. */
+/** Runs a query over snapshots and images, and returns one page of matches. */
 import type { JsonValue } from '@joinery/core'
 import { type EntryPlace, searchTables } from '@joinery/query'
 import type { CatalogLimits } from '../limits.ts'
@@ -17,7 +17,7 @@ export interface QueryRequest {
   readonly natural?: boolean | undefined
   readonly limit?: number | undefined
   readonly cursor?: string | undefined
-  /** Fields of the metadata to return. Default: all. */
+  /** The metadata fields to return. Default: all. */
   readonly fields?: readonly string[] | undefined
 }
 

@@ -43,7 +43,6 @@ export class Table {
     return metadata && { kind, id, metadata }
   }
 
-  /** The entries of a shard. */
   *entries(shard: Shard): Iterable<Entry> {
     for (const kind of kinds) {
       for (const { id, fields } of this.ofKind[kind].entries(shard)) yield { kind, id, metadata: fields }
@@ -83,7 +82,7 @@ export class Table {
     return changed
   }
 
-  /** Builds the indexes. Call it once, after all stored entries were applied. */
+  /** Builds the indexes. Call it once, after all stored entries have been loaded. */
   build(): void {
     for (const kind of kinds) this.ofKind[kind].build()
   }

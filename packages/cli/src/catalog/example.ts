@@ -74,7 +74,7 @@ function nameOf(catalog: Catalog): string {
   return catalog.node.status().node
 }
 
-/** Shortens the actors to the names of their nodes, which is unambiguous here. */
+/** Shortens the actor id in each tag to its node name, which is unique in this example. */
 function shortened(tags: readonly string[]): string {
   return tags.map((tag) => tag.replace(/~[^:]+/, '')).join(', ')
 }

@@ -5,7 +5,7 @@ import { collectAll } from '../options.ts'
 export interface GossipOptions {
   /** `HOST:PORT` of the RPC interface of a Serf agent. */
   readonly serf?: string
-  /** File with the `rpc_auth` key of the agent. */
+  /** The file containing the Serf agent's `rpc_auth` key. */
   readonly serfAuthFile?: string
   /** The multiaddress that the libp2p peer listens on. */
   readonly libp2p?: string

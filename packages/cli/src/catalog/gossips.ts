@@ -38,7 +38,7 @@ export async function startGossips(
     // Encoded, since a comma would end the name of a Serf event.
     topic: cluster === DEFAULT_CLUSTER ? 'joinery' : `joinery-${encodeURIComponent(cluster)}`,
     node: name,
-    // One address is enough: connected nodes learn the others from each other.
+    // One address is enough: nodes exchange their remaining addresses once connected.
     address: address.split(' ')[0] ?? '',
     peers: node,
     scheduler,

@@ -1,4 +1,4 @@
-/** `joinery catalog import`: adds the entries of a file. */
+/** `joinery catalog import`: imports entries from a file. */
 import { catalogLimits, checkId, checkMetadata, isKind, kinds } from '@joinery/catalog'
 import type { JsonValue } from '@joinery/core'
 import type { Environment } from '../environment.ts'

@@ -5,7 +5,7 @@ import { UsageError } from '../failure.ts'
 import type { GossipOptions } from './gossip-flags.ts'
 import type { Gossip } from './gossips.ts'
 
-/** Checks the addresses before anything is opened. */
+/** Validates the libp2p addresses up front, before any store or socket is opened. */
 export function libp2pOf({ libp2p: listen, libp2pPeers: peers }: GossipOptions): Gossip | undefined {
   const addresses = listen === undefined ? peers : [listen, ...peers]
   if (addresses.length === 0) return undefined

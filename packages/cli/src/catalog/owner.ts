@@ -20,7 +20,7 @@ export function markOwner(url: StoreUrl, pid: number): void {
   }
 }
 
-/** Adds the owner of the store to the error, if the store is locked. */
+/** Adds the lock holder's process id to a `STORE_LOCKED` error. Returns other errors unchanged. */
 export function nameOwner(url: StoreUrl, error: unknown): unknown {
   if (!(error instanceof StoreError) || error.code !== 'STORE_LOCKED') return error
   const pid = readPid(pathOf(url))

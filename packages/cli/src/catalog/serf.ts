@@ -5,7 +5,7 @@ import { UsageError } from '../failure.ts'
 import type { GossipOptions } from './gossip-flags.ts'
 import type { Gossip } from './gossips.ts'
 
-/** Checks the options before anything is opened. */
+/** Validates the Serf options up front, before any store or socket is opened. */
 export function serfOf({ serf: agent, serfAuthFile }: GossipOptions): Gossip | undefined {
   if (agent === undefined) {
     if (serfAuthFile === undefined) return undefined

@@ -1,4 +1,4 @@
-/** `joinery catalog serve`: a node of the catalog, with its HTTP API. */
+/** `joinery catalog serve`: runs a catalog node and its HTTP API. */
 import { catalogMetrics, serveCatalog, startCatalog } from '@joinery/catalog'
 import { clusterKeys } from '@joinery/node'
 import { openStore, parseStoreUrl, type StoreUrl } from '@joinery/storage/url'
@@ -17,7 +17,7 @@ import { markOwner, nameOwner } from './owner.ts'
 import { serfOf } from './serf.ts'
 
 export interface CatalogServeOptions extends HostOptions, GossipOptions {
-  /** The metadata fields to index; undefined for the default ones. */
+  /** The metadata fields to index. Default: `indexedByDefault`. */
   readonly indexed: readonly string[] | undefined
 }
 

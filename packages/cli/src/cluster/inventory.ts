@@ -1,4 +1,4 @@
-/** `joinery cluster import|compare`: writes the inventory of another system, or compares it with the cluster. */
+/** `joinery cluster import|compare`: imports another system's VM inventory, or compares it with the cluster. */
 
 import { type Comparison, checkRecord, type InventoryRecord, joinRecords, vmNumbers, vmTexts } from '@joinery/cluster'
 import type { Environment } from '../environment.ts'
@@ -23,7 +23,7 @@ function vmOf({ fields }: FileRecord): InventoryRecord {
   return fields as unknown as InventoryRecord
 }
 
-/** Reads the records of a file. Throws a `UsageError` for one that a node would reject. */
+/** Reads inventory records from a file. Throws a `UsageError` if a node would reject any of them. */
 async function inventoryOf(file: string): Promise<Iterable<FileRecord>> {
   const records = await readRecords(file, shape)
   for (const record of records) {
@@ -70,7 +70,7 @@ export async function importInventory(file: string, target: HostTarget, { stdout
 }
 
 export interface CompareOptions {
-  /** Write the differences into the cluster. */
+  /** Update the cluster to match the file wherever they differ. */
   readonly mirror: boolean
 }
 
@@ -100,7 +100,7 @@ export async function compareInventory(
 }
 
 function differenceLine({ id, field, theirs, ours }: Comparison['differences'][number]): string {
-  if (field === undefined) return `${id}  is missing in the cluster`
+  if (field === undefined) return `${id}  is missing from the cluster`
   const shown = (value: unknown): string => JSON.stringify(value) ?? 'nothing'
   return `${id}  ${field}: ${shown(theirs)} in the file, ${shown(ours)} in the cluster`
 }

@@ -1,4 +1,4 @@
-/** `joinery cluster start`: a node of a cluster, with its HTTP API. */
+/** `joinery cluster start`: runs a cluster node and its HTTP API. */
 import { statfs } from 'node:fs/promises'
 import { cpus, freemem, loadavg, totalmem } from 'node:os'
 import { type ClusterOptions, clusterMetrics, createCluster, type NodeUsage, serveCluster } from '@joinery/cluster'
@@ -40,7 +40,7 @@ async function start({ name, region, tuning }: ClusterStartOptions, parts: HostP
   }
 }
 
-/** Reads how busy the machine is: load per core, memory, and the disk of the working directory. */
+/** Returns a function that samples load per core, memory usage, and usage of the working directory's disk. */
 function usageReader(): () => NodeUsage {
   let disk = 0
   const readDisk = (): void => {

@@ -36,7 +36,7 @@ export interface Sink {
 }
 
 export interface WriteOptions extends CheckOptions {
-  /** A new file, or `-` for the standard output. A file whose name ends in `.gz` is compressed. */
+  /** The file to create, or `-` for standard output. A file whose name ends in `.gz` is compressed. */
   readonly path: string
   readonly gzip: boolean
 }

@@ -51,7 +51,7 @@ async function write(
   requireNew(file)
   const signal = interruption(environment, selection.content === 'documents' && file === STDOUT)
   const shown = progress(environment)
-  // An archive on the standard output must not be mixed with messages.
+  // An archive written to stdout must not be mixed with messages, so those go to stderr.
   const said = report(file === STDOUT ? environment.stderr : environment.stdout, options)
   const damage: Damage = { records: [] }
   const open = () =>
@@ -109,7 +109,7 @@ async function archiveOf(opened: Opened, selection: Reading, { nowMs }: Environm
   const { store } = opened
   await requireFinished(store)
   const { damage, scope } = selection
-  // Missing writes are noted in the archive, but do not fail the backup.
+  // If the store has lost writes, note that in the archive, but do not fail the backup.
   const note = damage.store ?? (await missingWritesNote(store))
   const noted = note === undefined ? damage : { ...damage, store: note }
   return { chunks: encoded(store, { ...selection, damage: noted }, nowMs()), total: await countDocuments(store, scope) }

@@ -33,7 +33,7 @@ export async function claimFilesFor(
     })
     const { replaced, givenUp } = await claim().finally(() => files.close())
     const [place, { storeId }] = [formatFilesUrl(filesUrl), owner]
-    const text = `${place} now belongs to the store ${storeId}; ${replaced} marks of other stores were removed`
+    const text = `${place} now belongs to the store ${storeId}; removed ${replaced} claims by other stores`
     printLine(stdout, options.json ? { place, storeId, replaced, givenUp } : text)
     if (givenUp > 0 && !options.json) printLine(stdout, `${givenUp} missing files are no longer reported`)
   } finally {

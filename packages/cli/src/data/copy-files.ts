@@ -57,7 +57,7 @@ export async function copyFilesBetween({ from, to, json }: CopyFilesOptions, env
       onProgress: (done) => shown.update('copying', done, undefined, 'pieces'),
     })
     const totals = await copying.finally(shown.end)
-    const text = `${totals.files} files: ${totals.copied} pieces copied, ${totals.present} were there already`
+    const text = `${totals.files} files: ${totals.copied} pieces copied, ${totals.present} already present`
     printLine(stdout, json ? totals : text)
     const absent = await missingFiles(source, start.of?.files ?? [])
     // If the server has already switched to the target, newer files exist only there.
@@ -93,7 +93,7 @@ async function endAt(address: string, role: 'source' | 'target', { stderr }: Env
   }
 }
 
-/** Resolves a store to its server's file location, or to the default if that is unusable or the copy's other end. */
+/** Returns the file location that the server uses. Falls back to `named` if it is unusable or equals `other`. */
 function placeOf({ named, of }: End, other: FilesUrl): FilesUrl {
   const known = of?.known
   if (known === undefined || [UNKNOWN_FILES_PLACE, 'memory:', formatFilesUrl(other)].includes(known)) return named

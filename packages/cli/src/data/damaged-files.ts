@@ -1,7 +1,7 @@
 import { type DamagedFile, folderOfScope } from '@joinery/server'
 import { DamagedDataError } from './damage.ts'
 
-/** Maximum number of files listed in the error, for damaged and for missing files. */
+/** The error lists at most this many damaged files and this many missing files. */
 const NAMED_MAX = 5
 
 const ADVICE =

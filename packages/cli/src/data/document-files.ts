@@ -70,7 +70,7 @@ export class DocumentFiles {
   readonly #damaged: DamagedFile[] = []
   /** Files that were damaged or missing at the source of a restore, import or migration. */
   readonly #lost: LostFile[] = []
-  /** The folders of documents whose files are not written. */
+  /** The folders of documents whose files must be skipped. */
   readonly #skipped = new Set<string>()
   /** The folders of the files that were written. */
   readonly #brought = new Set<string>()
@@ -80,7 +80,7 @@ export class DocumentFiles {
   #omitted: DamagedFile[] = []
   /** Files that the import is about to write, plus those that the archive lists as missing. */
   readonly #coming: DamagedFile[] = []
-  /** Folders of files that the source does not serve until their documents reference them. */
+  /** The folders of files that the source store withholds from download until a document references them. */
   readonly #awaited = new Set<string>()
   /** Entries of the source's file list that are copied along with its documents. */
   #entries: readonly ListedFile[] = []
@@ -157,7 +157,7 @@ export class DocumentFiles {
     this.#newPlace = undefined
   }
 
-  /** Writes the store's ownership marker to the file storage before the first file. */
+  /** Marks the file storage as owned by the target store, before the first file is written. */
   async #mark(files: FileStore): Promise<void> {
     const store = this.#target
     if (store === undefined || this.#isMarked) return
@@ -214,7 +214,7 @@ export class DocumentFiles {
     this.#coming.push(fileOfRecord(piece))
   }
 
-  /** The documents that the noted or written files belong to. */
+  /** The documents that own the files passed to `note` or `write`. */
   get documents(): Iterable<DocumentKey> {
     return this.#documents.values()
   }
@@ -276,7 +276,7 @@ export class DocumentFiles {
     if (!this.#target) return
     await this.#rememberPlace(this.#target)
     const nowMs = this.#work.environment.nowMs()
-    // Infer lost documents from their files: exports do not list omissions, and damage may have destroyed the id.
+    // Detect lost documents by their files: exports do not list omitted documents, and damage can destroy their ids.
     await markLostGrants(this.#target, this.documents)
     await listLostFiles(this.#target, [...this.#lost, ...this.#omitted], nowMs)
     if (this.#store)

@@ -25,7 +25,7 @@ import type { Opened } from '../running.ts'
 export interface KnownFiles {
   /** The file location recorded by the server, or undefined for the default location next to the store. */
   readonly known: string | undefined
-  /** Undefined while a server of an earlier release has the store open. */
+  /** Undefined if the store is open in an older server that does not report file ownership. */
   readonly owner: FilesOwner | undefined
   /** Lists all uploaded files. The store must still be open. */
   readonly listed: (scope: FileScope) => Promise<readonly ListedFile[]>
@@ -71,7 +71,7 @@ export function placeOfFiles(store: StoreUrl, place: string | undefined, advice:
   return place === undefined ? filesBeside(store) : lastingFiles(place)
 }
 
-/** Returns the store URL that has the files folder next to it. For a symbolic link, that may be its target. */
+/** Returns the store URL that has the files folder next to it. If the store is a symlink, also tries its target. */
 export function besideFiles(store: StoreUrl, { owner }: KnownFiles): StoreUrl {
   if (!('path' in store) || !owner?.hasWritten) return store
   const hasFolder = (url: StoreUrl): boolean => {
@@ -106,7 +106,7 @@ interface Source extends Pick<KnownFiles, 'known' | 'owner'> {
   readonly advice: string
 }
 
-/** Throws `UsageError` if the store has files but they are not in this location. Only warns if it is uncertain. */
+/** Throws `UsageError` if the store has files but they are not in this location. When in doubt, only warns. */
 export async function requireFilesOf(
   files: FileStore,
   source: Source,
@@ -127,7 +127,7 @@ export async function requireFilesOf(
     throw new UsageError(`there are no files in ${place}; the server keeps them in ${usual}`, advice)
   }
   if (place === usual && known === undefined) return
-  // A server creates the folder with the first file, so this is not an error.
+  // A server creates the folder only when it stores the first file, so a missing folder is not an error.
   const isAbsent = url.kind === 'folder' && !existsSync(url.path)
   stderr.write(`No files are included: there ${isAbsent ? `is no folder ${url.path}` : `are none in ${place}`}.\n`)
 }

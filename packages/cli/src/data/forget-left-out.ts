@@ -1,6 +1,6 @@
 /**
- * `joinery forget-left-out`: lifts the precaution taken after a backup omitted damaged documents with unknown ids,
- * which closes access to every missing document that reappears and could be one of them.
+ * `joinery forget-left-out`: if a backup omitted damaged documents whose ids were unreadable, the restored store blocks
+ * access to any re-uploaded document that could be one of them. This command turns that safeguard off.
  */
 import { forgetUnnamed } from '@joinery/server/internal'
 import { requireFinished } from '@joinery/sync'
@@ -18,8 +18,8 @@ export async function forgetLeftOut(
     await requireFinished(store!)
     const wasMarked = await forgetUnnamed(store!)
     const text = wasMarked
-      ? 'Documents that were left out without a name now come back like other missing ones, possibly with old grants.'
-      : 'The store knows of no documents that were left out without a name.'
+      ? 'Unidentified documents omitted from a backup are no longer closed when re-uploaded. Their grants may be stale.'
+      : 'Nothing to do: the store has no record of unidentified documents omitted from a backup.'
     printLine(stdout, options.json ? { wasMarked } : text)
   })
 }

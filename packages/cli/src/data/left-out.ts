@@ -14,7 +14,7 @@ const CLOSED_BECAUSE = {
   unnamed: 'it may be an unidentified document omitted from a backup (joinery forget-left-out disables this check)',
 }
 
-/** Prints the documents that an import closed, or whose versions and files it skipped, as grants may be stale. */
+/** Lists documents whose grants may be stale, for which the import blocked access or skipped versions and files. */
 export function printGuarded(stderr: Output, { closed, withheld }: ImportGuard): void {
   const print = (text: string) => stderr.write(`${printable(text)}\n`)
   for (const { key, reason } of closed) {

@@ -22,7 +22,7 @@ export function* notesOf(damaged: readonly DamagedFile[], missing: readonly Dama
   }
 }
 
-/** Returns undefined if the piece is not a note. */
+/** Decodes an archive piece written by `notesOf`. Returns undefined for any other piece. */
 export function readNote({ name, bytes }: FilePiece): LostFile | undefined {
   return name.startsWith(NOTES) ? (JSON.parse(Buffer.from(bytes).toString()) as LostFile) : undefined
 }
@@ -31,7 +31,7 @@ const LIST = 'joinery-file-list/'
 const ENTRIES = 'joinery-file-entries/'
 const FILES_PER_PIECE = 1_000
 
-/** Encodes the files skipped by `--no-files`, so that the restored store reports them as missing until copied. */
+/** Lists the files skipped by `--no-files`, so that the restored store reports them missing until they are copied. */
 export function listPieces(files: readonly DamagedFile[]): Iterable<FilePiece> {
   const names = files.map(({ tenant, document, hash }) => ({ tenant, document, hash }))
   return inPieces(LIST, names)

@@ -21,7 +21,7 @@ export function progress({ stderr, nowMs }: Pick<Environment, 'stderr' | 'nowMs'
   let shownMs = 0
   let last = ''
   const show = (text: string) => {
-    // Spaces overwrite the rest of a longer previous text.
+    // Pad with spaces to erase the rest of the previous line.
     stderr.write(stderr.isTTY ? `\r${text}${' '.repeat(Math.max(0, last.length - text.length))}` : `${text}\n`)
     last = text
   }

@@ -1,4 +1,4 @@
-/** The final output of the commands that move data: the totals, and a hash to compare them by. */
+/** The final output of the commands that move data: the totals, and a hash for comparing copies of the data. */
 import type { Totals } from '@joinery/storage/archive'
 import type { DocumentKey } from '@joinery/sync'
 import { type Output, printLine } from '../output.ts'

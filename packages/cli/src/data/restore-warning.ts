@@ -1,4 +1,4 @@
-/** Warnings about the state that a restore rolls back besides document content. */
+/** Warns that a restore also rolls back permissions, invitations and deletions. */
 
 function invitationsNote(count: number, areWithdrawn: boolean): string {
   if (count === 0) return ''

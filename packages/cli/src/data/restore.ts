@@ -90,13 +90,13 @@ async function takeLeftOut(restored: Store): Promise<LeftOut | undefined> {
   const text = await restored.value(leftOutValue)
   if (text === undefined) return undefined
   const leftOut = JSON.parse(text) as LeftOut
-  // Backups of earlier releases lack these marks.
+  // Backups made by earlier releases lack the markers for omitted documents with unknown ids.
   await markUnnamed(restored, unnamedMarksOf(leftOut))
   await restored.setValue(leftOutValue, undefined)
   return leftOut
 }
 
-/** Throws `DamagedDataError` if the backup was made of a damaged store. */
+/** Throws `DamagedDataError` if the backup was taken from a damaged store. */
 function requireWhole(leftOut: LeftOut | undefined, { stderr }: Environment): void {
   if (leftOut === undefined) return
   printLeftOut(stderr, leftOut)

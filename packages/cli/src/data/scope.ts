@@ -7,7 +7,7 @@ export interface ScopeFlags {
   readonly id?: string
 }
 
-/** All documents, those of one tenant, or one document. */
+/** Converts `--tenant` and `--id` to a scope: all documents, one tenant's documents, or a single document. */
 export function scopeOf({ tenant, id }: ScopeFlags): Scope {
   if (id !== undefined && tenant === undefined) throw new UsageError('--id requires --tenant', 'Add --tenant ID.')
   return defined({ tenant, id })

@@ -3,7 +3,7 @@ import { parseStoreUrl, type StoreUrl } from '@joinery/storage/url'
 import type { Store } from '@joinery/sync'
 import { UsageError } from '../failure.ts'
 
-/** Parses the address of a store that outlives the command. */
+/** Parses a store URL. Rejects in-memory stores, which would be lost when the command exits. */
 export function lastingStore(text: string): StoreUrl {
   const url = parseStoreUrl(text)
   if (url.kind !== 'memory') return url
@@ -13,7 +13,7 @@ export function lastingStore(text: string): StoreUrl {
   )
 }
 
-/** Opens stores for a function and closes them afterwards, whether it succeeds or not. */
+/** Opens the stores, passes them to `run`, and closes them even if `run` throws. */
 export async function withStores<T>(
   open: readonly (() => Promise<Store>)[],
   run: (...stores: Store[]) => Promise<T>,

@@ -22,7 +22,7 @@ import { lastingStore } from './stores.ts'
 export interface VerifyFlags extends FilesFlag {
   readonly store: string
   readonly scope: Scope
-  /** A new file for the readable values of damaged documents. */
+  /** The path of a new file to which the readable content of damaged documents is written. */
   readonly extract?: string
   readonly repair: boolean
   readonly json: boolean
@@ -47,11 +47,11 @@ const KINDS = {
     'If a running server has the document in memory, it is repairing it now: run joinery verify again. Otherwise, lost changes are recovered when an owner opens the document on a device that has them. If no device has them, save the readable parts with --extract FILE, then accept the loss with --repair.',
   ],
   refilled: [
-    'a copy that a device brought back earlier makes up for the damage, possibly for all of it',
+    'some or all of the damaged content is covered by a copy that a device re-uploaded earlier',
     'A document whose content may be complete is repaired when an owner opens it on a device that has a copy. Alternatively, check its value with --extract FILE, then accept it with --repair.',
   ],
   place: [
-    'the files that the store has written are not there',
+    'the files written by this store are missing from it',
     'Check that the file location is correct and mounted, or specify it with --files. If the files are lost, run joinery claim-files.',
   ],
   version: [
@@ -59,14 +59,14 @@ const KINDS = {
     'A kept version cannot be recovered from a device or by an import, and --repair deletes it. If the version is still in the document history, name it again after the repair. Otherwise, restore an earlier backup into a new store and read the version there.',
   ],
   everything: [
-    'nothing of it is readable',
+    'it is completely unreadable',
     'For an unreadable document, make a backup and restore it into a new store. Devices will then re-upload the document; you can also import it from an earlier backup.',
   ],
   unreadableVersion: [
-    'nothing of it is readable',
+    'it is completely unreadable',
     'To remove an unreadable kept version, make a backup and restore it into a new store. Only an earlier backup still has the version.',
   ],
-  receipt: ['repeating its request fails', 'A damaged receipt is removed when it expires.'],
+  receipt: ['retries of its request will fail', 'A damaged receipt is removed when it expires.'],
   value: [
     'it cannot be read',
     'Servers deny any access that depends on a damaged setting. Replace it with --repair, then set it again. If it stays damaged, make a backup and restore it into a new store.',
@@ -76,7 +76,7 @@ const KINDS = {
     `If an import was interrupted, run it again with --existing skip. Otherwise, add each missing file again, or import it from a backup. ${MISSING_ADVICE}`,
   ],
   file: [
-    'its content has another hash, or its record is damaged',
+    'its content does not match its hash, or its record is damaged',
     'Add each damaged file to its document again, or import it from an earlier backup.',
   ],
   writes: [
@@ -84,7 +84,7 @@ const KINDS = {
     'The store is an older copy, or the disk has lost its most recent writes. Devices will re-upload the changes they have. Redo any other recent operations, such as changes to rules, roles and keys, then accept the loss with --repair.',
   ],
   counters: [
-    'positions or numbers of documents would be used twice',
+    'change feed positions or document numbers would be reused',
     'While a counter is too low, writes fail or are missing from the change feed. Raise it with --repair.',
   ],
   store: [
@@ -93,15 +93,15 @@ const KINDS = {
   ],
 } as const
 
-/** Describes how a damaged setting was repaired, by the prefix of its name. */
+/** Describes how a damaged setting was repaired, keyed by setting name prefix. */
 const REPLACED = [
-  ['rules/', 'the list of rules is empty now; set the rules again, including those for fields'],
-  ['key/', 'the key is removed; create another one with joinery keys create'],
+  ['rules/', 'the rule list is now empty; set the rules again, including those for fields'],
+  ['key/', 'the key was removed; create another one with joinery keys create'],
   ['sign-out/', 'all tokens issued until now are revoked'],
   ['limits/', 'the tenant is blocked, or the limits for all tenants are removed; set them again with joinery limits'],
-  ['own/webhooks/', 'the webhook is removed; add it again'],
-  ['own/file-list/', 'it is removed; the loss of this file would go unnoticed until it is added again'],
-  ['own/', 'it is removed; servers write it again'],
+  ['own/webhooks/', 'the webhook was removed; add it again'],
+  ['own/file-list/', 'the entry was removed; the loss of this file would go unnoticed until it is added again'],
+  ['own/', 'the setting was removed; servers will recreate it'],
   ['future-token/', 'nothing is lost'],
   ['lost-grants/', 'nothing is lost'],
 ] as const
@@ -159,7 +159,7 @@ export async function verify(flags: VerifyFlags, environment: Environment): Prom
   if (flags.extract !== undefined) requireNew(flags.extract)
   const print = (text: string, json: object) => printLine(environment.stdout, flags.json ? json : text)
   const findings = new Findings(print)
-  // Skip repairs if the database files themselves are damaged: servers would still reject them, so leave them intact.
+  // If the database files themselves are damaged, leave them untouched: servers would reject them even after a repair.
   let { repair } = flags
   const storeDamaged = ({ message }: DamagedStoreError) => {
     repair = false

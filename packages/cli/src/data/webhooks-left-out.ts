@@ -1,4 +1,4 @@
-/** Notices that webhooks were not copied. They are skipped so that a cloned server does not send events. */
+/** Tells the user that webhooks were not copied. They are skipped so that a cloned server does not send events. */
 import { countWebhooks } from '@joinery/server/internal'
 import { printable } from '../printable.ts'
 import type { Opened } from '../running.ts'

@@ -12,7 +12,6 @@ export const demoSite: SiteOptions = {
   below: { '/pages/': ownFile('dist/pages') },
 }
 
-/** The tenant of the application. */
 export const DEMO_TENANT = 'todo'
 
 /** Creates the sample list unless it exists or was deleted. Returns whether it was created. */

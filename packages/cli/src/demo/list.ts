@@ -6,7 +6,7 @@ export interface DemoItem {
   readonly done?: boolean
   readonly tags?: readonly string[]
   readonly notes?: string
-  /** The item that this one is a sub-item of. */
+  /** The id of the parent item. */
   readonly parent?: string
 }
 

@@ -47,7 +47,7 @@ export interface DemoPeople {
   readonly tokens: TokenOptions
   /** Creates the demo users' sample list (only once) and any missing rules. */
   seed(service: DocumentService, store: Store): Promise<void>
-  /** Returns the users with fresh tokens, or none if the store has API keys and so may be used by other people. */
+  /** Returns the users with fresh tokens, or an empty list if the store has API keys, which suggests real users. */
   list(keys: Pick<KeyRing, 'required'>): readonly object[]
 }
 

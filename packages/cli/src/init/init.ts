@@ -11,7 +11,7 @@ import { type TemplateName, templates, writeTemplate } from './templates.ts'
 export interface InitOptions {
   readonly folder: string
   readonly template: TemplateName
-  /** The `joinery` package that the application depends on; by default the running one. */
+  /** The version, URL or file of the application's `joinery` dependency. Default: the package running this command. */
   readonly joinery?: string
 }
 
@@ -35,7 +35,7 @@ export async function init({ folder, template, joinery }: InitOptions, environme
   stdout.write(nextSteps(target, template, manager))
   if (isVendored)
     stdout.write(
-      '\nThis joinery was not installed from a registry, so a copy of it is in vendor/ of the application.\n',
+      '\nThe joinery package was not installed from a registry, so a copy of it is in vendor/ inside the new app.\n',
     )
 }
 

@@ -57,7 +57,7 @@ function readJson<T>(path: string): T | undefined {
   return existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as T) : undefined
 }
 
-/** Packs the package into the application. Returns the dependency on the tarball. */
+/** Packs `joinery` as a tarball in the application's vendor folder. Returns its `file:` dependency specifier. */
 export async function vendor({ folder, manifest }: RunningPackage, application: string): Promise<string> {
   const tarball = `${VENDOR}/${PACKAGE}-${manifest.version}.tgz`
   const target = join(application, VENDOR)
@@ -70,7 +70,7 @@ export async function vendor({ folder, manifest }: RunningPackage, application: 
   const files = [...manifest.files, ...ALWAYS].filter((file) => existsSync(join(folder, file)))
   const paths = ['-C', target, `${name}/package.json`, '-C', dirname(folder), ...files.map((file) => `${name}/${file}`)]
   try {
-    // Ten times as fast as `npm pack`.
+    // Running `tar` directly is ten times as fast as `npm pack`.
     await promisify(execFile)('tar', ['-czf', join(application, tarball), ...paths])
   } catch (cause) {
     throw new UsageError(`cannot pack the package in ${folder}: ${(cause as Error).message}`, ADVICE)

@@ -82,7 +82,7 @@ export async function list({ connection, bucket, json }: BucketOptions, { stdout
   })
 }
 
-/** Prints writes until the process ends. Continues after a short interruption of the connection. */
+/** Prints writes until the process ends. Resumes after a brief disconnection. */
 export async function watch({ connection, bucket, json }: BucketOptions, { stdout }: Environment): Promise<void> {
   await withConnection(connection, async (site) => {
     for await (const entry of watchEntries(await openBucket(site, bucket))) {

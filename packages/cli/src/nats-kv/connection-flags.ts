@@ -1,4 +1,4 @@
-/** The options for the connection to NATS. This file does not need the NATS client, which may not be installed. */
+/** The options for the connection to NATS. This file must not import the NATS client, which may not be installed. */
 import type { Command } from 'commander'
 
 export const DEFAULT_NATS_URL = 'nats://127.0.0.1:4222'

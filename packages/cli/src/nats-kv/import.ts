@@ -1,4 +1,4 @@
-/** `joinery nats-kv import`: writes the records of a file into a bucket. */
+/** `joinery nats-kv import`: writes the records from a file to a bucket. */
 import type { JsonValue } from '@joinery/core'
 import { openBucket, withConnection } from '@joinery/nats-kv'
 import type { NatsConnection } from '@nats-io/transport-node'

@@ -7,7 +7,7 @@ import { UsageError } from '../failure.ts'
 /**
  * Returns an authenticator that re-reads its file on every connect. If the file is invalid, it uses the last secret.
  *
- * @param make creates the authenticator; either this function or the authenticator throws for an invalid secret
+ * @param make creates the authenticator; for an invalid secret, either `make` or its result must throw
  */
 export function fromFile(option: string, path: string, make: (text: string) => Authenticator): Authenticator {
   let last: Authenticator

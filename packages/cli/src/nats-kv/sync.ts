@@ -10,7 +10,7 @@ export interface SyncOptions extends Omit<AgentOptions, 'logger' | 'limits'> {
   readonly logLevel: LogLevel
   readonly logFormat: 'auto' | 'json' | 'text'
   readonly metricsAddr?: string
-  /** How long idle connections for the metrics stay open, in milliseconds. */
+  /** How long idle connections to the metrics endpoint stay open, in milliseconds. */
   readonly keepAlive: number
 }
 

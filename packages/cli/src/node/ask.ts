@@ -19,7 +19,7 @@ export interface NodeTarget {
   readonly control?: string
 }
 
-/** The path of the control socket of a node: next to its store by default. */
+/** Returns the path of a node's control socket, which is next to its store by default. */
 export function controlPathOf({ store, control }: NodeTarget): string {
   if (control !== undefined) return control
   const file = storePath(parseStoreUrl(store))
@@ -107,7 +107,7 @@ export async function getDocument(
 
 export interface SetOptions {
   readonly document: string
-  /** Operations in JSON. */
+  /** One JSON string per operation. */
   readonly operations: readonly string[]
   /** Wait until another node has the change. */
   readonly replicated: boolean

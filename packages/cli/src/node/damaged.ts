@@ -1,4 +1,4 @@
-/** `--rebuild`: moves a damaged store out of the way, so that the node fetches all data from the others. */
+/** `--rebuild`: moves a damaged store out of the way, so that the node fetches all data from its peers. */
 import { existsSync, renameSync } from 'node:fs'
 import { shownFailure } from '@joinery/http'
 import { type StoreUrl, storePath } from '@joinery/storage/url'
@@ -6,11 +6,11 @@ import { DamagedStoreError, type Store } from '@joinery/sync'
 import type { Logger } from 'pino'
 import { UsageError } from '../failure.ts'
 
-/** The files of a SQLite store. They have to stay together: without its log, a database lacks the latest writes. */
+/** The suffixes of a SQLite store's files. They must be moved together, because the WAL holds the latest writes. */
 const BESIDE_SQLITE = ['', '-wal', '-shm', '.fence']
 
 export interface Rebuilding {
-  /** Replace a damaged store by an empty one. */
+  /** Replace a damaged store with an empty one. */
   readonly rebuild: boolean | undefined
   /** Whether there are other nodes to fetch the data from. */
   readonly hasPeers: boolean

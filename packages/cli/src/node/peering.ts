@@ -1,4 +1,4 @@
-/** The connections of a node to others: its transports, its identity, and the nodes that it trusts. */
+/** Configures how a node connects to its peers: its transports, its identity, and the nodes that it trusts. */
 import { allowListFile, clusterKeys, type NodeSigning, readIdentityFile, readSecretFile } from '@joinery/node'
 import type { Scheduler } from '@joinery/sync'
 import { nodeWebsocketTransport } from '@joinery/transport/node-websocket'
@@ -32,7 +32,7 @@ export interface Peering {
   readonly transports: readonly NodeTransport[]
   readonly digestKey: Uint8Array
   readonly signing?: NodeSigning
-  /** The public key to print, or a remark that there is none. */
+  /** The public key to print, or a placeholder message if the node has no key. */
   readonly publicKey: string
 }
 
@@ -53,7 +53,7 @@ export function peeringOf(options: PeeringOptions, { environment, logger, schedu
 
 type Common = Parameters<typeof tcpTransport>[0]
 
-/** Creates both transports, so that a node can dial TCP and WebSocket addresses whichever it listens on. */
+/** Creates both transports, so that a node can dial TCP and WebSocket addresses even if it listens on only one. */
 function transportsOf(
   { listen, advertise }: PeeringOptions,
   common: Omit<Common, 'listen' | 'advertise'>,

@@ -1,4 +1,4 @@
-/** Runs a node with an HTTP API until it is stopped: a node of a cluster or of a catalog. */
+/** Runs a host (a cluster or catalog node with an HTTP API) until it is stopped. */
 
 import { type RunningHost, type ServeApiOptions, tryAddress } from '@joinery/http'
 import { type NodeObserver, type NodeStatus, nodeLog, nodeMetrics, observers } from '@joinery/node'
@@ -36,7 +36,7 @@ export interface StartedHost {
   join(address: string): void
   /** Returns the status of the underlying replication node. */
   status(): NodeStatus
-  /** The host's own metrics. */
+  /** Metrics specific to the cluster or catalog, served along with the replication metrics. */
   readonly metrics: { text(): Promise<string> }
   serve(options: ServeApiOptions): Promise<RunningHost>
   stop(): Promise<void>

@@ -1,4 +1,4 @@
-/** `joinery node start`: assembles store, identity, transports and node, and stops them in order. */
+/** `joinery node start`: sets up a node with its store, identity and transports, and shuts them down in order. */
 
 import { type JoineryNode, nodeLog, nodeMetrics, observers, serveNodeControl, startNode } from '@joinery/node'
 import { warnOfMissingWrites } from '@joinery/storage/internal'

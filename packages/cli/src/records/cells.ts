@@ -10,13 +10,13 @@ export class CellError extends Error {
 }
 
 const plain = /^[-+]?\d+(?:\.\d+)?$/
-/** Where the comma is the decimal separator, 1.234 may mean 1234. */
+/** In locales where the comma is the decimal separator, 1.234 may mean 1234. */
 const grouped = /^[-+]?\d{1,3}(?:\.\d{3})+$/
 const commas = /^[-+]?\d+,\d+(?:e[-+]?\d+)?$/i
 /** `1.14366E+19`: a long number that a spreadsheet has rounded. */
 const shortened = /^[-+]?\d(?:[.,]\d+)?E\+\d+$/
 
-/** `8.192E+03` is exact; 8.19E+03 may be rounded. */
+/** Whether scientific notation spells out every integer digit: `8.192E+03` does, but `8.19E+03` may be rounded. */
 function isExactExponent(text: string): boolean {
   const [, decimals = '', exponent] = /^[-+]?\d+(?:\.(\d+))?e([-+]?\d{1,3})$/i.exec(text) ?? []
   return exponent !== undefined && Number(exponent) <= decimals.length

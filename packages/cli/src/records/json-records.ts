@@ -3,7 +3,7 @@ import type { JsonValue } from '@joinery/core'
 import { InexactNumberError, jsonFault, parseExactJson } from '@joinery/sync/exact-json'
 import { type Fields, type FileRecord, isFields, type RecordShape, refuseLine } from './record.ts'
 
-/** The start and the end of a value in the text. */
+/** The start and end offsets of a JSON value in the input. */
 interface Span {
   readonly from: number
   readonly to: number
@@ -56,7 +56,7 @@ function adviceOf({ example }: RecordShape): string {
   return `Expected a record such as ${example}.`
 }
 
-/** Throws a `UsageError` with the line of the error. */
+/** Parses a span as JSON. If it is invalid, throws a `UsageError` that includes the line number. */
 function parseAt(text: string, { from, to }: Span, shape: RecordShape): JsonValue {
   const part = text.slice(from, to)
   try {
@@ -79,7 +79,7 @@ function* linesOf(text: string): Generator<Span> {
   }
 }
 
-/** The values at a nesting depth: 0 for a sequence of values, 1 for the elements of an array. */
+/** Yields the span of each value at `depth`: 0 for a sequence of values, 1 for the elements of an array. */
 function* valuesIn(text: string, depth: 0 | 1): Generator<Span> {
   let open = 0
   let from = 0

@@ -1,4 +1,4 @@
-/** Reads the records of a file in any common form: JSON Lines, a JSON array, pretty-printed JSON or CSV. */
+/** Reads records from a file in any supported format: JSON Lines, a JSON array, pretty-printed JSON or CSV. */
 import { createReadStream } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { decodeText, EncodingError } from '@joinery/node/text-file'

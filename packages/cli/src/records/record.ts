@@ -1,4 +1,4 @@
-/** Records of a file, and the shape that a command expects them to have. */
+/** Records read from an import file, and the shape that a command expects them to have. */
 import type { JsonValue } from '@joinery/core'
 import { UsageError } from '../failure.ts'
 
@@ -16,7 +16,7 @@ export interface FileRecord {
 
 /** How to interpret CSV columns. JSON input does not need this, because its values are typed. */
 export interface TableShape {
-  /** Fields with numbers; all others are text. */
+  /** The names of the numeric fields. All other fields are strings. */
   readonly numbers: readonly string[]
   readonly texts: readonly string[]
   /** Whether unknown columns are treated as metadata even without the `metadata.` prefix. */
@@ -33,7 +33,7 @@ export interface RecordShape {
   readonly table: TableShape
 }
 
-/** Throws the error for a line of the file. */
+/** Throws a `UsageError` whose message starts with the line number. */
 export function refuseLine(line: number, what: string, advice: string): never {
   throw new UsageError(`line ${line}: ${what}`, advice)
 }

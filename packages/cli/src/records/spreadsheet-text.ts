@@ -3,7 +3,7 @@
 const formula = /^[-+=@'"]/
 const errorValue = /^#(?:N\/?[AV]|[\p{L}/0]+[!?])$/iu
 const truthValue = /^(?:true|false|wahr|falsch|vrai|faux|verdadero|verdadeiro|vero|falso|waar|onwaar)$/i
-/** Longer numbers are saved as `1.23457E+11`, and in many locales `1.5` is a date. */
+/** Only short integers survive: spreadsheets save longer ones as `1.23457E+11`, and may read `1.5` as a date. */
 const shortInteger = /^(?:0|[1-9]\d{0,10})$/
 
 const month = /^(?:jan|feb|mar|mär|mrz|apr|may|mai|jun|jul|aug|sep|oct|okt|nov|dec|dez)\p{L}*$/iu

@@ -6,7 +6,7 @@ const separators: readonly Separator[] = [',', ';', '\t', '|']
 const HEADER_LINE_MAX = 50
 
 export interface Header {
-  /** The position of the header in the text. */
+  /** The offset of the header row in the input. */
   readonly at: number
   readonly line: number
   readonly separator: Separator

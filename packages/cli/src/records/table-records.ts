@@ -1,4 +1,4 @@
-/** Reads records from a table as spreadsheets save it: CSV with a header, separated by commas, semicolons or tabs. */
+/** Reads records from CSV with a header row. Cells may be separated by commas, semicolons, tabs or pipes. */
 import type { JsonValue } from '@joinery/core'
 import { CsvError, parse } from 'csv-parse/sync'
 import { UsageError } from '../failure.ts'
@@ -16,7 +16,7 @@ interface Row {
 }
 
 interface Column {
-  /** The name in the header. */
+  /** The column's name as written in the header row. */
   readonly title: string
   readonly field: string
   readonly isMetadata: boolean
@@ -124,7 +124,7 @@ function recordOf({ cells, line }: Row, columns: readonly (Column | undefined)[]
     ...(metadata.length > 0 ? [['metadata', Object.fromEntries(metadata)]] : []),
   ])
   if (typeof record[shape.key] === 'string' && record[shape.key] !== '') return { fields: record, line }
-  return refuseLine(line, `${JSON.stringify(shape.key)} is missing`, 'Every row needs one.')
+  return refuseLine(line, `${JSON.stringify(shape.key)} is missing`, 'Fill in this column for every row.')
 }
 
 function cellValue(cell: string, { title, read }: Column, line: number): JsonValue {

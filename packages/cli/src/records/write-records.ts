@@ -15,7 +15,7 @@ class StoppedError extends UsageError {
   }
 }
 
-/** Writes one group after the other, and the jobs of a group concurrently. */
+/** Runs the groups sequentially, and the jobs within each group concurrently. */
 export async function writeRecords(groups: Iterable<readonly WriteJob[]>): Promise<void> {
   let written = 0
   for (const jobs of groups) {
@@ -32,7 +32,7 @@ export async function writeRecords(groups: Iterable<readonly WriteJob[]>): Promi
 interface Outcome {
   readonly written: number
   readonly failed: readonly FileRecord[]
-  /** The last line that was attempted. */
+  /** The line number of the last record for which a write was attempted. */
   readonly last: number
 }
 

@@ -1,4 +1,4 @@
-/** Stable callbacks for values that never change. */
+/** No-op subscribe and unsubscribe functions with a stable identity, for values that never change. */
 
 export const never = (): (() => void) => nothing
 export const nothing = (): void => {}

@@ -4,7 +4,7 @@ import { byRootField, readTools } from '@joinery/core/internal'
 import { callSafely } from '../client/listeners.ts'
 import type { LiveDocEvent } from '../document/types.ts'
 
-/** The part of a document that is needed here. */
+/** The subset of the document API that dependency tracking needs. */
 export interface Readable<S extends FieldSpecs> {
   readonly root: Fields<S>
   subscribe(listener: (event: LiveDocEvent) => void): () => void
@@ -17,7 +17,7 @@ export async function narrowReads(): Promise<void> {
   try {
     tracker = (await import('@joinery/core/internal/narrow-reads')).byRecord(readTools)
   } catch {
-    // Selectors stay correct and merely run more often. The next document retries the import.
+    // Selectors stay correct and merely run more often. The import is retried for the next document.
   }
 }
 

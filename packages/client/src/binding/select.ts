@@ -29,7 +29,7 @@ export function selectPath<S extends FieldSpecs>(
 
 const isElementId = (step: string | number): step is string => /^\d+@/.test(`${step}`)
 
-/** Replaces the ids of list elements with their present indices. */
+/** Replaces the ids of list elements with their current indices. */
 function withIndices(doc: Pick<SchemaDoc, 'find'>, path: Path): Path {
   const steps: (string | number)[] = []
   for (const step of path) {
@@ -59,14 +59,14 @@ export function selectWith<S extends FieldSpecs, T>(
 
 const NOTHING: readonly unknown[] = []
 
-/** Returns the JSON of the live objects in a value. They keep their identity, so only their JSON shows changes. */
+/** Returns the JSON of each CRDT container in `value`. Containers mutate in place, so identity reveals no changes. */
 export function shownIn(value: unknown): readonly unknown[] {
   if (typeof value !== 'object' || value === null) return NOTHING
   if ('toJSON' in value && typeof value.toJSON === 'function') return [value.toJSON()]
   return Array.isArray(value) || isPlain(value) ? Object.values(value).flatMap(shownIn) : NOTHING
 }
 
-/** The value at a path of field names, map keys and list indices; undefined where there is none. */
+/** Returns the value at a path of field names, map keys and list indices, or undefined if there is none. */
 export function valueAt<S extends FieldSpecs>(doc: SchemaDoc<S, JsonValue>, path: Path): JsonValue | undefined {
   if (path.some((step, i) => isHiddenKey(doc.find(path.slice(0, i)), step))) return undefined
   const found = path.length === 0 ? doc : doc.find(path)

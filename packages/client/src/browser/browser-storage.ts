@@ -56,7 +56,7 @@ export function browserStorage(options: BrowserStorageOptions): StorageProvider 
       })
     } catch (error) {
       if (!(error instanceof StoreError) || error.code !== 'STORE_LOCKED') throw error
-      // The previous storage tab has closed, so the lock will be free soon.
+      // The tab that previously owned the storage has closed, so the lock will be free soon.
       throw new StoreError('STORE_IO', error.message, { cause: error })
     } finally {
       stop()
@@ -72,7 +72,7 @@ export function browserStorage(options: BrowserStorageOptions): StorageProvider 
   }
 }
 
-/** Not loaded on demand: a tab may be elected long after it was opened, when a deployment has removed its chunks. */
+/** Imported statically: by the time an old tab takes over the storage, a deployment may have removed its chunks. */
 async function openIndexedDb(options: IndexedDbStoreOptions): Promise<Store> {
   const store: SharedStore = await openBasicStore(options)
   return store as Store

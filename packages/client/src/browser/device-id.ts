@@ -6,7 +6,7 @@ import { NODES_PREFIX } from '../local/records.ts'
 
 const SEARCH_MS_MAX = 3_000
 
-/** The names that `deviceId` has returned. */
+/** The ids that `deviceId` has returned, by `localStorage` key. */
 const namesByKey = new Map<string, string>()
 
 /**
@@ -22,7 +22,7 @@ export async function deviceId(key = 'joinery-device'): Promise<string> {
       const known = localStorage.getItem(key)
       if (known !== null) return known
       const found = await lostName()
-      // Without locks, another tab may have been faster.
+      // Read again: without Web Locks, another tab may have stored an id in the meantime.
       const name = localStorage.getItem(key) ?? found ?? drawn
       localStorage.setItem(key, name)
       return name
@@ -31,19 +31,19 @@ export async function deviceId(key = 'joinery-device'): Promise<string> {
       return drawn
     }
   }
-  // Two tabs may make the first visit at once. Pages that are not served securely have no locks.
+  // Take a lock so that two tabs do not generate different ids. Web Locks are unavailable in insecure contexts.
   const { locks } = navigator as { readonly locks?: LockManager }
   const name = (await locks?.request(key, read).catch(read)) ?? (await read())
   namesByKey.set(key, name)
   return name
 }
 
-/** Stores the names from `deviceId` again after `localStorage` was cleared. Throws if there is no room. */
+/** Writes the device ids back to `localStorage` if it was cleared. Throws if the quota is exceeded. */
 export function restoreDeviceIds(): void {
   for (const [key, name] of namesByKey) localStorage[key] ??= name
 }
 
-/** Recovers the device id from IndexedDB if `localStorage` lost it (`clear()`, a crash) and it is unambiguous. */
+/** Recovers a device id that `localStorage` lost (`clear()`, a crash), provided IndexedDB has exactly one candidate. */
 async function lostName(): Promise<string | undefined> {
   try {
     const owners = new Set(await withTimeout(SEARCH_MS_MAX, valuesInOrigin(indexedDB, NODES_PREFIX)))

@@ -16,8 +16,8 @@ const CONTENTS = 'contents'
 
 /** Opens the file storage. Falls back to memory if IndexedDB is unavailable, as in frames with an opaque origin. */
 export function browserFileStorage(name: string): FileStorage {
-  // The browser closes the database when the user clears what the site has stored, and refuses to open it until that
-  // is done. So it is opened again when it is needed, and never replaced by memory, which other tabs cannot see.
+  // When the user clears site data, the browser closes the database and refuses to reopen it until the clearing
+  // is done. Reopen it on demand instead of falling back to memory, which other tabs cannot see.
   const forget = (): void => {
     opening = undefined
   }
@@ -38,7 +38,7 @@ export function browserFileStorage(name: string): FileStorage {
     return opening
   }
   const tabs = tabsOf(name)
-  // A tab that keeps its files in memory sends them itself, and does not hold up the others.
+  // A tab that keeps its files in memory uploads them itself, without taking the lock that other tabs need.
   const turn: FileTabs['turn'] = (scope) => first.then(() => (tabs && isShared ? tabs.turn(scope) : () => {}))
   return {
     list: async () => (await opened()).list(),
@@ -95,7 +95,7 @@ function storageIn(database: IDBDatabase): FileStorage {
         records.put(file, nameOfKey(file))
         if (content !== undefined) contents.put(content, nameOfKey(file))
       }).catch(async (error: unknown) => {
-        // The caller is about to remove files.
+        // The caller will evict files, which frees quota only after their blobs have been garbage-collected.
         if (isFull(error)) await blobs.release()
         throw error
       }),

@@ -1,10 +1,10 @@
-/** Maps positions between a text and its field. A textarea shows CR LF and CR as LF; an input omits line breaks. */
+/** Maps positions between a text and its form field. A textarea shows CRLF and CR as LF; an input omits line breaks. */
 import { type Edit, editBetween } from './text-edit.ts'
 
 export interface LineBreaks {
-  /** The text as the field shows it. */
+  /** Returns the text as the form field displays it. */
   shown(text: string): string
-  /** Converts a position in the field to one in the text. Omitted characters belong to the next one that is shown. */
+  /** Converts a form field offset to a text offset. Hidden characters count as part of the next visible character. */
   position(text: string, at: number): number
   /** Returns the edit to `text` that makes the field show `value`. Line breaks outside the edit are preserved. */
   edit(text: string, value: string, caret?: number): Edit | undefined
@@ -26,7 +26,7 @@ export function lineBreaks(isMultiline: boolean): LineBreaks {
       if (!edit) return undefined
       const at = position(text, edit.at)
       const end = position(text, edit.at + edit.removed)
-      // A CR and an LF that meet would become a single line break.
+      // If the edit puts an LF right after a CR, the two would merge into one line break, so add another LF.
       const separator = text[at - 1] === '\r' && (edit.inserted[0] ?? text[end]) === '\n' ? '\n' : ''
       return { at, removed: end - at, inserted: separator + edit.inserted }
     },

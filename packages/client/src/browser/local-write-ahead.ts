@@ -8,7 +8,7 @@ import { restoreDeviceIds } from './device-id.ts'
 /** Larger changes skip `localStorage`: encoding one as text takes milliseconds, and only a few would fit. */
 const CHANGE_BYTES_MAX = 1_000_000
 
-/** The key for `UnwrittenUpdates`. Earlier releases would mistake a `joinery-edits` key for an edit. */
+/** `UnwrittenUpdates` needs its own key prefix, because earlier releases read any `joinery-edits` key as an edit. */
 export const updatesKey = (name: string, tenant: string, id: string): string =>
   `joinery-updates:${name}/${JSON.stringify([tenant, id])}`
 
@@ -35,7 +35,7 @@ export function localWriteAhead(
     put(tenant, id, own) {
       if (own.bytes.length > CHANGE_BYTES_MAX) return false
       try {
-        // The server accepts a change only from the node that made it.
+        // Keep the device id stored too: the server accepts a change only from the device that made it.
         restoreDeviceIds()
         texts.setItem(of(tenant, id) + nameOf(own), toBase64(own.bytes))
         return true
@@ -71,7 +71,7 @@ function localTexts(): Storage | undefined {
   try {
     return globalThis.localStorage
   } catch {
-    // The browser denies access. Edits go to the storage only.
+    // The browser denies access. Edits go to the main storage only.
     return undefined
   }
 }
@@ -82,7 +82,7 @@ function changeOf(text: string | null) {
     const bytes = fromBase64(text ?? '')
     return [{ ...openChange(bytes).header, bytes }]
   } catch {
-    // Not a change, so nothing of ours is lost.
+    // The value is not a valid change, so it is safe to skip.
     return []
   }
 }

@@ -1,9 +1,9 @@
 /**
- * Chromium counts a blob of IndexedDB against the quota, also after its removal, until the garbage collector has found
- * every handle that was read. An idle page may not collect for a long time, and a blob cannot be closed.
+ * Chromium counts a deleted IndexedDB blob against the quota until every handle to it has been garbage-collected. On an
+ * idle page that can take a long time, and there is no API for closing a blob.
  */
 
-/** Enough to start a collection. The memory is reserved, but never touched. */
+/** An allocation large enough to trigger garbage collection. The memory is reserved, but never touched. */
 const PRESSURE_BYTES = 2 ** 28
 const COLLECTION_MS = 200
 

@@ -72,7 +72,7 @@ export function bindText<S extends FieldSpecs>(
     try {
       doc.change(() => writeInto(text(), rebased(edit, over)))
     } catch (error) {
-      // The field must not show an edit that was not made.
+      // The edit failed, so revert the field to the document's text.
       show(read())
       throw error
     } finally {
@@ -145,7 +145,7 @@ function stay({ selection, text: before }: Field, next: string, caret: Caret | u
   try {
     if (text && caret?.at === `${selection}`) return caret.cursors.map((cursor) => text.resolveCursor(cursor))
   } catch {
-    // The cursors belong to a replaced state. Fall back to a diff.
+    // The document was reset, so the cursors no longer resolve. Fall back to a diff.
   }
   const edit = editBetween(before, next)
   return edit && selection?.map((at) => moved(at, edit))

@@ -1,4 +1,4 @@
-/** The part of a client that stores documents and talks to the server. Pages can load it later (`lazy/`). */
+/** The part of a client that stores documents and talks to the server. It can be loaded lazily (see `lazy/`). */
 import type { DocumentRequestOptions } from '@joinery/http-client/document-requests'
 import type * as Requests from '../connection/requests.ts'
 import type { ClientConnection } from '../document/status.ts'
@@ -15,13 +15,13 @@ export interface Backend extends Pick<ClientContext, 'session' | 'sessionAfter' 
   readonly connection: ClientConnection
   /** Why there is no connection. */
   readonly error: ClientStatus['lastError']
-  /** The key or token that was used last. */
+  /** The key or token that was used most recently. */
   readonly key: string
   /** Sends an HTTP request. All HTTP requests of the client and its features go through this method. */
   request<A>(send: SendRequest<A>): Promise<A>
   forget(context: ClientContext, id: string, options?: ForgetOptions): Promise<void>
   unsent(): Promise<readonly string[]>
   connectNow(): void
-  /** Ends the connections. The storage stays open. */
+  /** Closes the connections. The storage stays open. */
   close(): void
 }

@@ -1,5 +1,5 @@
 /**
- * The client: documents on the device that change at once, online or not, and are kept in sync with the server.
+ * The client keeps documents on the device and syncs them with the server. Edits apply immediately, even offline.
  *
  *     const client = createClient({ url: 'http://127.0.0.1:8080', tenant: 'home', nodeId: 'phone' })
  *     const list = client.open('shopping', defineSchema({ items: orSet<string>() }))

@@ -31,13 +31,13 @@ export interface ClientContext {
   readonly turn: Turn
   /** The storage scope for this tenant and the current user. */
   readonly scope: string
-  /** The user last reported by the server, or undefined if none has been. */
+  /** The user last reported by the server, or undefined before the first report. */
   readonly person: string | undefined
   readonly storageName: string | undefined
   readonly nodeId: string
   /** The session of the first connection. */
   readonly session: Session
-  /** Returns the next session to try when `full` has no room, or undefined at the connection limit. */
+  /** Returns the next session to try when `full` cannot take more documents, or undefined at the connection limit. */
   readonly sessionAfter: (full: Session) => Session | undefined
   readonly replica: <S extends FieldSpecs>(options: ReplicaOptions<S>) => DocReplica<S>
   readonly host: Host
@@ -73,7 +73,7 @@ export interface ReplicaOptions<S extends FieldSpecs> {
   readonly seed: Seed | undefined
   /** Appended to the incarnation of a locally created document. Identifies the migrations it starts with. */
   readonly incarnationSuffix?: string
-  /** Type of the document as the server knows it. */
+  /** The document's type name on the server. */
   readonly type: string
   readonly context: ClientContext
   /** Resolves when the previous handle has finished writing. The storage is not read before that. */

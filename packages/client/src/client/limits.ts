@@ -14,7 +14,7 @@ export const defaultLiveLimits = {
   storageRetryMsMin: 100,
   /** Maximum storage retry delay. The client notices within this time that a full disk has space again. */
   storageRetryMsMax: 30_000,
-  /** Clock skew from the server that is left uncorrected: roughly the latency of a slow network. */
+  /** Clock skew up to this size is not corrected. It is roughly the latency of a slow network. */
   clockToleranceMs: 2_000,
   /** Initial reconnect delay. It doubles with each failure, and jitter shortens it by up to half. */
   connectRetryMsMin: 250,
@@ -22,11 +22,11 @@ export const defaultLiveLimits = {
   connectRetryMsMax: 30_000,
   /** An `auth` call that takes longer is reported in the status and repeated. A late result is still used. */
   authTimeoutMs: 30_000,
-  /** Maximum connections to the server. Each carries up to 1,000 documents by default. */
+  /** Maximum number of connections to the server. Each carries up to 1,000 documents by default. */
   connectionsMax: 16,
-  /** Maximum closed documents reopened at once to send their edits. Each is loaded fully into memory. */
+  /** How many closed documents may be reopened at once to send their edits. Each is loaded fully into memory. */
   sendingDocumentsMax: 16,
-  /** Minimum interval between presence updates: looks smooth, but is less frequent than pointer events. */
+  /** Minimum interval between presence updates. Throttles pointer events while keeping movement smooth. */
   presenceMsMin: 50,
   /** Presence expires if it is not renewed within this time. Matches the server's limit. */
   presenceMsMax: 60_000,
@@ -34,7 +34,7 @@ export const defaultLiveLimits = {
   presenceBytesMax: 4_096,
   /** Timeout for deletions and other HTTP requests about documents. */
   deleteTimeoutMs: 20_000,
-  /** Undo steps in each direction that survive the end of the process or page. */
+  /** The maximum number of undo steps, and of redo steps, that are saved across a restart or page reload. */
   undoStepsMax: 100,
   /** Maximum length of the saved undo steps, in UTF-16 units; the oldest are dropped. Web Storage holds a few MB. */
   undoTextLengthMax: 262_144,

@@ -1,4 +1,4 @@
-/** Gives optional features access to the internals of clients, so that they can be tree-shaken. */
+/** Exposes client internals to optional features, which live outside the client so that they can be tree-shaken. */
 
 import { refuse } from '@joinery/http-client/common'
 import type { DocumentRequestOptions } from '@joinery/http-client/document-requests'

@@ -12,7 +12,7 @@ export interface StorageProvider {
   /** Resolves to undefined if the platform denies storage. Rejects if the storage exists but cannot be read. */
   open(): Promise<Store | undefined>
   /**
-   * Releases the provider's resources when the client closes without an open store, so that others can open it. If
+   * Releases the provider's resources when the client closes without an open store, so other clients can open it. If
    * omitted, an unusable store is closed immediately.
    */
   close?(): Promise<void>
@@ -50,7 +50,7 @@ export interface WriteAhead {
   leftBehind(tenant: string, id: string): Promise<readonly Uint8Array[]>
   /** Returns the ids of the documents that have changes in the log. */
   documents(tenant: string): readonly string[]
-  /** Removes all changes of a document. */
+  /** Removes all of a document's changes from the log. */
   forget(tenant: string, id: string): void
 }
 
@@ -97,14 +97,14 @@ export interface DocReplica<S extends FieldSpecs> {
   readonly refusal: SessionRefusal | undefined
   /** The server's message while edits are on hold because a tenant quota is exhausted. */
   readonly held?: string | undefined
-  /** The refused edits, parked ones first. */
+  /** The refused edits. Parked edits (those already taken out of the document) come first. */
   readonly refused: readonly ParkedEdit[]
   readonly refusedCount: number
-  /** Shows a seed if the document is empty. */
+  /** Shows the initial content from `seed` if the document is empty. */
   sow?(seed: Seed): void
   /** Publishes this client's presence. An empty state removes it. */
   present(state: Uint8Array): void
-  /** Sends a one-off event to the others in the document. */
+  /** Sends a one-off event to the other clients that have the document open. */
   broadcast?(id: string, payload: Uint8Array): void
   /** Makes a change. Returns whether anything changed. */
   change(mutate: (root: SchemaDoc<S>['root']) => void, note?: ChangeNote): boolean
@@ -125,7 +125,7 @@ export interface DocReplica<S extends FieldSpecs> {
   changeUser?(): void
   /** Returns the unsent edits that exist only in memory. */
   unkept?(): readonly ParkedEdit[]
-  /** Lists edits of another replica as refused. */
+  /** Adds edits from another replica to this replica's `refused` list. */
   park?(edits: readonly ParkedEdit[]): Promise<void>
   /** Called when the connection may have changed. */
   touch?(): void

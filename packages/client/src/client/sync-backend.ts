@@ -56,7 +56,7 @@ export class SyncBackend implements Backend {
       onListed: (listed) => client.listed.emit(listed),
     })
     this.#forgetIdle().catch(() => {
-      // The next client tries again, and a storage that cannot be read is reported when a document is opened.
+      // The cleanup is retried at the next start. Storage read errors are reported when a document is opened.
     })
   }
 

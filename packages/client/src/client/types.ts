@@ -31,16 +31,16 @@ export interface ClientOptions {
    * process or page ends, and `status.storage.warning` is set.
    */
   readonly storage?: Store | Promise<Store> | StorageProvider
-  /** Opens a WebSocket. Required without a global one, as in Node 20 (`openSocket` in `@joinery/client/node`). */
+  /** Opens a WebSocket. Required if there is no global `WebSocket`, as in Node 20: see `@joinery/client/node`. */
   readonly openSocket?: OpenConnection
   /**
-   * Compresses documents in transit: `compression` of `@joinery/client/node`, or a `Packer` of `@joinery/sync` over a
-   * synchronous library. WebSockets of Chromium-based browsers and Firefox are compressed without it.
+   * Compresses documents in transit. Pass `compression` from `@joinery/client/node`, or a `Packer` (`@joinery/sync`)
+   * that wraps a synchronous library. Chromium-based browsers and Firefox already compress WebSocket traffic.
    */
   readonly compression?: Packer
-  /** Sends all HTTP requests, including those of `joinery/client/fallback`. Default: the platform's. */
+  /** Sends all HTTP requests, including those of `joinery/client/fallback`. Default: the global `fetch`. */
   readonly fetch?: Fetch
-  /** A secure random source. Required without `crypto.getRandomValues`, as in React Native. */
+  /** A secure random source. Required if `crypto.getRandomValues` is missing, as in React Native. */
   readonly randomBytes?: ((count: number) => Uint8Array) | undefined
   /** Clock, timers and randomness. */
   readonly host?: Host

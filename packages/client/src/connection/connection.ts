@@ -151,7 +151,7 @@ export class Connection {
     else this.#socket.retryNow()
   }
 
-  /** Borrows another tab's connection while there is no key: other tabs may need documents that this tab leads. */
+  /** Borrows another tab's connection until there is a key, because this tab may sync documents for other tabs. */
   joinAsGuest(): void {
     const { tabs, session } = this.#options
     if (tabs && !this.#socket && !this.#closed && !session.online) this.#guest = this.#open(true)

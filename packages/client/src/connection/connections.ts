@@ -21,7 +21,7 @@ export interface ConnectionsOptions extends Pick<ClientOptions, 'url' | 'tenant'
   readonly onTime: (micros: number) => void
   /**
    * Called when the server identifies the user of a client without a fixed `subject`, before anything is sent as that
-   * user. If it returns a promise, the session awaits it and then calls it again.
+   * user. If it returns a promise, the session awaits the promise and then calls `onSubject` again.
    */
   readonly onSubject: (subject: string) => Promise<void> | undefined
   readonly onChange: () => void
@@ -47,7 +47,7 @@ export class Connections {
   readonly firstAttempt: Promise<void> = new Promise((resolve) => {
     this.#attempted = resolve
   })
-  /** The key that was used last. */
+  /** The most recently used API key or token. */
   key = ''
   /** The client's `user` option, or else the user that the server last reported on the first connection. */
   subject: string | undefined
@@ -65,7 +65,7 @@ export class Connections {
     })
     this.auth = typeof auth === 'function' ? () => this.credentials.ask(auth) : auth
     this.first = this.#open()
-    // Reconnect when another tab comes online: it may be waiting for documents that this tab leads.
+    // Reconnect when another tab comes online: it may be waiting for documents that this tab syncs on its behalf.
     this.#tellOnline = options.tabs?.onOnline?.(() => {
       for (const { session, connection } of this.#lines) if (!session.online) connection.now()
     })

@@ -1,5 +1,5 @@
 /**
- * Calls the application's `auth`. A call that does not settle is reported and repeated, but never given up: it may be
+ * Calls the application's `auth`. A call that does not settle is reported and repeated, but never abandoned: it may be
  * waiting for a person to sign in.
  */
 import { ClientError } from '@joinery/http-client/common'
@@ -28,14 +28,14 @@ export class Credentials {
     this.#onOverdue = onOverdue
   }
 
-  /** Resolves with the first key that any call returns, or rejects if the first call does. Callers share one answer. */
+  /** Resolves with the first key from any `auth` call; rejects if the first call fails. Callers share the promise. */
   ask(auth: AskKey): Promise<string> {
     const { host, limits, onChange } = this.#options
     const call = async (): Promise<string> => auth()
     this.#answer ??= new Promise<string>((resolve, reject) => {
       const again = (): void => {
         call().then(resolve, () => {
-          // A library may refuse a second sign-in while one is open. The status already says that there is no key.
+          // A library may refuse a second sign-in while one is in progress. The status already reports the missing key.
         })
       }
       const wait = (factor: number): void => {

@@ -56,7 +56,7 @@ export class DeviceUser {
     this.turn.person ??= stored?.last
     this.#isUnclaimed = this.turn.person === undefined
     if (this.turn.person === stored?.last) return
-    // Write before any document is read: another tab may be about to assign the first scope to another user.
+    // Write before any document is read: another tab may be about to claim the stored data for another user.
     await this.#write().catch(() => {
       // Retry in the background, where failures are reported.
       this.#keep()

@@ -23,7 +23,7 @@ export interface RenewalOptions {
 
 export class Renewal {
   readonly #options: RenewalOptions
-  /** Attempts since the last new token. */
+  /** The number of renewal attempts since `auth` last returned a new token. */
   #attempts = 0
   #cancel: (() => void) | undefined
 
@@ -69,12 +69,12 @@ export class Renewal {
     const { auth, session, onToken } = this.#options
     try {
       const key = await auth()
-      // An empty key means that the application has none, and the present one is still valid.
+      // An empty key means that the application has no new token. Keep the current one, which is still valid.
       if (!key || key === before || !session.online) return before
       onToken(key)
       return key
     } catch {
-      // Tried again until the token expires. Then the connection calls `auth`, and reports its error in the status.
+      // Renewal is retried until the token expires. After that, the connection calls `auth` and reports any error.
       return before
     }
   }

@@ -22,7 +22,7 @@ interface Sender {
   readonly subject: string | undefined
 }
 
-/** Calls `send` with the client's address and credential, and once more with a new credential if that has expired. */
+/** Calls `send` with the server URL and the current credential. If that is rejected, retries once with a new one. */
 export async function request<A>(
   send: (options: DocumentRequestOptions) => Promise<A>,
   { options, context, connections, subject }: Sender,

@@ -14,7 +14,7 @@ export class ServerClock {
   #offsetMs = 0
   #store: Store | undefined
   #known = false
-  /** Whether the client was connected before, in an earlier process. */
+  /** Whether this device reached the server in an earlier run. */
   #hadContact = false
   #firstOffsetMs = 0
 
@@ -30,7 +30,7 @@ export class ServerClock {
     return this.#known || this.#hadContact
   }
 
-  /** The offset measured at first contact with the server. Earlier changes have timestamps that are off by it. */
+  /** The offset measured at first contact with the server. Timestamps from before then are off by this amount. */
   get firstOffsetMs(): number {
     return this.#firstOffsetMs
   }

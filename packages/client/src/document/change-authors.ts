@@ -5,7 +5,7 @@ import { RESTORE_AUTHOR } from '@joinery/core/internal'
 import type { AuthorName } from '@joinery/sync'
 import type { ChangeInfo } from './types.ts'
 
-/** Matches the number of names that the server keeps. */
+/** Matches the number of author names that the server keeps. */
 const NAMES_MAX = 1_000
 
 export class ChangeAuthors {
@@ -17,7 +17,7 @@ export class ChangeAuthors {
 
   describe({ author, actor, first, timeMicros, message }: ChangeHeader): ChangeInfo {
     let [who, from] = ['', 0]
-    // Names for missed changes arrive late, so an actor's entries are not sorted.
+    // Scan all entries: they are unsorted, because the authors of changes that this device missed are reported late.
     for (const name of this.all) {
       if (name.actor === actor && name.first <= first && name.first >= from) [who, from] = [name.who, name.first]
     }

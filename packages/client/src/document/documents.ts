@@ -14,7 +14,7 @@ import type { OpenDoc, OpenOptions } from './types.ts'
 export type Document = LiveDocument<FieldSpecs>
 
 export interface DocumentsOptions extends Pick<LiveDocumentOptions<FieldSpecs>, 'context' | 'connection' | 'onStatus'> {
-  /** Whether a closed document can be opened again with its edits. */
+  /** Whether a closed document keeps its edits in storage, so that it can be reopened to send them. */
   readonly isDurable: () => boolean
 }
 
@@ -34,7 +34,7 @@ interface Unsent extends Pick<Opened, 'schema' | 'options'> {
 export class Documents {
   readonly #options: DocumentsOptions
   readonly #documents = new Map<string, Opened>()
-  /** Documents that are open, or were closed and are still writing. */
+  /** Documents that are open, or closed but still writing to storage. */
   readonly living: Set<Document> = new Set()
   /** Emitted when a document is opened. */
   readonly begun: Listeners<[Document]> = new Listeners()
@@ -204,7 +204,7 @@ export class Documents {
     this.removed.emit(id)
   }
 
-  /** Whether a document that was closed is still writing, or is being forgotten. */
+  /** Whether a closed document is still writing to storage, or is being removed from the device. */
   isEnding(id: string): boolean {
     return this.#ending.has(id)
   }

@@ -1,6 +1,6 @@
 /**
- * One-off events in a document, such as reactions. They reach those who have it open now, at most once, and are never
- * stored.
+ * One-off events in a document, such as reactions. Each event is delivered at most once to the clients that currently
+ * have the document open, and is never stored.
  *
  *     const reactions = documentEvents<{ emoji: string }>(doc)
  *     reactions.subscribe(({ data, who }) => show(data.emoji, who))
@@ -29,9 +29,9 @@ export interface ReceivedEvent<E = JsonValue> {
 
 export interface DocumentEvents<E = JsonValue> {
   /**
-   * Sends an event to everybody else who has the document open, also in other tabs. Resolves to `true` when the server
-   * has passed it on, and to `false` without a connection or a response: it is never sent again. Rejects with
-   * `CLIENT_ARGUMENT` above `presenceBytesMax`, with `CLIENT_CLOSED`, and with `CLIENT_REFUSED`, whose `cause` has the
+   * Sends an event to all other clients and tabs that have the document open. Resolves to `true` once the server has
+   * relayed it, or `false` if there is no connection or no response. Events are never resent. Rejects with
+   * `CLIENT_ARGUMENT` (larger than `presenceBytesMax`), `CLIENT_CLOSED`, or `CLIENT_REFUSED`, whose `cause` has the
    * `code` (`permission_denied`, `rate_limited`, `payload_too_large`, `unsupported_version`) and `retryAfterMs`.
    */
   send<T extends E | Untyped<E>>(data: T & Sendable<T>): Promise<boolean>
@@ -51,7 +51,7 @@ const WAITING_MAX = 1_000
 
 const channels = new WeakMap<DocumentParts, DocumentEvents>()
 
-/** Returns the events of a document; the same object for each call. Throws `CLIENT_ARGUMENT`. */
+/** Returns a document's event channel. Repeated calls return the same object. Throws `CLIENT_ARGUMENT`. */
 export function documentEvents<E = JsonValue>(doc: EventDocument): DocumentEvents<E> {
   const parts = partsOfDocument(doc)
   const channel = channels.get(parts) ?? facadeOf(new EventChannel(doc, parts), ['send', 'subscribe'])
@@ -62,7 +62,7 @@ export function documentEvents<E = JsonValue>(doc: EventDocument): DocumentEvent
 class EventChannel implements DocumentEvents {
   readonly #parts: DocumentParts
   readonly #listeners = new Listeners<[ReceivedEvent]>()
-  /** Functions that settle `send`, by the id of the event. */
+  /** Callbacks that settle the pending `send` promises, keyed by event id. */
   readonly #waiting = new Map<string, (outcome: boolean | ClientError) => void>()
   /** Prefix of this tab's event ids. Needed because responses go to all tabs of a device. */
   readonly #prefix: string
@@ -117,7 +117,7 @@ class EventChannel implements DocumentEvents {
   #take(frame: EventFrame): void {
     const settle = this.#waiting.get(frame.id)
     if (frame.kind === 'dropped') {
-      // `unavailable`: the subscription ended while the event was under way, which is like a lost connection.
+      // `unavailable` means the subscription ended while the event was in flight. Treat it as a lost connection.
       settle?.(frame.code !== 'unavailable' && refusal(frame.code, frame.message, frame.retryAfterMs))
     } else if (frame.id.startsWith(this.#prefix)) settle?.(true)
     else if (!this.#parts.isClosed) this.#deliver(frame)

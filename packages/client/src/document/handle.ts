@@ -1,4 +1,4 @@
-/** The handle of a document that the application uses. */
+/** Implements the document handle that `client.open` returns. */
 
 import type { FieldSpecs, Fields, JsonOf, Migration, Path, RootFields, SchemaDoc, Seed } from '@joinery/core'
 import { ClientError } from '@joinery/http-client/common'
@@ -29,7 +29,7 @@ export interface LiveDocumentOptions<S extends FieldSpecs>
     ReplicaOptions<S>,
     'id' | 'schema' | 'type' | 'types' | 'seed' | 'incarnationSuffix' | 'context' | 'after'
   > {
-  /** Whether the client is connected. */
+  /** Returns the client's connection state. */
   readonly connection: () => ClientConnection
   readonly onStatus: () => void
   /** Decrements the open count and closes the document at zero. */
@@ -323,7 +323,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
 
   #lookForServer(): void {
     const { contact } = this.#replica
-    // `loaded` includes `ready`, which also waits for the saved undo steps.
+    // `loaded` must not resolve before `ready`, which also waits for the saved undo steps.
     const isReady = this.isReady && this.#undoHistory.isResumed
     const error =
       this.#loadError ??

@@ -1,4 +1,4 @@
-/** `doc.refused` and `doc.undo`, which stay the same objects whichever replica is shown. */
+/** Implements `doc.refused` and `doc.undo`. Both keep their identity when the handle switches to another replica. */
 import type { FieldSpecs } from '@joinery/core'
 import type { Replicas } from './replicas.ts'
 import type { DocUndo, RefusedEdits } from './types.ts'

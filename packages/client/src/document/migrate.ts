@@ -7,12 +7,12 @@ import { ClientError } from '@joinery/http-client/common'
 import type { ClientContext } from '../client/context.ts'
 import type { DocReplica } from '../client/storage-provider.ts'
 
-/** Receives errors that a step throws for deleted tree nodes. */
+/** Receives errors that a migration throws while converting deleted tree nodes. */
 type Warn = (cause: unknown) => void
 
-/** A migration, or a marker change that follows one. */
+/** A migration, or a marker: a bookkeeping change that records a skipped migration or retired fields. */
 export interface Step {
-  /** Absent for a marker. */
+  /** The migration's name. Absent if the step is only a bookkeeping change. */
   readonly name?: string
   isDone(doc: Pick<SchemaDoc, 'version' | 'incarnation'>): boolean
   change(doc: Pick<SchemaDoc, 'snapshot' | 'incarnation'>, types: TypeTable, warn: Warn): Uint8Array

@@ -8,7 +8,7 @@ import { connectWaitMs } from '../local/retry.ts'
 import { mayWrite } from './access.ts'
 import type { Migrator, MigratorOptions, MigratorTools } from './migrator.ts'
 
-/** The number of suffixes that fit in an incarnation. The last implies the others, which serve earlier releases. */
+/** How many migration suffixes fit in an incarnation id. Only older releases need more than the last suffix. */
 const SUFFIXES_MAX = 6
 
 const tools: MigratorTools = { connectWaitMs, mayWrite, planOf, showsOnlySeed }

@@ -31,11 +31,11 @@ export class Migrator<S extends FieldSpecs> {
   error: ClientError | undefined
   /** Set if the server did not accept a migration. The document remains usable, unmigrated. */
   #failure: ClientError | undefined
-  /** Set if a step has thrown for deleted records, which stay unmigrated. */
+  /** Set if a step threw while converting deleted records, which stay unmigrated. */
   #unconverted: ClientError | undefined
   readonly #options: MigratorOptions<S>
   readonly #tools: MigratorTools
-  /** The incarnation that was last seen empty. */
+  /** The document's incarnation id, if the document was empty at the last check. */
   #blank: string | undefined
   /** The incarnation created on this device. It has no migration suffix if first opened without migrations. */
   #created: string | undefined
@@ -77,7 +77,7 @@ export class Migrator<S extends FieldSpecs> {
     if (!replica.isLive && this.#tools.showsOnlySeed(replica.doc)) return true
     const step = this.#next()
     if (step === undefined || !this.#maySend()) return false
-    // After a failure, stop waiting if the step is only a marker, or if a proxy responded instead of the server.
+    // After a failure, stop waiting if the step is only bookkeeping, or if a proxy responded instead of the server.
     return this.#failure === undefined || (step.name !== undefined && this.#failure.code !== 'CLIENT_BAD_ANSWER')
   }
 
@@ -154,7 +154,7 @@ export class Migrator<S extends FieldSpecs> {
   }
 }
 
-/** Returns true for harmless errors: the document was closed, or a marker needs a user with more permissions. */
+/** Returns true for harmless errors: the document was closed, or the user may not write a bookkeeping change. */
 function isExpected({ code, problem }: ClientError, { name }: Step): boolean {
   return code === 'CLIENT_CLOSED' || (name === undefined && problem?.code === 'PERMISSION_DENIED')
 }

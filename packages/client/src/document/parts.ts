@@ -1,4 +1,4 @@
-/** Gives optional features access to the internals of documents, so that they can be tree-shaken. */
+/** Exposes document internals to optional features, which live in separate modules so that they can be tree-shaken. */
 
 import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'

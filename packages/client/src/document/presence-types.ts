@@ -18,11 +18,11 @@ type NotJson =
   | ArrayBufferView
   | ((...args: never[]) => unknown)
 
-/** The other clients in the document. */
+/** Shares this client's presence state and exposes that of the other clients that have the document open. */
 export interface Presence<P = JsonValue> {
   /**
    * Replaces this client's state, such as cursor, name and colour; undefined removes it. Only the latest state is sent,
-   * at most every `presenceMsMin`. Throws `CLIENT_ARGUMENT` above `presenceBytesMax`.
+   * at most every `presenceMsMin`. Throws `CLIENT_ARGUMENT` if the state exceeds `presenceBytesMax`.
    */
   set(state: P | undefined): void
   /** Peers by session id, as a new map after each change. Peers that are silent for `presenceMsMax` are removed. */

@@ -20,7 +20,7 @@ interface Heard {
   readonly untilMs: number
 }
 
-/** How often the local state is resent within its expiry time. */
+/** How many times the local state is resent per expiry period. */
 const RENEWALS = 3
 const GONE = new Uint8Array(0)
 
@@ -162,13 +162,13 @@ function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
-/** The state of a client; undefined if it left, or its state cannot be read. */
+/** Decodes a client's presence state. Returns undefined if the client has left or the state is invalid. */
 function readState(bytes: Uint8Array): JsonValue | undefined {
   if (bytes.length === 0) return undefined
   try {
     return JSON.parse(decodeUtf8(bytes)) as JsonValue
   } catch {
-    // Other clients may send anything. One with an unreadable state counts as absent.
+    // Other clients may send anything. Treat a client whose state is unreadable as absent.
     return undefined
   }
 }

@@ -24,7 +24,7 @@ import { settleTools } from '../recovery/settle-tools.ts'
 import { mayWrite } from './access.ts'
 import { Subscription } from './subscription.ts'
 
-/** The state that a tab brings along when it starts writing a document to the storage itself. */
+/** The in-memory state that a tab already has when it takes over writing a document to the storage. */
 export interface Handover<S extends FieldSpecs> {
   readonly copy: LocalCopy<S>
   /** Whether the copy already contains the document, rather than still needing to be loaded. */
@@ -35,7 +35,7 @@ export interface Handover<S extends FieldSpecs> {
   readonly claim?: (actor: Actor['id']) => Promise<boolean>
 }
 
-const UNCONFIRMED = 'the server was restored or migrated, and may lack this copy'
+const UNCONFIRMED = 'the server was restored or migrated and may have lost edits'
 
 export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   readonly #options: ReplicaOptions<S>
@@ -175,12 +175,12 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     if (this.#closed) throw closedError()
     const { behind, log } = this.#copy
     behind?.endBurst()
-    // Also flush edits that were sent ahead, so that saved implies stored locally.
+    // Also flush edits that were sent before being written, so that `saved()` implies they are stored locally.
     await Promise.all([this.#copy.saved(), behind?.ahead.size && log?.flush()])
     this.#copy.waiters.report(this.#parked.parked[0])
   }
 
-  /** Waits for the server, then applies recovered write-ahead edits that depend on its changes. */
+  /** Waits for the initial sync, then applies edits from the write-ahead log that depend on the server's changes. */
   async #takeLeftBehind(): Promise<void> {
     const copy = this.#copy
     while (!this.isLive && !this.refusal && !this.#closed) await copy.waiters.untilWoken()
@@ -297,7 +297,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     const { pending } = copy.state
     if (isLate) for (const change of pending) change.state = 'made'
     if (copy.takeOver(loaded)) return
-    // The previous leader replaced the state without this tab being notified.
+    // The previous leader tab replaced the state without this tab being notified.
     if (isLate) this.#subscription.leave(copy.state)
     const again = await load(copy.drawActor().id, true)
     // No `await` below this point, so that no further edit can slip in.
@@ -312,7 +312,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     void this.park(parked).then(() => copy.dropWrittenAhead(lost))
   }
 
-  /** Parks edits that belong to a replaced state. Resolves when they are written. */
+  /** Moves edits from a replaced document state to the `refused` list. Resolves once they are stored. */
   park(edits: readonly ParkedEdit[]): Promise<void> {
     const parked = this.#parked.park(edits)
     this.#options.onStatus()
@@ -475,7 +475,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     return this.#beginAgain(state, new SessionRefusal('clock_skew', 'the device clock was wrong'))
   }
 
-  /** Restarts empty under a new actor. Parks pending edits, and the whole copy if the server has lost it. */
+  /** Restarts empty under a new actor. Pending edits move to `refused`, as does the content if the server lost it. */
   #beginAgain(state: ReplicaState<S>, refusal: SessionRefusal): Promise<void> {
     const isLost = refusal.code === 'incarnation_mismatch' && state.synced && !this.#subscription.isSuperseded
     const parked = [...(isLost ? this.#parked.takeCopy() : []), ...this.#parked.take(refusal)]

@@ -15,7 +15,7 @@ export class Replicas<S extends FieldSpecs> {
   #isClosed = false
   /** All replicas, including those still loading or finishing their writes. */
   readonly all: Set<DocReplica<S>> = new Set()
-  /** Resolves when all former replicas have written everything. */
+  /** Resolves when the replicas of previous users have finished writing to storage. */
   former: Promise<void> | undefined
   shown: DocReplica<S>
   /** The context of the shown replica. */
@@ -30,7 +30,7 @@ export class Replicas<S extends FieldSpecs> {
     this.#switched = failureOf(this.shown)
   }
 
-  /** Resolves when the present person's replica is loaded. */
+  /** Resolves when the current user's replica is loaded. */
   async loaded(): Promise<void> {
     for (let awaited: unknown; awaited !== this.#switched; await awaited) awaited = this.#switched
     return this.shown.loaded

@@ -1,4 +1,4 @@
-/** Derives `doc.status` from the replica that is shown. */
+/** Derives `doc.status` from the document's active replica. */
 import type { FieldSpecs } from '@joinery/core'
 import { type ClientError, quotaError } from '@joinery/http-client/common'
 import type { DocReplica } from '../client/storage-provider.ts'

@@ -28,7 +28,7 @@ export class Subscription<S extends FieldSpecs> {
   /** The session to use for the next subscription. */
   #next: Session
   #hasEnded = false
-  /** The store that last had this incarnation. */
+  /** The id of the server store that was last known to hold this incarnation of the document. */
   #storeId: string | undefined
 
   constructor(options: ReplicaOptions<S>, copy: LocalCopy<S>, events: SubscriptionEvents) {
@@ -40,7 +40,7 @@ export class Subscription<S extends FieldSpecs> {
     this.#recovery = new ServerRecovery(copy, this.#session)
   }
 
-  /** The id of the server's store; empty without a connection. */
+  /** The id of the server's store; empty while disconnected. */
   get storeId(): string {
     return this.#session.storeId
   }
@@ -86,7 +86,7 @@ export class Subscription<S extends FieldSpecs> {
     return next !== undefined
   }
 
-  /** Subscribes again. */
+  /** Resubscribes, resuming from the last position if possible. */
   renew(state: ReplicaState<S>): void {
     const { remote } = state
     this.leave(state)

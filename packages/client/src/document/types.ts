@@ -55,14 +55,14 @@ export interface DocStatus {
    * first opened offline. Do not present the document as empty in that case. Valid once the document is ready.
    */
   readonly known?: boolean
-  /** True while the document lacks one of the `migrations` that it was opened with. Absent without `migrations`. */
+  /** True while the document still needs one of its `migrations`. Absent if it was opened without any. */
   readonly needsMigration?: boolean
   /**
    * The number of local changes not yet stored on the server, for display to users. Consecutive edits to the same text
    * or value count as one change.
    */
   readonly pending: number
-  /** When the server last stored a local change, in milliseconds since 1970. Undefined until it has. */
+  /** When the server last stored a local change, in milliseconds since 1970. Undefined until the first is stored. */
   readonly storedAtMs: number | undefined
   /** The number of local changes not yet stored on this device. Always 0 if the client has no storage. */
   readonly durable: number
@@ -134,7 +134,7 @@ export interface LiveDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue 
    * Resolves when the server has stored all local changes so far, including those from before a restart. Rejects with
    * `CLIENT_REFUSED` if the server refuses one, and with `CLIENT_CLOSED` if the document is closed first (a client with
    * storage still sends them). Edits that were refused and removed from the document (see `refused.list`) are reported
-   * once each time it is opened, and do not block later edits.
+   * once each time the document is opened, and do not block later edits.
    */
   saved(): Promise<void>
   /**
@@ -145,7 +145,7 @@ export interface LiveDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue 
   readonly refused: RefusedEdits
   readonly presence: Presence
   /**
-   * Undo and redo for local changes made since this property was first read. The latest 100 steps in each direction are
+   * Undo and redo for local changes made since this property was first read. The latest 100 undo and redo steps are
    * persisted: per tab in browsers, and in the storage elsewhere.
    */
   readonly undo: Undo
@@ -189,7 +189,7 @@ export interface EditOptions {
 /** The document that `client.open` and `useDoc` return for a schema: `DocOf<typeof schema>`. */
 export type DocOf<S extends Schema> = OpenDoc<S['fields']>
 
-/** The permissions last reported by the server, also available offline. Until the first report, all is allowed. */
+/** The permissions last reported by the server, also available offline. Unrestricted until the first report. */
 export interface DocAccess {
   readonly role: Role
   /** Where the role comes from, or why there is none. */
@@ -210,8 +210,8 @@ export interface RefusedEdits {
    */
   retry(id?: string): Promise<void>
   /**
-   * Drops all parked edits and the first edit that the server refused. Later edits are kept and sent, except for
-   * changes to items that the dropped edit added; they are listed again if refused. Resolves once stored locally.
+   * Drops the first refused edit and all edits already removed from the document. Later edits are sent (and listed
+   * again if refused), except changes to items that the dropped edit added. Resolves once the result is stored locally.
    * @param id an edit in `list` to drop on its own, or `'all'` to drop the whole list.
    */
   discard(id?: string): Promise<void>
@@ -220,12 +220,12 @@ export interface RefusedEdits {
 }
 
 export interface RefusedEdit {
-  /** Stays the same after a restart. */
+  /** Identifies the edit. Stable across restarts. */
   readonly id: string
-  /** Why it was refused; `behind` for an edit that was made on top of a refused one. */
+  /** Why the edit was refused; `behind` for an edit that was made on top of a refused one. */
   readonly code: RefusalCode | 'behind'
   readonly message: string
-  /** When it was made by this device's clock, milliseconds since 1970. */
+  /** When the edit was made, in milliseconds since 1970, according to this device's clock. */
   readonly madeAtMs: number
   /** The changes that the edit made. */
   readonly patches: readonly Patch[]
@@ -238,7 +238,7 @@ export interface RefusedEdit {
 
 export interface RefusedExport {
   readonly id: string
-  readonly edits: readonly (RefusedEdit & { /** The change as it is encoded, base64. */ readonly change: string })[]
+  readonly edits: readonly (RefusedEdit & { /** The encoded change, in base64. */ readonly change: string })[]
   /** The local value of the document, including these edits. */
   readonly value: JsonValue
 }
@@ -259,11 +259,11 @@ export interface UndoGestures {
    * `redo`, `stopGrouping`, the next `beginStep`, or an unrelated change after a pause of five seconds.
    */
   beginStep(): void
-  /** Ends the step that `beginStep` has begun, if it is still open. */
+  /** Ends the undo step started by `beginStep`, if it is still open. */
   endStep(): void
 }
 
-/** Each change is a step. Typing in one text is one step until there is a pause of half a second. */
+/** Each change is one undo step, except that typing in the same text is grouped until a half-second pause. */
 export interface DocUndo extends Undo, UndoGestures {
   /**
    * Groups all changes made by `run` into one undo step, and returns its result. If `run` throws, its changes so far
@@ -272,7 +272,7 @@ export interface DocUndo extends Undo, UndoGestures {
   group<R>(run: () => R): R
 }
 
-// Vue's `ref()` and `reactive()` leave a document as it is. Programs without Vue ignore this declaration.
+// Tells TypeScript that Vue's `ref()` and `reactive()` do not unwrap documents. Has no effect without Vue.
 // @ts-expect-error Vue is not a dependency.
 declare module '@vue/reactivity' {
   interface RefUnwrapBailTypes {

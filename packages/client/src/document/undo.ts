@@ -11,7 +11,7 @@ import type { LocalChange } from '../local/pending-changes.ts'
 
 type Undoable = Pick<SchemaDoc, 'actor' | 'incarnation' | 'undoManager' | 'version'>
 
-/** The saved steps, with the incarnation of the document that they belong to (`life`, as earlier releases named it). */
+/** Saved undo steps. `life` is the document's incarnation id; the name is kept for storage compatibility. */
 interface KeptSteps {
   readonly life: string
   readonly steps: JsonValue
@@ -38,11 +38,11 @@ export class UndoHistory {
   #cancel: (() => void) | undefined
   #isResumed = false
   #isWanted = false
-  /** Ends the step that was begun last. */
+  /** Ends the most recently started undo step. */
   #end: (() => void) | undefined
   /** Ends the step of the running `group` call. Steps begun inside that call become part of it. */
   #endGroup: (() => void) | undefined
-  /** How the change in progress is undone. */
+  /** The undo mode of the change in progress: whether it is recorded, and how it is grouped. */
   #manner: UndoManner = typedIn
 
   constructor(options: UndoHistoryOptions) {
@@ -120,7 +120,7 @@ export class UndoHistory {
   /** Reads the saved steps. To be called when the document is loaded, before it is changed. */
   async resume(): Promise<void> {
     const kept = await this.#read().catch(() => {
-      // Undo starts without the steps of the last visit. The document does not depend on them.
+      // Start with an empty undo history. The document itself is unaffected.
       return undefined
     })
     const doc = this.#options.doc()
@@ -159,7 +159,7 @@ export class UndoHistory {
   /** Called when the document changes or is replaced. `gone` lists local changes that the replacement dropped. */
   changed(gone?: readonly LocalChange[]): void {
     if (this.#manager === undefined) return
-    // The manager has to exist before the next change.
+    // Create the undo manager for a replaced document now, so that it records the next change.
     this.#current(gone)
     this.#cancel ??= this.#options.host.setTimer(this.#options.limits.markDelayMs, () => void this.flush())
   }
@@ -207,7 +207,7 @@ export class UndoHistory {
   }
 }
 
-/** Returns whether `next` has all changes of `before` except `gone`. False after a restart from the server. */
+/** Returns whether `next` has all changes of `before` except `gone`. False after a reset to the server's copy. */
 function goesOn(before: Undoable, next: Undoable, gone: readonly LocalChange[]): boolean {
   const there = next.version()
   const isThere = ([actor, last]: readonly [ActorId, number]): boolean =>

@@ -1,4 +1,4 @@
-/** Access to earlier versions of documents, including those that the server keeps beyond its history. */
+/** Access to earlier versions of documents, including named versions and checkpoints that survive compaction. */
 import { type FieldSpecs, HybridClock, type JsonValue, SchemaDoc } from '@joinery/core'
 import { ClientError, refuse } from '@joinery/http-client/common'
 import {
@@ -36,7 +36,7 @@ export interface VersionAuthor {
   readonly node: string
 }
 
-/** A version that somebody has named, or a checkpoint that the server keeps by age. */
+/** A version that a user has named, or a checkpoint: a snapshot that the server takes and thins out automatically. */
 export interface KeptVersion {
   readonly version: number
   /** When the server stored the version, in milliseconds since 1970. */
@@ -53,13 +53,13 @@ export interface KeptVersion {
 type WireVersion = Omit<KeptVersion, 'storedAtMs' | 'namedAtMs'> & { readonly time: string; readonly namedAt?: string }
 type Document = Pick<OpenDoc<FieldSpecs>, 'id' | 'status' | 'onStatus' | 'saved'>
 
-/** Returns the named versions and checkpoints of a document, the newest first. Rejects as `doc.history()` does. */
+/** Returns the named versions and checkpoints of a document, newest first. Rejects as `doc.history()` does. */
 export async function listVersions(doc: Document): Promise<readonly KeptVersion[]> {
   try {
     const { versions } = await send<{ readonly versions: readonly WireVersion[] }>(doc, { method: 'GET' })
     return versions.map(fromWire)
   } catch (error) {
-    // The server creates a document with its first change.
+    // A document does not exist on the server until its first change arrives.
     if (error instanceof ClientError && error.problem?.code === 'NOT_FOUND') return []
     throw error
   }
@@ -67,11 +67,11 @@ export async function listVersions(doc: Document): Promise<readonly KeptVersion[
 
 /**
  * Names a version, which the server then keeps until it is deleted. Naming a version again renames it.
- * @param options.version by default the server's latest, once the edits made here are saved.
+ * @param options.version defaults to the server's latest version, after waiting for local edits to be saved.
  * @param options.replace renames a version that somebody else has named. Without it, their name stays, and the call
- * rejects with `CLIENT_REFUSED` and the problem code `PRECONDITION_FAILED`.
- * Rejects with `CLIENT_OFFLINE`, and with `CLIENT_REFUSED` without the role `writer`, beyond a limit, or before the
- * document's first edit, when the server does not have it yet.
+ * rejects with `CLIENT_REFUSED` and the problem code `PRECONDITION_FAILED`. Rejects with `CLIENT_OFFLINE`, or with
+ * `CLIENT_REFUSED` if the user lacks the `writer` role, a limit is exceeded, or the document has never been edited and
+ * so does not exist on the server yet.
  */
 export async function nameVersion(
   doc: Document,
@@ -107,7 +107,7 @@ function send<Answer>(doc: Document, wire: VersionsRequest): Promise<Answer> {
   return request(doc, versionsRequest(doc.id, wire)) as Promise<Answer>
 }
 
-/** Reuses the chunk for all other requests, because esbuild emits a chunk for each `import()`, even if unused. */
+/** Imports the same module as all other requests, because esbuild emits a chunk per `import()`, even if unused. */
 function request(doc: Document, wire: WireRequest): Promise<JsonObject> {
   return partsOfDocument(doc).context.request(async (options) => {
     const { sendRequest } = await loadLater(() => import('../connection/requests.ts'))

@@ -1,4 +1,4 @@
-/** One attempt to upload a file, which records its outcome in the file's record. */
+/** A single upload attempt. Its outcome is saved in the file's local record. */
 import { ClientError } from '@joinery/http-client/common'
 import type { ClientParts } from '../client/parts.ts'
 import { missingDocument, readRefusal } from './missing-document.ts'
@@ -51,7 +51,7 @@ export class Attempt {
   async #send(): Promise<Wait | undefined> {
     const { parts, transfer, ledger } = this.#with
     const [file, origin] = [this.#file, this.#origin]
-    // With an origin, the server accepts the file only if it has the document.
+    // If `origin` is set, no check is needed here: the server itself rejects the file unless it has the document.
     const missing = async (): Promise<Wait | undefined> => {
       const reason = origin === undefined ? await missingDocument(parts, transfer, file) : undefined
       return reason && { reason, cause: file.document }
@@ -67,7 +67,7 @@ export class Attempt {
     if (state.incarnation === undefined && origin === undefined) {
       const after = await missing()
       if (after) return after
-      // The document may have arrived meanwhile.
+      // The document may have reached the server meanwhile.
       await send()
     }
     return this.#settle({ storeId: state.storeId })
@@ -80,7 +80,7 @@ export class Attempt {
     return this.#settle({ upload: { ...this.#file.upload, refusal: { message, problem } } })
   }
 
-  /** Handles a refused re-upload. No user decides on it, so it waits until accepted or its document is gone. */
+  /** Handles a refused re-upload. The user is not asked: it is retried until it succeeds or the document is gone. */
   async #refusedAgain(refusal: ClientError): Promise<Wait | undefined> {
     const { parts, transfer } = this.#with
     const code = refusal.problem?.code

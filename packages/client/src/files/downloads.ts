@@ -1,4 +1,4 @@
-/** Reads files from this device or the server. Several readers of one file share a download. */
+/** Downloads files from the server. Concurrent readers of one file share a download. */
 import { ClientError } from '@joinery/http-client/common'
 import { hashOf } from './content.ts'
 import type { FileValue } from './storage.ts'
@@ -66,7 +66,7 @@ export class Downloads {
       queueMicrotask(() => this.#fetch(key.document, file, { isWanted, tell }).then(resolve, reject))
     }).finally(() => this.#running.delete(name))
     content.catch(() => {
-      // Waiting readers receive the error. This avoids an unhandled rejection if all have aborted.
+      // Waiting readers receive the error. This avoids an unhandled rejection if all readers have aborted.
     })
     const download: Download = { key, finish, content, listeners, waiting: 0 }
     this.#running.set(name, download)

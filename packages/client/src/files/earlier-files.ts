@@ -8,9 +8,9 @@ import type { KeptFile } from './storage.ts'
 import { storedCopy } from './stored-copy.ts'
 import { refusalOf } from './transfer.ts'
 
-/** Returns whether the current user added this file, or undefined if that requires the unreachable server. */
+/** Returns whether the current user added this file, or undefined if only the server can tell and it is offline. */
 export async function wasAddedHere(context: ClientContext, file: KeptFile): Promise<boolean | undefined> {
-  // An already uploaded file does not justify a request.
+  // If the file is already uploaded, decide from local data: it is not worth a server request.
   if (file.upload === undefined) return isInOwnEdit(context, file)
   if (!context.session.online) return (await isInOwnEdit(context, file)) || undefined
   let author: string | undefined
@@ -25,7 +25,7 @@ export async function wasAddedHere(context: ClientContext, file: KeptFile): Prom
   return !context.person?.startsWith('user:') || isInOwnEdit(context, file)
 }
 
-/** Whether this person's storage has any content of a document. */
+/** Whether the current user's local storage holds any content for the document. */
 export async function hasCopyOf(context: ClientContext, document: string): Promise<boolean> {
   const copy = await storedCopy(context, document)
   return copy !== undefined && (copy.snapshot !== undefined || copy.log.length > 0)
@@ -45,7 +45,7 @@ async function authorOf(context: ClientContext, { document, hash }: KeptFile): P
   return author
 }
 
-/** Whether the first stored change that refers to the file was made here. */
+/** Whether the first stored change that refers to the file was made on this device. */
 export async function isInOwnEdit(context: ClientContext, { document, hash }: KeptFile): Promise<boolean> {
   const refers = (bytes: Uint8Array): boolean => new TextDecoder().decode(bytes).includes(hash)
   const first = (await storedCopy(context, document))?.log.find(({ change }) => refers(change))

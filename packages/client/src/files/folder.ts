@@ -40,7 +40,7 @@ export function fileFolder(path: string): FileStorage {
     async put(file, content) {
       const [store, folder] = [await opening, await folderOf(file)]
       try {
-        // The record comes last, so that it never names content that is missing.
+        // Write the record last, so that it never refers to missing content.
         if (content !== undefined) await store.write(folder + CONTENT, new Uint8Array(await content.arrayBuffer()))
         await store.write(folder + RECORD, Buffer.from(JSON.stringify(file)))
       } catch (error) {
@@ -57,7 +57,7 @@ export function fileFolder(path: string): FileStorage {
   }
 }
 
-/** Warns about unsent files of another `nodeId`, which this client neither lists nor uploads. */
+/** Warns about unsent files that were added under another `nodeId`, which this client neither lists nor uploads. */
 function warnOfOtherNodes(files: readonly KeptFile[], nodeId: string, path: string): void {
   const own = JSON.stringify(nodeId)
   const nodes = files.flatMap(({ scope, upload }) => (upload && NODE_OF_SCOPE.exec(scope)?.[1]) ?? [])

@@ -15,7 +15,7 @@ export class Holds {
   readonly #holds = new Map<string, Hold>()
   readonly #transfer: Transfer
   readonly #onDue: () => void
-  /** Counts the calls of `release`. */
+  /** The number of times that `release` has been called. */
   releases = 0
 
   constructor(transfer: Transfer, onDue: () => void) {
@@ -27,7 +27,7 @@ export class Holds {
     return this.#holds.get(nameOfKey(file))
   }
 
-  /** The file to send next: the first that is not set aside, or else the due one that has waited longest. */
+  /** Picks the next file to upload: the first that is not postponed, or else the longest-waiting one that is due. */
   next<File extends FileKey>(files: readonly File[]): File | undefined {
     const free = files.find((file) => this.of(file) === undefined)
     if (free !== undefined) return free

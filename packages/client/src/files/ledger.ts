@@ -46,7 +46,7 @@ export class FileLedger {
     this.#isStale ||= this.#storage.tabs !== undefined
   }
 
-  /** Returns the content, or undefined if missing or damaged. Copies it: an IndexedDB blob can die with its record. */
+  /** Returns a copy, as deleting a record can invalidate its IndexedDB blob. Undefined if missing or damaged. */
   async content(key: FileKey): Promise<Blob | undefined> {
     const content = await this.#storage.content(this.#unwritten.formerKey(key) ?? key)
     try {
@@ -210,7 +210,7 @@ export class FileLedger {
 
   async #writePostponed(): Promise<void> {
     for (const unwritten of this.#unwritten.all) {
-      // Skip moved files: copying on every round is too costly. Their next update or the next client does it.
+      // Skip moved files, which are too costly to copy every round. They are copied on their next update or restart.
       const isMoved = this.#unwritten.formerKey(unwritten.file) !== undefined
       if (!isMoved && (await fits(this.#write(unwritten.file, undefined)))) continue
       // Announce the record again, for tabs that have opened since.

@@ -4,13 +4,13 @@ export const defaultFileLimits = {
   fileBytesMax: 104_857_600,
   /** Size of the offline cache. Above it, the least recently used files are evicted; unsent files never are. */
   keptBytesMax: 524_288_000,
-  /** Initial size of the part sent per request. The size then adapts so that a request takes about a second. */
+  /** Initial size of the file part sent per request. The size then adapts so that a request takes about a second. */
   partBytesFirst: 262_144,
   /** Minimum part size. Below it, request overhead dominates. */
   partBytesMin: 65_536,
   /** Maximum part size, which bounds the work lost when a connection breaks. */
   partBytesMax: 4_194_304,
-  /** Timeout for transferring one part. The server keeps the bytes it has received. */
+  /** Timeout for transferring one part of a file. The server keeps the bytes it has received. */
   partTimeoutMs: 60_000,
   /** Initial delay before retrying a failed transfer. It doubles with each failure. */
   retryMsMin: 500,

@@ -1,6 +1,6 @@
 /**
- * The server accepts a file before its document, but gives it to whoever creates that, and removes it if no reference
- * follows. So a file is neither sent nor saved while the document that this device has edited is missing there.
+ * A file uploaded before its document exists goes to whoever creates the document, and is deleted if nothing references
+ * it. A file is therefore not uploaded or reported as saved until its locally edited document has reached the server.
  */
 import type { ClientError } from '@joinery/http-client/common'
 import type { ClientParts } from '../client/parts.ts'
@@ -39,14 +39,14 @@ async function hasUnsentEdits({ context }: ClientParts, id: string): Promise<boo
   return storage !== undefined && (await unsentIn(storage, context)).includes(id)
 }
 
-/** Returns the refusal if it says that the document is unknown or deleted. */
+/** Returns the server's error if the file's document is unknown to the server or was deleted. */
 async function askServer(transfer: Transfer, file: KeptFile): Promise<ClientError | undefined> {
   const refusal = await readRefusal(transfer, file)
   const code = refusal?.problem?.code
   return code === 'NOT_FOUND' || code === 'GONE' ? refusal : undefined
 }
 
-/** Reads the first byte of a file. Returns the refusal, if the server does not serve it. */
+/** Requests the first byte of a file. Returns the error if the server refuses, otherwise undefined. */
 export async function readRefusal(transfer: Transfer, { document, file }: KeptFile): Promise<ClientError | undefined> {
   const range = { from: 0, to: Math.min(1, file.size) }
   try {

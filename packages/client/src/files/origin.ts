@@ -1,6 +1,6 @@
 /**
- * A file's origin restricts where it may be uploaded. Every upload states the incarnation that the file was added to
- * and the stored changes this device has seen of it. The server accepts the file only if it has both.
+ * A file's origin restricts where it may be uploaded. It names the document incarnation that the file was added to and
+ * the server-stored changes that this device has seen. The server accepts the upload only if it has both.
  */
 import {
   type ActorId,
@@ -34,7 +34,7 @@ export function openDocument({ documents }: ClientParts, id: string): Document |
   return [...documents.living].findLast((each) => each.id === id && each.isReady)
 }
 
-/** Returns a document's current origin. Undefined before its first sync, when the incarnation can still change. */
+/** Returns the `Origin` for a file added now. Undefined before the first sync, as the incarnation can still change. */
 export async function presentOrigin(parts: ClientParts, id: string): Promise<Origin | undefined> {
   const { context } = parts
   const isForeign = ([actor]: Dot): boolean => replicaOf(actor) !== context.nodeId
@@ -62,7 +62,7 @@ export async function isInCopy(parts: ClientParts, id: string, { incarnation, se
   return Object.entries(seen).every(([actor, last]) => dots.some((dot) => dot[0] === actor && dot[1] >= last))
 }
 
-/** Returns a file's origin, merged with changes seen since. A file without an origin gets the current one. */
+/** Returns a file's `Origin`, extended with changes seen since it was added. A file without one gets `present`. */
 export function originOf(file: KeptFile, present: Origin | undefined, nodeId: string): Origin | undefined {
   const { incarnation, seen = {} } = file
   if (incarnation === undefined) return present?.incarnation === file.upload?.movedFrom ? undefined : present
@@ -71,12 +71,12 @@ export function originOf(file: KeptFile, present: Origin | undefined, nodeId: st
 }
 
 /**
- * Returns whether a file without an origin provably belongs to the current local copy of its document. An unsent file
+ * Returns whether a file with no `Origin` provably belongs to the current local copy of its document. An unsent file
  * always does. An uploaded one may belong to an earlier incarnation.
  */
 export async function belongsToCopy({ context }: ClientParts, file: KeptFile): Promise<boolean> {
   if (file.upload !== undefined && !file.upload.isAgain) return true
-  // Earlier releases recorded no origin. A copy that was never replaced is the best evidence for their files.
+  // Earlier releases recorded no `Origin`. Assume that such a file belongs if the local copy was never replaced.
   if (file.seen === undefined && (await storedRecord(context, file.document))?.generation === 0) return true
   return isInOwnEdit(context, file)
 }

@@ -49,14 +49,14 @@ export class FileOwner {
     return (await this.#ledger.list()).filter(({ scope }) => scopes.includes(scope))
   }
 
-  /** Other scopes from which this person may read the files of a document. */
+  /** Returns the other storage scopes from which the current user may read a document's files. */
   async formerScopes(document: string): Promise<readonly string[]> {
     const { nodeId, tenant } = this.#context
     const scopes = this.#ownScopes()
     return (await hasCopyOf(this.#context, document)) ? [...scopes, JSON.stringify([nodeId, tenant])] : scopes
   }
 
-  /** Moves the files that this person has added under another scope into their own. Returns the files of that scope. */
+  /** Moves files that the current user added under other scopes into the user's own scope, and returns its files. */
   claim(): Promise<OwnFiles> {
     const done = this.#claimed.then(() => this.#claim())
     this.#claimed = done.catch(() => {

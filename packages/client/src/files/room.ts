@@ -9,14 +9,14 @@ export function isFull(error: unknown): boolean {
   return name === 'QuotaExceededError' || FULL.has(code)
 }
 
-/** The files that are not in the queue, least recently used first. */
+/** Returns the evictable files (those not queued for upload), least recently used first. */
 export function spareFiles(files: readonly KeptFile[]): KeptFile[] {
   return files.filter(({ upload }) => upload === undefined).sort((a, b) => a.usedMs - b.usedMs)
 }
 
 export const bytesOf = (files: readonly KeptFile[]): number => files.reduce((sum, { file }) => sum + file.size, 0)
 
-/** Returns false if the write fails for lack of room. */
+/** Returns false if the write fails for lack of space. */
 export async function fits(write: Promise<void>): Promise<boolean> {
   try {
     await write

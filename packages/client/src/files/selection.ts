@@ -7,7 +7,7 @@ export const idOf = (document: DocumentOfFile): string => (typeof document === '
 
 export const isRefused = ({ upload }: KeptFile): boolean => upload?.refusal !== undefined
 
-/** Whether the application has added a file that was saved already. The earlier reference still needs the copy. */
+/** Whether an already uploaded file was added again. If so, its earlier reference still needs the local copy. */
 export const isAddedAgain = ({ upload, storeId }: Pending): boolean => storeId !== undefined && !upload.isAgain
 
 export const withoutUpload = ({ upload: _, ...saved }: KeptFile): KeptFile => saved

@@ -1,6 +1,6 @@
 /**
  * A server can lose a file through a restore from backup, or by removing it as unused. The device that added the file
- * then queues it again, provided that it knows the file's incarnation.
+ * then queues it again, provided that it knows which incarnation of the document the file belongs to.
  */
 import type { FileLedger } from './ledger.ts'
 import { readRefusal } from './missing-document.ts'

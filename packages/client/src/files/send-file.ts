@@ -64,7 +64,7 @@ function partSender(kept: KeptFile, { ledger, transfer, owner, origin }: Sending
       const conditions = hasConditions && { ...required, ...bound, by: transfer.subject }
       return sendPart({ ...file, ...conditions }, part, options).catch((error: unknown) => {
         if (!conditions || refusalOf(error)?.problem?.code !== 'BODY_INVALID') throw error
-        // Servers of earlier releases do not know the parameters.
+        // Older servers reject the precondition parameters, so retry without them.
         hasConditions = false
         return sendPart(file, part, options)
       })
@@ -72,7 +72,7 @@ function partSender(kept: KeptFile, { ledger, transfer, owner, origin }: Sending
   return async (part) => {
     const state = await request(part)
     if (bound === undefined && state.incarnation !== undefined) {
-      // The first incarnation that accepts the file is the only one that gets it.
+      // Bind the file to this incarnation, so that it is never uploaded to a re-created document with the same id.
       bound = { incarnation: state.incarnation, seen: {} }
       await ledger.update(kept, (now) => (now.incarnation === undefined ? { ...now, ...bound } : undefined))
     }

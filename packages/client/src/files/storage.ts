@@ -24,16 +24,16 @@ export interface KeptFile extends FileKey {
   readonly seen?: Seen
 }
 
-/** The last stored change of each actor of a document. */
+/** A version vector: for each actor, the counter of its last change that the server is known to have stored. */
 export type Seen = Readonly<Record<string, number>>
 
 export interface PendingUpload {
   readonly addedMs: number
   /** Set for a re-upload of a file that the server may have lost. */
   readonly isAgain?: boolean
-  /** The incarnation that `retry` detached the file from. The local document may still have this incarnation. */
+  /** The document incarnation that the file belonged to before `retry`. The local copy may still be on it. */
   readonly movedFrom?: string | undefined
-  /** Set after a refusal because the document was gone. The file is then sent only if the document exists. */
+  /** Set if an upload was refused because the document was missing. Later attempts require the document to exist. */
   readonly needsDocument?: boolean | undefined
   /** The reason why the server refused the upload. */
   readonly refusal?: { readonly message: string; readonly problem?: unknown }

@@ -74,7 +74,7 @@ export class Transfer {
     const startedMs = host.nowMs()
     try {
       const answer = await this.#parts.request((options) => {
-        // `auth` may return the token of the next person before the session of this one has ended.
+        // `auth` may return a new user's token before the previous user's session has ended.
         if (subjectOf(options.apiKey) !== this.#sessionSubject()) {
           throw new ClientError('CLIENT_OFFLINE', 'another user is signing in')
         }
@@ -123,7 +123,7 @@ export function refusalOf(error: unknown): ClientError | undefined {
   return error instanceof ClientError && error.code === 'CLIENT_REFUSED' ? error : undefined
 }
 
-/** The claim `sub` of a JSON Web Token; undefined for other credentials. */
+/** Returns the `sub` claim of a JWT, or undefined for other credentials. */
 function subjectOf(credential = ''): unknown {
   try {
     return JSON.parse(atob((credential.split('.')[1] ?? '').replaceAll('-', '+').replaceAll('_', '/'))).sub

@@ -85,6 +85,6 @@ export interface Upload {
   /** The number of bytes that the server has received. */
   readonly sent: number
   readonly state: 'waiting' | 'sending' | 'refused'
-  /** Why it was refused, why it waits for its document, or why the last attempt failed. */
+  /** Why the upload was refused, why it is waiting for its document, or why the last attempt failed. */
   readonly error: ClientError | undefined
 }

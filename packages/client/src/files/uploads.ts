@@ -36,7 +36,7 @@ export interface UploadQueueOptions {
 /** The backoff step for retrying an unreadable storage, which gives a delay of a few seconds. */
 const FAILURES = 4
 
-/** Refusals that `retry` overrides: the application has decided that the file belongs in the present document. */
+/** After these errors, `retry` attaches the file to whichever document now has the id, even a re-created one. */
 const OF_ORIGIN: ReadonlySet<string | undefined> = new Set([
   'GONE',
   'NOT_FOUND',
@@ -44,7 +44,7 @@ const OF_ORIGIN: ReadonlySet<string | undefined> = new Set([
   'DOCUMENT_BEHIND',
 ])
 
-/** Failures that the next file would probably meet too, so the queue pauses before it goes on. */
+/** Errors that would probably affect the next file too, so the whole queue backs off. */
 const OF_SERVER: ReadonlySet<string | undefined> = new Set([
   'UNAUTHENTICATED',
   'RATE_LIMITED',
@@ -66,7 +66,7 @@ export class UploadQueue implements Uploads {
   #list: readonly Upload[] = []
   #isSending = false
   #isUnreadable = false
-  /** The person and store for which the origins of files were looked up. */
+  /** The user scope and server store id for which `bindFiles` last ran on all files. */
   #boundFor: string | undefined
   /** The upload lock that this tab holds or is waiting for. */
   #turn: { readonly scope: string; isMine: boolean; release: () => void } | undefined
@@ -137,11 +137,11 @@ export class UploadQueue implements Uploads {
     try {
       const files = await this.#filesOf(await owner.scope(), document.id)
       if (files.length === 0) return
-      // Where tabs share the document, its incarnation is read from the storage.
+      // If tabs share the document, its incarnation is read from the storage, so wait until it has been written.
       if (document.incarnation === undefined && document.isReady) await document.durable()
       await bindFiles(this.#options, files)
       await this.changed()
-      // An attempt refused after this point notices the release and rechecks the permissions itself.
+      // If an upload in flight is refused after this call, `#try` sees the new release count and rechecks permissions.
       this.#holds.release(document.id)
       await requeuePermitted(this.#options, await this.#filesOf(await owner.scope(), document.id))
     } catch (error) {
@@ -193,7 +193,7 @@ export class UploadQueue implements Uploads {
 
   async discard(hash?: string, document?: DocumentOfFile): Promise<void> {
     for (const each of entriesToDiscard(this.#pending, hash, document)) {
-      // A refused file may have been added again or retried meanwhile, also in another tab.
+      // A refused file may have been added again or retried meanwhile, possibly in another tab.
       const isMeant = (kept: KeptFile): boolean => isRefused(kept) || !isRefused(each)
       const { ledger } = this.#options
       if (isAddedAgain(each)) await ledger.update(each, (kept) => (isMeant(kept) ? withoutUpload(kept) : undefined))
@@ -207,7 +207,7 @@ export class UploadQueue implements Uploads {
     this.#options.ledger.refresh()
     await this.changed()
     this.#holds.release()
-    // The scope of a file changes when the first person signs in.
+    // Identify files without their scope, which changes when the first user signs in.
     const nameOf = ({ document, hash }: KeptFile): string => hash + document
     const mine = new Set(this.#pending.map(nameOf))
     for (;;) {
@@ -225,7 +225,7 @@ export class UploadQueue implements Uploads {
   /** Returns whether a re-upload is blocked until someone opens its document or grants a role. */
   #waitsForOthers(file: Pending): boolean {
     if (!file.upload.isAgain) return false
-    // Only the tab that sends knows why the file waits.
+    // Only the uploading tab knows why the file is waiting.
     if (this.#turn?.isMine === false) return !this.#errors.has(nameOfKey(file))
     const hold = this.#holds.of(file)
     if (hold?.reason === undefined || hold.isDue) return false
@@ -301,7 +301,7 @@ export class UploadQueue implements Uploads {
       const failure = storageError(error)
       const { isOnline } = transfer
       this.#errors.set(nameOfKey(next), failure)
-      // The pause grows only while attempts make no progress.
+      // Reset the backoff if this attempt made progress.
       if (sentBytes() > sentBefore) this.#holds.delete(next)
       if (isOnline) this.#holds.set(next, undefined, releases)
       this.#passTurn()

@@ -1,4 +1,4 @@
-/** Binds files that were added before their document was synchronized to its incarnation on the server. */
+/** Once a document has first synced, binds the files added before then to the document's incarnation. */
 
 import type { ClientParts } from '../client/parts.ts'
 import type { Document } from '../document/documents.ts'
@@ -14,7 +14,7 @@ interface Binding {
   readonly transfer: Transfer
 }
 
-/** Records the origin, if it is known by now, of locally added files that have none. */
+/** Fills in the missing `Origin` of locally added files whose document's incarnation is now known. */
 export async function bindFiles({ parts, ledger, transfer }: Binding, files: readonly KeptFile[]): Promise<void> {
   const unbound = files.filter((each) => each.incarnation === undefined && (each.upload ?? each.storeId) !== undefined)
   for (const id of new Set(unbound.map(({ document }) => document))) {

@@ -52,7 +52,7 @@ export class EarlyCopy<S extends FieldSpecs> extends LocalCopy<S> {
         lock.release()
         this.release?.()
       }
-      // A page whose backend never loads must not hold up other tabs.
+      // Release the lock now, so that other tabs are not blocked if this page's backend never loads.
       leaveSeat?.()
     }
   }
@@ -87,7 +87,7 @@ export class EarlyCopy<S extends FieldSpecs> extends LocalCopy<S> {
   }
 }
 
-/** Whether the server may yet replace the document, or the application has refused edits to show with it. */
+/** A document cannot be shown early if it is empty, has never synced (so may be replaced), or has refused edits. */
 function needsBackend(loaded: LoadedReplica): boolean {
   return loaded.parts.length === 0 || !isSynced(loaded) || loaded.parked.length > 0
 }

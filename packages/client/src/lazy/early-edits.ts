@@ -7,7 +7,7 @@ interface Edits {
   readonly scope: string
   readonly id: string
   readonly changes: Outgoing[]
-  /** Length of the written prefix of `changes`. Gaps are not allowed: edits after one could not be applied. */
+  /** How many leading `changes` have been written. None may be skipped, because later edits depend on earlier ones. */
   written: number
 }
 
@@ -33,7 +33,7 @@ export class EarlyEdits {
     this.#write()
   }
 
-  /** Whether the next page will find these edits. */
+  /** Returns whether these edits are in `localStorage`, where the next page load will find them. */
   has(scope: string, id: string, changes: readonly Outgoing[]): boolean {
     this.#write()
     return changes.every((change) => this.#writeAhead.has(scope, id, change))

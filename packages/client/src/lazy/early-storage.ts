@@ -99,7 +99,7 @@ export class EarlyStorage implements BackendStorage {
     await read
   }
 
-  /** Resolves when no read can change the client's user or clock any more. */
+  /** Stops new reads and waits for those in progress, which can still change the client's user or clock. */
   async stopReading(): Promise<void> {
     this.#locks = undefined
     await Promise.all(this.#reads)

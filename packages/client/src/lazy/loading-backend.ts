@@ -93,7 +93,7 @@ export class LoadingBackend implements Backend, Loading {
     const client = this.#client
     const backend = startBackend(this.#options, this.#place, client, storage.hasRead)
     client.backend = backend
-    // A client that is closing needs only the storage, for its last edits.
+    // If the client is closing, disconnect. The storage stays open so that the last edits can be written.
     if (client.closed !== undefined) backend.close()
     for (const followed of this.session.followed) backend.session.add(followed)
     storage.continueIn(backend.storage)

@@ -22,6 +22,6 @@ export class OfflineSession implements Session {
   }
 
   send(): void {
-    // Every session drops frames while it is offline.
+    // Drop the frame, as a real session does while offline.
   }
 }

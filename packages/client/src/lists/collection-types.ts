@@ -9,7 +9,6 @@ export type PlainField<S extends FieldSpecs> = {
   [K in keyof S & string]: NonNullable<JsonOf<S>[K & keyof JsonOf<S>]> extends PlainValue ? K : never
 }[keyof S & string]
 
-/** The value of a field. */
 type ValueOf<S extends FieldSpecs, F> = NonNullable<JsonOf<S>[F & keyof JsonOf<S>]>
 
 /** The fields of a document in a list. Unset and null values are omitted. */
@@ -37,8 +36,8 @@ export interface ListOptions<S extends FieldSpecs, K extends string> {
   /** The field to sort by; default `id`. A `-` prefix sorts descending. Documents without the field come last. */
   readonly sort?: K | 'id' | `-${K | 'id'}`
   /**
-   * Sorts texts as people expect in this language, such as `de` or `navigator.language`: "Äpfel" beside "Apfel", and
-   * "Part 2" before "Part 10". By default texts are sorted by their code units, ignoring case.
+   * The locale for sorting strings, such as `de` or `navigator.language`. Puts "Äpfel" next to "Apfel", and "Part 2"
+   * before "Part 10". By default, strings are sorted by code unit, ignoring case.
    */
   readonly locale?: string
   /** Maximum number of items. */
@@ -50,7 +49,7 @@ export interface ListOptions<S extends FieldSpecs, K extends string> {
   readonly keep?: boolean
 }
 
-/** `type`, `types`, `seed` and `migrations` apply wherever the collection opens a document, also for `keep`. */
+/** `type`, `types`, `seed` and `migrations` apply whenever the collection opens a document, including for `keep`. */
 export interface CollectionOptions<S extends FieldSpecs, K extends PlainField<S>> extends OpenOptions {
   /** The schema of the documents. */
   readonly schema: Schema<S>
@@ -77,7 +76,7 @@ export interface ListItem<S extends FieldSpecs, K extends PlainField<S>> {
 export interface DocumentList<S extends FieldSpecs = FieldSpecs, K extends PlainField<S> = PlainField<S>> {
   /** The current items. The array's identity changes only when its content does. */
   readonly items: readonly ListItem<S, K>[]
-  /** Whether the server keeps the list up to date at the moment. */
+  /** Whether the server is currently sending updates for the list. */
   readonly isLive: boolean
   /** The reason why the server refused the list, if it did. */
   readonly refusal: string | undefined

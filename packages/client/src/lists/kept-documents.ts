@@ -50,7 +50,7 @@ export class KeptDocuments {
     try {
       return this.#open(id)
     } catch {
-      // The client is closed, or the application has this document open with another schema, which keeps it too.
+      // The client is closed, or the application already has this document open with another schema.
       return undefined
     }
   }

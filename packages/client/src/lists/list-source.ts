@@ -4,7 +4,7 @@ import { KnownRows } from './known-rows.ts'
 import { OwnRows, type OwnRowsOptions } from './own-rows.ts'
 import { isSameRow, type Shown } from './shown-fields.ts'
 
-/** The interface through which a source accesses an open list. */
+/** The interface through which a `ListSource` accesses an open list. */
 export interface OpenList {
   /** Returns the server's current row for a document in this list, if any. */
   sent(id: string): Shown | undefined

@@ -23,7 +23,7 @@ interface Expected {
   readonly cancel: () => void
 }
 
-/** How long a list waits for an expected row. None comes if the document is past the limit, or was deleted again. */
+/** Timeout for an expected row, which never arrives if its document is beyond `limit` or has since been deleted. */
 const EXPECTED_MS = 1_000
 
 export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements DocumentList<S, K> {
@@ -41,7 +41,7 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
   }
   #remote: RemoteList
   #items: State<S, K>['items'] = []
-  /** Rows that the server has sent over the present connection; undefined while there are none. */
+  /** Rows that the server has sent over the current connection. Undefined until the first update. */
   #rows: Map<string, Shown> | undefined
   #load!: () => void
 
@@ -54,7 +54,7 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
     this.loaded = new Promise((resolve) => {
       this.#load = resolve
     })
-    // The order only decides which documents the server sends if there is a limit.
+    // The server needs the locale only if there is a limit, because the sort order then decides which rows it sends.
     const { locale, limit, ...unlimited } = asked
     const needsLocale = locale !== undefined && limit !== undefined
     this.#remote = needsLocale

@@ -28,7 +28,7 @@ interface Edited {
   readonly isCurrent: boolean
   /** Counter and text fields, whose edits must be merged with the server's row. Empty if `isCurrent`. */
   readonly merging: readonly string[]
-  /** The row of the copy without these edits, if that was needed and could be read. */
+  /** The row as it was before the unsent edits. Undefined if it was not needed or could not be reconstructed. */
   readonly unedited: Shown | undefined
   /** The storage scope of the user who made these edits. */
   readonly scope: string
@@ -46,7 +46,7 @@ export class OwnRows {
     documents.begun.add((document) => this.#watch(document))
     documents.ended.add((document, isWaiting) => {
       this.#look(document)
-      // Nothing will send edits that were refused, or that no storage has kept.
+      // Stop showing edits that will never be sent because they were refused or never stored.
       if (!isWaiting) this.#drop(document.id)
     })
     documents.removed.add((id, isDeleted) => isDeleted || this.#drop(id))

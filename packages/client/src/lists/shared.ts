@@ -21,7 +21,7 @@ export interface SharedDocument {
 export interface SharedDocuments {
   /** The documents, sorted by id and cached for offline use. Each update produces a new array. */
   readonly list: readonly SharedDocument[]
-  /** Whether the server keeps the list up to date at the moment. */
+  /** Whether the server is currently sending updates for the list. */
   readonly isLive: boolean
   /** The reason why the server refused the list, for example that the tenant has too many documents. */
   readonly refusal: string | undefined
@@ -32,8 +32,8 @@ export interface SharedDocuments {
 const lists = new WeakMap<ClientParts, SharedDocuments>()
 
 /**
- * Returns a live list of the documents that the user may open. The first call subscribes to it. Open documents that
- * were denied then resume as soon as the user is granted access. Throws `CLIENT_ARGUMENT`.
+ * Returns a live list of the documents that the user may open. The first call subscribes to it. From then on, open
+ * documents that were denied resume syncing as soon as the user is granted access. Throws `CLIENT_ARGUMENT`.
  */
 export function sharedDocuments(client: Client): SharedDocuments {
   const parts = partsOf(client)

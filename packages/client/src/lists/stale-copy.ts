@@ -12,7 +12,7 @@ import { type Shown, shownDocument } from './shown-fields.ts'
 
 const MERGING: readonly number[] = [tags.gcounter, tags.pncounter, tags.bcounter, tags.text]
 
-/** The listed fields that are counters or texts. */
+/** Returns the names of the list's counter and text fields. */
 export function mergingFields({ root }: Document, fields: ListQuery['fields']): string[] {
   return Object.keys(fields).filter((name) => MERGING.includes(tagOf(root[name] as Container)))
 }

@@ -4,7 +4,7 @@ import type { LocalChange } from './pending-changes.ts'
 import type { ReplicaState } from './replica-state.ts'
 /** Observes the local copy of a document, for example to notify other tabs. */
 export interface CopyObserver<S extends FieldSpecs> {
-  /** Whether others are waiting for `written`, in which case commits are not deferred. */
+  /** Whether other tabs are waiting for `written`, in which case commits are not deferred. */
   isShared(): boolean
   written(changes: readonly LocalChange[]): void
   received(payload: Uint8Array): void

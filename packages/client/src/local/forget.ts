@@ -83,7 +83,7 @@ function inspect(storage: OpenStorage, context: ClientContext, id: string): Prom
 async function requireSent(storage: OpenStorage, context: ClientContext, id: string): Promise<void> {
   const { pending, parked, leftBehind, found } = await inspect(storage, context, id)
   const { lacking, role } = found?.access ?? {}
-  // Without a role, data loss on the server is unconfirmed, and lost access is a normal reason to forget.
+  // Keep changes that the server lost, unless access was revoked: then the loss is unconfirmed and removal is normal.
   if (lacking && role !== 'none') refuse('CLIENT_UNSENT', lacking)
   const count = pending.length + parked.length + leftBehind.length
   if (count > 0) refuse('CLIENT_UNSENT', `"${id}" has ${count} unsynced edits`)
@@ -114,7 +114,7 @@ async function remove({ store, epoch }: OpenStorage, context: ClientContext, id:
   }
 }
 
-/** Reads values that are about to be removed. Those that the store finds damaged are removed first. */
+/** Reads values that are about to be removed. If one is damaged, removes it right away and retries the read. */
 async function withoutDamaged<T>(store: OpenStorage['store'], read: () => Promise<T>): Promise<T> {
   for (const removed = new Set<string>(); ; ) {
     try {
@@ -133,7 +133,7 @@ function generationOf(text: string): number {
   try {
     return readRecord(text).generation
   } catch {
-    // The damaged record is removed. If it named a later generation, that one only takes up space.
+    // The damaged record is removed. If it referred to a later generation, that data is orphaned but harmless.
     return 0
   }
 }

@@ -25,7 +25,7 @@ export interface LoadOptions {
   readonly context: ClientContext
   /** A new actor, used if the previous one cannot be reused. */
   readonly drawn: ActorId
-  /** Whether this tab has already used `drawn` while following another leader tab. */
+  /** Whether this tab has already used `drawn` while another tab was the leader. */
   readonly isTakingOver: boolean
   /** Resolves to whether the last actor may be reused. If omitted, it always may. */
   readonly claim?: ((actor: ActorId) => Promise<boolean>) | undefined
@@ -35,9 +35,9 @@ export interface LoadedReplica {
   readonly log: LogStart
   /** The scope that the document was read from. The current user may have changed since. */
   readonly scope: string
-  /** The record as it was found. */
+  /** The document's record as read from the storage, before any updates. */
   readonly found: DocRecord | undefined
-  /** The document, as parts to load. */
+  /** The encoded snapshot and log entries, for `SchemaDoc.load`. */
   readonly parts: readonly Uint8Array[]
   /** The local changes among `parts` that the server has not stored. */
   readonly pending: readonly Uint8Array[]
@@ -50,7 +50,7 @@ export interface LoadedReplica {
 export async function loadReplica({ store, epoch }: OpenStorage, options: LoadOptions): Promise<LoadedReplica> {
   const { id, context, drawn, claim } = options
   const { scope, host } = context
-  // Read these before claiming an actor, which makes its entries appear to belong to an open page.
+  // Read the write-ahead log first: once an actor is claimed, its entries appear to belong to an open page.
   const leftBehind = (await context.writeAhead?.leftBehind(scope, id)) ?? []
   const text = await store.value(recordName(scope, id))
   const found = text === undefined ? undefined : readRecord(text)
@@ -60,7 +60,7 @@ export async function loadReplica({ store, epoch }: OpenStorage, options: LoadOp
   const record = { ...continued(found, epoch, drawn, isOther), timed, openedAtMs: host.nowMs() }
   const keyOf = (generation: number): DocumentKey => documentKey(scope, id, generation)
   const stored = await readStored(store, keyOf(record.generation))
-  // A forgotten document starts a new local generation. It may still exist on the server.
+  // After `client.forget`, start a new generation (stored copy). The document may still exist on the server.
   const isForgotten = stored?.head.deleted === true
   const generation = isForgotten ? await freeGeneration(store, keyOf, record.generation + 1) : record.generation
   const { snapshot, log } = stored?.content ?? { snapshot: undefined, log: [] }
@@ -96,7 +96,7 @@ function mayBeUnfinished(actor: ActorId, leftBehind: readonly Uint8Array[]): boo
   return !isRun && headers.some((header) => header.actor === actor)
 }
 
-/** Records the opening time and the actor before it is used, so that no later storage epoch reuses the actor. */
+/** Saves the last-opened time. Also saves a new actor before its first use, so no later storage epoch reuses it. */
 export function noteOpening(log: LogWriter, found: DocRecord | undefined): void {
   const { actor, openedAtMs = 0 } = log.record
   if (found === undefined) return

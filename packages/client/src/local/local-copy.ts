@@ -348,14 +348,14 @@ export class LocalCopy<S extends FieldSpecs> {
     return isKnown()
   }
 
-  /** Applies write-ahead changes of closed pages. Changes with missing dependencies are retried after each write. */
+  /** Applies write-ahead changes left by closed pages. Those with missing dependencies are retried after each write. */
   takeLeftBehind(left: readonly Uint8Array[] = []): void {
     const all = [...this.left, ...left]
     this.left = all.filter((bytes) => {
       try {
         return this.isEntering || !this.take(bytes)
       } catch (error) {
-        // Drop the change: it belongs to a state that was replaced.
+        // Drop the change: it was made on a document state that has since been replaced.
         if (error instanceof CoreError) return false
         throw error
       }

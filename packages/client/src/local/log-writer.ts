@@ -40,7 +40,7 @@ const isOwnEntry = ({ attributes }: NewEntry): boolean => attributes === OWN
 export class LogWriter {
   readonly #options: LogWriterOptions
   readonly #stored: StoredDocument
-  /** Unwritten server updates and changes sent ahead, in the order in which they were applied. */
+  /** Entries waiting to be written, in the order applied: server updates, and local changes that were already sent. */
   #queued: NewEntry[] = []
   /** Callers waiting for `#queued` to be written. */
   #waitingForQueued: (() => void)[] = []
@@ -136,7 +136,7 @@ export class LogWriter {
 
   /** Switches to a new store and writes the whole document to it. */
   move({ store, epoch }: OpenStorage, whole: Omit<Replacement, 'record'>): Promise<void> {
-    // Already there: this handle was opened after its predecessor had moved the document.
+    // Nothing to do: an earlier handle moved the document to this store before this handle was opened.
     if (store === this.#stored.store) return Promise.resolve()
     this.#steps = []
     this.#tasks = []
@@ -147,7 +147,7 @@ export class LogWriter {
     return moved
   }
 
-  /** Stores additional parked edits. Resolves once they are written. */
+  /** Stores refused edits that were taken out of the document ("parked"). Resolves once they are written. */
   park(name: string, edits: readonly ParkedEdit[]): Promise<void> {
     return this.#do(true, () => this.#stored.park(name, edits))
   }
@@ -180,7 +180,7 @@ export class LogWriter {
     this.#isClosing = true
     this.#wakeUp?.()
     return this.flush().catch(() => {
-      // `onError` has reported the failure, and closing must not depend on a storage that fails.
+      // `onError` has reported the failure, and closing must not depend on the storage working.
     })
   }
 
@@ -196,7 +196,7 @@ export class LogWriter {
   }
 
   async #run(): Promise<void> {
-    // Wait a microtask, so that changes made synchronously share a step.
+    // Wait a microtask, so that changes made synchronously are written in one commit.
     await Promise.resolve()
     let failures = 0
     while (this.#steps.length > 0 || this.#gather()) {

@@ -13,7 +13,7 @@ export interface FormerActor {
 }
 
 export interface DocRecord {
-  /** The current generation. Any others in the storage are leftovers. */
+  /** The number of the current stored copy, which increases when the copy is replaced. Other copies are leftovers. */
   readonly generation: number
   readonly actor: ActorId
   /** The epoch of the storage in which the actor may write. */
@@ -21,7 +21,7 @@ export interface DocRecord {
   /** The actor's last counter that the server has acknowledged. */
   readonly stored: number
   readonly storedAtMs?: number
-  /** The server's store that last had this incarnation. */
+  /** The id of the server store that was last known to hold this incarnation of the document. */
   readonly storeId?: string
   /** Whether the changes were timestamped by a clock that had been checked against the server's. */
   readonly timed?: boolean
@@ -58,7 +58,7 @@ export interface ParkedEdit extends RefusedEdit {
 }
 
 export const EPOCH_NAME = 'client/epoch'
-/** Marks an actor that may be ahead of the log. It matches no storage epoch, so no release reuses the actor. */
+/** A fake epoch for an actor that may have sent unwritten changes. No release, however old, reuses such an actor. */
 export const AHEAD_EPOCH = 'ahead'
 export const CLOCK_NAME = 'client/clock'
 /** Stored instead of a clock offset while the storage is new and nothing in it has ever been sent. */
@@ -89,7 +89,7 @@ export function undoName(tenant: string, id: string): string {
   return `client/undo/${JSON.stringify([tenant, id])}`
 }
 
-/** Returns the key of the record of the device's users. */
+/** Returns the key under which the device's first and last user are stored. */
 export function userName(tenant: string): string {
   return `client/user/${JSON.stringify(tenant)}`
 }

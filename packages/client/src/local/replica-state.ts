@@ -15,9 +15,9 @@ import type { ParkedEdit } from './records.ts'
 export interface ReplicaState<S extends FieldSpecs> {
   readonly doc: SchemaDoc<S>
   readonly actor: Actor
-  /** Oldest first. */
+  /** Local changes that the server has not stored yet, oldest first. */
   pending: LocalChange[]
-  /** The seed, while the document shows nothing else: it is sent with the first edit. */
+  /** The change with the initial content, set while the document has no other content. Sent with the first edit. */
   seed: Uint8Array | undefined
   /** Whether the server has ever stored any part of the document. */
   synced: boolean
@@ -37,7 +37,7 @@ export interface RebuiltState<S extends FieldSpecs> {
   readonly base: readonly Uint8Array[]
   readonly pending: LocalChange[]
   readonly position: Position | undefined
-  /** Edits of the current state to park as part of the replacement. */
+  /** Edits from the current state that the replacement moves to the `refused` list. */
   readonly parked?: readonly ParkedEdit[]
 }
 
@@ -49,7 +49,7 @@ export function showsOnlySeed(doc: Pick<SchemaDoc, 'version'>): boolean {
 
 export type Contents<S extends FieldSpecs> = Pick<ReplicaState<S>, 'doc' | 'pending'>
 
-/** The version that the server should have. */
+/** Returns the version vector that the server should have: the document's version minus its pending changes. */
 export function storedVersion<S extends FieldSpecs>({ doc, pending }: Contents<S>): VersionVector {
   const counters = new Map<ActorId, number>(doc.version().entries())
   for (const { actor, first } of pending.toReversed()) counters.set(actor, first - 1)

@@ -1,4 +1,4 @@
-/** Rewrites pending changes that nobody has seen, for example for another incarnation of the document. */
+/** Rewrites pending changes that no other device has seen, for example to move them to another incarnation. */
 import { type ActorId, restampChanges } from '@joinery/core'
 import { type LocalChange, localChange } from './pending-changes.ts'
 
@@ -11,7 +11,7 @@ export function forIncarnation(
   return restamped(changes, (each) => restampChanges(each, { incarnation, ...(after && { after }) }))
 }
 
-/** Rewrites changes actor by actor. Keeps the list order, since changes of different tabs depend on each other. */
+/** Rewrites changes actor by actor. Keeps the list order, since changes from different tabs depend on each other. */
 export function restamped(
   changes: readonly LocalChange[],
   write: (changes: readonly Uint8Array[]) => readonly Uint8Array[],

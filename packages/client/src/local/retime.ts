@@ -1,4 +1,4 @@
-/** Corrects the times of pending changes that were made under a wrong clock. */
+/** Corrects the timestamps of pending changes that were made while the device clock was wrong. */
 import { isSeedActor, restampChanges } from '@joinery/core'
 import type { LocalChange } from './pending-changes.ts'
 import { restamped } from './restamp.ts'
@@ -18,10 +18,10 @@ export function retimed(
 ): LocalChange[] {
   const latest = changes.reduce((max, { timeMicros }) => Math.max(max, timeMicros), 0)
   const offset = offsetMicros ?? Math.min(0, nowMicros - latest)
-  // Use one mapping for all actors, since changes of different tabs depend on each other.
+  // Use one mapping for all actors, since changes from different tabs depend on each other.
   const times = new Map<number, number>()
   let last = afterMicros
-  // A seed keeps its time, which is the same everywhere.
+  // A seed keeps its timestamp, which must be identical on all devices.
   const edits = changes.filter(({ actor }) => !isSeedActor(actor))
   for (const before of edits.map(({ timeMicros }) => timeMicros).sort((a, b) => a - b)) {
     if (times.has(before)) continue

@@ -19,7 +19,7 @@ export class SaveWaiters {
     return new Promise((resolve, reject) => this.#waiting.push({ order, resolve, reject }))
   }
 
-  /** Waits for the next `wake` or `settle`, for callers whose change is not known yet. `reject` applies too. */
+  /** Waits for the next call to `wake`, `settle` or `reject`. For callers that have no change to wait for yet. */
   untilWoken(): Promise<void> {
     return this.until(-1)
   }
@@ -39,7 +39,7 @@ export class SaveWaiters {
     for (const { reject } of this.#waiting.splice(0)) reject(error)
   }
 
-  /** Rejects all waiters because edits were parked. If there are none, `report` throws for the next caller. */
+  /** Rejects all waiters because edits were parked. If nobody is waiting, the next `report` call throws. */
   rejectParked(error: Error): void {
     this.#isReported = this.#waiting.length > 0
     this.reject(error)

@@ -14,7 +14,7 @@ export function readPosition(attributes: string): Position | undefined {
   return attributes === '' || attributes === OWN ? undefined : (JSON.parse(attributes) as Position)
 }
 
-/** Reads a consistent head and content, or undefined if there is no document. A forgotten one has no content. */
+/** Reads a consistent head and content, or undefined if there is no document. A removed one has no content. */
 export function readStored(
   store: Store,
   key: DocumentKey,

@@ -15,7 +15,7 @@ export async function unsentIn({ store }: OpenStorage, { scope, writeAhead }: Cl
     try {
       const record = readRecord(value)
       if (record.access?.lacking) found.add(id)
-      // Pending changes are never folded into the snapshot.
+      // Reading the log is enough, because pending changes are never compacted into the snapshot.
       const log = await readConsistently(store, documentKey(scope, id, record.generation), async (head) =>
         head.deleted ? [] : readLog(store, head, { after: head.snapshotVersion }),
       )

@@ -1,8 +1,8 @@
 /**
  * Lets a live document commit about once a second instead of per keystroke. `DESIGN.md` explains why this is safe.
  *
- * Writes are deferred only during a burst. The stored record then marks the actor as retired, so that its dots are not
- * reused if the page closes or the power fails.
+ * Writes are deferred only during a burst. The stored record then marks the actor as retired, so that its operation ids
+ * are not reused if the page closes or the power fails.
  */
 
 import { CoreError, type FieldSpecs } from '@joinery/core'
@@ -40,13 +40,13 @@ interface WriteBehindOptions<S extends FieldSpecs> {
 /** One document's data in `localStorage`. */
 interface Interim {
   readonly updates: UnwrittenUpdates
-  /** Returns whether the change fits. */
+  /** Writes the change to `localStorage`. Returns false if it does not fit. */
   put(change: LocalChange): boolean
   drop(change: LocalChange): void
 }
 
 export class WriteBehind<S extends FieldSpecs> {
-  /** Edits that may have been sent, and are not committed. */
+  /** Edits that may already have been sent to the server but are not yet committed to the local storage. */
   readonly ahead: Set<LocalChange> = new Set()
   readonly #options: WriteBehindOptions<S>
   readonly #interim: Interim
@@ -68,7 +68,7 @@ export class WriteBehind<S extends FieldSpecs> {
       try {
         copy.state.doc.apply(update)
       } catch (error) {
-        // The update belongs to a state that was replaced.
+        // The update was for a document state that has since been replaced.
         if (error instanceof CoreError) break
         throw error
       }
@@ -118,7 +118,7 @@ export class WriteBehind<S extends FieldSpecs> {
   #keepAll(): void {
     const { copy } = this.#options
     this.#keepUpdates()
-    // The edits of a new state replace those that the storage still has. The next page must not find both.
+    // Skip this while a replacement state is being written, or the next page would find both the old and new edits.
     if (!copy.isEntering)
       for (const change of [...this.ahead, ...unwritten(copy.state.pending)]) this.#interim.put(change)
   }
