@@ -1,4 +1,4 @@
-/** Node.js support for the client: a WebSocket for versions before 22, deflate, and file storage in a folder. */
+/** Node.js support for the client: a WebSocket for Node.js before 22, compression, and file storage in a folder. */
 import { Packer } from '@joinery/sync'
 import { nodeCompression } from '@joinery/transport/deflate'
 import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
@@ -7,9 +7,9 @@ import { fileFolder } from './files/folder.ts'
 
 export { fileFolder }
 
-/** For `createClient({ openSocket })`. */
+/** Opens a WebSocket with the `ws` package. Pass it to `createClient({ openSocket })`. */
 export const openSocket: OpenWebSocket = (url) =>
   new WebSocket(url, { perMessageDeflate: false }) as unknown as WebSocketLike
 
-/** For `createClient({ compression })`. */
+/** Deflate compression backed by Node.js. Pass it to `createClient({ compression })`. */
 export const compression: Packer = new Packer(nodeCompression)

@@ -16,7 +16,7 @@ export interface TraceEditsOptions {
   readonly ratio?: number
   /** Headers for the collector. */
   readonly headers?: Readonly<Record<string, string>>
-  /** Default: the platform's `fetch`. */
+  /** Sends spans to the collector. Default: the platform's `fetch`. */
   readonly send?: SendSpans
   /** Called once per kind of failure when spans are delayed or dropped. Default: a console warning. */
   readonly onFailure?: (reason: unknown) => void

@@ -124,7 +124,7 @@ export class Cluster {
     return vmOf(this.#usable, id)
   }
 
-  /** Throws `CLUSTER_VM_UNKNOWN`. */
+  /** Returns a virtual machine and the writes behind each of its fields. Throws `CLUSTER_VM_UNKNOWN`. */
   async explainVm(id: string): Promise<VmExplained> {
     const { vms, assignments } = this.#usable
     const vm = this.#requireVm(id)
@@ -251,7 +251,7 @@ export class Cluster {
 
   /**
    * Reclaims the credits this node held before its store was restored, copied or moved. Call it only if the old store
-   * is gone for good, or both could spend them. Throws `CLUSTER_NODES_UNMET`, `CLUSTER_CREDITS_SIGNED`.
+   * is gone for good, or they could be spent twice. Throws `CLUSTER_NODES_UNMET`, `CLUSTER_CREDITS_SIGNED`.
    */
   async reclaimCredits(): Promise<readonly Credits[]> {
     const { nodes, credits } = this.#usable

@@ -8,17 +8,17 @@ export const clusterLimits = {
   metadataKeyBytesMax: 128,
   /** Maximum JSON size of one field. Fields merge independently, so split large values into several fields. */
   fieldBytesMax: 16_384,
-  /** Maximum fields of one virtual machine, including its metadata. */
+  /** Maximum number of fields per virtual machine, including its metadata. */
   fieldsMax: 256,
-  /** Maximum virtual machines written by one request, which creates one change per affected document. */
+  /** Maximum number of virtual machines per write request. A request creates one change per affected document. */
   batchMax: 1_000,
   /** Default number of entries per page. */
   pageSizeDefault: 100,
-  /** Maximum entries per page. Pages are built in memory. */
+  /** Maximum number of entries per page. Pages are built in memory. */
   pageSizeMax: 10_000,
-  /** The interval between two heartbeats of a node. */
+  /** The interval between a node's heartbeats. */
   heartbeatMs: 5_000,
-  /** Maximum events queued for one watcher. On overflow, the watcher must reload everything. */
+  /** Maximum number of events queued for one watcher. On overflow, the watcher must reload everything. */
   watchEventsMax: 10_000,
 } as const
 

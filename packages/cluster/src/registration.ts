@@ -14,7 +14,7 @@ export interface RegistrationOptions {
 
 export class Registration {
   readonly #options: RegistrationOptions
-  /** Once this is true, a region set by another node is no longer overwritten. */
+  /** Whether registration has succeeded. After that, this node accepts changes that other nodes make to its region. */
   #isRegistered = false
 
   constructor(options: RegistrationOptions) {

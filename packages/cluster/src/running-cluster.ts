@@ -30,7 +30,7 @@ export interface RunningCluster {
   end(): void
 }
 
-/** Reads the documents, follows their changes, and registers the node. */
+/** Reads the documents, subscribes to their changes, and registers the node. */
 export async function run(node: JoineryNode, options: ClusterOptions, limits: ClusterLimits): Promise<RunningCluster> {
   const views = viewsOf(node, options)
   const { allRecords, nodeRecords, nodes, events } = views
@@ -45,7 +45,7 @@ export async function run(node: JoineryNode, options: ClusterOptions, limits: Cl
   const credits = new Credits(node)
   const stopHeartbeats = startHeartbeats({ node, credits }, options, limits, () => {
     registration.renew().catch(() => {
-      // The next heartbeat tries again, and the node logs failures of its store.
+      // The next heartbeat retries. The node already logs store failures.
     })
   })
   return {

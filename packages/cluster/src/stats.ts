@@ -9,9 +9,9 @@ export interface ClusterCounts {
   readonly assignments: number
   readonly resources: number
   readonly counters: number
-  /** Fields with concurrent writes. */
+  /** The number of fields with concurrent writes. */
   readonly conflicts: number
-  /** Fields that have had concurrent writes since the start. */
+  /** The number of fields that have had concurrent writes since startup. */
   readonly conflictsSeen: number
 }
 
@@ -20,10 +20,10 @@ export interface ClusterStats {
   readonly region: string
   readonly cluster: ClusterCounts
   readonly gossip: {
-    /** Changes received, duplicates included. */
+    /** The number of changes received, including duplicates. */
     readonly seen: number
     readonly duplicates: number
-    /** Changes sent to a peer, and how often they were sent again because the peer did not confirm them. */
+    /** The number of changes sent to peers. `repeated` counts retransmissions of unacknowledged changes. */
     readonly pushed: number
     readonly repeated: number
     readonly fanout: number
@@ -36,16 +36,16 @@ export interface ClusterStats {
     readonly total: number
     readonly succeeded: number
     readonly failed: number
-    /** How often a difference with another node was found and resolved. */
+    /** The number of times this node was out of sync with a peer and converged again. */
     readonly succeededSyncs: number
-    /** How long these differences lasted on average; 0 if there was none. */
+    /** The average time taken to converge with a peer; 0 if this has not happened yet. */
     readonly averageSeconds: number
-    /** How long the current difference has lasted; 0 if there is none. */
+    /** How long this node has been out of sync; 0 if it is in sync. */
     readonly differsSeconds: number
     /** The number of changes received through anti-entropy. */
     readonly keysExchanged: number
   }
-  /** Changes received before a change that they depend on. */
+  /** The number of received changes that are waiting for a missing dependency. */
   readonly causal: { readonly pending: number }
   readonly peers: readonly {
     readonly node: string
@@ -54,7 +54,7 @@ export interface ClusterStats {
     readonly connected: boolean
   }[]
   readonly documents: number
-  /** Equal on nodes with the same data. */
+  /** A hash of all the node's data. Equal on nodes with the same data. */
   readonly digest: string
   readonly traffic: { readonly sentBytes: number; readonly receivedBytes: number }
 }

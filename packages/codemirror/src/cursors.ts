@@ -27,7 +27,7 @@ export function cursors(presence: CaretPresence, user: CaretUser): Extension {
     return {
       update({ docChanged, selectionSet, focusChanged }) {
         if (docChanged || selectionSet || focusChanged) tell(view.hasFocus ? placeOf(view.state) : undefined)
-        // A caret may arrive before the text that it is in.
+        // Retry unresolved carets: a remote caret may arrive before the text it points into.
         if (docChanged && view.state.field(shown).size < presence.others.size) look()
       },
       destroy() {

@@ -1,6 +1,6 @@
 import { EditorState, type Extension } from '@codemirror/state'
 
-/** CodeMirror drops the text as it was when the drag began. This filter includes remote edits made since. */
+/** In drag and drop, CodeMirror inserts the text as it was when the drag began. This adds remote edits made since. */
 export const dropCurrentText: Extension = EditorState.transactionFilter.of((transaction) => {
   if (!transaction.isUserEvent('move.drop')) return transaction
   const { startState } = transaction

@@ -1,4 +1,4 @@
-/** Binds a Joinery text to CodeMirror, for code and Markdown. */
+/** Binds a Joinery text field to CodeMirror, for code and Markdown. */
 export type { CaretPresence, CaretUser } from '@joinery/core/carets'
 export { cursors } from './cursors.ts'
 export { type BoundDocument, sharedText } from './shared-text.ts'

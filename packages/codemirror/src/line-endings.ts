@@ -6,7 +6,7 @@ const ATOM = Decoration.mark({})
 
 const isInside = (doc: Text, at: number): boolean => at > 0 && doc.sliceString(at - 1, at + 1) === '\r\n'
 
-/** Moves a caret that the End key or a click placed inside a CRLF to before the carriage return. */
+/** If the End key or a click puts the caret inside a CRLF, moves it in front of the carriage return. */
 const caretsBefore = EditorState.transactionFilter.of((transaction) => {
   const { selection } = transaction
   if (selection === undefined) return transaction
@@ -27,7 +27,7 @@ const atomsAtCarets = EditorView.atomicRanges.of(({ state: { doc, selection } })
 
 const RETURNS = new MatchDecorator({ regexp: /\r/g, decoration: Decoration.replace({}) })
 
-/** Keeps carriage returns out of the DOM: CodeMirror interrupts an IME composition in a text node that has one. */
+/** Keeps carriage returns out of the DOM: in a text node, they make CodeMirror interrupt IME composition. */
 const hiddenReturns = ViewPlugin.define(
   (view) => ({
     hidden: RETURNS.createDeco(view),

@@ -31,7 +31,7 @@ export const shownText: Facet<() => Text | undefined, () => Text | undefined> = 
 /** Marks transactions that apply document changes to the editor, so that they are not written back. */
 const shown = Annotation.define<true>()
 
-/** CodeMirror reads the last change of a composition within this time. */
+/** How long to wait after an IME composition ends for CodeMirror to read its last change. */
 const COMPOSED_MS = 60
 
 /**
@@ -42,7 +42,7 @@ const COMPOSED_MS = 60
 export function sharedText<R>(doc: BoundDocument<R>, select: (root: R) => Text): Extension {
   const read = (): Text | undefined => (doc.isReady === false ? undefined : select(doc.root))
   return [
-    // Carriage returns are characters of the text, so that positions are the same on both sides.
+    // Treat carriage returns as ordinary characters, so that positions match in the editor and the shared text.
     EditorState.lineSeparator.of('\n'),
     wholeLineEndings,
     dropCurrentText,
@@ -61,15 +61,15 @@ class SharedText<R> implements PluginValue {
   readonly #read: () => Text | undefined
   readonly #end: () => void
   #isWriting = false
-  /** The number of events so far. */
+  /** The number of document events received so far. */
   #events = 0
   #isOver = false
   /** False until the editor shows the text, and after an edit that could not be stored. */
   #isCurrent = false
-  /** Changes of the text that the editor does not show yet, because they would end a composition. */
+  /** Changes to the text that the editor does not show yet, because they would interrupt an IME composition. */
   #deferred: ChangeSet | undefined
   #timer: ReturnType<typeof setTimeout> | undefined
-  /** Set while events may be queued. `compare`: the editor may already have their patches. */
+  /** The update mode while events may be queued: apply their patches, or diff if the editor may already have them. */
   #turn: 'follow' | 'compare' | undefined
 
   constructor(view: EditorView, doc: BoundDocument<R>, read: () => Text | undefined) {
@@ -190,7 +190,7 @@ class SharedText<R> implements PluginValue {
     } finally {
       this.#isWriting = false
     }
-    // The edit was not stored, or its event is queued. The view is in the middle of an update, so it is compared later.
+    // No event arrived, so the edit failed or its event is queued. Diff later, because the view is still updating.
     if (this.#events === events) this.#beginTurn('compare')
   }
 

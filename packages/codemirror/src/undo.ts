@@ -8,7 +8,7 @@ export interface UndoSteps {
   redo(): boolean
 }
 
-/** The end of the latest change. */
+/** The editor position at the end of the latest change. */
 const changeEnd = StateField.define<number>({
   create: () => 0,
   update(former, { changes }) {

@@ -1,4 +1,4 @@
-// biome-ignore-all assist/source/organizeImports: bundlers keep this order, and gzip gains where similar code is close.
+// biome-ignore-all assist/source/organizeImports: bundlers keep this order, and adjacent similar code gzips better.
 export * as limits from './limits.ts'
 export { counterpart } from './document/address.ts'
 export { type JsonValue, normalizeJson, readJson, writeJson } from './codec/json.ts'

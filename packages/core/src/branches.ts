@@ -23,7 +23,7 @@ import { copyBody } from './renaming/bodies.ts'
 /** Everything that an actor wrote after a given dot. */
 export interface Branch {
   readonly actor: ActorId
-  /** The last counter that is not renamed, and the checksum of the change ending there; both 0 to rename all. */
+  /** The last counter before the branch. `check` is its change's checksum. Both are 0 to rename every dot. */
   readonly after: number
   readonly check: number
   /** The actor that takes over the branch, with the same counters. It must not have written anything yet. */
@@ -35,7 +35,7 @@ export interface Branch {
  * @param incarnation the incarnation of the result. Defaults to that of the snapshot.
  */
 export function renameBranches(snapshot: Uint8Array, branches: readonly Branch[], incarnation?: string): Uint8Array {
-  // This site does not write, so its actor must differ from all in the snapshot.
+  // This site only reads, so use a placeholder actor that cannot occur in the snapshot.
   const site = new Site({ id: PAST_ACTOR, clock: new HybridClock(() => 0) }, false)
   const before = readSnapshot(snapshot, site)
   const { actors, context, reader } = before

@@ -17,7 +17,7 @@ export interface CaretPlace {
 /** The part of `doc.presence` that editor bindings use. */
 export interface CaretPresence {
   set(state: JsonValue | undefined): void
-  /** This client's state. Its other properties are kept when the caret moves. */
+  /** This client's presence state. Properties unrelated to the caret are kept when the caret moves. */
   readonly state?: JsonValue | undefined
   readonly others: ReadonlyMap<string, { readonly state: JsonValue }>
   subscribe(listener: () => void): () => void

@@ -26,7 +26,7 @@ export function isUnwritten(container: Container): boolean {
   return container.isBottom()
 }
 
-/** Makes a register that cannot be removed read as if it had never been written. */
+/** Resets a register so that it appears never to have been written. For registers that cannot be removed. */
 export function unwrite(register: LwwRegister): void {
   if (register.value !== undefined) register.set(null, { replica: UNWRITTEN })
 }
@@ -56,7 +56,7 @@ export function migratedTag(anywhere: Container, names: readonly string[]): numb
     .at(-1)?.to
 }
 
-/** The values of a map that are containers, without listing its keys. */
+/** Yields the containers among a map's values, without building a list of its keys. */
 export function* containersIn(map: OrMap): Iterable<Container> {
   for (const { key, tag } of map.slots.all()) {
     const shown = map[$.find](key)
@@ -103,7 +103,7 @@ export function idRunsOf(
   return sequence[$.idRuns](position, count)
 }
 
-/** The path of the text that holds the characters of a rich text. */
+/** Returns the path of the plain-text field that stores a rich text's characters. */
 export function textPathOf(rich: RichText): Path {
   return rich.parts.text.path()
 }

@@ -17,7 +17,7 @@ export interface UseDocOptions extends OpenOptions {
  * `isReady` changes; use `useValue` to read content. During server-side rendering and hydration, returns an empty
  * placeholder that is not ready.
  *
- * @param schema must be defined outside of components. Throws `CLIENT_ARGUMENT` if the document is open with another.
+ * @param schema must be defined outside of components. Throws `CLIENT_ARGUMENT` if `id` is open with another schema.
  */
 export function useDoc<S extends FieldSpecs>(id: string, schema: Schema<S>, options: UseDocOptions = {}): OpenDoc<S> {
   const client = useClient()
@@ -33,7 +33,7 @@ export function useDoc<S extends FieldSpecs>(id: string, schema: Schema<S>, opti
   }, [handle])
   const onReady = useCallback(
     (listener: () => void) => {
-      // The component may be gone by then, which does no harm.
+      // No need to unsubscribe: calling the listener after the component has unmounted is harmless.
       doc.ready.then(listener, listener)
       return nothing
     },

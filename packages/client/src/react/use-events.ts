@@ -1,4 +1,4 @@
-/** One-off events in a document. */
+/** A hook for sending and receiving a document's one-off events. */
 import type { JsonValue } from '@joinery/core'
 import { useCallback, useEffect, useRef } from 'react'
 import { isInert } from '../binding/inert.ts'

@@ -56,7 +56,7 @@ export function useFile(document: DocumentOfFile, file: FileValue | undefined): 
     }
     void readWhenPermitted(partsOf(client), { document: id, read, onError: (error) => show({ error }), signal })
     return () => {
-      // Reset, so that the component does not get the revoked URL if it returns to this file.
+      // Reset, so that the component does not get the revoked URL if it shows this file again.
       show(NOTHING)
       gone.abort()
       held?.release()

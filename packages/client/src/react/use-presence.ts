@@ -8,7 +8,7 @@ import type { LiveDoc, OpenDoc } from '../document/types.ts'
  * Returns the other clients in the document with their states, and re-renders when they change.
  *
  * @param mine this client's state while the component is mounted, compared by value. A client has one state per
- *   document, so only one component may pass it. Throws `CLIENT_ARGUMENT` above `presenceBytesMax`.
+ *   document, so only one component may pass it. Throws `CLIENT_ARGUMENT` if it exceeds `presenceBytesMax`.
  */
 export function usePresence<P = JsonValue>(doc: Pick<LiveDoc, 'presence'>, mine?: P): readonly PresencePeer<P>[] {
   const { presence } = doc
@@ -33,13 +33,13 @@ export function usePartialPresence<P extends object>(doc: Pick<OpenDoc, 'presenc
   const { presence } = doc
   const json = JSON.stringify(part)
   const names = JSON.stringify(Object.keys(part))
-  // Clean up only when the keys change, or peers would see the properties disappear between values.
+  // Clean up only when the keys change, or peers would see the properties disappear on every update.
   useEffect(() => () => withdraw(presence, JSON.parse(names) as string[]), [presence, names])
   // biome-ignore lint/correctness/useExhaustiveDependencies: the part is compared by value.
   useEffect(() => presence.update<P>(part), [presence, json, names])
 }
 
-/** Removes properties. A client without any is no longer shown to others. */
+/** Removes properties from this client's presence. If none remain, peers no longer see the client. */
 function withdraw(presence: DocPresence, names: readonly string[]): void {
   const rest = Object.entries(presence.state ?? {}).filter(([name]) => !names.includes(name))
   presence.set(rest.length === 0 ? undefined : Object.fromEntries(rest))

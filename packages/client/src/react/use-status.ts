@@ -6,7 +6,7 @@ import type { ClientStatus } from '../client/types.ts'
 import type { DocStatus, LiveDoc } from '../document/types.ts'
 import { useClient } from './provider.ts'
 
-/** The status of a document, or, without one, of the client. Re-renders when it changes. */
+/** Returns the status of `doc`, or of the client if `doc` is omitted. Re-renders when it changes. */
 export function useStatus(): ClientStatus
 export function useStatus(doc: Pick<LiveDoc, 'status' | 'onStatus'>): DocStatus
 export function useStatus(doc?: Pick<LiveDoc, 'status' | 'onStatus'>): ClientStatus | DocStatus {

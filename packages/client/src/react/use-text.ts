@@ -17,9 +17,9 @@ export interface TextProps {
 }
 
 /**
- * Binds a text to an input or textarea. Typing edits the text without re-rendering, and remote edits preserve the caret
- * and selection. If the document rejects an edit (`CLIENT_QUEUE_FULL`), the field is reverted and the error is thrown
- * from the event handler.
+ * Binds collaborative text to an input or textarea. Typing edits it without re-rendering, and remote edits preserve the
+ * caret and selection. If the document rejects an edit (`CLIENT_QUEUE_FULL`), the field is reverted and the error is
+ * thrown from the event handler.
  *
  * @param select returns the text in the document, or undefined if it does not exist.
  */

@@ -6,7 +6,7 @@ import { no } from './provider.ts'
 
 export type UndoState = Readonly<Undo>
 
-/** Returns undo and redo for local changes since its first use. Re-renders when `canUndo` or `canRedo` changes. */
+/** Undo and redo for local changes made since the hook first ran. Re-renders when `canUndo` or `canRedo` changes. */
 export function useUndo<S extends FieldSpecs>(doc: LiveDoc<S, JsonValue>): UndoState & Readonly<UndoGestures> {
   const subscribe = useCallback(
     (listener: () => void) => {
@@ -21,7 +21,7 @@ export function useUndo<S extends FieldSpecs>(doc: LiveDoc<S, JsonValue>): UndoS
   const gestures = useMemo(() => gesturesOf(doc), [doc])
   // End an open step on unmount, since a component removed mid-drag never gets the drag's end event.
   useEffect(() => gestures.release, [gestures])
-  // A step without visible effect is dropped without an event.
+  // Force a render after undo and redo, because a step with no visible effect is dropped without a change event.
   const [, renderAgain] = useState({})
   return useMemo(() => {
     const after = (isDone: boolean): boolean => {

@@ -8,7 +8,7 @@ import type { LiveDoc } from '../document/types.ts'
 
 interface Selected<T> {
   readonly value: T
-  /** The data of live fields and elements in the value. */
+  /** Snapshots of the live fields and elements in `value`, used to detect changes to them. */
   readonly shown: readonly unknown[]
 }
 

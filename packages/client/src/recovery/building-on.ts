@@ -1,4 +1,4 @@
-/** Finds pending edits that depend on others and cannot be kept unchanged without them. */
+/** Finds the pending edits that cannot be kept unchanged if an earlier edit is removed. */
 import { CoreError, type FieldSpecs, leaveOutChanges, type Patch, type Path, type SchemaDoc } from '@joinery/core'
 import type { LocalCopy } from '../local/local-copy.ts'
 import type { LocalChange } from '../local/pending-changes.ts'

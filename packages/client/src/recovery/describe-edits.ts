@@ -12,7 +12,7 @@ export interface Reason {
 
 /**
  * @param scratch the document without the edits; they are applied to it, one by one.
- * @param reason why the first was refused: the others were made on top of it.
+ * @param reason why the first edit was refused. The other edits were made on top of it.
  */
 export function describeEdits<S extends FieldSpecs>(
   scratch: SchemaDoc<S>,

@@ -2,8 +2,8 @@ import type { FieldSpecs } from '@joinery/core'
 import { baseOf, type Contents } from '../local/replica-state.ts'
 
 /**
- * Like `baseOf`, but leaves out only as many pending changes as it can. The history may begin after the first of them,
- * if the storage does not know yet that the server has those.
+ * Like `baseOf`, but keeps the pending changes that predate the retained history and so cannot be excluded. This
+ * happens if the server has stored changes that local storage still lists as pending.
  */
 export function earliestBaseOf<S extends FieldSpecs>({ doc, pending }: Contents<S>): readonly Uint8Array[] {
   const baseBehind = (count: number) => baseOf({ doc, pending: pending.slice(count) })

@@ -67,7 +67,7 @@ export class ParkedEdits<S extends FieldSpecs> {
     return edits
   }
 
-  /** Parks the whole document, since this may be the only copy. Returns the entry as `take` does. */
+  /** Keeps the whole document as one parked edit, since no other copy may exist. The caller must store the result. */
   takeCopy(): readonly ParkedEdit[] {
     const { state, storedAtMs } = this.#copy
     const copy: ParkedEdit = {
@@ -96,7 +96,7 @@ export class ParkedEdits<S extends FieldSpecs> {
     )
   }
 
-  /** Parks edits that were described before. Resolves when they are written. */
+  /** Parks edits returned by `describe`. Resolves when they are written. */
   async park(edits: readonly ParkedEdit[]): Promise<void> {
     if (edits.length === 0) return
     this.#add(edits)

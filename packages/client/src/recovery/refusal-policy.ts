@@ -1,4 +1,4 @@
-/** Decides what is done about a refusal without asking the application. */
+/** Decides how the client reacts to a server refusal, and whether the application must be asked. */
 import type { FieldSpecs } from '@joinery/core'
 import type { RefusalCode } from '@joinery/sync'
 import { baseOf, type ReplicaState } from '../local/replica-state.ts'
@@ -12,7 +12,7 @@ export type RefusalAction =
   | 'retime'
   /** Resubscribe immediately, to learn the server's incarnation and which changes it is missing. */
   | 'resubscribe'
-  /** The connection has reached its document limit: use the next one. */
+  /** The connection has reached its document limit: use another connection. */
   | 'another-connection'
   /** The incarnation differs or the history has forked: park the edits and reload from the server. */
   | 'begin-again'
@@ -23,7 +23,7 @@ export type RefusalAction =
   /** Like `ask-and-wait`, when this device has no snapshot for the server and sending its history did not help. */
   | 'cannot-restore'
 
-/** Retries that give other clients time to resend missing dependencies before the application is notified. */
+/** The number of retries before the application is notified, so that other clients can resend missing dependencies. */
 const OTHERS_ATTEMPTS = 10
 
 /** @param attempts the number of attempts since the server last stored a change. */

@@ -45,12 +45,12 @@ export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
   }
 
   /**
-   * The fallback if a snapshot was merged while edits were pending, so that they can no longer be excluded. If this
-   * returns undefined too, the application is notified when an edit is refused.
+   * The fallback if a snapshot was merged while edits were pending, which makes it impossible to exclude those edits.
+   * If this returns undefined too, the application is notified when an edit is refused.
    */
   #withPending(): readonly Uint8Array[] | undefined {
     const { state } = this.#copy
-    // Nothing is sent before it is durable.
+    // Never send a change before it has been written to local storage.
     const parts = state.pending.some((change) => change.state === 'made') ? [] : earliestBaseOf(state)
     return parts.length > 0 ? parts : undefined
   }

@@ -106,8 +106,8 @@ class Rebuilding<S extends FieldSpecs> {
   }
 
   /**
-   * Finds edits that would apply without edit `index`, but incorrectly: undoing it, for example, would duplicate what
-   * it deleted. Does a trial replay of all later edits to the same fields, so this object cannot be used afterwards.
+   * Finds edits that would apply without edit `index`, but incorrectly: for example, an undo of that edit would
+   * duplicate what it deleted. Replays all later edits to the same fields, so this object cannot be used afterwards.
    */
   dependentOn(index: number): number[] {
     const fields = this.edits.map((edit) => fieldsOf(edit, this.#tools))
@@ -155,7 +155,7 @@ class Rebuilding<S extends FieldSpecs> {
       after.apply(edit.bytes)
       if (isRepeated) {
         waiting.push(edit)
-        // All edits in a run of typing have the same steps.
+        // All edits in a run of typing have the same path steps.
         steps = effect.steps
       } else before.apply(edit.bytes)
       if (bytes !== undefined) {

@@ -17,7 +17,7 @@ interface Message {
 
 type Listener = (body: never, from: string) => void
 
-/** The newest format of the database that this release opens. Each tab declares it with a lock. */
+/** The newest database format that this release can open. Each tab advertises its format by holding a named lock. */
 export const STORAGE_FORMAT = 4
 
 export class Bus extends TabLocks {
@@ -42,7 +42,7 @@ export class Bus extends TabLocks {
     })
   }
 
-  /** Resolves when other tabs can see that this one is open. Rejects where the page may not use locks. */
+  /** Resolves when other tabs can see that this one is open. Rejects if the page is not allowed to use locks. */
   get alive(): Promise<void> {
     return this.#alive
   }
@@ -62,7 +62,7 @@ export class Bus extends TabLocks {
     this.#channel.postMessage(message)
   }
 
-  /** Acquires a lock that `close()` also releases, since the holder's calls to other tabs would then hang. */
+  /** Acquires a lock and releases it on `close()` at the latest, because calls to other tabs hang after that. */
   async holdWhileOpen(name: string): Promise<() => void> {
     const { signal } = this.#end
     const release = await this.hold(name, { signal })

@@ -6,13 +6,13 @@ import { withTimeout } from '@joinery/storage/indexeddb/timeout'
 import { openExisting } from '@joinery/storage/internal/indexeddb-reader'
 import { type Bus, STORAGE_FORMAT } from './bus.ts'
 
-/** Polling interval. A displaced tab stays queued for leader locks and does not announce acquiring one. */
+/** The lock polling interval. An outdated tab stays queued for leader locks and may acquire one without notice. */
 const WATCH_MS = 250
 
 export interface EarlierTabs {
-  /** Whether to leave the storage to a tab that an upgrade of the database would lock out. Never rejects. */
+  /** Whether an older tab must manage storage, because upgrading the database would lock it out. Never rejects. */
   mustYield(): Promise<boolean>
-  /** Keeps stealing the leader locks this tab waits for from `tab`, which cannot open the database. */
+  /** Whenever `tab`, which cannot open the database, holds a leader lock that this tab wants, steals that lock. */
   displace(tab: string): void
 }
 
@@ -25,7 +25,7 @@ export function earlierTabs(bus: Bus, wouldUpgrade: () => Promise<boolean>, answ
         const isEarlier = (name: string) => name.startsWith('tab/') && !held.has(`format/${STORAGE_FORMAT}/${name}`)
         return [...held.keys()].some(isEarlier) && (await withTimeout(answerMsMax, wouldUpgrade()))
       } catch {
-        // This tab opens the database next, which reports what is wrong with it.
+        // Any database error is reported when this tab goes on to open the database.
         return false
       }
     },
@@ -40,14 +40,14 @@ export function earlierTabs(bus: Bus, wouldUpgrade: () => Promise<boolean>, answ
   }
 }
 
-/** Returns whether both tabs are still open. */
+/** Steals the leader locks that this tab wants from `tab`. Returns whether both tabs are still open. */
 async function takeRoles(bus: Bus, tab: string): Promise<boolean> {
-  // One tab at a time: the next one must see the new holders.
+  // Only one tab steals locks at a time, so that the next tab sees the new holders.
   const release = await bus.hold('displacing')
   try {
     const held = await bus.held()
     const [theirs, ours] = [held.get(`tab/${tab}`), held.get(`tab/${bus.id}`)]
-    // Locks name their page, so two clients in one page cannot be told apart.
+    // Lock holders are identified by page, so two clients in one page cannot be told apart.
     if (theirs === undefined || ours === undefined || theirs === ours) return false
     for (const [seat, steal] of [...bus.candidacies]) if (held.get(seat) === theirs) await steal()
     return true

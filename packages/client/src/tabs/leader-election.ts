@@ -14,7 +14,7 @@ export interface LeaderElectionOptions {
 
 type Said = { readonly is: 'who' } | { readonly is: 'leads'; readonly news: unknown }
 
-/** Elects one tab, and a successor when it closes. The `seat/` prefix is kept for earlier releases. */
+/** Elects one tab, and a successor when it closes. Lock names start with `seat/` to match earlier releases. */
 export class LeaderElection {
   readonly #options: LeaderElectionOptions
   readonly #seat: string
@@ -39,7 +39,7 @@ export class LeaderElection {
     bus.alive.then(
       () => bus.post(this.#seat, { is: 'who' }),
       () => {
-        // The page may not use locks, so it shares nothing with other tabs.
+        // The page is not allowed to use locks, so it shares nothing with other tabs.
       },
     )
   }

@@ -8,7 +8,7 @@ export class LeaderWriter<S extends FieldSpecs> implements PersistenceDelegate {
   readonly #copy: LocalCopy<S>
   readonly #send: (changes: readonly Uint8Array[]) => void
   #unsent: Uint8Array[] = []
-  /** Edits made on a replaced state, by id, that the document leader still has to park. */
+  /** Edits made on a state that has since been replaced, keyed by id. The document leader has yet to park them. */
   readonly #parked = new Map<string, { readonly edit: ParkedEdit; readonly change: LocalChange }>()
   #isGivenUp = false
   #wakeUp: (() => void)[] = []

@@ -12,7 +12,7 @@ export interface TabParts<S extends FieldSpecs> {
   readonly copy: LocalCopy<S>
   readonly lock: ActorLock
   readonly writer: LeaderWriter<S>
-  /** Whether this tab had a state before. */
+  /** Whether this tab has already loaded the document. */
   readonly isReady: boolean
 }
 

@@ -27,7 +27,7 @@ export class SharedSocket {
   readonly #ports = new Set<Port>()
   #socket: WebSocketLike | undefined
   #hello: Uint8Array | undefined
-  /** The session whose credential the server got last. */
+  /** The session whose credential was most recently sent to the server. */
   #sponsor: Port | undefined
   /** The newest protocol version supported by all tabs seen so far, which may run different releases. */
   #newest = 0x7f
@@ -77,7 +77,7 @@ export class SharedSocket {
     for (const [handle, owner] of this.#handles) if (owner === port) this.#unsubscribe(handle)
     if (this.#ports.size > 0 && !this.#silent) return
     this.#socket?.close(1000)
-    // The session gave up on an unresponsive connection. Close it for all, or each would have to time out.
+    // The session gave up on an unresponsive connection. Close it for all sessions, so they need not time out too.
     if (this.#silent && this.#socket !== undefined) this.#closed(this.#socket)
   }
 
@@ -90,7 +90,7 @@ export class SharedSocket {
       for (const port of [...this.#ports]) port.opened()
     })
     socket.addEventListener('message', ({ data }) => {
-      // Not `instanceof ArrayBuffer`: a socket of another realm has its own.
+      // Not `instanceof ArrayBuffer`: a socket from another realm uses that realm's `ArrayBuffer` class.
       if (typeof data === 'object' && this.#socket === socket) this.#received(new Uint8Array(data as ArrayBuffer))
     })
     socket.addEventListener('error', () => {

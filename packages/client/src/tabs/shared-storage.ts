@@ -1,4 +1,4 @@
-/** Storage shared by all tabs of an origin. One tab holds it and the connection; if it closes, another takes over. */
+/** Storage shared by an origin's tabs. One tab owns the store and the connection until it closes and is replaced. */
 import type { FieldSpecs } from '@joinery/core'
 import { type Store, StoreError } from '@joinery/sync'
 import type { StorageProvider } from '../client/storage-provider.ts'

@@ -1,4 +1,4 @@
-/** The follower side of a shared document: receives it from the leader tab and forwards local changes. */
+/** The follower side of a shared document: receives the state from the leader tab and forwards local changes. */
 import { type ActorId, CoreError, type FieldSpecs, openChange } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import { SessionRefusal } from '@joinery/sync'
@@ -21,7 +21,7 @@ export class TabFollower<S extends FieldSpecs> {
   readonly #onReady: () => void
   /** The id of the leader tab. Undefined if there is no leader or this tab is the leader. */
   #leader: string | undefined
-  /** The leader's name for the current document state. Undefined until the leader has sent the state. */
+  /** The id that the leader gave the current document state. Undefined until the leader has sent the state. */
   #stateName: string | undefined
   /** The leader's latest response to a discard or retry request. */
   #discarded: Extract<FromLeader, { is: 'discarded' }> | undefined
@@ -76,7 +76,7 @@ export class TabFollower<S extends FieldSpecs> {
     const [leader, before] = [this.#leader, this.#discarded]
     this.post(decision)
     const hasEnded = (): boolean => this.#leader !== leader
-    // The list may never become empty: edits made after the discarded one may have been refused meanwhile.
+    // The list of refused edits may never become empty, because later edits may have been refused in the meantime.
     const isDone = (): boolean =>
       this.#discarded !== before || (this.status?.answers !== true && !this.status?.refused.length)
     await this.writer.until(() => isDone() || hasEnded() || this.#isClosed)

@@ -39,7 +39,7 @@ export interface TabLeaderOptions<S extends FieldSpecs> {
 
 type Follow = Extract<ToLeader, { is: 'follow' }>
 
-/** The status of other tabs may lag behind by this much. */
+/** The delay for batching status broadcasts to the other tabs. */
 const STATUS_MS = 20
 
 export class TabLeader<S extends FieldSpecs> {
@@ -49,9 +49,9 @@ export class TabLeader<S extends FieldSpecs> {
   readonly #peers = new Map<string, Peers['peers'][number]>()
   /** Presence state by tab, most recent last. Peers see all tabs of a device as one client. */
   readonly #presence = new Map<string, Uint8Array>()
-  /** Tabs whose changes depend on updates from the previous leader that this tab has not received. */
+  /** Tabs whose changes depend on updates that they received from the previous leader but this tab did not. */
   readonly #ahead = new Set<string>()
-  /** Tabs waiting to receive the document until the current burst of edits is stored locally or on the server. */
+  /** Tabs that will be sent the document once the current burst of edits is stored locally or on the server. */
   readonly #joining = new Map<string, Follow>()
   #states = 1
   /** Ids of the previous state's pending edits, which have been carried over or parked. */

@@ -1,4 +1,4 @@
-/** The locks that the tabs of one storage share. */
+/** Locks shared by all tabs that use the same storage. */
 export class TabLocks {
   protected readonly name: string
   protected readonly locks: LockManager
@@ -9,7 +9,7 @@ export class TabLocks {
     this.locks = locks
   }
 
-  /** Acquires a lock and returns a function that releases it. With `ifAvailable`, returns undefined if it is held. */
+  /** Acquires a lock and returns a function that releases it. With `ifAvailable`, a busy lock yields undefined. */
   hold(name: string): Promise<() => void>
   hold(name: string, options: LockOptions & { readonly ifAvailable: true }): Promise<(() => void) | undefined>
   hold(name: string, options: { readonly signal: AbortSignal } | { readonly steal: true }): Promise<() => void>

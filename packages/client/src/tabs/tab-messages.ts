@@ -9,7 +9,7 @@ import type { EventFrame } from '@joinery/sync/internal'
 import type { ServerContact } from '../client/storage-provider.ts'
 import type { ParkedEdit } from '../local/records.ts'
 
-/** From a tab to the document leader. */
+/** Messages from a follower tab to the document leader. */
 export type ToLeader =
   | { readonly is: 'hello' }
   /** Registers the tab as a follower, with its actor and its version vector. */
@@ -31,10 +31,10 @@ export type ToLeader =
   | { readonly is: 'retry' | 'discard' | 'leave' }
   /** Asks the server whether the user has gained a role. Tabs of earlier releases ignore it. */
   | { readonly is: 'ask-role' }
-  /** Retries or discards one edit. Sent only if the leader's status has `settles`; older ones act on all edits. */
+  /** Retries or discards one edit. Sent only if the leader's status has `settles`; older leaders act on all edits. */
   | { readonly is: 'retry-one' | 'discard-one'; readonly edit: string }
 
-/** From the document leader to the others. */
+/** Messages from the document leader to the follower tabs. */
 export type FromLeader =
   /** Actors that appear unused. The tab must still acquire an actor's lock. */
   | { readonly is: 'actors'; readonly actors: readonly ActorId[] }
@@ -77,7 +77,7 @@ export interface LeaderStatus {
   readonly refused: readonly ParkedEdit[]
   /** This device's permissions. Not sent by earlier releases. */
   readonly access?: AccessState | undefined
-  /** Not sent by earlier releases. */
+  /** The state of contact with the server. Not sent by earlier releases. */
   readonly contact?: ServerContact
   /** The reason why edits are being held back. Not sent by earlier releases. */
   readonly held?: string | undefined

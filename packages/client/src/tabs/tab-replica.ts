@@ -200,7 +200,7 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
     if (this.#replica !== undefined) return this.#replica.saved()
     if (this.#closed) refuse('CLIENT_CLOSED', 'the document was closed')
     await this.#copy.saved()
-    // If the document itself is not refused, every edit that the leader lists is a parked one.
+    // With no active refusal, every refused edit that the leader lists has already been removed from the document.
     if (this.refusal === undefined) this.#copy.waiters.report(this.refused[0])
   }
 
@@ -318,7 +318,7 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
   /** Starts serving the document to the other tabs. */
   #share(replica: Replica<S>): void {
     if (this.#closed) return
-    // A tab that began without storage already has a leader.
+    // A tab that started without storage already has a `TabLeader`, which must be replaced.
     this.#tabLeader?.stopTaking()
     this.#tabLeader?.close()
     this.#tabLeader = new TabLeader<S>({

@@ -50,7 +50,7 @@ export class TabSockets {
     return (url, isGuest) => this.#socket(url, isGuest)
   }
 
-  /** Records which tab holds the connection. Without an argument, it is this tab. */
+  /** Records which tab holds the connection. Defaults to this tab. */
   moved(leader: string = HERE): void {
     const before = this.#leader
     this.#leader = leader
@@ -141,7 +141,7 @@ export class TabSockets {
     served?.[0].detach(served[1])
   }
 
-  /** Detaches a tab's sockets when the tab closes, which it does without sending a message. */
+  /** Detaches a tab's sockets when the tab closes. A closing tab sends no message, so this watches its lock. */
   #watch(tab: string): void {
     if (this.#watched.has(tab)) return
     this.#watched.add(tab)

@@ -104,7 +104,7 @@ export class TabStore {
     const calls = methods.map((method) => [method, (...args: unknown[]) => this.#call(storeId, method, args)])
     return {
       ...(Object.fromEntries(calls) as Pick<Store, Method> as Store),
-      // If the store was not continuous, the tab that opened it has already started a new epoch.
+      // If the store may have lost data, the tab that opened it has already started a new epoch.
       identity: { storeId, continuous: true },
       lost: this.#whenAnother(storeId),
       close: () => this.close(),
@@ -245,17 +245,17 @@ export class TabStore {
   }
 }
 
-/** Whether the storage tab is of an earlier release and cannot read the database, which this tab may be able to. */
+/** Whether the storage tab runs an earlier release and failed on a database format that this tab may support. */
 function isLockedOut(news: News): boolean {
   return 'failure' in news && news.failure.code === 'STORE_FORMAT' && (news.format ?? 0) < STORAGE_FORMAT
 }
 
-/** Gives the store an epoch, before any tab reads it. */
+/** Assigns the store a random epoch id if it has none. Must run before any tab reads from the store. */
 async function begun(store: Store): Promise<void> {
   try {
     if ((await boundValue(store, EPOCH_NAME)) === undefined) await setBoundValue(store, EPOCH_NAME, randomName())
   } catch (error) {
-    // Close the store, or it could not be opened again.
+    // Close the store so that it can be opened again.
     await store.close().catch(() => {
       // The original error is rethrown below.
     })

@@ -10,7 +10,7 @@ export interface ClusterEndpoints extends Endpoints<ClusterErrorCode> {
   readonly scheduler: Scheduler
 }
 
-/** Errors of every endpoint that writes fields. */
+/** Errors common to all endpoints that write fields. */
 export const writeErrors: readonly ClusterErrorCode[] = ['CLUSTER_FIELD_INVALID', 'LIMIT_EXCEEDED', 'STORE_UNAVAILABLE']
 
 export function editOptions({ ack }: { readonly ack: 'stored' | 'replicated' }): EditOptions {

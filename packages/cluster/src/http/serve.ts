@@ -12,7 +12,7 @@ export interface ServeClusterOptions extends ServeApiOptions {
   readonly cluster: Cluster
 }
 
-/** Serves a cluster node that is running. Throws `StartError`. */
+/** Starts the HTTP server for a running cluster node. Throws `StartError`. */
 export async function serveCluster(options: ServeClusterOptions): Promise<RunningHost> {
   const { cluster, scheduler } = options
   const { idBytesMax: bytesMax } = cluster.limits

@@ -6,7 +6,7 @@ import type { InventoryRecord } from './records.ts'
 
 export interface Difference {
   readonly id: string
-  /** Absent if the whole virtual machine is missing here. */
+  /** The field that differs. Absent if the virtual machine is missing from the cluster. */
   readonly field?: string
   readonly theirs?: JsonValue
   readonly ours?: JsonValue

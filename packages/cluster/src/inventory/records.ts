@@ -8,7 +8,7 @@ import type { VmFields } from '../model/types.ts'
 
 export type InventoryRecord = { readonly id: string } & VmFields
 
-/** The text and numeric fields of a record, other than `id` and `metadata`. */
+/** The string and numeric fields of a record, other than `id` and `metadata`. */
 export const vmTexts = ['status', 'ipAddress'] as const
 export const vmNumbers = ['cpuCores', 'memoryMb', 'diskGb'] as const
 

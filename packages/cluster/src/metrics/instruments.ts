@@ -1,4 +1,4 @@
-/** The metrics of a cluster. The table in `docs/reference/metrics.md` is generated from this one. */
+/** The metrics of a cluster. The table in `docs/reference/metrics.md` is generated from this list. */
 import { type Instrument, instrument } from '@joinery/http'
 import type { ClusterStats } from '../stats.ts'
 

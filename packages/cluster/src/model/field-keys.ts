@@ -4,7 +4,7 @@
  * if one node updates a field while another removes the record, the updated field survives.
  */
 
-/** Never part of the name of a field. */
+/** Separates the field name from the record id. Field names never contain it. */
 const SEPARATOR = ':'
 const METADATA = 'metadata.'
 

@@ -8,7 +8,7 @@ export interface VmFields {
   readonly memoryMb?: number
   readonly diskGb?: number
   readonly ipAddress?: string
-  /** Merged by name; null removes an entry. */
+  /** Custom entries, merged key by key; null removes an entry. */
   readonly metadata?: Readonly<Record<string, JsonValue>>
 }
 
@@ -23,7 +23,7 @@ export interface Vm {
   readonly memoryMb?: number
   readonly diskGb?: number
   readonly ipAddress?: string
-  /** RFC 3339. */
+  /** The creation time in RFC 3339 format. */
   readonly createdAt?: string
   readonly updatedAt?: string
   readonly metadata: Readonly<Record<string, JsonValue>>
@@ -32,7 +32,7 @@ export interface Vm {
 /** A virtual machine with the writes to each of its fields. */
 export interface VmExplained {
   readonly vm: Vm
-  /** By field: the winning write, then the concurrent writes that lost. */
+  /** For each field: the winning write, then the concurrent writes that lost. */
   readonly writes: Readonly<Record<string, readonly ConcurrentWrite[]>>
 }
 
@@ -40,7 +40,7 @@ export interface VmFilter {
   readonly region?: string | undefined
   readonly status?: string | undefined
   readonly node?: string | undefined
-  /** Only ids that start with this text. */
+  /** Only ids that start with this prefix. */
   readonly prefix?: string | undefined
   /** Sort ids in natural order (`vm2` before `vm10`) instead of code unit order. */
   readonly natural?: boolean | undefined
@@ -79,11 +79,11 @@ export interface ClusterNode extends NodeFields {
   readonly usage?: NodeUsage
   /** A digest of all the node's data at its last heartbeat. Equal on nodes with the same data. */
   readonly digest?: string
-  /** Virtual machines assigned to the node. */
+  /** The number of virtual machines assigned to the node. */
   readonly vmCount: number
 }
 
-/** One of the current writes of a field. */
+/** A write to a field that has not been overwritten. After concurrent writes, a field has several. */
 export interface ConcurrentWrite {
   readonly value: JsonValue
   /** The RFC 3339 time of the write, according to the writing node's clock. */
@@ -98,7 +98,7 @@ export interface Conflict {
   readonly field: string
   readonly won: ConcurrentWrite
   readonly lost: readonly ConcurrentWrite[]
-  /** Why the winner won: it has the latest time, or the larger node name among equal times. */
+  /** How the winning write was chosen: by the latest timestamp or, on a tie, by the node name that sorts last. */
   readonly because: 'later' | 'larger name'
 }
 

@@ -69,7 +69,7 @@ function formatDot({ actor, counter }: Dot): string {
   return counter + SEPARATOR + actor
 }
 
-/** Parses the output of `formatDot`. Malformed text yields a dot that no document contains. */
+/** Parses the output of `formatDot`. Malformed input yields a dot that no document contains. */
 function parseDot(text: string): Dot {
   const at = text.indexOf(SEPARATOR)
   return { actor: text.slice(at + 1) as ActorId, counter: Number(text.slice(0, at)) }

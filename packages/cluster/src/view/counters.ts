@@ -1,4 +1,4 @@
-/** Counters of the whole cluster: concurrent increments of all nodes add up. */
+/** Cluster-wide counters: concurrent increments from all nodes are summed. */
 import { orMap, pnCounter } from '@joinery/core'
 import type { EditOptions, JoineryNode } from '@joinery/node'
 import { ClusterError } from '../errors.ts'

@@ -9,7 +9,7 @@ import { isRenamedActor } from '@joinery/sync/replication'
 
 const spec = boundedCounter()
 
-/** Changes that transfer all credits of the former actors of this node to its current one. */
+/** Returns changes that transfer all credits from this node's former actors to its current actor. */
 export function transfersFromFormerActors(now: Doc): Uint8Array[] {
   const { id: current, clock } = now.actor
   const snapshot = now.snapshot()
@@ -26,7 +26,7 @@ export function transfersFromFormerActors(now: Doc): Uint8Array[] {
   })
 }
 
-/** Returns this node's previous actors, except renamed ones: those cannot write, so their credits are lost. */
+/** Returns this node's previous actors, except those renamed after a fork, which cannot transfer their credits. */
 function formerActors(doc: Doc): ActorId[] {
   const { id } = doc.actor
   const all = [...doc.version().entries()].map(([actor]) => actor)

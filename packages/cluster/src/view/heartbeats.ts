@@ -24,7 +24,7 @@ export function encodeHeartbeat({ atMs, actor, digest, usage }: Heartbeat): Uint
   return encoder.encode(JSON.stringify({ at: Math.round(atMs), actor, digest, ...(parts && { usage: parts }) }))
 }
 
-/** Undefined for malformed heartbeats, such as those of another version. */
+/** Returns undefined for an unreadable heartbeat, such as one from another release. */
 export function decodeHeartbeat(bytes: Uint8Array): Heartbeat | undefined {
   try {
     const { at, actor, digest, usage } = JSON.parse(decoder.decode(bytes)) as Record<string, unknown>

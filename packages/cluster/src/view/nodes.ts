@@ -21,7 +21,7 @@ export class Nodes {
   readonly #sources: VmSources
   readonly #own: OwnState
   readonly #heartbeats = new Map<string, Heartbeat>()
-  /** Nodes that have had the same data as this one at some time since its start. */
+  /** Nodes that have been in sync with this node at least once since it started. */
   readonly #inSync = new Set<string>()
 
   constructor(sources: VmSources, own: OwnState) {

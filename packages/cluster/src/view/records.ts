@@ -21,9 +21,9 @@ import type { Conflict } from '../model/types.ts'
 import { conflictOf } from './conflicts.ts'
 import { isBusy, readOr } from './missing-documents.ts'
 
-/** Fields by name. */
+/** A record's values, keyed by field name. */
 export type Row = Readonly<Record<string, JsonValue>>
-/** New values of fields by name; undefined removes a field. */
+/** New values, keyed by field name; undefined removes a field. */
 export type FieldWrites = ReadonlyMap<string, JsonValue | undefined>
 
 export interface RecordsOptions {
@@ -36,7 +36,7 @@ export interface RecordsOptions {
   readonly kind: Conflict['kind']
   /** Selects the fields visible to readers. Other fields are kept but hidden. */
   readonly isShown: (field: string) => boolean
-  /** Whether concurrent writes to a field are conflicts. Default: all are. */
+  /** Whether concurrent writes to a field are reported as a conflict. Default: true for all fields. */
   readonly isContested?: (field: string) => boolean
   /** Called when a record changes. `id` is undefined if any record may have changed. */
   readonly onChange: (id: string | undefined, origin: Origin) => void
@@ -60,14 +60,14 @@ export class Records {
   /** The cached natural-order ids, and the `ids()` array they were computed from. */
   #natural: { readonly ids: readonly string[]; readonly sorted: readonly string[] } | undefined
   #unwatch: (() => void)[] = []
-  /** Fields that have had concurrent writes since the start. */
+  /** The number of fields that have had concurrent writes since startup. */
   conflictsSeen = 0
 
   constructor(options: RecordsOptions) {
     this.#options = options
   }
 
-  /** Reads all documents and follows their changes. */
+  /** Reads all documents and subscribes to their changes. */
   async open(): Promise<void> {
     const { node } = this.#options
     for (const document of this.documents()) {
@@ -118,7 +118,7 @@ export class Records {
     return this.#conflicts.values()
   }
 
-  /** The current writes of each field of a record, the winner first; several if they were concurrent. */
+  /** Returns, for each field of a record, the winning write followed by any concurrent writes that lost. */
   async writes(id: string): Promise<ReadonlyMap<string, readonly KeyWrite[]>> {
     const fields = Object.keys(this.get(id) ?? {})
     return await this.#options.node.read(this.#documentOf(id), (doc) => {
@@ -127,7 +127,7 @@ export class Records {
     })
   }
 
-  /** Whether the document of a record has received a write, even if that was overwritten or removed since. */
+  /** Whether the record's document has received the given write, even if it was later overwritten or removed. */
   async hasReceived(id: string, { actor, counter }: Dot): Promise<boolean> {
     const read = this.#options.node.read(this.#documentOf(id), (doc) => doc.known(actor) >= counter)
     return await readOr(read, () => false)

@@ -1,4 +1,4 @@
-/** Virtual machines with their fields, their node and its region. */
+/** Reads virtual machines, joining their own fields with the assigned node and that node's region. */
 import { compareIds } from '@joinery/http'
 import type { ClusterLimits } from '../limits.ts'
 import { metadataName } from '../model/field-keys.ts'
@@ -74,7 +74,7 @@ function matches(
   return region === undefined || (typeof at === 'string' && nodeRecords.get(at)?.region === region)
 }
 
-/** The index at which a page begins, by binary search. */
+/** Finds the index of a page's first id by binary search. */
 function firstAfter(isBefore: (id: string) => boolean, ids: readonly string[]): number {
   let low = 0
   for (let high = ids.length; low < high; ) {

@@ -101,7 +101,7 @@ export class CausalContext {
   }
 }
 
-/** Index of the first run that ends at a counter or after it. */
+/** Returns the index of the first run that ends at or after `counter`. */
 function firstEndingAt(runs: readonly number[], counter: number): number {
   return 2 * firstWhere(runs.length / 2, (i) => (runs[2 * i + 1] as number) >= counter)
 }

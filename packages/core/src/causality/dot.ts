@@ -22,6 +22,6 @@ export function dotCounter(dot: number): number {
 }
 
 export function dotActor(dot: number): number {
-  // Without `| 0` V8 returns a float, and then converts every object that has an actor to another hidden class.
+  // Without `| 0` V8 returns a float, which changes the hidden class of every object that stores an actor index.
   return ((dot - (dot >>> 0)) / SPAN) | 0
 }

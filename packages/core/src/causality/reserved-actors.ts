@@ -36,7 +36,7 @@ export function unnamed(replica: ReplicaId): ActorId {
   return actorId(replica, new Uint8Array(12))
 }
 
-/** Returns the id that an actor's own writes may contain. For a reserved actor, this is the placeholder id. */
+/** Returns the id that an actor had while writing: the placeholder id for a reserved actor, otherwise its own. */
 export function nameWhenWriting(actor: ActorId): ActorId {
   return isReservedActor(actor) ? unnamed(replicaOf(actor)) : actor
 }

@@ -18,7 +18,7 @@ export class VersionVector {
     )
   }
 
-  /** Number of known dots of an actor; 0 for an unknown one. */
+  /** Returns the number of dots seen from an actor; 0 if the actor is unknown. */
   get(actor: ActorId): number {
     return this.#counters.get(actor) ?? 0
   }
@@ -27,7 +27,7 @@ export class VersionVector {
     return dot.counter <= this.get(dot.actor)
   }
 
-  /** Entries ascending by actor. */
+  /** Returns the entries, sorted by actor. */
   entries(): IterableIterator<[ActorId, number]> {
     return this.#counters.entries()
   }

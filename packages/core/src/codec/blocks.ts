@@ -1,4 +1,4 @@
-/** Length-prefixed bytes. */
+/** Writes and reads length-prefixed byte arrays. */
 import type { Reader } from './reader.ts'
 import type { Writer } from './writer.ts'
 

@@ -1,4 +1,4 @@
-/** First bytes of encoded JSON values. */
+/** Type tags: the first byte of each encoded JSON value. */
 export const nil = 0
 export const no = 1
 export const yes = 2

@@ -6,7 +6,7 @@ export type JsonArray = readonly JsonValue[]
 
 export const isArray = (value: unknown): value is JsonArray => Array.isArray(value)
 
-/** False for instances of classes, such as a `Date`. */
+/** Whether a value is a plain object. False for class instances such as a `Date`. */
 export const isObject = (value: unknown): value is JsonObject =>
   typeof value === 'object' && value !== null && !Array.isArray(value) && isPlain(value)
 

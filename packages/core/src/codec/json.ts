@@ -227,7 +227,7 @@ function readObject(reader: Reader, depth: number): JsonValue {
   let before: string | undefined
   for (let i = 0; i < count; i += 1) {
     const key = reader.string(limits.valueBytesMax)
-    if (before !== undefined && key <= before) reader.invalid('out of order')
+    if (before !== undefined && key <= before) reader.invalid('unsorted keys')
     entries.push([key, readJson(reader, depth + 1)])
     before = key
   }

@@ -35,7 +35,7 @@ export class Reader {
     return this.end - this.at
   }
 
-  /** Throws for input that violates `docs/protocol/format.md`. Adds the byte offset to the shared message `what`. */
+  /** Throws for input that violates `docs/protocol/format.md`. The message contains `what` and the byte offset. */
   invalid(what: string): never {
     return refuse('CORE_DECODE_INVALID', `invalid data: ${what} at byte ${this.at - this.#origin}`)
   }
@@ -92,7 +92,7 @@ export class Reader {
     this.at += count
   }
 
-  /** A view of the next bytes. Copy it to keep it. */
+  /** Reads `count` bytes as a view of the input. Callers that keep the bytes must copy them. */
   view(count: number): Uint8Array {
     this.skip(count)
     return this.bytes.subarray(this.at - count, this.at)

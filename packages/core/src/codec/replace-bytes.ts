@@ -1,7 +1,7 @@
-/** Finds and replaces text in encoded content without decoding it. */
+/** Finds and replaces strings in encoded content without decoding it. */
 import { encodeUtf8 } from './utf8.ts'
 
-/** The offsets of all occurrences of a text. */
+/** Yields the byte offset of each occurrence of a string. */
 export function* offsetsOf(bytes: Uint8Array, text: string, from: number): Generator<number> {
   const wanted = encodeUtf8(text)
   const first = wanted[0] as number

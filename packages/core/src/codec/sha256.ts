@@ -34,7 +34,7 @@ function padded(bytes: Uint8Array): DataView {
   return view
 }
 
-/** The message schedule of a block: 16 words of the message, and 48 that follow from them. */
+/** The message schedule of a block: 16 words of the message, and 48 derived from them. */
 function scheduleOf(view: DataView, at: number): Int32Array {
   const words = new Int32Array(64)
   for (let i = 0; i < 16; i += 1) words[i] = view.getInt32(at + 4 * i)

@@ -23,7 +23,7 @@ export class Slab {
     return writer.length
   }
 
-  /** Continues in a new buffer. Blocks in the old one stay valid. */
+  /** Switches to a new buffer. Blocks in the old one stay valid. */
   renew(size: number): void {
     this.writer.bytes = new Uint8Array(size)
     this.writer.length = 0

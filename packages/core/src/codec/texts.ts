@@ -9,9 +9,9 @@ import type { Reader } from './reader.ts'
 import { isWellFormed, readUtf8, takesMore, writeUtf8 } from './utf8.ts'
 import type { Writer } from './writer.ts'
 
-/** Maximum number of strings concatenated into one piece. Encoding a piece is cheaper than encoding each string. */
+/** Maximum number of strings concatenated per encoder call. One call is cheaper than encoding each string. */
 const PIECE_TEXTS = 256
-/** A piece also ends once it reaches this many code units. */
+/** Concatenation also stops once the result reaches this many code units. */
 const PIECE_UNITS = 8192
 
 /** Writes a list of well-formed strings. */

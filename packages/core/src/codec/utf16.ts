@@ -5,11 +5,11 @@ declare const TextDecoder: new (
   options: { ignoreBOM: boolean },
 ) => { decode(units: Uint16Array): string }
 
-/** Code units per call of `String.fromCharCode`, whose number of arguments is limited. */
+/** The number of code units per `String.fromCharCode` call, because engines limit the argument count. */
 const UNITS_PER_CALL = 8192
 /** The minimum length at which `TextDecoder` is faster. */
 const UNITS_DECODED_MIN = 256
-/** The decoder for this machine's byte order, if the platform has it. It turns lone surrogates into U+FFFD. */
+/** A native UTF-16 decoder, if one exists and the machine is little-endian. It turns lone surrogates into U+FFFD. */
 const units16 =
   typeof TextDecoder !== 'undefined' && new Uint8Array(Uint16Array.of(1).buffer)[0] === 1
     ? new TextDecoder('utf-16le', { ignoreBOM: true })

@@ -36,7 +36,7 @@ function unescapeInto(text: string, into: Uint8Array): { read: number; written: 
   return { read: text.length, written: bytes.length }
 }
 
-/** True for text that has no lone surrogate, and therefore a UTF-8 form. */
+/** Whether a value is a string without lone surrogates, and can therefore be encoded as UTF-8. */
 export function isWellFormed(text: unknown): boolean {
   // The native method is faster, but not available in every engine.
   return typeof text === 'string' && ((text as Checked).isWellFormed?.() ?? !/\p{Cs}/u.test(text))
@@ -46,17 +46,17 @@ interface Checked {
   isWellFormed?(): boolean
 }
 
-/** The text with U+FFFD in place of each lone surrogate. */
+/** Replaces each lone surrogate with U+FFFD. */
 export function toWellFormed(text: string): string {
   return isWellFormed(text) ? text : text.replace(/\p{Cs}/gu, '\ufffd')
 }
 
-/** Writes well-formed text and returns the number of bytes. The caller has reserved 3 bytes per code unit. */
+/** Writes a well-formed string and returns its size in bytes. The caller must reserve 3 bytes per code unit. */
 export function writeUtf8(text: string, into: Uint8Array, at: number): number {
   return writeShortAscii(text, into, at) ? text.length : encoder.encodeInto(text, into.subarray(at)).written
 }
 
-/** Writes short ASCII text, such as keys and ids, faster than `TextEncoder`. Returns false for other text. */
+/** Writes short ASCII strings, such as keys and ids, faster than `TextEncoder`. Returns false for other strings. */
 export function writeShortAscii(text: string, into: Uint8Array, at: number): boolean {
   const units = text.length
   if (units > SHORT_UNITS_MAX) return false
@@ -68,7 +68,7 @@ export function writeShortAscii(text: string, into: Uint8Array, at: number): boo
   return true
 }
 
-/** Encodes well-formed text as UTF-8, even on platforms without `TextEncoder`. */
+/** Encodes a well-formed string as UTF-8, even on platforms without `TextEncoder`. */
 export function encodeUtf8(text: string): Uint8Array {
   const bytes = new Uint8Array(text.length * 3)
   return bytes.slice(0, writeUtf8(text, bytes, 0))
@@ -79,7 +79,7 @@ export function decodeUtf8(bytes: Uint8Array): string {
   return readUtf8(bytes, 0, bytes.length)
 }
 
-/** Writes text into a buffer with one byte per code unit. Returns false if the text is not ASCII. */
+/** Writes a string into a buffer sized at one byte per code unit. Returns false if the string is not ASCII. */
 export function writeAscii(text: string, into: Uint8Array): boolean {
   return encoder.encodeInto(text, into).read === text.length
 }
@@ -123,7 +123,7 @@ export function compareUtf8(a: string, b: string, aLength: number = a.length, bL
     const x = a.charCodeAt(i)
     const y = b.charCodeAt(i)
     if (x !== y) {
-      // Surrogates stand for code points above every other unit, though their own value is below U+E000.
+      // Sort surrogates last: they encode code points above U+FFFF, although their own values are below U+E000.
       const xHigh = x >= 0xd800 && x < 0xe000
       const yHigh = y >= 0xd800 && y < 0xe000
       return xHigh === yHigh ? x - y : xHigh ? 1 : -1
@@ -132,7 +132,7 @@ export function compareUtf8(a: string, b: string, aLength: number = a.length, bL
   return aLength - bLength
 }
 
-/** Whether well-formed text is longer than `bytesMax` bytes in UTF-8. */
+/** Whether a well-formed string is longer than `bytesMax` bytes in UTF-8. */
 export function takesMore(text: string, bytesMax: number): boolean {
   // A code unit takes three bytes at most.
   if (text.length * 3 <= bytesMax) return false

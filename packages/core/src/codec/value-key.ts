@@ -24,7 +24,7 @@ function canonicalText(value: object): string {
   )
 }
 
-/** A total order of keys: null, false, true, numbers, then text. */
+/** A total order of keys: null, false, true, numbers, then strings. */
 export function compareKeys(a: ValueKey, b: ValueKey): number {
   const order = rank(a) - rank(b)
   if (order !== 0 || a === b || a === null || b === null) return order

@@ -56,7 +56,7 @@ export class Writer {
     this.bytes = new Uint8Array(capacity)
   }
 
-  /** A view of `bytes`, to read and write four of them at once. It is valid until the writer grows. @internal */
+  /** Returns a `DataView` of the buffer for 32-bit access. It is valid until the buffer grows. @internal */
   view(): DataView {
     if (this.#viewed !== this.bytes) {
       this.#viewed = this.bytes
@@ -126,7 +126,7 @@ export class Writer {
     if (written !== units) this.prefix(start, body, written)
   }
 
-  /** Writes long ASCII text without reserving 3 bytes per unit. For other text, writes nothing and returns false. */
+  /** Writes a long string without reserving 3 bytes per unit. If it is not ASCII, writes nothing and returns false. */
   #longAscii(text: string): boolean {
     const units = text.length
     const start = this.length
@@ -137,7 +137,7 @@ export class Writer {
     return written
   }
 
-  /** Fills in the length prefix at `start` for the `size` bytes at `body`, moving them if it needs more space. */
+  /** Writes the length prefix at `start` for the `size` bytes at `body`. Moves the body if the prefix does not fit. */
   prefix(start: number, body: number, size: number): void {
     if (size < 128 && body === start + 1) {
       this.bytes[start] = size

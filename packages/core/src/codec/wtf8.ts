@@ -1,8 +1,8 @@
-/** Text that may contain lone surrogates, as concurrent edits can split a pair (WTF-8, Sapin). */
+/** WTF-8 (Sapin) encodes strings with lone surrogates, which arise when concurrent edits split a surrogate pair. */
 import { refuse } from '../errors.ts'
 import { isWellFormed, readUtf8, writeUtf8 } from './utf8.ts'
 
-/** Writes text, encoding each lone surrogate as three bytes. The caller must reserve 3 bytes per code unit. */
+/** Writes a string, encoding each lone surrogate as three bytes. The caller must reserve 3 bytes per code unit. */
 export function writeWtf8(text: string, into: Uint8Array, at: number): number {
   if (isWellFormed(text)) return writeUtf8(text, into, at)
   let to = at
@@ -28,7 +28,7 @@ export function readWtf8(bytes: Uint8Array, from: number, to: number): string {
   }
 }
 
-/** Decodes text that contains lone surrogates. Throws on any other invalid UTF-8. */
+/** Decodes a string that contains lone surrogates. Throws on any other invalid UTF-8. */
 function readCut(bytes: Uint8Array, from: number, to: number): string {
   const parts: string[] = []
   let start = from

@@ -53,7 +53,7 @@ function matches(beginning: Beginning | undefined, view: DataView, from: number,
 
 function groupsOf(view: DataView, from: number, to: number): number[] {
   const groups: number[] = []
-  // 0 and -0 are the only equal numbers with different bytes. NaN equals nothing, so such a beginning never matches.
+  // Only 0 and -0 compare equal despite different bytes. Store them as NaN, which forces a cache miss.
   for (let at = to; at > from; at -= 8) groups.push(view.getFloat64(Math.max(from, at - 8), true) || Number.NaN)
   return groups
 }
@@ -82,7 +82,7 @@ function lookUp(reader: Reader, view: DataView, known: ActorTable | undefined): 
   return beginning
 }
 
-/** Compares by content, because equal beginnings can be different objects after the cache was cleared. */
+/** Compares by content, because equal header prefixes can be different objects after the cache was cleared. */
 export function isSameBeginning(a: Beginning, b: Beginning): boolean {
   return a === b || (a.start.hash === b.start.hash && a.bytes.every((byte, i) => byte === b.bytes[i]))
 }

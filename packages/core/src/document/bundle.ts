@@ -50,7 +50,7 @@ export function boundsIn(bytes: Uint8Array): Int32Array {
   return bounds
 }
 
-/** Returns the changes starting at `bounds[from]`. Copies their bytes, as they may stay buffered for long. */
+/** Returns the changes starting at `bounds[from]`. Copies their bytes, as they may stay buffered for a long time. */
 export function changesIn(bundle: Uint8Array, bounds: Int32Array, from = 0): Change[] {
   const changes: Change[] = []
   for (let i = from; i < bounds.length; i += 2) changes.push(openChange(bundle.slice(bounds[i], bounds[i + 1])))

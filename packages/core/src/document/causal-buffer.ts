@@ -30,7 +30,7 @@ const NOTHING = new Map<never, never>()
 
 export class CausalBuffer {
   #waiting: Map<string, Change> = NOTHING
-  /** Waiting changes by the actor they wait for, the largest counter first, so that released ones are at the end. */
+  /** Buffered changes, keyed by the actor they await. Sorted by descending counter, so removal is from the end. */
   #filed: Map<ActorId, Filed[]> = NOTHING
   #bytes = 0
 
@@ -38,7 +38,7 @@ export class CausalBuffer {
     return this.#waiting.size
   }
 
-  /** Whether a change of an actor is waiting. */
+  /** Whether any change by `actor` is buffered. */
   holds(actor: ActorId): boolean {
     for (const { header } of this.#waiting.values()) if (header.actor === actor) return true
     return false
@@ -59,12 +59,12 @@ export class CausalBuffer {
     }
   }
 
-  /** The waiting change with the same dots. */
+  /** Returns the buffered change that starts at the same dot as `change`, if any. */
   duplicateOf(change: Change): Change | undefined {
     return this.#waiting.get(keyOf(change))
   }
 
-  /** Throws `CORE_BUFFER_FULL` when there is no room for this many more. */
+  /** Throws `CORE_BUFFER_FULL` if the given number of additional changes or bytes would not fit. */
   requireRoom(changes: number, bytes: number): void {
     if (changes === 0) return
     if (this.#waiting.size + changes > limits.bufferedChangesMax || this.#bytes + bytes > limits.bufferedBytesMax) {
@@ -132,7 +132,7 @@ function placeOf(filed: readonly Filed[], counter: number): number {
   return firstWhere(filed.length, (i) => (filed[i] as Filed).counter <= counter)
 }
 
-/** The parts of a range that the waiting changes of its actor do not cover. */
+/** Returns the parts of a range that are not covered by `own`, the actor's buffered changes. */
 function gaps(own: Change[], { actor, from, to }: MissingRange): MissingRange[] {
   own.sort((a, b) => a.header.first - b.header.first)
   const waiting = own.flatMap(({ header }) => [header.first, lastOf(header)])

@@ -10,7 +10,7 @@ export interface FieldName {
   readonly tag: number
 }
 
-/** Throws `CORE_DECODE_*`. O(fields), regardless of their size. */
+/** Returns the root fields that a change affects. Throws `CORE_DECODE_*`. O(fields), regardless of their size. */
 export function changedFields(
   change: Pick<Change, 'bytes' | 'payloadAt'> & Partial<Pick<Change, 'header'>>,
 ): readonly FieldName[] {

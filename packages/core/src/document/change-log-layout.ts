@@ -1,4 +1,4 @@
-/** The sizes and rows of `change-log.ts`. Bundlers inline constants only from modules without imports. */
+/** Buffer sizes and entry layout for `change-log.ts`. Bundlers inline constants only from modules without imports. */
 
 /** Slabs grow with the document. Their size is capped because a view of one change retains its whole slab. */
 export const SLAB_BYTES_MIN = 256

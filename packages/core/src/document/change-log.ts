@@ -56,7 +56,7 @@ export class ChangeLog {
     return at
   }
 
-  /** Appends a part of the slab, or of a buffer that nothing writes to any more, without copying it. */
+  /** Appends the change at `from..to` without copying. It must be in the current slab or in an immutable buffer. */
   adopt(slab: Uint8Array, from: number, to: number, actor: number, last: number): void {
     const { writer } = this.slab
     if (slab === writer.bytes) writer.length = to
@@ -73,13 +73,13 @@ export class ChangeLog {
     this.#byteLength += to - from
   }
 
-  /** Shortens the slab that was adopted last to the part that the log uses. */
+  /** Trims the buffer most recently passed to `adopt` to `length`, releasing the bytes that the log does not use. */
   cutLast(slab: Uint8Array, length: number): void {
     const last = this.#slabs.length - 1
     if (this.#slabs[last] === slab) this.#slabs[last] = slab.slice(0, length)
   }
 
-  /** The bytes of a change: a view of a buffer that it shares with others. */
+  /** Returns the bytes of a change, as a view of a buffer shared with other changes. */
   bytes(index: number): Uint8Array {
     const entries = this.#entries
     const at = index * ENTRY
@@ -109,7 +109,7 @@ export class ChangeLog {
     return index === undefined || this.#last(index) !== last ? undefined : this.bytes(index)
   }
 
-  /** Returns, in causal order, the changes for whose last dot `lacks` returns true. */
+  /** Returns, in causal order, the changes whose last dot satisfies the predicate `lacks`. */
   select(lacks: (actor: number, last: number) => boolean): Uint8Array[] {
     const selected: Uint8Array[] = []
     for (let i = 0; i < this.#count; i += 1) {

@@ -21,7 +21,7 @@ export class ChangeReader {
   readonly #site: ContainerSite
   readonly #past: Past
   readonly #root: Container
-  /** Reads the open change, and is limited to its bytes. */
+  /** A reader limited to the bytes of the change last passed to `open`. */
   readonly reader: Reader = new Reader(NO_BYTES)
   readonly #claim = new Interval(0, 0)
   readonly #input: Decoder<ContainerSite>
@@ -50,7 +50,7 @@ export class ChangeReader {
     return readHeader(reader, record)
   }
 
-  /** Whether the open change belongs to this document, is its author's next, and has all its dependencies. */
+  /** Whether the open change belongs to this document, is its author's next change, and has all dependencies. */
   isNext(header: ChangeHeader, incarnation: string): boolean {
     const site = this.#site
     const isRepeated = this.#beginning === this.#applied
@@ -118,7 +118,7 @@ export class ChangeReader {
     this.reader.finish()
     // Reject unused actors, which would fill the bounded table, unless data of unknown types may refer to them.
     const { strangers, opaque } = this.#input
-    if (strangers !== undefined && strangers.size > 0 && !opaque) this.reader.invalid('unused actor')
+    if (strangers !== undefined && strangers.size > 0 && !opaque) this.reader.invalid('header lists an unused actor')
     return apply
   }
 
@@ -127,7 +127,7 @@ export class ChangeReader {
     this.reader.bytes = NO_BYTES
   }
 
-  /** Call this when actors of applied changes may be removed from the table. */
+  /** Invalidates the cached actor indices. Call it whenever actors may be removed from the actor table. */
   forget(): void {
     this.#applied = undefined
   }

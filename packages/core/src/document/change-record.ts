@@ -1,6 +1,6 @@
 /**
- * The fields that place a change in the history of its author. The writer of a change, the short forms and the
- * receiver all work with this record, and encode and decode it only here.
+ * The fields that place a change in the history of its author. The change writer, the short encodings and the receiver
+ * all use this record. It is encoded and decoded only here.
  *
  *     beginning  first  length  chain check  time
  */
@@ -34,7 +34,7 @@ export function readRecord(reader: Reader, view: DataView, known?: ActorTable): 
 
 export function writeRecord(writer: Writer, { beginning, first, length, previous, timeMicros }: ChangeRecord): void {
   const size = beginning.bytes.length
-  // Three integers and a checksum follow.
+  // Reserve room for the prefix, three varints and a checksum.
   writer.reserve(size + 28)
   const { bytes } = writer
   bytes.set(beginning.bytes, writer.length)

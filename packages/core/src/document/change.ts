@@ -58,7 +58,7 @@ export interface Change {
   /** The actors that the payload refers to, indexed by reference number. */
   readonly actors: readonly ActorId[]
   readonly payloadAt: number
-  /** The length of the header prefix that the author's next change can share; 0 if the change has a note. */
+  /** The length of the header prefix that the author's next change can share; 0 if the change has metadata. */
   readonly beginning: number
 }
 
@@ -104,7 +104,7 @@ export function writeNote(writer: Writer, { author, message, schemaVersion, sign
   if (signature !== undefined) writeBlock(writer, signature)
 }
 
-/** A change with its checksum, which the next change of its actor contains. */
+/** A change with its checksum. The same actor's next change carries this checksum as `previous`. */
 export interface CheckedChange extends Change {
   readonly check: number
 }
@@ -126,7 +126,7 @@ export function openChange(bytes: Uint8Array, known?: ActorTable): Change {
   return { bytes: reader.bytes, header, actors, payloadAt: reader.at, beginning: flags === 0 ? shared.length : 0 }
 }
 
-/** Reads the dependencies and the note that follow a record. */
+/** Reads the rest of a header after its `ChangeRecord`: the dependencies and the optional metadata. */
 export function readHeader(reader: Reader, record: ChangeRecord): ChangeHeader {
   const { beginning, first, length, previous, timeMicros } = record
   const { incarnation, author: actor, actors, flags } = beginning
@@ -136,7 +136,7 @@ export function readHeader(reader: Reader, record: ChangeRecord): ChangeHeader {
   return header
 }
 
-/** Reads a note directly into a header that is not yet shared, which avoids copying the header. */
+/** Reads change metadata directly into a header that is not yet shared, which avoids copying the header. */
 function readNote(reader: Reader, flags: number, header: Noted): void {
   if (flags & AUTHOR) header.author = reader.string(limits.noteBytesMax)
   if (flags & MESSAGE) header.message = reader.string(limits.noteBytesMax)

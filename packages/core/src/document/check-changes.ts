@@ -13,13 +13,13 @@ import type { Past } from './past.ts'
 /** The document state that changes are validated against. */
 export interface History {
   readonly incarnation: string | undefined
-  /** The local actor, whose unknown changes are rejected. Undefined while its saved state is being loaded. */
+  /** The local actor. New incoming changes under this id are rejected. Undefined while saved state is loading. */
   readonly own: ActorId | undefined
   readonly past: Pick<Past, 'known' | 'checkOf'>
   /** Returns the applied change that ends at counter `last`, if it is still in the log. */
   logged(actor: ActorId, last: number): Uint8Array | undefined
   readonly buffer: CausalBuffer
-  /** Reads a change's payload and throws when it is damaged. */
+  /** Reads a change's payload and throws if it is malformed. */
   read(change: Change): unknown
 }
 

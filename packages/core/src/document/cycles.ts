@@ -7,7 +7,7 @@ export interface Arrow {
   readonly to: string
 }
 
-/** The nodes that are one edge away from a node, once for each such edge. */
+/** Returns a node's neighbours, with one entry per edge. */
 type Next = (node: string) => Iterable<string>
 
 export interface Neighbours {
@@ -46,7 +46,7 @@ export function isReached(from: string, to: string, { after, before }: Neighbour
   }
 }
 
-/** Adds to a set the nodes that can be reached from it. Yields the end of each edge that it follows. */
+/** Searches breadth-first from the nodes in `seen`, adding to that set. Yields the target of each edge visited. */
 function* explore(seen: Set<string>, next: Next): Generator<string, undefined> {
   for (const node of seen) {
     for (const other of next(node)) {

@@ -30,8 +30,8 @@ export interface DocOptions<S extends FieldSpecs> {
 
 export interface NewDocOptions<S extends FieldSpecs> extends DocOptions<S> {
   /**
-   * The incarnation id: at least 96 random bits, as text. A document that is deleted and recreated gets a new one. If
-   * empty, the document adopts the incarnation of the first data applied, and cannot be changed until then.
+   * The incarnation id: at least 96 random bits, as a string. A document that is deleted and recreated gets a new one.
+   * If empty, the document adopts the incarnation of the first data applied, and cannot be changed until then.
    */
   readonly incarnation: string
 }
@@ -61,9 +61,9 @@ export interface ChangeOptions extends ChangeNote {
 export interface ChangeSeal {
   /** Placeholder with the length of a signature. */
   readonly signature: Uint8Array
-  /** Overwrites the placeholder, which ends where the payload begins. If it throws, the change is undone. */
+  /** Writes the signature over the placeholder just before the payload. Throwing rolls the change back. */
   readonly sign: (change: Uint8Array) => void
-  /** Whether a remote change may be applied. Called once its dependencies are known. By default all may be. */
+  /** Whether a remote change may be applied. Called once its dependencies are known. Default: always true. */
   readonly trusts?: (header: ChangeHeader) => boolean
 }
 
@@ -82,7 +82,7 @@ export interface ApplyResult {
   readonly refused: readonly ChangeHeader[]
   /** The number of changes that were already known. */
   readonly duplicates: number
-  /** Number of changes that are waiting for others; see `missing`. */
+  /** The number of buffered changes that are waiting for dependencies; see `missing`. */
   readonly waiting: number
   /** Whether the document has changed. */
   readonly changed: boolean
@@ -91,7 +91,7 @@ export interface ApplyResult {
 /** The event that subscribers get, once per change. */
 export interface DocEvent {
   readonly origin: 'local' | 'remote'
-  /** Absent for a snapshot. */
+  /** The header of the change. Undefined if a snapshot was applied. */
   readonly header: ChangeHeader | undefined
   /** Bytes of the change, to be stored or sent; absent for a snapshot. */
   readonly bytes: Uint8Array | undefined

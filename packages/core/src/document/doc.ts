@@ -84,7 +84,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     for (const part of 'byteLength' in parts ? [parts] : parts) this.apply(part)
     // New changes would reuse the dots of local changes that are still buffered.
     if (this.#replica.buffer.holds(this.actor.id)) {
-      refuse('CORE_PRECONDITION_FAILED', 'cannot load: local changes have missing dependencies')
+      refuse('CORE_PRECONDITION_FAILED', 'cannot load: local changes lack dependencies')
     }
     site.resuming = false
     site.resumeAfter(this.#replica.past.context.prefix(SELF))
@@ -215,14 +215,14 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     return this.#replica.past.chain()
   }
 
-  /** Returns the latest dots, on which no known change depends. */
+  /** Returns the heads of the history: the last dots of the changes that no other known change depends on. */
   heads(): readonly Head[] {
     return this.#replica.past.headsBut(NO_ACTOR).map((actor) => this.#replica.past.head(actor))
   }
 
   /**
-   * Returns the dots of all removable items: set elements, register writes and map keys. A host that infers what an
-   * author had observed from arrival order must record that order for these dots. O(document).
+   * Returns the dots of all removable items: set elements, register writes and map keys. A host that uses arrival order
+   * to infer what an author had observed must record that order for these dots. O(document).
    */
   tags(): Dot[] {
     return tagsOf(this.#replica.root)

@@ -33,7 +33,7 @@ export function endsOf(id: string): Ends | undefined {
   return from && to && own.length < 2 ? { from, to } : undefined
 }
 
-/** The observer on a graph's map of edges, which keeps their index up to date. */
+/** Observes a graph's edge map to keep the edge index up to date. */
 interface EdgeObserver extends KeyObserver {
   readonly index: EdgeIndex
 }
@@ -102,7 +102,7 @@ export class EdgeIndex {
     return [...(this.#to.get(node) ?? [])].filter((id) => this.#isShown(id))
   }
 
-  /** The edges that begin or end at a node, shown or not. */
+  /** The edges that begin or end at a node, including hidden ones. */
   touching(node: string): Set<string> {
     this.#refresh()
     return new Set([...(this.#from.get(node) ?? []), ...(this.#to.get(node) ?? [])])

@@ -15,7 +15,7 @@ const UNCHANGED_LIST_BYTES = 5
 export function editedPlace({ bytes, payloadAt, actors }: Change): string | undefined {
   const texts: string[] = []
   const registers: string[] = []
-  /** Returns whether the part contains only texts and registers. */
+  /** Returns whether a container's delta edits only text fields and registers. */
   const read = (reader: Reader, tag: number, path: string): boolean => {
     if (tag === tags.text) texts.push(path)
     else if (tag === tags.lww) registers.push(path)

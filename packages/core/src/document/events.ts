@@ -16,9 +16,9 @@ const NO_LISTENERS: readonly Subscription[] = []
 
 export class Events {
   #listeners: readonly Subscription[] = NO_LISTENERS
-  /** Events of a bundle that may still be refused. */
+  /** Events held back until the whole bundle has been accepted. */
   #held: DocEvent[] | undefined
-  /** Events to be delivered. A queue, so that the order is right when a listener makes a change. */
+  /** Events to be delivered. Queuing keeps them in order when a listener makes a change. */
   readonly #untold: DocEvent[] = []
   #telling = false
   /** The number of events emitted and delivered. `#told` includes the event being delivered. */

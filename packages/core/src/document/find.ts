@@ -12,9 +12,9 @@ interface TreeLike extends Container {
 }
 
 /**
- * Returns the container at a path. If a name has fields of several types, follows the one that `toJSON` shows.
+ * Returns the container at a path. If several fields share a name, follows the one that `toJSON` shows.
  * @param schema the schema of the root.
- * @param type selects the type of the last container if its name or key has several.
+ * @param type chooses among containers of different types that share the last name or key in the path.
  */
 export function findContainer(
   root: Container,

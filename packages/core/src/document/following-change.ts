@@ -28,7 +28,7 @@ export class RecentChange implements ChangeRecord {
   check = 0
   /** The first bytes of the payload, as 32-bit words. @internal */
   readonly words: number[] = []
-  /** 0 for a payload that is too long to be referred to. */
+  /** The payload's size in bytes, or 0 if it is too long to serve as the base for delta encoding. */
   payloadSize = 0
 
   /** @deprecated Not part of the public API. */

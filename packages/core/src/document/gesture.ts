@@ -18,12 +18,12 @@ export class Gesture {
   readonly #latest = new Map<string, number>()
   #lastMicros: number | undefined
 
-  /** Whether nothing was changed for so long that the application has probably forgotten to end the step. */
+  /** Whether the undo step has been idle for so long that the application has probably forgotten to end it. */
   isIdle(micros: number): boolean {
     return micros - (this.#lastMicros ?? micros) > limits.undoStepIdleMsMax * 1000
   }
 
-  /** Whether a change belongs to the step. After a long pause it does only if it edits the same things again. */
+  /** Whether a change belongs to this undo step. After a long pause, only edits to the same targets qualify. */
   takes(effects: readonly AddressedEffect[], micros: number): boolean {
     return !this.isIdle(micros) || effects.every((effect) => this.#latest.has(keyOf(effect)))
   }
@@ -67,7 +67,7 @@ function merged(earlier: Inverse, later: Inverse): Inverse | undefined {
     return isOwn ? [did, subject, second, ...rest] : [did, subject, others, ...(later.slice(3) as JsonValue[])]
   }
   if (did === 'move' && does === did) {
-    // The new parent of a node is that of the later move.
+    // The merged inverse takes the node's new parent from the later move.
     return later[4] === second ? [did, first, detail, ...rest.slice(0, 3), ...later.slice(6)] : undefined
   }
   if (does === 'assign') {
@@ -75,7 +75,7 @@ function merged(earlier: Inverse, later: Inverse): Inverse | undefined {
     return written.length === 1 ? [does, subject, 0, former, later[4] as JsonValue, replaced] : undefined
   }
   if (did === 'delete') {
-    // An insertion that was deleted again leaves an empty run, which the next insertion replaces.
+    // An insertion that was later deleted leaves an empty run, which the next insertion replaces.
     if (does === did) return second === 0 ? later : undefined
     return does === 'insert' && later.length === 2 && isRun(subject as unknown as Deleted, first, second)
       ? [did, first, 0]

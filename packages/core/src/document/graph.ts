@@ -15,9 +15,9 @@ import { pin } from './graph-undo.ts'
 import { type FieldSpecs, orMap, type StructFields, type StructSpec, struct } from './schema.ts'
 
 export interface GraphTypes<N extends FieldSpecs, E extends FieldSpecs> {
-  /** The content of nodes. */
+  /** The schema of each node's content. */
   readonly node: StructSpec<N>
-  /** The content of edges. By default they have none. */
+  /** The schema of each edge's content. By default, edges have no content. */
   readonly edge?: StructSpec<E>
 }
 
@@ -213,7 +213,7 @@ export class Graph<N, E> extends Handle {
     return this.#nodes.size
   }
 
-  /** All nodes. */
+  /** Iterates over all nodes. */
   *[Symbol.iterator](): IterableIterator<N> {
     for (const id of this.#nodes.keys()) yield this.byId(id) as N
   }

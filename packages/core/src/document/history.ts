@@ -12,13 +12,13 @@ import type { DocEvent } from './doc-types.ts'
 import type { Past } from './past.ts'
 import type { Snapshot } from './snapshot.ts'
 
-/** The actor of documents that are only read, such as older versions. */
+/** The placeholder actor for read-only documents, such as older versions. */
 export const PAST_ACTOR: ActorId = 'past~----------------' as ActorId
 
 /** An empty version that all documents share to save memory, because servers hold many small documents. */
 const NOTHING = new VersionVector()
 
-/** The maximum number of base parts kept as received. Re-encoding after each snapshot merge would double its cost. */
+/** The base is re-encoded once it exceeds this many parts. Doing so on every snapshot merge would double the cost. */
 const BASE_PARTS_MAX = 4
 /** Without `history`, the log may grow to this multiple of the size of the base state. */
 const LOG_PER_BASE = 8
@@ -42,7 +42,7 @@ export class History {
   readonly #whole: boolean
   /** This replica's jitter factor for the log size limits. */
   readonly #share: number
-  /** Length at which the log is replaced by a snapshot. */
+  /** The size in bytes at which the log is replaced by a snapshot. */
   #logBytesMax: number
 
   /** @param whole whether to keep the log as long as possible, for `at` and `diff`. */
@@ -102,7 +102,7 @@ export class History {
     this.baseVersion = this.#past.version()
     this.log.truncate(0)
     if (this.#whole) return
-    // A snapshot of a large document costs more, so it is made after more changes.
+    // Snapshots of large documents cost more, so take them less often.
     const wanted = Math.max(limits.recentLogBytesMax, LOG_PER_BASE * this.snapshotBytes)
     this.#logBytesMax = this.#share * Math.min(wanted, limits.logBytesMax)
   }
@@ -113,7 +113,7 @@ export class History {
     return encodeBundle(this.log.select((actor, last) => version.get(this.#actors.id(actor)) < last))
   }
 
-  /** Returns the logged changes in `version`. Throws `CORE_PRECONDITION_FAILED` if it is too old or unknown. */
+  /** Returns the logged changes in `version`. Throws `CORE_PRECONDITION_FAILED` for a pruned or unknown version. */
   changesUpTo(version: VersionVector): Uint8Array[] {
     for (const [actor, counter] of this.baseVersion.entries()) {
       if (version.get(actor) < counter) refuse('CORE_PRECONDITION_FAILED', 'the version predates the log')

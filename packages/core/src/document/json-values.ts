@@ -82,7 +82,7 @@ export class Json<T extends object = JsonObject> extends Handle {
     const whole = this.#find(above)
     const present = below(whole, step)
     if (!isContainer(whole) && isSameJson(jsonOf(present), value)) return
-    // A plain tuple stays plain, so that it keeps its length if two replicas assign to it.
+    // Keep a tuple stored as one atomic value, so that concurrent assignments cannot change its length.
     if (isArray(whole) && typeof step === 'number' && present !== undefined && [value, ...whole].every(isScalar)) {
       this.set(above, whole.with(step, value))
       return

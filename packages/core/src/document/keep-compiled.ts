@@ -13,7 +13,7 @@ import { defineSchema, type FieldSpecs, lww, pnCounter, text } from './schema.ts
 
 const SCHEMA = defineSchema({ text: text(), value: lww<number>(), count: pnCounter() })
 
-/** A realistic time instead of 0: engines store small integers differently, and code for both forms is slower. */
+/** A realistic time instead of 0: engines store small integers differently, and handling both forms is slower. */
 const WALL_MS = 1_700_000_000_000
 
 type DocClass = new <S extends FieldSpecs>(options: NewDocOptions<S>) => SchemaDoc<S>
@@ -44,7 +44,7 @@ let playing = false
  * Runs one warm-up edit per call, to spread the cost. Called for every new document except the first, because a program
  * with a single document does not benefit.
  * @param Type the `Doc` class, passed in to avoid a circular import.
- * @param schema the new document's schema. Warming up types outside it would make its own types up to twice as slow.
+ * @param schema the new document's schema. Warming up unused types would make the used ones up to twice as slow.
  */
 export function keepCompiled(Type: DocClass, schema: Spec | undefined): void {
   if (playing || living?.left.size === 0) return

@@ -23,7 +23,7 @@ export interface KnownChange<Place> {
 export class KnownChanges<Place> {
   /** A ring buffer that reuses its oldest entry first. */
   readonly #all: RecentChange[] = []
-  /** Keys are signed: engines are faster with small integers. */
+  /** Cached changes by checksum. Keys are signed 32-bit integers, which engines handle faster. */
   readonly #byCheck = new Map<number, KnownChange<Place>>()
   #oldest = 0
   /** The entry to fill next. It is not in the cache yet, so invalid input leaves the cache unchanged. */

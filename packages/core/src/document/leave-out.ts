@@ -4,10 +4,10 @@ import { checksum32 } from '../codec/checksum.ts'
 import { type ChangeHeader, openChange } from './change.ts'
 import { rewriteChange } from './restamp.ts'
 
-/** The end of an actor's chain without the changes that are left out. */
+/** The end of an actor's history once the omitted changes are removed. */
 interface ChainEnd {
   readonly last: number
-  /** The checksum of the last change; undefined if it is unchanged. */
+  /** The checksum of the last remaining change; undefined if nothing has been removed or rewritten yet. */
   readonly check: number | undefined
 }
 
@@ -38,7 +38,7 @@ export function leaveOutChanges(changes: readonly Uint8Array[], isLeftOut: (inde
       length: first + length - 1 - last,
       deps: heads.filter(({ counter }) => counter > 0),
     }
-    // Actors that only `deps` refers to are at the end of the table, so the references of the payload stay valid.
+    // Actors used only by `deps` come last in the table, so removing them does not shift the payload's actor indices.
     const actors = change.actors.filter((id) => !heads.some((head) => head.actor === id && head.counter === 0))
     const written = rewriteChange({ ...change, header, actors }, {}, check)
     ends.set(actor, { last: first + length - 1, check: checksum32(written) })

@@ -23,7 +23,7 @@ export function incarnationSuffix(migration: ReplicaId): string {
   return `.${(checksum32(encodeUtf8(migrationName(migration))) >>> 7).toString(36).padStart(5, '0')}`
 }
 
-/** Whether a document was created by a release that had a migration, so that it never had the old form. */
+/** Whether a document was created by a release that included this migration, and so never used the old schema. */
 export function beganWith(migration: ReplicaId, incarnation = ''): boolean {
   return incarnation.includes(incarnationSuffix(migration))
 }

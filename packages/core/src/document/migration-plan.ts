@@ -16,7 +16,7 @@ export interface MigrationPlan {
   /** The change that makes a document count as migrated without running the step. */
   readonly skip: Mark['change']
   /**
-   * Returns one mark for each field whose type changes.
+   * Returns one marker change for each field whose type changes.
    * @param position the index of the migration in the application's list.
    */
   retirements(position: number): readonly Mark[]

@@ -1,9 +1,9 @@
 /**
  * Migrates deleted tree nodes, so that `restore` and undo bring them back in the new schema.
  *
- * The step's main run must not see them, because it may count or copy nodes. It therefore runs a second time, on a
- * scratch copy in which they are visible. The copy shares these nodes' records with the real document, so writes to
- * them become part of the migration, and all other writes are discarded with the copy.
+ * The migration step must not see deleted nodes in its main run, because it may count or copy nodes. So it runs again
+ * on a scratch copy that shows them. The copy shares these nodes' records with the real document, so writes to the
+ * records become part of the migration, and all other writes are discarded with the copy.
  */
 import type { ReplicaId } from '../causality/actor.ts'
 import type { Container, TypeTable } from '../kernel/container.ts'
@@ -78,7 +78,7 @@ export function migrateDeletedNodes<From extends FieldSpecs, To extends FieldSpe
   }
 }
 
-/** The nodes that were deleted before the migration, and that the step has not edited, restored or purged itself. */
+/** Returns the previously deleted nodes that the migration step has not already edited, restored or purged. */
 function unconverted(old: TreeState, real: TreeState): string[] {
   if (!old[$.shows]() || !real[$.shows]()) return []
   const { stamp } = real[$.place].site

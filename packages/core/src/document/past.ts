@@ -39,7 +39,7 @@ export class Past implements PastState {
   readonly context: CausalContext = new CausalContext()
   readonly checks: number[] = []
   heads: Set<number> = new Set()
-  /** The only head; `NO_ACTOR` where there are several, or none. */
+  /** The actor of the only head, or `NO_ACTOR` unless there is exactly one head. */
   #onlyHead = NO_ACTOR
   timeMicros = 0
   /** Optional hooks that sign and verify changes. */
@@ -68,7 +68,7 @@ export class Past implements PastState {
     return lastOf(header) <= this.known(header.actor)
   }
 
-  /** Whether a change is its author's next and has all dependencies. @param author the actor index, if known. */
+  /** Whether a change is next in sequence and has all dependencies. @param author the actor index, if known. */
   isNext(author: number | undefined, header: ChangeHeader): boolean {
     const { first, previous, deps } = header
     const known = author === undefined ? 0 : this.context.prefix(author)
@@ -109,7 +109,7 @@ export class Past implements PastState {
     return this.#onlyHead === actor || this.heads.size === 0
   }
 
-  /** Adds a change. */
+  /** Advances the version to include a change, which becomes a head. */
   append(actor: number, last: number, check: number, timeMicros: number): void {
     if (this.#onlyHead !== actor) {
       this.heads.add(actor)
@@ -161,7 +161,7 @@ export class Past implements PastState {
     this.timeMicros = Math.max(this.timeMicros, other.timeMicros)
   }
 
-  /** Heads of all actors but one, sorted. */
+  /** Returns the actors whose last dot is a head, sorted and without `except`. */
   headsBut(except: number): number[] {
     return [...this.heads].filter((actor) => actor !== except).sort(this.#site.actors.compare)
   }

@@ -42,7 +42,7 @@ export class RecentChanges {
     return change
   }
 
-  /** Reads a full change, and caches it unless it has a note or too many actors. Throws `CORE_DECODE_*`. */
+  /** Reads a full change, and caches it unless it has metadata or too many actors. Throws `CORE_DECODE_*`. */
   add(number: number, bytes: Uint8Array): RecentChange {
     const change = this.vacate(number)
     change.read(bytes)

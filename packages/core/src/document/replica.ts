@@ -2,7 +2,7 @@
  * Holds a document's state on this replica, and applies, buffers or rejects remote changes. `doc.ts` adds local changes
  * and the public API.
  *
- * Nearly every incoming change is its author's next and has all its dependencies, so it takes a fast path. Other
+ * Nearly every incoming change arrives in order and has all its dependencies, so it takes a fast path. Other
  * changes are validated first (`check-changes.ts`), and wait in `CausalBuffer` for their dependencies.
  */
 import type { Actor } from '../causality/actor.ts'
@@ -237,7 +237,7 @@ export class Replica {
     for (const change of changes) {
       const need = past.need(change.header)
       if (past.isKnown(change.header)) duplicates += 1
-      // Waiting changes may have been applied since the check.
+      // Check for forks again, because buffered changes may have been applied since `checkChanges` ran.
       else if (past.isFork(change.header, need)) outcome.refused.push(change.header)
       else if (need !== undefined) duplicates += buffer.add(change, need) ? 0 : 1
       else {
@@ -258,7 +258,7 @@ export class Replica {
    */
   #drain(queue: Change[], outcome: Outcome, given?: Change): void {
     for (const change of queue) {
-      // A listener may have applied it in the meantime.
+      // A listener may have applied this change in the meantime.
       if (this.past.isKnown(change.header)) continue
       try {
         this.#applyChange(change.bytes)

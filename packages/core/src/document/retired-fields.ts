@@ -15,9 +15,9 @@ import * as tags from '../types/tag-numbers.ts'
 const NAME_BYTES_MAX = 110
 
 interface Retirement {
-  /** The index of the migration. A later one may bring a type back. */
+  /** The index of the migration. A later migration may change the field back to a retired type. */
   readonly position: number
-  /** The type numbers before and after. */
+  /** The field's type tags before and after the migration. */
   readonly from: number
   readonly to: number
   /** Field names from the root, without the keys, indices and ids in between. */
@@ -81,7 +81,7 @@ function retiredIn(site: ContainerSite): (field: Container) => boolean {
     let isRetired = false
     for (const { from, to, path, author } of marks) {
       const tag = field[$.tag]
-      // The table also has actors that other changes merely mention.
+      // Check that the marker was applied: the actor table also lists actors that other changes merely mention.
       if ((tag === from || tag === to) && isAt(field, path) && site.context?.prefix(author)) isRetired = tag !== to
     }
     return isRetired

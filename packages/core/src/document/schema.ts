@@ -104,7 +104,7 @@ export function typesIn(schema: Spec | undefined): TypeTable {
 type Storable<E> = Unless<
   E,
   Date | RegExp | bigint | symbol | ReadonlyMap<unknown, unknown> | ReadonlySet<unknown> | ArrayBufferView,
-  'values must be JSON: store a Date as text or a number, and a Map as an object'
+  'values must be JSON: store a Date as a string or number, and a Map as an object'
 >
 
 /** A counter that only goes up. */
@@ -131,23 +131,23 @@ export function orSet<T extends Storable<T>>(): Spec<OrSet<ValueJson<T>>>
 export function orSet(): Spec<OrSet> {
   return specBy(tags.orset, OrSet)
 }
-/** A value; the last write wins. */
+/** A register that holds one value. The last write wins. */
 export function lww<T extends JsonValue>(): Spec<LwwRegister<T>>
 export function lww<T extends Storable<T>>(): Spec<LwwRegister<ValueJson<T>>>
 export function lww(): Spec<LwwRegister> {
   return specBy(tags.lww, LwwRegister)
 }
-/** A value that shows all concurrent writes. */
+/** A register that keeps all concurrently written values. */
 export function mvRegister<T extends JsonValue>(): Spec<MvRegister<T>>
 export function mvRegister<T extends Storable<T>>(): Spec<MvRegister<ValueJson<T>>>
 export function mvRegister(): Spec<MvRegister> {
   return specBy(tags.mvreg, MvRegister)
 }
-/** A boolean; enabling wins. */
+/** A boolean flag. Enabling wins over a concurrent disable. */
 export const ewFlag = (): Spec<EnableWinsFlag> => specBy(tags.ewflag, EnableWinsFlag)
-/** A boolean; disabling wins. */
+/** A boolean flag. Disabling wins over a concurrent enable. */
 export const dwFlag = (): Spec<DisableWinsFlag> => specBy(tags.dwflag, DisableWinsFlag)
-/** A text for collaborative editing. */
+/** A plain-text field for collaborative editing. */
 export const text = (): Spec<Text> => specBy(tags.text, Text)
 
 type Lasting = GSet | TwoPhaseSet | BoundedCounter
@@ -234,9 +234,9 @@ export interface StructOptions<S extends FieldSpecs> {
 export function struct<S extends FieldSpecs>(fields: S, { required = [] }: StructOptions<S> = {}): StructSpec<S> {
   const View = viewOf(fields)
   for (const name of required) {
-    // Other types can also be empty because a user cleared them.
+    // Only registers qualify: with other types, an empty field may just mean that a user cleared it.
     const isValue = [tags.lww, tags.mvreg].includes(fields[name]?.tag as number)
-    if (!isValue) refuse('CORE_SCHEMA_INVALID', `"${name}" cannot be required: only lww and mvRegister fields can`)
+    if (!isValue) refuse('CORE_SCHEMA_INVALID', `required field "${name}" must be lww or mvRegister`)
   }
   const spec: StructSpec<S> = {
     ...(required.length > 0 && { required }),
@@ -252,7 +252,7 @@ export function struct<S extends FieldSpecs>(fields: S, { required = [] }: Struc
   return spec
 }
 
-/** The root fields of a document. */
+/** Declares the root fields of a document. */
 export function defineSchema<S extends FieldSpecs>(fields: S): Schema<S> {
   return struct(fields)
 }
@@ -265,7 +265,7 @@ function viewOf(fields: FieldSpecs): ViewClass {
   class View extends Handle {
     readonly #struct: Struct
     readonly #handles: unknown[] = []
-    /** A function, because proxies that wrap every object which they return leave functions alone. */
+    /** Returns the unproxied view. This is a function because deep proxies wrap objects but not functions. */
     readonly [$.self] = (): View => this
 
     constructor(struct: Struct) {

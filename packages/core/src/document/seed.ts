@@ -16,9 +16,9 @@ import { separateSeed } from './separate-seed.ts'
 /** Initial content of documents. */
 export interface Seed<S extends FieldSpecs = FieldSpecs> {
   readonly schema: Schema<S>
-  /** The author of the change. */
+  /** The actor of the seed's change, derived from a hash of its content. */
   readonly actor: ActorId
-  /** The change for a document of this incarnation, to be applied before any other. */
+  /** Encodes the seed as a change for the given incarnation. Apply it before any other change. */
   change(incarnation: string): Uint8Array
 }
 

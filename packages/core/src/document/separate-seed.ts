@@ -50,7 +50,7 @@ export function separateSeed(changes: readonly Uint8Array[], content?: JsonValue
   const checks = new Map<ActorId, number>()
   return opened.map(renamed).map(({ bytes, header, actors, ...change }) => {
     const deps = header.deps.map((dep) => ({ ...dep, actor: name(dep.actor) }))
-    // Edits may have stored the ids of the seed's list elements, which contain its author.
+    // Edits may have stored ids of the seed's list elements, and those ids contain the seed's actor id.
     const edited = overwritten(bytes, offsetsOf(bytes, before, change.payloadAt), after)
     const next = { ...change, bytes: edited, header: { ...header, deps }, actors: actors.map(name) }
     const written = rewriteChange(next, {}, checks.get(header.actor))

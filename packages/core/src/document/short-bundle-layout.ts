@@ -2,21 +2,21 @@
 
 export const KIND_SHORT_BUNDLE = 0x16
 
-/** A whole change follows. */
+/** Flag: the change is encoded in full, not as a delta. */
 export const WHOLE = 1
 export const TABLE = 2
-/** The optional fields of `following-change.ts`. */
+/** Flags for the optional fields of a delta-encoded change (see `following-change.ts`). */
 export const LENGTH = 4
 export const DEPS = 8
 
 export const SLAB_BYTES = 16_384
 
-/** The maximum size of the prefix of a bundle, and of each change in it. */
+/** The maximum framing overhead, counted once per bundle and once per change. */
 export const PREFIX_BYTES_MAX = 8
 
 /** A back-reference must span fewer than this many changes. */
 export const REACH_MAX = 16
-/** Longer payloads are not kept. */
+/** The largest payload that is cached as a base for delta encoding. */
 export const PAYLOAD_BYTES_MAX = 64
 /** The maximum size of a predicted payload. Above `PAYLOAD_BYTES_MAX`, because the next dot may need more bytes. */
 export const EXPECTED_BYTES_MAX = 72

@@ -45,7 +45,7 @@ export class ShortBundleWriter {
   #next = 0
 
   /**
-   * Encodes changes, as a plain bundle if they exceed `limits.shortBundleBytesMax`. Throws `CORE_DECODE_*`.
+   * Encodes a short bundle, or a plain one if the changes exceed `limits.shortBundleBytesMax`. Throws `CORE_DECODE_*`.
    * @param number the sequence number of the first change. By default, numbering continues from the last bundle.
    */
   write(changes: readonly Uint8Array[], number: number = this.#next): ShortBundle {
@@ -100,7 +100,7 @@ function insertSize(writer: Writer, from: number): void {
   writer.prefix(from, from + 1, size)
 }
 
-/** Shared by all readers. A buffer per bundle would be slow, and one per reader would use too much memory. */
+/** The output buffer of all readers. One per bundle would be slow, and one per reader would use too much memory. */
 const restoredBundles = /* @__PURE__ */ new Slab(0)
 
 export class ShortBundleReader {

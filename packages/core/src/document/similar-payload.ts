@@ -29,7 +29,7 @@ function predict(writer: Writer, { words, payloadSize, first, length }: Earlier)
   const { bytes, length: from } = writer
   const to = from + payloadSize
   putWords(writer.view(), from, payloadSize, words)
-  // Sequences count from 0, all other types from 1.
+  // Try both encodings of the dot: its counter is zero-based in sequences and one-based in all other types.
   for (let counter = first - 1; counter <= first; counter += 1) {
     const at = find(bytes, from, to, counter)
     if (at < to) return payloadSize + replaceCounter(bytes, at, to, counter, length)
@@ -77,7 +77,7 @@ export function writePayload(
   }
 }
 
-/** Writes each of the first `size` bytes that differs from the prediction. Returns the end offset in `out`. */
+/** Compares `size` bytes with the prediction and writes those that differ. Returns the end offset in `out`. */
 function putDifferences(out: Uint8Array, from: number, words: readonly number[], size: number): number {
   const view = expected.view()
   let end = from

@@ -36,7 +36,7 @@ export interface Snapshot extends PastState {
 }
 
 /**
- * Throws `CORE_PRECONDITION_FAILED` inside a change, when the content is ahead of the version.
+ * Throws `CORE_PRECONDITION_FAILED` if called inside a change, because the content is ahead of the version.
  * @param bytes the expected size, for preallocation: growing the buffer costs more than the encoding.
  */
 export function encodeSnapshot(root: State, incarnation: string, past: PastState, bytes = 0): Uint8Array {
@@ -99,7 +99,7 @@ function readPreamble(bytes: Uint8Array, known?: ActorTable): Preamble {
   if (readKind(reader) !== KIND_SNAPSHOT) reader.invalid('wrong kind')
   if (reader.varint() !== 0) reader.invalid('unknown flags')
   const check = readUint32(reader)
-  if (checksum32(bytes.subarray(reader.at)) !== check) reader.invalid('damaged')
+  if (checksum32(bytes.subarray(reader.at)) !== check) reader.invalid('damaged snapshot')
   const incarnation = reader.string(limits.incarnationBytesMax)
   const ids = readActors(reader, known)
   const counters: number[] = []
@@ -140,7 +140,7 @@ export interface SnapshotHead {
   readonly fields: readonly FieldName[]
 }
 
-/** Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`. O(actors + fields), plus a checksum over all bytes. */
+/** Reads metadata in O(actors + fields), plus a full checksum. Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`. */
 export function openSnapshot(bytes: Uint8Array): SnapshotHead {
   const { incarnation, ids, counters, reader } = readPreamble(bytes)
   const version = new VersionVector(ids.map((id, i) => [id, counters[i] as number]))

@@ -4,7 +4,7 @@ import * as tags from '../types/tag-numbers.ts'
 import type { AddressedEffect } from './address.ts'
 
 /**
- * Returns the address of the single text or string register that a change types in, or undefined for other changes. The
+ * Returns the address of the one text field or string register being typed in, or undefined for other changes. The
  * change may also write other registers, such as a last-edited time, and create the text's map key.
  */
 export function typedIn(effects: readonly AddressedEffect[]): string | undefined {

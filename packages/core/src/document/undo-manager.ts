@@ -42,7 +42,7 @@ type Change = (mutate: () => void) => Uint8Array | undefined
 
 const isWithin = (address: Address, outer: Address): boolean => outer.every((step, i) => address[i] === step)
 
-/** Exposes to the SDK the `UndoManager` members that are stripped from the published type declarations. */
+/** Gives the SDK access to the `UndoManager` members that are stripped from the published type declarations. */
 export interface GestureUndoManager extends UndoManager {
   beginStep(): void
   endStep(): void
@@ -214,7 +214,7 @@ export class UndoManager {
     }
   }
 
-  /** Whether a change joins the previous step. Grouping by time fails after `groupMs` or if the clock went back. */
+  /** Whether a change joins the previous step. Time-based grouping ends after `groupMs` or if the clock goes back. */
   #belongs(last: Step | undefined, now: number, effects: readonly AddressedEffect[], manner?: UndoManner): boolean {
     const before = this.#edited
     this.#edited = typeof manner === 'function' ? manner(effects) : undefined

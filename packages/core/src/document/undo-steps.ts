@@ -63,7 +63,7 @@ export function writeSteps({ done, undone }: Steps, site: Site): JsonValue {
   return (restored.length > 0 ? { ...written, restored } : written) as unknown as JsonValue
 }
 
-/** Returns the most recent copies, up to the limit of `readSteps`. Omits copies older than every step. */
+/** Serializes the newest runs of restored elements, up to `limits.undoCopiesMax`. Omits runs older than every step. */
 function writeCopies(site: Site, steps: readonly Step[]): WrittenCopies[] {
   const since = Math.min(...steps.map(({ dots }) => (dots?.[0] === site.actors.id(SELF) ? dots[1] : 0)))
   const isLater = (dot: number): boolean => since === 0 || (dot > since && dot <= limits.dotCounterMax)
@@ -75,7 +75,7 @@ function writeCopies(site: Site, steps: readonly Step[]): WrittenCopies[] {
     .map(({ first, copy, count }) => [formatElementId(site, first), formatElementId(site, copy), count])
 }
 
-/** Reads stored steps into a document. Throws `CORE_VALUE_INVALID` for malformed ones, with nothing changed. */
+/** Loads stored undo steps. If they are malformed, throws `CORE_VALUE_INVALID` and leaves the document unchanged. */
 export function readSteps(steps: JsonValue, site: Site): { done: Step[]; undone: Step[] } {
   const { done, undone, copies, joint, actors, restored } = checked(steps)
   const read = ([timeMicros, effects, dots]: WrittenStep): Step => ({

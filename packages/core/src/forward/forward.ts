@@ -99,7 +99,7 @@ function isShown(container: Container): boolean {
   return parent === undefined || (parent[$.showsChild](container) && isShown(parent))
 }
 
-/** The document before and after the edits, and the target. `is` defaults to the fully replayed document. */
+/** The document before (`was`) and after (`is`, default: fully replayed) the edits, and the one to write `to`. */
 type Versions = { readonly was: Doc; readonly is: Doc | undefined; readonly to: Doc }
 
 function write(batch: readonly Missed[], versions: Versions, { matchTexts, onChange, onError }: ForwardOptions): void {

@@ -7,7 +7,7 @@ import { type CopiedRun, isDropped, isReplaced } from './watch.ts'
 
 /** A log of changes, each identified by its index. */
 export interface Log {
-  /** The first change whose edits were not forwarded yet. */
+  /** The index of the first change whose edits have not yet been forwarded to restored copies. */
   readonly firstNew: number
   isForwarded(change: number): boolean
   pastOf(change: number): Version
@@ -20,11 +20,11 @@ export interface Missed {
   /** Whether the missing edit is the assignment that created this element. */
   readonly isAssignment?: true
   /**
-   * The forwarding phase; later phases build on earlier ones. The element is 0: a copy that has received forwarded
-   * edits; 1: an original; 2: a copy that lost to a concurrent copy.
+   * The forwarding phase; later phases build on earlier ones. Phase 0 handles copies that have received forwarded
+   * edits, phase 1 originals, and phase 2 copies that lost to a concurrent copy.
    */
   readonly turn: 0 | 1 | 2
-  /** The base change: after it, the element has its assigned value, or does not yet have the missing edits. */
+  /** The log index of the base version, which lacks the missing edits or, for an assignment, has the new value. */
   readonly after: number
   /** Whether the base version is the causal past of `after`, rather than the log up to `after`. */
   readonly isAuthors: boolean
@@ -63,7 +63,7 @@ export class ListHistory {
     for (let i = 0; i < count; i += 1) this.#copies.set(first + i, { change, isAssignment })
   }
 
-  /** Records which elements are waiting or dropped. Must be called before the first new change is applied. */
+  /** Saves the `waiting()` elements and the losing copies. Must be called before the first new change is applied. */
   noteEarlier(): void {
     this.#waitingEarlier = new Set(this.waiting())
     this.#droppedEarlier = new Set([...this.#copies.keys()].filter((copy) => isDropped(this.#list, copy)))
@@ -109,7 +109,7 @@ export class ListHistory {
     return edits.every(pastOf(after)) ? [] : [{ ...missed, after, isAuthors: true }]
   }
 
-  /** Returns a losing copy's own edits. Edits forwarded to it are skipped, and forwarded from the original again. */
+  /** Returns the direct edits to a copy that lost to a concurrent one. Forwarded edits come from the original again. */
   #missedOfLoser(element: number, edits: readonly number[]): Missed[] {
     const own = this.#copies.get(element)
     const isDue = this.#isDue(element)

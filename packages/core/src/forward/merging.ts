@@ -11,7 +11,7 @@ import { pushTo } from '../lists.ts'
 import { isSame, type Merging, type Target } from '../repeat/target.ts'
 import { Rga } from '../types/rga.ts'
 
-/** Returns the ranges that two texts have in common, ascending in both. */
+/** Returns the ranges that two strings have in common, ordered by position in both. */
 export type MatchTexts = (
   one: string,
   other: string,

@@ -51,7 +51,7 @@ export class Replay {
     watchLists(doc, {
       copied: (list, run) => listener?.copied(list, run),
       edited(list, element, container) {
-        // Lists discard edits to a deleted, empty element as possibly incomplete. For new elements the log has all.
+        // Lists drop edits to a deleted, empty element as possibly incomplete. Keep those of fully logged elements.
         if (isNew(element)) containersOf(list).set(element, container)
         listener?.edited(list, element, container)
       },
@@ -71,7 +71,7 @@ export class Branch {
     this.#replay = replay
   }
 
-  /** Throws `CORE_LIMIT_EXCEEDED`. */
+  /** Returns the document at `version`. Throws `CORE_LIMIT_EXCEEDED` if more than `BRANCHES_MAX` replays are needed. */
   *moveTo(version: Version): Work<Doc> {
     const { changes } = this.#replay
     if (this.#doc === undefined || changes.some((_, index) => this.#version(index) && !version(index))) {

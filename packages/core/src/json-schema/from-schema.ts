@@ -109,7 +109,7 @@ class Builder {
     const record = types.struct(fields, {
       required: Array.isArray(required) ? required.filter(isOwn).filter(isValue) : [],
     })
-    // Alternatives may give a property another type.
+    // Use only the record's own definitions: `anyOf` and similar branches may disagree on a property's type.
     const schemaOf = (name: string): JsonSchema | undefined =>
       isOwn(name) ? parts.get(name)?.outline.schema : undefined
     return openRecord(record, additionalProperties === false && patternProperties === undefined, schemaOf)

@@ -40,7 +40,7 @@ interface Named<V> {
 
 type AsJson<V> = V extends JsonValue ? V : JsonValue
 
-/** The schema of a document. */
+/** The document schema type inferred from the JSON Schema `J`. */
 export type SchemaFor<J> = J extends { readonly properties: infer P } ? Schema<FieldsFor<P, [J, '#']>> : Schema
 
 /** The root JSON Schema, and the `$ref` of the definition being resolved. */
@@ -113,7 +113,7 @@ type ListFor<J, S extends Scope> = J extends { readonly uniqueItems: true }
 
 type ItemOf<J> = J extends { readonly items: infer I } ? ValueOf<I> : JsonValue
 
-/** A value as plain JSON. */
+/** The TypeScript type of the plain JSON values that `J` describes. */
 type ValueOf<J> = J extends { readonly const: infer V extends JsonValue }
   ? V
   : J extends { readonly enum: readonly (infer V extends JsonValue)[] }

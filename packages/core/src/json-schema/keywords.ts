@@ -5,7 +5,7 @@ import type { TypedField } from './handle-types.ts'
 export interface JsonSchema {
   readonly type?: string | readonly string[]
   readonly properties?: { readonly [name: string]: JsonSchema }
-  /** A record in a map is hidden if one of these values is missing. */
+  /** The required properties. A record in a map is hidden if one of them has no value. */
   readonly required?: readonly string[]
   readonly additionalProperties?: JsonSchema | boolean
   readonly items?: JsonSchema | boolean

@@ -6,7 +6,7 @@
 import type { JsonSchema } from './keywords.ts'
 import type { References } from './references.ts'
 
-/** A schema directly inside another. */
+/** A direct subschema, such as that of a property or of an array's items. */
 export interface Part {
   readonly outline: Outline
   /** Whether the part is reached through a `$ref`. */
@@ -88,7 +88,7 @@ export class Outlines {
     return chain
   }
 
-  /** Returns a schema and all that it combines (`allOf`, `anyOf` and so on), starting with its `$ref` target. */
+  /** Returns a schema and the subschemas it combines (`allOf`, `anyOf` etc.), starting with its `$ref` target. */
   #combined(schema: JsonSchema): JsonSchema[] {
     const all = new Set(this.#chain(schema).reverse())
     for (const { allOf, anyOf, oneOf, then, else: otherwise } of all) {

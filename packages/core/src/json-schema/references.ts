@@ -49,7 +49,7 @@ export class References {
     return found ?? refuse('CORE_SCHEMA_INVALID', `${this.pathOf(schema)}: $ref finds nothing at "${schema.$ref}"`)
   }
 
-  /** Either the reference or the `$id` may be relative. */
+  /** Finds the schema whose `$id` matches `uri`. Either one may be a relative URI. */
   #resourceAt(uri: string): JsonSchema | undefined {
     const ends = (long: string, short: string): boolean => long.endsWith(`/${short.replace(/^\.?\//, '')}`)
     return this.#resources.get(uri) ?? [...this.#resources].find(([id]) => ends(id, uri) || ends(uri, id))?.[1]

@@ -109,11 +109,11 @@ export class Decoder<S extends Site = Site> implements Frame {
   first = 0
   /** Previously unknown actors in the block's actor table that its content has not referenced yet. */
   strangers: Set<number> | undefined
-  /** Whether a part was skipped because this build does not know its type. */
+  /** Whether a nested container was skipped because this build does not know its type. */
   opaque = false
-  /** Depth of the part being read. */
+  /** The nesting depth of the container being decoded. */
   depth = 0
-  /** Where the part being read ends. */
+  /** The byte offset at which the container being decoded ends. */
   declare partEnd: number
   declare readonly lazy: boolean
   /** `ALL_PASSED` if the whole block can be decoded lazily (`lazy-container.ts`). Name and type are published API. */
@@ -141,7 +141,7 @@ export class Decoder<S extends Site = Site> implements Frame {
 
 /** Throws for input that contains dots of the local actor that this replica never wrote. */
 export function reusedActor(): never {
-  return refuse('CORE_ACTOR_REUSED', 'this actor has lost changes that peers have: use a new actor')
+  return refuse('CORE_ACTOR_REUSED', 'this actor lost its own changes: use a new actor')
 }
 
 /** Throws for input or a snapshot that contains types unknown to this build. */

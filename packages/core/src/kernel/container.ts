@@ -47,7 +47,7 @@ export interface Place {
   /** Whether the container is nested under a removable key. If so, all its content must be removable too. */
   readonly removable: boolean
   readonly depth: number
-  // Every edit uses these two fields. Access is faster here than on the container, as places share one hidden class.
+  // Every edit uses these two fields. They are faster here than on the container, as `Place` has one hidden class.
   /** The change in which the container was last touched. @internal */
   stamp: number
   /** Whether the parent has queued the container for the next delta. @internal */
@@ -75,7 +75,7 @@ export type TypeTable = (tag: number, place: Place) => Container | undefined
 export interface Anchoring {
   /** Whether values may refer to characters of this sequence. If so, its copies include deleted characters. */
   isAnchored(sequence: Container): boolean
-  /** Called after an anchored text has been recreated with new ids. */
+  /** Called after a text for which `isAnchored` is true has been recreated with new character ids. */
   copied(text: Container): void
   /** Returns the inverse with its character ids replaced by the current ones. */
   rewrite(container: Container, inverse: Inverse): Inverse
@@ -111,7 +111,7 @@ export class ContainerSite extends Site {
    * Counters need this because they have no dots to test with `observes`.
    */
   twin: ((container: Container) => unknown) | undefined
-  /** Whether a migration has retired a field. Set by type tables, so that other bundles omit the code. */
+  /** Whether a migration replaced a field with one of another type. Set by type tables, to allow tree shaking. */
   isRetired: ((field: Container) => boolean) | undefined
   /**
    * Set while a migration runs. Its edits do not mark keys and nodes as present, so a concurrent deletion wins.
@@ -120,7 +120,7 @@ export class ContainerSite extends Site {
   declare migration: { readonly deleted: Set<Container> } | undefined
   /** The undo records of the current change. Only set if there is an undo manager. */
   inverses: Effect[] | undefined
-  /** Set by the undo manager if the schema has a rich text. @internal */
+  /** Set by the undo manager if the schema has a rich-text field. @internal */
   anchoring: Anchoring | undefined
 }
 
@@ -166,7 +166,7 @@ export abstract class Container extends RetiredMembers implements Encodable {
   [$.joinPlain](_input: Decoder): boolean {
     return false
   }
-  /** Drops parts that have become empty. Must not be called between reading a block and applying it. @internal */
+  /** Drops children that have become empty. Must not be called between reading a block and applying it. @internal */
   [$.tidy]?(): void
   /** Removes everything that the author of the change in progress had seen. @internal */
   abstract [$.reset](): void

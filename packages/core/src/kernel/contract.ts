@@ -1,4 +1,4 @@
-/** The container interfaces used by the encoding and merging code. This module is part of no import cycle. */
+/** The container interfaces used by the encoding and merging code. Kept separate to avoid import cycles. */
 import type { Reader } from '../codec/reader.ts'
 import type { Decoder, Encoder, Frame } from './codec.ts'
 import * as $ from './members.ts'

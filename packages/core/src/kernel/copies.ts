@@ -12,7 +12,7 @@ export interface CopyRun {
   readonly count: number
 }
 
-/** Consecutive elements that have consecutive copies, or none. */
+/** A run of elements that either have consecutive copy ids or have no copies at all. */
 interface Piece {
   first: number
   copy: number | undefined
@@ -23,7 +23,7 @@ interface Piece {
 const GROUP = 4096
 
 export class Copies {
-  /** Runs by group of elements, ascending and disjoint. */
+  /** The runs in each bucket of element ids, sorted and disjoint. */
   readonly #groups = new Map<number, CopyRun[]>()
 
   /** Returns the copy of an element, or undefined if it has none. O(1). */

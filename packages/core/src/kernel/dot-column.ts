@@ -1,5 +1,5 @@
 /**
- * Ascending dots as a column, each with the number of elements or writes that have it:
+ * Encodes sorted dots as a column, each with the number of elements or writes that share that dot:
  *
  *     count of groups  per group: actor  count of dots  per dot: 2 × (counters skipped) + more, [how many more - 1]
  */
@@ -11,7 +11,7 @@ import { checkMentioned } from './dots.ts'
 /** A decoded dot column. */
 export interface DotColumn {
   readonly dots: readonly number[]
-  /** How many elements or writes have each dot. */
+  /** How many elements or writes share each dot. */
   readonly counts: readonly number[]
 }
 
@@ -43,7 +43,7 @@ export function writeDotColumn(out: Encoder, dots: readonly number[], counts?: r
   }
 }
 
-/** Reads the dots of `total` elements or writes. Rejects dots that the block does not claim. */
+/** Reads the dots of `total` elements or writes. Rejects dots that the block's header does not declare. */
 export function readDotColumn(input: Decoder, total: number): DotColumn {
   const { reader } = input
   const dots: number[] = []
@@ -52,7 +52,7 @@ export function readDotColumn(input: Decoder, total: number): DotColumn {
   let referenceBefore = -1
   for (let groups = reader.count(3); groups > 0; groups -= 1) {
     const reference = reader.varint(input.actors.length - 1)
-    if (reference <= referenceBefore) reader.invalid('out of order')
+    if (reference <= referenceBefore) reader.invalid('unsorted dots')
     referenceBefore = reference
     const count = reader.count()
     if (count === 0) reader.invalid('not canonical')

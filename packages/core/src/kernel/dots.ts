@@ -42,8 +42,8 @@ export function readDot(input: Decoder): number {
 
 /**
  * Validates a reference to a dot. Rejects a dot of the local actor that this replica never wrote, which can only come
- * from a lost or copied state. In a change, also rejects a dot that the author cannot have seen, because its actor may
- * still use it.
+ * from a lost or copied state. In a change, also rejects a dot that the author cannot have seen, because that dot's
+ * actor may yet use it for a different edit.
  */
 export function checkMentioned(input: Decoder, actor: number, counter: number): void {
   if (actor === SELF && counter > input.ownLast) reusedActor()
@@ -58,14 +58,14 @@ export class Ascending {
 
   read(input: Decoder): number {
     const place = readPlace(input)
-    if (place <= this.#last) input.reader.invalid('out of order')
+    if (place <= this.#last) input.reader.invalid('unsorted dots')
     this.#last = place
     return dotOf(input, place)
   }
 }
 
 /**
- * Reads the dot of content that the block adds. Rejects a dot that the block does not claim.
+ * Reads the dot of content that the block adds. Rejects a dot that the block's header does not declare.
  * @param order enforces ascending order if the dot is part of a list.
  */
 export function readOwnDot(input: Decoder, order?: Ascending): number {

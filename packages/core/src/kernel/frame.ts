@@ -20,7 +20,7 @@ import { SELF, type Site } from './site.ts'
 
 export { KIND_BUNDLE, KIND_CHANGE, KIND_DELTA, KIND_SNAPSHOT, KIND_STATE }
 
-/** An actor id is a replica id, a separator and an epoch. */
+/** The maximum size of an actor id: a replica id, a separator and an epoch. */
 export const ACTOR_BYTES_MAX: number = limits.replicaIdBytesMax + 17
 
 /** Reads the first byte. Throws `CORE_FORMAT_UNSUPPORTED` if the format version is not 1. */
@@ -62,7 +62,7 @@ function readActor(reader: Reader, known: ActorTable | undefined): ActorId {
   }
 }
 
-/** Actors that the state refers to, ascending. */
+/** Returns the indices of the actors that the state refers to, sorted by actor id. */
 export function actorsOf(container: State): number[] {
   const { actors } = container[$.place].site
   const table: number[] = []

@@ -42,7 +42,7 @@ export class KeyRows<K extends ValueKey> {
     return this.#find(key, this.#hash, NONE)
   }
 
-  /** Adds a key that has no row. */
+  /** Assigns a row to a key, which must not be in the table yet. */
   set(key: K, row: number): void {
     this.keys[row] = key
     this.size += 1

@@ -101,7 +101,7 @@ export abstract class LazyContainer extends CausalContainer implements PartReade
   [$.writeState](out: Encoder): void {
     if (this.#unread === undefined) this[$.writeContent](out)
     else if (!copyUnread(out, this.#unread)) {
-      // Read into another container, so that a snapshot does not leave every record of the document in memory.
+      // Decode into a temporary container, so that a snapshot does not leave every record of the document in memory.
       const reader = (out.site.types?.(this[$.tag], this[$.place]) ?? this) as LazyContainer
       reader.#unread = this.#unread
       reader[$.writeContent](out)
@@ -129,7 +129,7 @@ function readerOf(parent: Container, tag: number, removable: boolean): (Containe
 }
 
 /**
- * Skips a child's encoded part and returns whether it can be decoded lazily.
+ * Skips a child's encoded state and returns whether it can be decoded lazily.
  * @param head reads the header that precedes the child's state.
  */
 export function passPart(

@@ -6,7 +6,7 @@ import { Decoder } from './codec.ts'
 import * as $ from './members.ts'
 import type { Site } from './site.ts'
 
-/** Starts a part and returns the offset of its body. `endPart` fills in the length. */
+/** Starts a length-prefixed section and returns the offset of its body. `endPart` fills in the length. */
 export function beginPart(writer: Writer): number {
   writer.byte(0)
   return writer.length
@@ -16,7 +16,7 @@ export function endPart(writer: Writer, body: number): void {
   writer.prefix(body - 1, body, writer.length - body)
 }
 
-/** Reads a part and checks that its content matches its length prefix. */
+/** Reads a nested container and checks that its content matches its length prefix. */
 export function readPart<T>(input: Decoder, content: { [$.read](input: Decoder): T }): T {
   const { reader } = input
   const size = reader.varint()
@@ -33,7 +33,7 @@ export function readPart<T>(input: Decoder, content: { [$.read](input: Decoder):
   return part
 }
 
-/** Checks that each name and type occurs once and, in a full state, is sorted by name (code units), then type. */
+/** Checks that (name, type) pairs are unique and, in a full state, sorted by name (code units), then type. */
 export class ListOrder {
   readonly #reader: Reader
   readonly #ascending: boolean
@@ -46,16 +46,16 @@ export class ListOrder {
     this.#ascending = ascending
   }
 
-  /** Throws if a part is out of order or listed twice. */
+  /** Throws if a field is out of order or listed twice. */
   pass(name: string, tag: number): void {
     const last = this.#name
     const lastTag = this.#tag
     this.#name = name
     this.#tag = tag
-    // Most changes have one part.
+    // Most changes touch only one field, so defer allocating the set until the second.
     if (last === undefined) return
     if (this.#ascending) {
-      if (name < last || (name === last && tag <= lastTag)) this.#reader.invalid('out of order')
+      if (name < last || (name === last && tag <= lastTag)) this.#reader.invalid('unsorted keys')
       return
     }
     this.#passed ??= new Set([partKey(last, lastTag)])
@@ -65,7 +65,7 @@ export class ListOrder {
   }
 }
 
-/** Skips a part of a type that this build does not know. */
+/** Skips a nested container whose type this build does not know. */
 export function skipPart(input: Decoder): void {
   input.reader.view(input.reader.varint())
   input.opaque = true

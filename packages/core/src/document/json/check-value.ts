@@ -9,7 +9,7 @@ import type { Path } from '../../kernel/patch.ts'
 import * as limits from '../../limits.ts'
 import { ARRAY_IN_ARRAY_BYTES, ARRAY_IN_OBJECT_BYTES, OBJECT_BYTES, PATH_UNITS_MAX } from './sizes.ts'
 
-/** A path as it is written in JavaScript, such as `cells[1].outputs`. */
+/** Formats a path in JavaScript notation, such as `cells[1].outputs`. */
 export function formatPath(path: Path): string {
   const text = path.map((step) => (typeof step === 'number' ? `[${step}]` : `.${step}`)).join('')
   return text.replace(/^\./, '').slice(0, PATH_UNITS_MAX) || 'the root'
@@ -76,7 +76,7 @@ export function leastBytes(value: JsonValue, path: Path): number {
   return bytes
 }
 
-/** The length of a string is checked where it is written, because a text may be longer than a plain value. */
+/** A scalar's minimum size. String lengths are checked on write, since text fields allow more than plain values. */
 function scalarBytes(value: JsonValue): number {
   if (typeof value === 'string' && isWellFormed(value)) return value.length
   normalizeJson(value)

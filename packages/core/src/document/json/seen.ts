@@ -14,7 +14,7 @@ export function sawValue(parent: OrMap | Rga, step: string | number): boolean {
   return dot !== undefined && sees(parent[$.place].site, dot)
 }
 
-/** Whether the author had seen the element at an index, or one that it replaces. */
+/** Whether the author had seen the element at an index, or an earlier element that it replaced. */
 export function sawElement(list: Rga, index: number): boolean {
   const { site } = list[$.place]
   if (site.observes === undefined || sawValue(list, index)) return true

@@ -64,14 +64,14 @@ export function writeMember(map: OrMap, key: string, value: JsonValue): void {
   if (fits(found, value)) writeInto(found, value)
   else if (!isContainer(found) && isSameJson(found, value)) return
   else if (isObject(found) && isObject(value)) writeInto(unfold(map, key, found), value)
-  // A plain array stays plain: concurrent conversions to a list would duplicate its elements.
+  // An array stored as one value stays that way: concurrent conversions to a list would duplicate its elements.
   else if (isScalar(value) || (isArray(found) && isArray(value))) {
     if (isContainer(found)) map.remove(key)
     at(map, key, () => map.setLww(key, value))
   } else writeInto(replaceMember(map, key, specFor(value)), value)
 }
 
-/** Edits an element, or replaces it if the value is of another kind or has another id. */
+/** Edits an element, or replaces it if the value has a different type or id. */
 export function writeElement(into: Rga, index: number, value: JsonValue): void {
   const found = below(into, index)
   const present = jsonOf(found) as JsonValue
@@ -100,7 +100,7 @@ export function writeInto(container: Container, value: JsonValue): void {
 
 let writeText = (target: Text, text: string): void => target.set(text)
 
-/** Runs a function with a custom writer for texts inside JSON, such as a diff too large for browser bundles. */
+/** Calls `run` with a custom way to update text inside JSON, such as a diff algorithm too large to ship to browsers. */
 export function withTextWriter<R>(writer: typeof writeText, run: () => R): R {
   const former = writeText
   writeText = writer
@@ -116,7 +116,7 @@ function writeMembers(map: OrMap, members: JsonObject): void {
   for (const [key, value] of Object.entries(members)) writeMember(map, key, value)
 }
 
-/** Elements that the author of the change had not seen are left alone. */
+/** Updates a list to match `values`. Elements that the change's author had not seen are left alone. */
 function writeArray(into: Rga, values: JsonArray): void {
   if (into.length === 0) {
     insertAll(into, 0, values)

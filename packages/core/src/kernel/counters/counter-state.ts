@@ -14,7 +14,7 @@ export interface Entry {
 const NONE: readonly number[] = []
 const OWN: readonly number[] = [SELF]
 
-/** @typeParam S the site of the counter. */
+/** @typeParam S the counter's `Site` type. */
 export class CounterState<S extends Site = Site, E extends Entry = Entry> {
   declare protected readonly site: S
   /** The total of the local actor. */
@@ -57,10 +57,10 @@ export class CounterState<S extends Site = Site, E extends Entry = Entry> {
     if (!(by > 0) || !Number.isSafeInteger(by)) {
       refuse('CORE_VALUE_INVALID', 'expected a positive safe integer')
     }
-    if (this.own() + by > Number.MAX_SAFE_INTEGER) refuse('CORE_LIMIT_EXCEEDED', 'above 2^53 - 1')
+    if (this.own() + by > Number.MAX_SAFE_INTEGER) refuse('CORE_LIMIT_EXCEEDED', 'counter overflow')
   }
 
-  /** Raises the total of the local actor. The caller has checked the number with `requireRoom`. */
+  /** Raises the total of the local actor. The caller must first validate `by` with `requireRoom`. */
   raise(by: number): void {
     this.raised = true
     if (!this.#dotless) this.site.mark()
@@ -179,7 +179,7 @@ export class CounterState<S extends Site = Site, E extends Entry = Entry> {
     for (const entry of entries) this.joinEntry(entry)
   }
 
-  /** Joins the total of one actor. */
+  /** Merges one actor's total, keeping the larger value. */
   joinTotal(actor: number, sum: number): void {
     const known = this.sum(actor)
     if (known === 0 && !this.#dotless) this.site.mentioned.add(actor)

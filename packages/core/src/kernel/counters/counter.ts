@@ -58,7 +58,7 @@ export abstract class Counter extends Container {
     if (this[$.up] !== this[$.down]) this[$.count](state === this[$.up] ? this[$.down] : this[$.up], by)
   }
 
-  /** The value over all replicas. Throws `CORE_VALUE_UNSAFE` outside ±(2^53-1). O(actors). */
+  /** The value, summed over all replicas. Throws `CORE_VALUE_UNSAFE` outside ±(2^53-1). O(actors). */
   get value(): number {
     const up = this[$.up].total()
     const down = this.#states[1]?.total() ?? 0
@@ -96,7 +96,7 @@ export abstract class Counter extends Container {
     for (const state of this.#states) state.visitAuthors(visit)
   }
 
-  /** The totals of each direction, so that undo can restore both. @internal */
+  /** Returns the increment and decrement totals, so that undo can restore both. @internal */
   [$.copy](): JsonValue {
     return this.#states.map((state) => Math.min(state.total(), Number.MAX_SAFE_INTEGER))
   }

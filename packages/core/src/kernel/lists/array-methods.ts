@@ -31,7 +31,7 @@ export abstract class ArrayMethods<E, V, J extends JsonValue> extends ListConten
     return this.slice().entries()
   }
 
-  /** Calls a function for each element that the list has when the call begins. */
+  /** Calls a function for each element. Edits made during the iteration do not affect which elements are visited. */
   forEach(visit: (element: E, index: number) => void): void {
     this.slice().forEach(visit)
   }
@@ -85,7 +85,7 @@ export abstract class ArrayMethods<E, V, J extends JsonValue> extends ListConten
     return !this.some((element, index) => !test(element, index))
   }
 
-  /** Whether the list has an element. Objects are compared by identity, as in an array. */
+  /** Whether the list contains `element`. Objects are compared by identity, as in an array. */
   includes(element: E, start?: number): boolean {
     return this.slice(start).includes(element)
   }

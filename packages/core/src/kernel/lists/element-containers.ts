@@ -13,11 +13,11 @@ interface Arrived {
   readonly steps: readonly Apply[]
 }
 
-/** Shared by the lists without containers, and never written to. */
+/** An empty map shared by all lists that have no child containers. Never modified. */
 const NONE: Map<number, Container> = new Map()
 const UNTOUCHED: Set<Container> = new Set()
 
-/** Containers with edits that are in no delta, because the same change also deleted their list element. */
+/** Containers whose latest edits were never encoded, because the same change also deleted their list element. */
 export const aheadOfLog: WeakSet<Container> = new WeakSet()
 
 export class ElementContainers {
@@ -35,7 +35,7 @@ export class ElementContainers {
     return this.#live.get(dot)
   }
 
-  /** The container of an element, deleted or not. */
+  /** Returns an element's container, even if the element has been deleted. */
   find(dot: number): Container | undefined {
     return this.#live.get(dot) ?? this.#deleted.get(dot)
   }

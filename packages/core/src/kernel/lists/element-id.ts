@@ -1,4 +1,4 @@
-/** Ids of list elements and text units as text: `counter@actor`, the dot that created them. */
+/** String ids for list elements and text code units. An id is the dot that created the element: `counter@actor`. */
 import { type ActorId, parseActorId, replicaOf } from '../../causality/actor.ts'
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
 import { refuse } from '../../errors.ts'

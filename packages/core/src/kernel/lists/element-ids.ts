@@ -13,10 +13,10 @@ const END = '>'
 export abstract class ElementIds extends CausalContainer {
   /** @internal */
   protected abstract get [$.sequence](): Sequence
-  /** Number of visible elements (of a text: UTF-16 units). */
+  /** The number of visible elements. For text, this counts UTF-16 code units. */
   abstract get length(): number
 
-  /** `elementOf` and `slotOf` convert between slot and element ids, which differ only after a move. @internal */
+  /** Maps a position id (slot) to its element id; `slotOf` is the inverse. They differ only after a move. @internal */
   protected [$.elementOf](dot: number): number {
     return dot
   }
@@ -46,14 +46,14 @@ export abstract class ElementIds extends CausalContainer {
     return this[$.elementOf](packDot(actor, counter))
   }
 
-  /** The dot of an id that the application passed. Throws `CORE_POSITION_INVALID` when it is unknown. @internal */
+  /** Resolves a caller's element id to a dot. Throws `CORE_POSITION_INVALID` if it is unknown. @internal */
   protected [$.known](id: string): number {
     const dot = parseElementId(this[$.place].site, id)
     if (!this[$.sequence].has(dotActor(dot), dotCounter(dot))) refuse('CORE_POSITION_INVALID', 'no such element')
     return dot
   }
 
-  /** The id of an element, which never changes. Throws `CORE_POSITION_INVALID` outside the sequence. */
+  /** Returns the stable id of the element at a position. Throws `CORE_POSITION_INVALID` if out of range. */
   idAt(position: number): string {
     this[$.checkRange](position, 1)
     return formatElementId(this[$.place].site, this[$.dotAt](position))
@@ -87,7 +87,7 @@ export abstract class ElementIds extends CausalContainer {
     return behind ? position + 1 : position
   }
 
-  /** The index of the element with an id; undefined when it is deleted or unknown. @internal */
+  /** Like `shownAt`, for a string id. Throws if the id is malformed or its actor is unknown. @internal */
   protected [$.placeOfId](id: string): number | undefined {
     return this[$.shownAt](parseElementId(this[$.place].site, id))
   }

@@ -280,7 +280,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     this.#children.writeState(out)
   }
 
-  /** Drops containers whose elements were deleted, or have another type. */
+  /** Drops each container whose element was deleted or does not match the container's type. */
   #dropDeleted(): void {
     if (this.#children.size === 0) return
     this.#children.retain((dot, child) => {

@@ -16,7 +16,7 @@ type List = ListContent<unknown, JsonValue>
 export function isOthersAt(list: List, position: number, inserted?: number): boolean {
   const { joint } = list[$.place].site
   const isRedoing = joint?.isRedoing === true
-  // A copy by another user may be a value that they have assigned.
+  // Keep another user's copy of the element: assignments are stored as copies, so it may hold their new value.
   if (!isRedoing && inserted !== undefined && isReplacedByOthers(list, inserted)) return true
   const child = list[$.find](position)
   if (child === undefined) return false
@@ -33,7 +33,7 @@ function isReplacedByOthers(list: List, element: number): boolean {
   return false
 }
 
-/** The elements that an inverse would delete from a list of containers, with their present indices. */
+/** The elements that an inverse would delete from a list of containers, with their current indices. */
 function insertedBy(list: List, [does, id, count]: Inverse): (readonly [element: number, index: number])[] {
   if ((does !== 'delete' && does !== 'assign') || !list[$.holdsContainers]) return []
   const first = findElementId(list[$.place].site, id as string)

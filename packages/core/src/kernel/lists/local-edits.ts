@@ -12,7 +12,7 @@ import type { Ids } from './runs.ts'
 
 /** A deleted run: its first id, length, index and content, and the element id if the element had been moved. */
 export type Deleted = readonly [first: string, size: number, at: number, copied: JsonValue, element?: string]
-/** Copied content: text, or elements. */
+/** Content saved for undo: a string for text, or an array of list elements. */
 export type Content = string | readonly JsonValue[]
 /** Ids with consecutive counters. */
 export type IdRun = readonly [first: string, size: number]
@@ -102,7 +102,7 @@ export abstract class LocalEdits<C> extends ElementIds {
     return runs
   }
 
-  /** Counts the consecutive ids starting at `first` that are original elements, not slots created by a move. */
+  /** Counts the consecutive ids starting at `first` that are original elements, not positions created by a move. */
   #unmoved(first: number, count: number): number {
     if (!this[$.hasMoves]) return count
     let size = 1
@@ -110,7 +110,7 @@ export abstract class LocalEdits<C> extends ElementIds {
     return size
   }
 
-  /** Content as JSON, for `pasteContent`. @internal */
+  /** Serializes a range of content as JSON, for `pasteContent`. @internal */
   protected abstract [$.copyContent](position: number, count: number): JsonValue
   /** Inserts content after an element, which may be deleted, or at the start. Returns the new ids. @internal */
   protected [$.insertBehind](id: string | undefined, content: C, count: number): string[] {
@@ -125,7 +125,7 @@ export abstract class LocalEdits<C> extends ElementIds {
     return Array.from({ length: count }, (_, i) => formatElementId(site, first + i))
   }
 
-  /** Inserts content after a slot, or at the start. Returns the first new id. @internal */
+  /** Inserts content after the position id `slot`, or at the start. Returns the first new id. @internal */
   [$.insertBehindSlot](slot: number | undefined, content: C, count: number): number {
     this[$.touch]()
     const first = this[$.place].site.dots(count)
@@ -134,7 +134,7 @@ export abstract class LocalEdits<C> extends ElementIds {
     return first
   }
 
-  /** Inserts new ids after a slot, or at the start, without an undo record. Returns their position. @internal */
+  /** Inserts ids after the position id `slot`, or at the start. Records no undo. Returns their index. @internal */
   protected [$.insertSlotsBehind](slot: number | undefined, first: number, count: number): number {
     this.#inserted = true
     const actor = slot === undefined ? -1 : dotActor(slot)
@@ -200,7 +200,7 @@ export abstract class LocalEdits<C> extends ElementIds {
     this[$.sequence].remove(actor, counter, count, this.#cuts)
   }
 
-  /** Hides the slot at a position because its element is being moved. @internal */
+  /** Removes an element from its old position for a move, without recording a deletion. @internal */
   protected [$.takeOut](position: number): void {
     this[$.sequence].delete(position, 1, () => {})
     this[$.cut](position, 1)

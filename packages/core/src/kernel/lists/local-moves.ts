@@ -17,7 +17,7 @@ import { writeMoves } from './move-codec.ts'
 import { type Move, Moves } from './moves.ts'
 import { Ordered } from './ordered.ts'
 
-/** Undo record of a move: the element, its new slot, its former predecessor, and its old slot (not in old records). */
+/** A move's undo record: ids of the element, new position, old predecessor and (in newer records) old position. */
 type MoveNote = readonly [element: string, put: string, former: string | null, left?: string]
 
 export abstract class LocalMoves extends Ordered<readonly Item[]> {
@@ -26,7 +26,7 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
   /** Moves, and deletions of moved elements, to include in the next delta. */
   #newMoves: Move[] = NOTHING_YET
   #newlyDeleted: number[] = NOTHING_YET
-  /** While a delta is written: the positions of moved elements, whose content it omits. */
+  /** The positions of moved elements, whose content the delta omits. Set only while a delta is being written. */
   #away: Set<number> | undefined
 
   /**
@@ -69,7 +69,7 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
     if (this[$.place].site.inverses === undefined) return
     const { site } = this[$.place]
     const former = from === 0 ? null : formatElementId(site, this[$.dotAt](from - 1))
-    // The slot that the element is about to get, and the one that it leaves.
+    // The ids of the position that the element is moving to and of the position it is leaving.
     const slot = formatElementId(site, packDot(SELF, site.last + 1))
     const left = formatElementId(site, this[$.moves].slotOf(element))
     noteInverse(this, 'move', formatElementId(site, element), slot, former, left)
@@ -95,7 +95,7 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
     this.#leave(element, at)
     const slot = site.dots(1)
     this.#arrive(element, item, slot, this[$.insertSlotsBehind](behind, slot, 1))
-    // Link the old and new slots, so that the previous move can be undone too, even in a copy of the list.
+    // Link the old and new position ids, so that the previous move can be undone too, even in a copy of the list.
     const origin = left && findElementId(site, left)
     if (!origin) return
     if (this[$.standIn](origin) === element) this[$.isCopy](slot, element, 1)
@@ -112,7 +112,7 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
     return (there !== undefined && slot === this[$.standIn](there)) || (isCopy && slot === element)
   }
 
-  /** Returns the index of a slot, even if hidden. Another user's undo moves an element back there in a new slot. */
+  /** Returns the index of a position id, even a hidden one: a peer's undo moves elements back under a new id. */
   #indexOfSlot(id: string): number | undefined {
     const slot = this.#idHere(id, (dot) => dot)
     return slot && this[$.sequence].positionOf(dotActor(slot), dotCounter(slot))
@@ -188,7 +188,7 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
 
   /** @internal */
   override [$.writePending](out: Encoder): void {
-    // The receivers have the content of an older element, so a delta leaves it out.
+    // Omit the content of moved elements created by earlier changes, because receivers already have it.
     for (const { slot, element } of this.#newMoves) {
       const position = this[$.moves].slotOf(element) === slot ? this[$.shownAt](element) : undefined
       // A stand-alone delta may arrive before the element, so it includes the content.

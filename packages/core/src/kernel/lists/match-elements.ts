@@ -30,7 +30,7 @@ const DISTANCE_MIN = 4
 /** The longest array of numbers treated as a vector: enough for a 4×4 matrix. */
 const VECTOR_LENGTH_MAX = 16
 
-/** The id of a record as text; undefined for a value without one. */
+/** Returns a record's id as a string, or undefined if the value has no id. */
 function idOf(value: JsonValue): string | undefined {
   if (!isObject(value)) return undefined
   const key = ID_KEYS.find((name) => typeof value[name] === 'string' || typeof value[name] === 'number')

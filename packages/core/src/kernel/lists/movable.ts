@@ -26,17 +26,17 @@ function carriedBy(entries: readonly Entry<readonly Item[]>[], moves: Moves): Re
 }
 
 export abstract class Movable extends LocalMoves {
-  /** The moved elements of the block being merged. Their original ids are tombstones there, but not deletions. */
+  /** The moved elements of the block being merged. Its tombstones for their original ids do not mean deletion. */
   #movedThere: ReadonlySet<number> | undefined
-  /** The content of moved elements in the block that is being joined. */
+  /** The content of moved elements in the block being merged. */
   #carried: ReadonlyMap<number, Item> | undefined
 
-  /** Whether an element is invisible because it was moved to a slot that has not arrived yet. @internal */
+  /** Whether an element is invisible because it was moved and its new position has not been received yet. @internal */
   protected [$.isUnderWay](element: number): boolean {
     return this[$.moves].isMoved(element) && !this[$.moves].isDeleted(element) && this[$.shownAt](element) === undefined
   }
 
-  /** Deletes a moved element at its current slot. */
+  /** Deletes a moved element at its current position. */
   #deleteMoved(element: number): void {
     this[$.moves].markDeleted(element)
     const slot = this[$.moves].slotOf(element)
@@ -67,16 +67,16 @@ export abstract class Movable extends LocalMoves {
     }
   }
 
-  /** Skips slots and moved elements, whose visibility is determined by their moves. @internal */
+  /** Merges tombstones, except for moved elements and move targets, whose visibility the moves decide. @internal */
   protected override [$.joinDeleted](actor: number, counter: number, count: number): void {
     this[$.moves].forEachUnmoved(actor, counter, count, (from, size) => this[$.hide](actor, from, size))
   }
 
-  /** Records a move made elsewhere. It takes effect when its slot arrives. */
+  /** Records a remote move. It takes effect once the id of its target position has been received. */
   #learn(move: Move): void {
     const { slot, element } = move
     if (this[$.moves].at(slot) !== undefined) return
-    // Ignore malicious input that moves an element to an existing id, or moves a slot.
+    // Ignore malicious input that moves an element to an existing id, or moves a position id instead of an element.
     if (this[$.sequence].has(dotActor(slot), dotCounter(slot))) return
     if (this[$.moves].at(element) !== undefined || this[$.moves].isMoved(slot)) return
     const first = !this[$.moves].isMoved(element)
@@ -89,7 +89,7 @@ export abstract class Movable extends LocalMoves {
       this[$.moves].markDeleted(element)
   }
 
-  /** Orders runs so that each slot follows both its parent and its element. @internal */
+  /** Orders runs so that each move target comes after both its parent and the moved element. @internal */
   protected override [$.arrange](entries: readonly Entry<readonly Item[]>[]): readonly Entry<readonly Item[]>[] {
     if (this[$.moves].size === 0) return entries
     const arranged = arrangeMoves(entries, this[$.moves])
@@ -126,7 +126,7 @@ export abstract class Movable extends LocalMoves {
   /** @internal */
   protected override [$.wait](entry: Entry<readonly Item[]>): void {
     const { run, content } = entry
-    // If the slot is already waiting, keep the entry that has content.
+    // If this move target is already buffered, keep the entry that has content.
     const moved = this[$.moves].at(packDot(run.actor, run.counter)) !== undefined
     if (moved && !run.deleted && !(content[run.offset] instanceof Moved)) {
       this[$.dropWaiting](run.actor, run.counter, run.count)
@@ -147,14 +147,14 @@ export abstract class Movable extends LocalMoves {
     const isDeleted = this[$.moves].isDeleted(element)
     if (!wins || isDeleted || run.deleted) {
       super[$.put]({ run: { ...run, deleted: true }, content })
-      // The place of a deleted element matters, too, and must not depend on the order of arrival.
+      // Track the position of a deleted element too, so that it does not depend on the order in which moves arrive.
       if (wins && isDeleted) this[$.moves].settle(move)
       return
     }
     const there = this[$.shownAt](element)
     const sent = content[run.offset] as Item
     if (sent instanceof Moved && there === undefined) {
-      // The element is at the slot of another move, which has not arrived.
+      // The element's content is at the target of another move, and that target has not been received yet.
       this[$.wait](entry)
       return
     }
@@ -181,7 +181,7 @@ export abstract class Movable extends LocalMoves {
     }
   }
 
-  /** Adopts a move from a full state. Also sets the element's slot if this is its current or final move. */
+  /** Adopts a move from a full state. Also sets the element's position if this is its current or final move. */
   #adoptMove(move: Move, loaded: Sequence | undefined, isDeleted: boolean): void {
     this[$.moves].add(move)
     const [actor, counter] = [dotActor(move.slot), dotCounter(move.slot)]

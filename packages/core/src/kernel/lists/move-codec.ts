@@ -1,4 +1,4 @@
-/** Encodes moves, sorted by slot: `count, (slot, element, time)…, deleted elements`. */
+/** Encodes moves, sorted by target position id (slot): `count, (slot, element, time)…, deleted elements`. */
 import { dotActor, dotCounter } from '../../causality/dot.ts'
 import type { Sequence } from '../../sequence/sequence.ts'
 import type { Decoder, Encoder } from '../codec.ts'
@@ -23,7 +23,7 @@ export function writeMoves(out: Encoder, moves: readonly Move[], deleted: readon
   writeDots(out, deleted)
 }
 
-/** Reads moves. Rejects duplicate slots and moves of a slot. */
+/** Reads moves. Rejects duplicate targets, and moves whose element is itself a move target. */
 export function readMoves(input: Decoder): MoveBlock {
   const { reader } = input
   const moves: Move[] = []
@@ -51,7 +51,7 @@ export function checkMoves(input: Decoder, { moves, deleted }: MoveBlock, loaded
   const shows = (id: number): boolean => here(id) && loaded?.isVisible(dotActor(id), dotCounter(id)) === true
   const places = new Map<number, number>()
   for (const { slot, element } of moves) {
-    // A slot only takes effect after its element has arrived.
+    // A move's target position cannot be in the sequence unless the moved element is too.
     if (here(slot) && !here(element)) reader.invalid('bad move')
     const known = places.get(element) ?? Number(shows(element))
     places.set(element, known + Number(shows(slot)))

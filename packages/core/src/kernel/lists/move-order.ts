@@ -1,13 +1,13 @@
 /**
- * Sorts runs with moves so that they can be merged in one pass: a slot follows its parent and its element. Retrying
- * until no run is waiting would be quadratic in the number of moves.
+ * Sorts runs with moves so that they can be merged in one pass: a move target follows its parent and its element.
+ * Retrying until no run is waiting would be quadratic in the number of moves.
  */
 import { dotCounter } from '../../causality/dot.ts'
 import type { Moves } from './moves.ts'
 import { orderRuns, type Placed } from './run-order.ts'
 import { firstDot, sliceRun } from './runs.ts'
 
-/** Returns the runs in dependency order, with each slot split into its own run. O(n log n). */
+/** Returns the runs in dependency order, with each move target split into its own run. O(n log n). */
 export function arrangeMoves<R extends Placed>(runs: readonly R[], moves: Moves): readonly R[] {
   const parts = runs.flatMap((entry) => split(entry, moves))
   const { ordered, circular } = orderRuns(parts, (run) => moves.at(firstDot(run))?.element)

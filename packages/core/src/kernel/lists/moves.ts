@@ -31,10 +31,10 @@ export class Moves {
   /** If this list is a copy, maps the original list's ids to their replacements (see `aliases.ts`). */
   aliases: Copies | undefined
   #bySlot: Map<number, Move> = NO_MOVES
-  /** The current slot of each moved element, or its own id until one of its moves takes effect. */
+  /** The current position id of each moved element, or the element's own id until one of its moves takes effect. */
   #slots: Map<number, number> = NO_SLOTS
   #deleted: Set<number> = NO_ELEMENTS
-  /** Sorted slots and elements for range queries. Built on demand and invalidated by each move. */
+  /** Sorted move targets and moved elements, for range queries. Built on demand and invalidated by each move. */
   #sorted: readonly [slots: readonly number[], elements: readonly number[]] | undefined
 
   get size(): number {
@@ -54,12 +54,12 @@ export class Moves {
     return this.#bySlot.get(slot)
   }
 
-  /** Returns the element that a slot belongs to, or `id` itself if it is not a slot. */
+  /** Returns the element that was moved to position `id`, or `id` itself if it is not a move target. */
   elementOf(id: number): number {
     return this.#bySlot.get(id)?.element ?? id
   }
 
-  /** The slot of an element: its own id if it was never moved. */
+  /** Returns the id of an element's current position, which is its own id if it was never moved. */
   slotOf(element: number): number {
     return this.#slots.get(element) ?? element
   }
@@ -87,7 +87,7 @@ export class Moves {
     this.aliases.set(former.element, move.element, Math.min(move.time, ALIAS_IDS_MAX))
   }
 
-  /** Makes a move's slot the current slot of its element. */
+  /** Makes a move's target the current position of the moved element. */
   settle({ slot, element }: Move): void {
     this.#slots.set(element, slot)
   }
@@ -106,7 +106,7 @@ export class Moves {
     return slot > other.slot
   }
 
-  /** Returns the slots in a range of ids, ascending. O(log n + slots found). */
+  /** Returns the move targets in a range of ids, ascending. O(log n + targets found). */
   slotsIn(actor: number, counter: number, count: number): readonly number[] {
     if (this.size === 0) return NONE
     const first = packDot(actor, counter)
@@ -126,7 +126,7 @@ export class Moves {
     return this.#sorted
   }
 
-  /** Visits the subranges of ids that are neither slots nor moved elements. */
+  /** Visits the subranges of ids that are neither move targets nor moved elements. */
   forEachUnmoved(actor: number, counter: number, count: number, visit: (counter: number, count: number) => void): void {
     const moved = [...this.elementsIn(actor, counter, count), ...this.slotsIn(actor, counter, count)]
     let at = counter
@@ -139,7 +139,7 @@ export class Moves {
 }
 
 const NONE: readonly number[] = []
-/** Up to this many ids are looked up one by one. */
+/** Ranges of up to this many ids are looked up one by one, without building the sorted index. */
 const FEW = 8
 
 function these(first: number, count: number, among: ReadonlyMap<number, unknown>): number[] {

@@ -41,7 +41,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   #readsContent: ReadContent<C> | undefined
   #unread: UnreadIds | undefined
   #waiting: Entry<C>[] = NOTHING_YET
-  /** Ids whose deletion arrived before them. */
+  /** Ids whose deletion arrived before their insertion. */
   #early: CausalContext | undefined
 
   constructor(at: Actor | Place) {
@@ -73,7 +73,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   /** Reads the content of `count` ids. @internal */
   protected abstract [$.readContent](input: Pick<Decoder, 'reader'>, count: number): C
 
-  /** Number of visible elements (of a text: UTF-16 units). */
+  /** The number of visible elements. For text, this counts UTF-16 code units. */
   get length(): number {
     return this.#unread === undefined ? this.#sequence.length : this.#unread.shown
   }
@@ -211,7 +211,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   /** Fast path: merges a single typed character from `writeTyped`. Returns false for any other block. @internal */
   protected [$.joinTyped]?(input: Decoder): boolean
 
-  /** Joins a delta that has only deletions and at most one inserted run. @internal */
+  /** Fast path: merges a delta that consists of deletions and at most one inserted run. @internal */
   override [$.joinPlain](input: Decoder): boolean {
     if (this.#unread !== undefined || this.#waiting.length > 0) return false
     const { reader } = input
@@ -239,7 +239,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
       prepare?.()
       this.#arriveAll(entries)
       for (const entry of this[$.arrange](entries)) {
-        // The ids of a change are new, as a change is applied only once.
+        // Only standalone values must check for known ids, because a document applies each change only once.
         if (standalone) this.#integrate(entry)
         else this[$.put](entry)
       }
@@ -392,7 +392,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     }
     piecesOf(this[$.sequence], ids, (known, from, to) => {
       if (known) this[$.bury](actor, counter + from, to - from)
-      // In a document ids always arrive before their deletion.
+      // In a document, an insertion always arrives before its deletion.
       else if (this[$.place].site.standalone) this[$.buryEarly](actor, counter + from, to - from)
     })
   }

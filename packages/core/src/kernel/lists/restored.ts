@@ -129,7 +129,7 @@ function hasSameParentAsFormer(sequence: Sequence, actor: number, counter: numbe
   return isSame && here.side === 1 && before.side === 1 && here.parentActor >= 0
 }
 
-/** Whether a run of tombstones marks the following ids as a copy. Only the last of consecutive siblings does. */
+/** Whether a run of tombstones marks the following ids as a copy. Of consecutive siblings, only the last counts. */
 export function isMark(sequence: Sequence, { actor, counter, count }: Ids): boolean {
   return hasSameParentAsFormer(sequence, actor, counter) && !hasSameParentAsFormer(sequence, actor, counter + count)
 }

@@ -1,6 +1,6 @@
 /**
- * Sorts runs so that each follows its parent. Blocks list runs in document order, left children first, and waiting runs
- * are unordered. Retrying in rounds instead would take quadratic time for a list built by prepending.
+ * Sorts runs so that each follows its parent. A full state yields them in document order, left children first; buffered
+ * runs are unordered. Retrying in rounds instead would take quadratic time for a list built by prepending.
  */
 import { packDot } from '../../causality/dot.ts'
 import { pushTo } from '../../lists.ts'
@@ -23,7 +23,7 @@ function byId<R extends Placed>(runs: readonly R[]): R[] {
   return [...runs].sort((a, b) => firstDot(a.run) - firstDot(b.run))
 }
 
-/** How many ids at the start of a run are also in the run before. */
+/** How many ids at the start of a run are also in the preceding run. */
 function overlap(before: Ids, { actor, counter, count }: Ids): number {
   return before.actor === actor ? Math.max(0, Math.min(count, before.counter + before.count - counter)) : 0
 }

@@ -54,7 +54,7 @@ export function sliceRun(run: Run, from: number, to: number): Run {
   return { ...run, counter, count: to - from, placement, offset: run.deleted ? run.offset : run.offset + from }
 }
 
-/** Writes the columns of one run or more. */
+/** Writes the columns of one or more runs. */
 export function writeColumns(out: Encoder, runs: RunColumns): void {
   const { writer } = out
   const { actors, counters, counts, stretches } = runs
@@ -160,7 +160,7 @@ export function readSingle(input: Decoder, shown: number): Run | undefined {
   return undefined
 }
 
-/** Reads run columns. Checks that ids are in range, sorted and claimed by the block, and placements are valid. */
+/** Reads run columns. Checks that ids are in range, sorted and declared by the block, and parents are valid. */
 export function readColumns(input: Decoder): RunColumns {
   const { reader } = input
   const runs = new RunColumns()

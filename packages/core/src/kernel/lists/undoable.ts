@@ -171,7 +171,7 @@ export abstract class Undoable<C> extends LocalEdits<C> {
     return this[$.shownAt](this[$.standIn](element))
   }
 
-  /** The element itself, or the copy that replaces it. @internal */
+  /** Returns the latest restored copy of an element, or the element itself if it has none. @internal */
   protected [$.standIn](element: number): number {
     let at = element
     for (let copy = this.#copyOf(at); copy !== undefined; copy = this.#copyOf(at)) at = copy
@@ -210,7 +210,7 @@ export abstract class Undoable<C> extends LocalEdits<C> {
   #bringBack(first: number, size: number, content: Content): void {
     const missing: (readonly [element: number, offset: number, count: number])[] = []
     this[$.restored].trace(first, size, (at, offset, count) => {
-      // If another user's copy is hidden, a later deletion has removed it.
+      // Skip elements that another user has restored: their copy is either visible or was deleted again later.
       if (at !== first + offset && !isOwn(this, at)) return
       this.#forEachHidden(at, count, (element, hidden) => missing.push([element, offset + element - at, hidden]))
     })

@@ -69,7 +69,7 @@ export class UnitBuffer {
     this.#units.delete(position, count)
   }
 
-  /** The unit at a position. */
+  /** Returns the UTF-16 code unit at a position. */
   unit(position: number): number {
     return this.#units.get(position)
   }

@@ -10,7 +10,7 @@ export class KeyedRegisterState implements RegisterState {
   readonly #writes: KeyedWrites
   readonly #key: string
 
-  // The map encodes and joins the writes of all its keys at once.
+  // These methods throw, because the map encodes and merges the writes of all its keys at once.
   readonly clear: () => never = byItsMap
   readonly writePending: () => never = byItsMap
   readonly writeState: () => never = byItsMap

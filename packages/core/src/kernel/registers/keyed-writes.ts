@@ -79,7 +79,7 @@ export class KeyedWrites {
     const table = this.#table
     const isNow = stamp?.timeMicros === undefined
     const time = stamp?.timeMicros ?? site.time()
-    // The next write of this author must have a larger time.
+    // Advance the clock, so that this author's next write gets a later timestamp.
     if (stamp !== undefined) site.clock.observe(time)
     const dot = site.mark()
     table.tidy()
@@ -103,7 +103,7 @@ export class KeyedWrites {
   /** Called before a write is replaced. Queues its removal for the next delta if others may have seen it. */
   #overwritten(site: Site, key: string, row: number): void {
     const dot = this.#table.dotAt(row)
-    // A private write belongs to the current change, so its key is already queued.
+    // A write that no peer can have seen belongs to the current change, so its key is already queued.
     if (isPrivate(site, dot)) return
     this.#pending.remove(key, dot)
     this.#pending.add(key, row)
@@ -157,12 +157,12 @@ export class KeyedWrites {
     return false
   }
 
-  /** Dots of a key whose removal arrived before their write. */
+  /** Returns, for one key, the dots of writes that were removed before they arrived. */
   earlyOf(key: string): Iterable<number> {
     return this.#early.get(key) ?? []
   }
 
-  /** Forgets early removals whose writes have arrived. */
+  /** Drops the records of removals that arrived out of order, once the removed writes have arrived too. */
   #settleEarly(site: Site): void {
     for (const [key, dots] of this.#early) {
       for (const dot of dots) if (knows(site, dot)) dots.delete(dot)
@@ -195,7 +195,7 @@ export class KeyedWrites {
   }
 
   /**
-   * Joins a block.
+   * Merges a decoded delta or full state.
    * @param changes called with each key before it changes.
    */
   join(input: Decoder, delta: WritesDelta, changes: Changes | undefined): void {
@@ -257,9 +257,9 @@ export class KeyedWrites {
     }
   }
 
-  /** Adds the stamp of a received write to the table. */
+  /** Stores a received write's dot, timestamp and author in the table, and returns their index. */
   #learn(site: Site, { dot, time, by }: Omit<SingleWrite, 'key' | 'value'>): number {
-    // Later local writes must have larger times.
+    // Advance the clock, so that subsequent local writes get later timestamps.
     site.clock.observe(time)
     return this.#table.stamps.add(dot, time, by)
   }

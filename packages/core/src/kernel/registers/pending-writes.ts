@@ -100,7 +100,7 @@ export class PendingWrites {
   }
 }
 
-/** The pending writes of some keys, ascending by dot. */
+/** Collects the writes to `keys` that belong in the next delta, sorted by dot. */
 function pendingBlock(site: Site, table: WriteTable, keys: Iterable<string>): WriteBlock {
   const found: [key: string, row: number][] = []
   for (const key of keys) {

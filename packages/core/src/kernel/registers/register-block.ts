@@ -51,7 +51,7 @@ export function readRegister(input: Decoder): RegisterDelta {
   for (let i = 0; i < count; i += 1) {
     const dot = readOwnDot(input, order)
     const flags = reader.byte()
-    if (flags > (HAS_TIME | HAS_REPLICA)) reader.invalid('unknown kind')
+    if (flags > (HAS_TIME | HAS_REPLICA)) reader.invalid('unknown flags')
     if ((flags & HAS_TIME) === 0 && input.author === undefined) reader.invalid('not canonical')
     const time = flags & HAS_TIME ? input.site.believed(reader.varint()) : input.time
     const by = flags & HAS_REPLICA ? reader.string(limits.replicaIdBytesMax) : undefined

@@ -53,7 +53,7 @@ export class DotWrites implements RegisterState {
   time = 0
   by: string | undefined = undefined
   value: JsonValue = null
-  /** Other live writes. */
+  /** Concurrent writes that lost to the winner but have not been overwritten or removed. */
   rest: Write[] | undefined = undefined
   /** Removed dots to include in the next delta. */
   gone: number[] | undefined = undefined
@@ -71,7 +71,7 @@ export class DotWrites implements RegisterState {
     const isNow = stamp?.timeMicros === undefined
     const time = stamp?.timeMicros ?? this.#timeNow(site, keep)
     const by = stamp?.replica
-    // The next write of this author must have a larger time.
+    // Advance the clock, so that this author's next write gets a later timestamp.
     if (stamp !== undefined) site.clock.observe(time)
     const dot = site.mark()
     if (this.#isReplaced(site, time > this.time || (isNow && keep !== 'winner'), keep)) {
@@ -224,7 +224,7 @@ export class DotWrites implements RegisterState {
     return this.early !== undefined && mentionsActor(this.early, actor)
   }
 
-  /** Forgets early removals whose writes have arrived. */
+  /** Drops the records of removals that arrived out of order, once the removed writes have arrived too. */
   #settleEarly(site: Site): void {
     if (this.early === undefined) return
     for (const dot of this.early) if (knows(site, dot)) this.early.delete(dot)
@@ -234,7 +234,7 @@ export class DotWrites implements RegisterState {
   /** Merges a block. Returns whether anything changed. */
   join(input: Decoder, delta: RegisterDelta, keep: Keep): boolean {
     const { site, context } = input
-    // Later local writes must have larger times.
+    // Advance the clock, so that subsequent local writes get later timestamps.
     for (const { time } of delta.writes) site.clock.observe(time)
     if (this.#isReplacedBy(site, delta, keep, context)) {
       this.#lose(site)

@@ -108,7 +108,7 @@ export abstract class Register extends CausalContainer {
     if (does === 'write') this.#takeBack(inverse as WriteNote)
     else if (does === 'rewrite') this[$.paste](value as JsonValue)
     else {
-      // Redo gives a former winner a new time. Undo keeps the old time, so as not to hide another user's write.
+      // Redo gives a write that had won a new timestamp. Undo keeps the old one, to avoid hiding another user's write.
       const time = this[$.place].site.joint?.isRedoing && !hadLost ? undefined : (former as number | undefined)
       this.#seeing(0, () => this[$.write](value as JsonValue, this.#stampBy(undefined, time)))
     }
@@ -130,7 +130,7 @@ export abstract class Register extends CausalContainer {
       this.#seeing(own.dot, () => this.#state.remove(this[$.place].site))
       this.#emitShown()
     } else if (live.length > 1 + beside) {
-      // Rewrite the other values that undo restored. If it did so in this change, a removal would delete them too.
+      // Rewrite the other restored values. If undo restored them in this change, a removal would delete them too.
       this.#writeAll(live.filter((write) => write !== own).map(({ value }) => value))
       markSharedEdit(this)
     } else if (former.length > 0) {
@@ -141,7 +141,7 @@ export abstract class Register extends CausalContainer {
 
   /**
    * The earliest time at which undo can restore a value, so that it hides as few concurrent writes as possible.
-   * Undefined for the present time.
+   * Returns undefined if the current time should be used.
    */
   #restoringTime(former?: number): number | undefined {
     const { joint } = this[$.place].site

@@ -10,10 +10,10 @@ import type { Writer } from '../../codec/writer.ts'
 
 const MORE = 1
 const BACKWARD = 2
-/** Steps are multiplied by 4 when encoded, and the result must be a safe integer. */
+/** Time differences are multiplied by 4 when encoded, and the result must be a safe integer. */
 const STEP_LIMIT = 2 ** 51
 
-/** Writes a time that `count` writes share, relative to the time before. */
+/** Encodes a timestamp shared by `count` writes, relative to the previous timestamp. */
 export function writeTime(writer: Writer, time: number, before: number, count: number): void {
   const more = count > 1 ? MORE : 0
   const step = time - before

@@ -17,10 +17,10 @@ import { readOwnDot, writeDot } from '../dots.ts'
 import { Stamps } from './stamps.ts'
 import { readTime, readTimes, type TimeColumn, writeTime } from './times.ts'
 
-/** Writes as parallel columns, one row per write. */
+/** A set of writes stored as parallel columns, one row per write. */
 export interface WriteBlock {
   readonly keys: string[]
-  /** The index of each write's stamp in `table`. */
+  /** The index of each write's stamp (dot, time and replica) in `table`. */
   readonly stamps: Int32Array
   readonly table: Stamps
   readonly values: JsonValue[]
@@ -48,7 +48,7 @@ export function writeWrites(out: Encoder, { keys, stamps, table, values }: Write
   writeValues(writer, values)
 }
 
-/** Writes a block of one write. */
+/** Encodes a block that contains a single write. */
 export function writeSingle(
   out: Encoder,
   key: string,
@@ -131,7 +131,7 @@ export interface SingleWrite {
   readonly value: JsonValue
 }
 
-/** Reads the rest of a block with one write. */
+/** Decodes a single-write block whose count has already been read. */
 export function readSingle(input: Decoder): SingleWrite {
   const { reader } = input
   const key = reader.string(limits.keyBytesMax)
@@ -164,7 +164,7 @@ function checkKeys(reader: Reader, keys: readonly string[], counts: readonly num
     if (!ascending && count > 1 && new Set(keys.slice(from, to)).size !== count) reader.invalid('duplicate key')
     if (ascending) {
       for (let i = from + 1; i < to; i += 1) {
-        if ((keys[i - 1] as string) >= (keys[i] as string)) reader.invalid('out of order')
+        if ((keys[i - 1] as string) >= (keys[i] as string)) reader.invalid('unsorted keys')
       }
     }
     from = to

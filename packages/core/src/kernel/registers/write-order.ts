@@ -11,7 +11,7 @@ export interface WriteRows {
   readonly count: number
   /** The dot of each stamp. */
   readonly dots: readonly number[]
-  /** The stamp of each row, negative for a free row. */
+  /** Each row's index into `dots`; negative for a free row. */
   readonly stampOf: Int32Array
   readonly keys: readonly string[]
 }

@@ -15,16 +15,16 @@ const STALE_STAMPS_MAX = 1024
 
 export class WriteTable {
   #rows = new KeyRows<string>()
-  /** Stamp of each row; -1 for a free row. */
+  /** Each row's index into `stamps`; -1 for a free row. */
   #stampOf: Int32Array = new Int32Array(0)
   #values: JsonValue[] = []
-  /** For each row, the next row with the same key plus 1, or 0. Allocated on the first concurrent write. */
+  /** For each row, the 1-based index of the key's next row, or 0. Allocated on the first concurrent write. */
   #next: Int32Array | undefined
   #free: number[] = []
   /** The number of rows, including free ones. */
   #count = 0
   stamps: Stamps = new Stamps()
-  /** Whether rows ascend by dot, then key, and none is free. */
+  /** Whether the rows are sorted by dot, then key, with no free rows. */
   #ordered = true
 
   /**
@@ -65,7 +65,7 @@ export class WriteTable {
     return this.#rows.get(key)
   }
 
-  /** The next row of the same key; `NONE` for the last. */
+  /** Returns the next row with the same key, or `NONE` if there is none. */
   after(row: number): number {
     return this.#next === undefined ? NONE : (this.#next[row] as number) - 1
   }
