@@ -23,7 +23,7 @@ export interface PlainEffect {
   /** The name of the root field that holds the map. */
   readonly field: string
   readonly key: string
-  /** Absent where the change only removed the key. Writes of one change share a dot. */
+  /** Absent if the change only removed the key. Writes of one change share a dot. */
   readonly write?: KeyWrite
   /** Dots of the writes that the change has removed or overwritten. */
   readonly removed: readonly Dot[]
@@ -34,7 +34,7 @@ export interface PlainEffect {
  * anything other than write or remove plain values in root-level maps.
  */
 export function plainEffects({ bytes, payloadAt, header, actors }: Change): PlainEffect[] {
-  // This site does not write, so its actor must differ from all in the change.
+  // This site only decodes, so use a placeholder actor that cannot occur in the change.
   const site = new Site({ id: PAST_ACTOR, clock: new HybridClock(() => 0) }, false)
   const indices = actors.map((id) => site.actors.intern(id))
   const reader = new Reader(bytes, payloadAt)

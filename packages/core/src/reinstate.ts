@@ -1,6 +1,6 @@
 /**
- * Restores content from an earlier version with undo's markers (`kernel/lists/restored.ts`, `map/restorations.ts`), so
- * that undoing its deletion does not duplicate it. `source` is always the same container at that earlier version.
+ * Restores content from `source`, an earlier version of the container `target`. The content is marked as restored
+ * (`kernel/lists/restored.ts`, `map/restorations.ts`), so that undoing its deletion does not duplicate it.
  */
 import { dotActor, dotCounter } from './causality/dot.ts'
 import { type Content as Assigned, assignElement, COPIES_MAX } from './kernel/lists/assign.ts'
@@ -50,7 +50,7 @@ function copiesOf(target: Undoable<unknown>, element: number): number {
   return count
 }
 
-/** Whether a sequence has a copy of the element with an id. O(1). */
+/** Whether a sequence has a restored copy of the element with the given id. O(1). */
 export function hasCopy(target: Undoable<unknown>, id: string): boolean {
   const element = findElementId(target[$.place].site, id)
   return element !== undefined && target[$.restored].get(element) !== undefined

@@ -1,4 +1,4 @@
-/** Requests for record ids, rich text and restoring a version. They bypass the queue and are sent immediately. */
+/** Requests that read record ids, read or write rich text, or restore a version. They bypass the write queue. */
 import type { JsonValue } from '@joinery/core'
 import { readState, readValue } from './http/answers.ts'
 import type { JsonObject } from './http/transport.ts'

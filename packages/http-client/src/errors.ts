@@ -69,7 +69,7 @@ export class ClientError extends Error {
   }
 }
 
-/** All codes with their advice, for the documentation and its test. */
+/** Returns the advice for every error code. */
 export function clientErrorTable(): Readonly<Record<ClientErrorCode, string>> {
   return { ...table, ...newer }
 }
@@ -89,7 +89,7 @@ export function quotaError(message: string): ClientError {
   return new ClientError('CLIENT_QUOTA_EXCEEDED' as ClientErrorCode, message)
 }
 
-/** Whether `change` was refused with `CLIENT_READ_ONLY`. */
+/** Whether an error is `CLIENT_READ_ONLY`, which `doc.change()` throws for a read-only document. */
 export function isReadOnly(error: unknown): boolean {
   return error instanceof Error && 'code' in error && error.code === 'CLIENT_READ_ONLY'
 }

@@ -24,7 +24,7 @@ import { type FileLock, lockDirectory, wasLocked } from './queue/file/lock.ts'
 import type { Queue, QueueChange } from './queue/port.ts'
 
 export interface FileQueueOptions {
-  /** Created when missing, readable by its owner only. It must not be on a file system shared by several hosts. */
+  /** The queue's directory, created with owner-only access if missing. It must not be shared between hosts. */
   readonly directory: string
   readonly limits?: Partial<FileQueueLimits>
 }

@@ -1,4 +1,4 @@
-/** Uploads and downloads document files in parts, so that a dropped connection loses little. Loaded on demand. */
+/** Uploads and downloads document files in parts, so that a dropped connection costs one part. Loaded on demand. */
 import { fetchWrite } from '@joinery/transport/redirects'
 import type { DocumentRequestOptions } from './document-requests.ts'
 import { ClientError } from './errors.ts'
@@ -12,7 +12,7 @@ export interface FileAddress {
   /** The SHA-256 hash of the content, in hexadecimal. */
   readonly hash: string
   readonly size: number
-  /** Uploads only: the incarnation of the document that the file was added to, if known. */
+  /** Uploads only: the document's incarnation id (which changes if it is recreated) when the file was added. */
   readonly incarnation?: string | undefined
   /** Uploads only: the version vector that the server's document must include. */
   readonly seen?: Readonly<Record<string, number>> | undefined

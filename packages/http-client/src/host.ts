@@ -21,9 +21,9 @@ export interface FetchAnswer {
 
 /** Clock, timers and randomness. */
 export interface Host {
-  /** Wall clock, milliseconds since 1970. */
+  /** Returns the wall-clock time in milliseconds since 1970. */
   nowMs(): number
-  /** At least 0 and less than 1. */
+  /** Returns a random number in [0, 1), like `Math.random`. */
   random(): number
   /** Calls `run` once after the delay. Returns a function that cancels the timer. */
   setTimer(delayMs: number, run: () => void): () => void

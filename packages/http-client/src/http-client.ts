@@ -46,12 +46,12 @@ export interface HttpClientOptions {
   /** The server's base URL, without `/v1`. */
   readonly url: string
   readonly tenant: string
-  /** The name of this replica: one per device and queue, 1 to 128 bytes of text. */
+  /** The name of this replica, 1 to 128 bytes in UTF-8. Each device and each queue needs its own name. */
   readonly nodeId: string
   readonly apiKey?: string
   /** Storage for pending requests; closed with the client. Default: an in-memory queue, lost on exit. */
   readonly queue?: Queue | Promise<Queue>
-  /** Send in the background. Default true; otherwise only `flush` and `pull` send. */
+  /** Whether to send queued requests in the background. If false, only `flush` and `pull` send. Default: true. */
   readonly autoSend?: boolean
   readonly fetch?: Fetch
   /** Clock, timers and randomness. */
@@ -100,7 +100,7 @@ export async function createHttpClient(options: HttpClientOptions): Promise<Http
   }
 }
 
-/** Sequence numbers start at the current time, so that a queue that replaces a lost one does not reuse them. */
+/** Sequence numbers start at the current time, so that a new queue does not reuse the numbers of a lost queue. */
 function firstMeta({ tenant, nodeId, host = systemHost }: HttpClientOptions): Meta {
   return { tenant, nodeId, nextUid: Math.floor(host.nowMs()), shift: 0, offsetMs: 0, lastMicros: 0 }
 }
@@ -276,5 +276,5 @@ class QueueingClient implements HttpClient, ContentRequests {
 }
 
 function checkId(id: string): string {
-  return typeof id === 'string' && id !== '' ? id : refuse('CLIENT_ARGUMENT', 'a document id must be non-empty text')
+  return typeof id === 'string' && id !== '' ? id : refuse('CLIENT_ARGUMENT', '"id" must be a non-empty string')
 }

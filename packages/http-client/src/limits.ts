@@ -1,14 +1,14 @@
 /** Default client limits, also listed in `docs/reference/limits.md`. */
 export const defaultClientLimits = {
-  /** Maximum queued and refused operations across all documents. Further pushes throw `CLIENT_QUEUE_FULL`. */
+  /** Maximum total number of queued and refused operations. Further pushes throw `CLIENT_QUEUE_FULL`. */
   queuedOpsMax: 100_000,
   /** Maximum JSON size of queued and refused operations. A single operation can carry a megabyte. */
   queuedBytesMax: 67_108_864,
-  /** Maximum operations per request. The server accepts 1000, but smaller requests are cheaper to retry. */
+  /** Maximum number of operations per request. The server accepts 1000, but smaller requests are cheaper to retry. */
   requestOpsMax: 500,
   /** Maximum size of the operations in a request. The server accepts 2 MiB bodies and operations of 1 MiB. */
   requestBytesMax: 1_048_576,
-  /** Maximum cached document values. The least recently used document without queued requests is evicted. */
+  /** Maximum number of cached documents. The least recently updated one without queued requests is evicted. */
   documentsMax: 1000,
   /** Maximum total JSON size of the cached document values. */
   documentsBytesMax: 67_108_864,
@@ -18,17 +18,17 @@ export const defaultClientLimits = {
   requestTimeoutMs: 20_000,
   /** Initial back-off. It doubles with each failure; the actual delay is a random fraction of it (full jitter). */
   backoffMsMin: 500,
-  /** Longest back-off: a client that comes back online notices within this time. */
+  /** Longest back-off: once the network is back, the client retries within this time. */
   backoffMsMax: 60_000,
   /** Cap on `Retry-After`, so that a wrong header cannot stall a client indefinitely. */
   retryAfterMsMax: 600_000,
-  /** Attempts before a read reports that the server is unreachable. Kept low because a user is waiting. */
+  /** The number of attempts before a read reports the server as unreachable. Kept low because a user is waiting. */
   readAttemptsMax: 3,
-  /** Maximum remote operations that `pull` returns. If there are more, it sets `truncated`. */
+  /** Maximum number of remote operations that `pull` returns. If there are more, it sets `truncated`. */
   pullOpsMax: 10_000,
   /** Default page size of `list` and `log`. */
   pageSizeDefault: 500,
-  /** How often a request is resent after its base version became invalid, before it is listed as refused. */
+  /** Maximum number of times to resend a request with a new base version before listing it as refused. */
   reissuesMax: 5,
 } as const
 

@@ -2,7 +2,7 @@
 import { encodeUtf8 } from '@joinery/core/internal/utf8'
 import { refuse } from './errors.ts'
 
-/** Throws `CLIENT_ARGUMENT`. */
+/** Throws `CLIENT_ARGUMENT` if the URL, tenant or node id is malformed. */
 export function checkNames({
   url,
   tenant,

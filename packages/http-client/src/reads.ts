@@ -93,7 +93,7 @@ async function newsSince(
     return { ops, truncated: false }
   } catch (error) {
     if (error instanceof Refusal && RESETS.has(error.problem.code)) {
-      // Without a base version this is not a reset; the start of the log has merely been compacted.
+      // On a first pull there is no base version to invalidate: the start of the log has merely been compacted.
       return { ops, truncated: true, ...(base === undefined ? {} : { reset: error.problem.code }) }
     }
     throw toClientError(error)
@@ -104,7 +104,7 @@ function read<A>(options: ReadsOptions, path: string, parse: (json: JsonObject) 
   return request(options, { method: 'GET', path }, parse)
 }
 
-/** Sends a request that is safe to repeat. Throws `Refusal`, and `ClientError` when the server cannot be reached. */
+/** Sends a request that is safe to repeat. Throws `Refusal`, or `ClientError` if the server cannot be reached. */
 export async function request<A>(options: ReadsOptions, sent: WireRequest, parse: (json: JsonObject) => A): Promise<A> {
   const { outbox, transport, contact, closing } = options
   for (let attempt = 1; ; attempt += 1) {

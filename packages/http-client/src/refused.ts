@@ -24,7 +24,7 @@ export function retryRefused(outbox: Outbox, handle: number): Pushed {
   const record = find(outbox, handle)
   const { entry } = record
   requireResolved(outbox, entry)
-  // Drop it first, so that it does not count twice against the queue limit. Both changes are committed together.
+  // Drop the refused copy first, so that it does not count against the queue limit. One commit covers both steps.
   outbox.dropRefused(handle)
   try {
     if (entry.kind === 'put') return pushPut(outbox, entry.id, entry.type, entry.value)

@@ -50,7 +50,7 @@ export function createSender(options: SenderOptions): Sender {
   let cancelWait: (() => void) | undefined
   let failures = 0
   let closed = false
-  // A request sealed by a previous process may already have been sent.
+  // A request prepared by a previous process may already have been sent.
   const sent = { seal: outbox.seal }
 
   const run = async (): Promise<void> => {
@@ -129,7 +129,7 @@ async function makeSeal(outbox: Outbox): Promise<Seal | undefined> {
 }
 
 async function exchange({ outbox, transport }: SenderOptions, seal: Seal): Promise<Accepted> {
-  // A queue written by an earlier release may contain a sealed request with an invalid id.
+  // A queue written by an earlier release may contain a prepared request with an invalid document id.
   const problem = idProblem(seal.id)
   if (problem !== undefined) throw new Refusal(problem)
   const record = outbox.record(seal.id)

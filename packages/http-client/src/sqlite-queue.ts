@@ -6,7 +6,7 @@ import type { Queue, QueueChange } from './queue/port.ts'
 import { loadSqlite, type SqliteDatabase } from './queue/sqlite-driver.ts'
 
 export interface SqliteQueueOptions {
-  /** The database file; it and its directory are created when missing, readable by their owner only. */
+  /** The path of the database file. A missing file or directory is created with owner-only access. */
   readonly path: string
 }
 

@@ -44,7 +44,7 @@ export interface View {
   readonly id: string
   readonly type: DocumentType
   readonly value: JsonValue
-  /** Version of the last known value; 0 when the server's value was never seen. */
+  /** The version of the last known server value, or 0 if none has been received. */
   readonly version: number
   /** The number of operations in the view that the server has not accepted yet. */
   readonly pending: number

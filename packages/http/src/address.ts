@@ -2,12 +2,12 @@
 import { isIP } from 'node:net'
 
 export interface ListenAddress {
-  /** If omitted, the host is chosen according to whether API keys are required. */
+  /** Defaults to all interfaces if API keys are required or `insecure` is set, and otherwise to loopback. */
   readonly host?: string
   readonly port: number
 }
 
-/** Undefined if the text is not an address. */
+/** Parses `HOST:PORT`, `[IPV6]:PORT` or `:PORT`. Returns undefined for any other string. */
 export function parseAddress(text: string): ListenAddress | undefined {
   const match = /^(?:\[([^\]]+)\]|([^:[\]\s/]*)):(\d{1,5})$/.exec(text)
   const port = Number(match?.[3])

@@ -129,7 +129,7 @@ class GrowingBytes {
   }
 }
 
-/** Reports a disconnect of the sender as `BODY_INVALID` instead of as a server error. */
+/** Reports a client disconnect as `BODY_INVALID` instead of as a server error. */
 async function* brokenOff(chunks: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
   try {
     yield* chunks
@@ -138,7 +138,7 @@ async function* brokenOff(chunks: AsyncIterable<Uint8Array>): AsyncIterable<Uint
   }
 }
 
-/** Leaving the loop early must not destroy Node's connection, because the refusal is sent over it. */
+/** Ending the iteration early must not destroy Node's connection, because the error response is sent over it. */
 function chunksOf(source: IncomingMessage | ReadableStream<Uint8Array>): AsyncIterable<Uint8Array> {
   return 'iterator' in source
     ? (source.iterator({ destroyOnReturn: false }) as AsyncIterable<Uint8Array>)
@@ -178,7 +178,7 @@ export function parseJson(bytes: Uint8Array, depthMax: number, mayBeRounded: May
 const QUOTE = 0x22
 const BACKSLASH = 0x5c
 
-/** All later steps are recursive, so the depth is checked first, on the bytes. */
+/** Checks the JSON nesting depth on the raw bytes, because parsing and validation are recursive. */
 function checkDepth(bytes: Uint8Array, depthMax: number): void {
   let depth = 0
   let inString = false

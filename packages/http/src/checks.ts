@@ -36,7 +36,7 @@ export function rawSegment(c: Context<HttpEnv>, at: number): string {
   return segments[mounted + at + 1] ?? ''
 }
 
-/** Returns a header, or throws `ID_INVALID` if it is repeated: Node joins the values, but a proxy may use one. */
+/** Returns a header, or throws `ID_INVALID` if it is repeated: Node and a proxy might interpret it differently. */
 export function singleHeader(c: Context<HttpEnv>, name: string): string | undefined {
   const sent = c.env?.incoming?.headersDistinct[name.toLowerCase()]
   if (sent !== undefined && sent.length > 1) throw new HttpError('ID_INVALID', `${name} was sent ${sent.length} times`)

@@ -1,6 +1,6 @@
 /**
- * Conditional requests, RFC 9110 section 13. A write never ignores a condition on entity tags: if it cannot be read,
- * or does not apply to the resource, the write is refused.
+ * Conditional requests, RFC 9110 section 13. A write never ignores a condition on entity tags: if one is malformed or
+ * does not apply to the resource, the write is refused.
  */
 import type { MiddlewareHandler } from 'hono'
 import type { HttpEnv } from './context.ts'
@@ -9,7 +9,7 @@ import { ConditionError, HttpError } from './errors.ts'
 /** `*`, or entity tags as they were sent. */
 type Tags = '*' | readonly string[]
 
-/** The conditions of a request. */
+/** The parsed `If-Match` and `If-None-Match` headers of a request. */
 export interface Conditions {
   readonly ifMatch: Tags | undefined
   readonly ifNoneMatch: Tags | undefined
@@ -56,7 +56,7 @@ function names(tags: Tags, etag: string | undefined): boolean {
 const BY_TAG = ['If-Match', 'If-None-Match']
 
 /**
- * Refuses writes with unsupported conditions.
+ * Rejects conditional writes to resources that have no `ETag`.
  *
  * @param isTagged whether the resource at a path has an `ETag`.
  */

@@ -15,13 +15,13 @@ export interface ConnectionsOptions {
   readonly onCutOff: (count: number) => void
 }
 
-/** A reader without a socket of its own, such as a session over plain requests. */
+/** A client without a socket of its own, such as a sync session over plain HTTP requests. */
 type Reader = Pick<Link, 'waitingBytes' | 'drop'>
 
 export interface Connections {
-  /** Unread bytes at the last check. */
+  /** The total number of bytes that clients had not yet read at the last check. */
   readonly unreadBytes: number
-  /** Adds readers that have no socket to the total. `readers` is called at each check. */
+  /** Also counts unread bytes for clients without a socket. `readers` is called at each check. */
   include(readers: () => Iterable<Reader>): void
   close(): void
 }
@@ -36,9 +36,9 @@ const LOOK_MS = 250
 
 interface Watched {
   readonly sinceMs: number
-  /** Bytes that the client has not read. */
+  /** The number of bytes that the client has not read yet. */
   unread: number
-  /** Bytes that the client has read, and when that count last changed. */
+  /** The number of bytes that the client has read, and when that count last changed. */
   taken: number
   takenMs: number
 }
@@ -53,7 +53,7 @@ export function watchConnections({ limits, now, onCutOff }: ConnectionsOptions):
     let cut = 0
     for (const [socket, about] of watched) {
       update(socket, about, nowMs)
-      // Node has a timeout for incomplete requests, but not for connections on which none has begun.
+      // Node has a timeout for incomplete requests, but not for connections that never start a request.
       if (socket.bytesRead === 0 && nowMs - about.sinceMs > limits.headersTimeoutMs) socket.destroy()
       // Node has no timeout for upgraded connections.
       else if (nowMs - about.takenMs > limits.idleTimeoutMs) {
@@ -90,7 +90,7 @@ export function watchConnections({ limits, now, onCutOff }: ConnectionsOptions):
 function update(socket: Socket, about: Watched, nowMs: number): void {
   about.unread = socket.writableLength
   if (about.unread === 0) {
-    // The usual case, which avoids reading `bytesWritten`.
+    // Usually the client has read everything, so there is no need to compute `bytesWritten`.
     about.takenMs = nowMs
     return
   }

@@ -1,9 +1,9 @@
-/** Types that the HTTP layer shares: the state of a request, and the load of the host. */
+/** Types shared across the HTTP layer: per-request state and server load. */
 import type { IncomingMessage } from 'node:http'
 
 export interface RequestState {
   readonly requestId: string
-  /** Ids and names for the log, once known. */
+  /** Fields to add to the request's log line, such as ids. Filled in as they become known. */
   about: Readonly<Record<string, string | undefined>>
   /** The error code, if the request failed. */
   code?: string
@@ -13,21 +13,21 @@ export interface HttpEnv {
   Variables: { state: RequestState }
   Bindings: {
     incoming?: IncomingMessage
-    /** Address of the caller, if there is no `incoming`. */
+    /** The client's IP address. Used when Node's request object (`incoming`) is not available. */
     remoteAddress?: string | undefined
   }
 }
 
-/** The requests in progress, and whether the host is stopping. */
+/** The requests in progress, and whether the server is stopping. */
 export interface Load {
   readonly active: number
   readonly draining: boolean
   drain(): void
-  /** Aborted when the host is stopping: long polls return, and streams end. */
+  /** Aborted when the server is stopping: long polls return, and streams end. */
   readonly leaving: AbortSignal
-  /** Open streams and long polls. */
+  /** The number of open streams and long polls. */
   readonly streams: number
-  /** Counts a request of a tenant. Throws `OVERLOADED`, `RATE_LIMITED`. */
+  /** Counts a request against the server's and the tenant's limits. Throws `OVERLOADED` or `RATE_LIMITED`. */
   enter(tenant: string): Visit
   /** Resolves when no request is in progress. */
   idle(): Promise<void>
@@ -37,7 +37,7 @@ export interface Load {
 export interface Visit {
   /** Ends the request. A stream that belongs to it may continue. */
   leave(): void
-  /** Counts a stream until the returned function is called. Throws `OVERLOADED`, `RATE_LIMITED`. */
+  /** Counts a stream as open until the returned function is called. Throws `OVERLOADED` or `RATE_LIMITED`. */
   stay(): () => void
   /** Runs a long poll, which counts as a stream instead of a request. Throws `OVERLOADED`, `RATE_LIMITED`. */
   aside<A>(task: () => Promise<A>): Promise<A>

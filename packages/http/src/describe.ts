@@ -13,7 +13,7 @@ export interface EndpointDescription<Query, Body> {
   readonly description: string
   readonly query: z.ZodType<Query>
   readonly body?: z.ZodType<Body>
-  /** The body to assume if there is none. Without this, a body is required. */
+  /** The default for requests that have no body. If omitted, a body is required. */
   readonly withoutBody?: JsonValue
   /** Responses by status code. The first is the usual one. */
   readonly answers: Readonly<Record<number, { readonly description: string; readonly schema: z.ZodType }>>
@@ -84,7 +84,7 @@ function refusalsOf<Code extends string>(
   )
 }
 
-/** The parameters of a path such as `/vms/{vm}`, with their descriptions. */
+/** Returns a schema for the parameters in a path such as `/vms/{vm}`, with descriptions from `about`. */
 export function pathParameters(path: string, about: Readonly<Record<string, string>>): z.ZodObject | undefined {
   const names = [...path.matchAll(/\{(\w+)\}/g)].map(([, name]) => name as string)
   if (names.length === 0) return undefined

@@ -16,7 +16,7 @@ export interface EndpointInput<Query, Body> {
   readonly params: Readonly<Record<string, string>>
   readonly query: Query
   readonly body: Body
-  /** A header of the request. */
+  /** Returns the value of a request header. */
   readonly header: (name: string) => string | undefined
   /** Aborted when the client disconnects. */
   readonly gone: AbortSignal
@@ -42,7 +42,7 @@ export interface Endpoints<Code extends string> {
   readonly limits: HttpLimits
   readonly keys: KeyCheck
   readonly bodies: BodyReader
-  /** The errors of the host. */
+  /** All errors that the server can return, by code. */
   readonly table: Readonly<Record<Code | HttpErrorCode, ErrorEntry>>
   /** Rules for path parameters, by name. */
   readonly parameters: Readonly<Record<string, Omit<TextRule, 'code'> & { readonly about: string }>>
@@ -60,7 +60,7 @@ const common: readonly HttpErrorCode[] = [
 ]
 const bodyRefusals: readonly HttpErrorCode[] = ['MEDIA_TYPE', 'BODY_TOO_LARGE']
 
-/** The tenant id for all requests: hosts that use `addEndpoint` are single-tenant. */
+/** The tenant id for all requests: servers that use `addEndpoint` are single-tenant. */
 const EVERYBODY = ''
 
 export function addEndpoint<Query, Body = undefined, Code extends string = never>(

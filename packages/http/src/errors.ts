@@ -1,14 +1,14 @@
-/** HTTP errors, each with a stable code, a status and advice for the caller. Each host adds its own table. */
+/** HTTP errors, each with a stable code, a status and advice for the caller. Each server adds its own table. */
 import type { JsonValue } from '@joinery/core'
 
 export interface ErrorEntry {
   readonly status: number
   readonly title: string
-  /** What to do, in one sentence. */
+  /** One sentence that tells the caller how to resolve the error. */
   readonly advice: string
 }
 
-/** Errors common to all hosts, keyed by stable code. */
+/** Errors common to all servers, keyed by stable code. */
 export const httpErrors = {
   HEADER_MISSING: {
     status: 400,
@@ -81,7 +81,7 @@ export const httpErrors = {
 
 export type HttpErrorCode = keyof typeof httpErrors
 
-/** Errors of conditional requests. This table is separate because not every host supports them. */
+/** Errors for conditional requests. This table is separate because not every server supports such requests. */
 export const conditionErrors = {
   CONDITION_FAILED: {
     status: 412,
@@ -130,7 +130,7 @@ export abstract class Refusal extends Error {
   }
 }
 
-/** A host's error class, used as `new SomeError('CODE', 'detail')`. */
+/** A server's error class, used as `new SomeError('CODE', 'detail')`. */
 export interface RefusalClass<Name extends string, Code extends string> extends Omit<typeof Refusal, 'prototype'> {
   new (code: Code, detail: string, options?: RefusalOptions): Refusal & { readonly name: Name; readonly code: Code }
 }

@@ -11,7 +11,7 @@ export interface EventStreamOptions {
   readonly catchUp: Begin
   readonly scheduler: Scheduler
   readonly heartbeatMs: number
-  /** Counts the stream until the returned function is called. */
+  /** Counts the stream against the server's limits until the returned function is called. */
   readonly stay: () => () => void
   /** Signals that end the stream: the reader has disconnected, or the server is stopping. */
   readonly ends: readonly AbortSignal[]
@@ -19,14 +19,14 @@ export interface EventStreamOptions {
   readonly hold: (onEnd: (frame: string) => void) => () => void
 }
 
-/** Proxies and compressing middleware would otherwise hold events back until their buffers are full. */
+/** Without these headers, proxies and compression middleware would hold events back until their buffers are full. */
 export const EVENT_STREAM_HEADERS = {
   'Content-Type': 'text/event-stream',
   'Cache-Control': 'no-store, no-transform',
   'X-Accel-Buffering': 'no',
 } as const
 
-/** Maximum bytes queued for a reader. A single event may be larger. */
+/** Maximum number of bytes queued for a reader. A single event may be larger. */
 const WAITING_BYTES_MAX = 262_144
 
 class EventSource {

@@ -1,4 +1,4 @@
-/** The page at `/` of a host without an application: a description and links. */
+/** The default page at `/` when no web application is served. It shows a description and links. */
 import { createHash } from 'node:crypto'
 import type { Hono } from 'hono'
 import { html, raw } from 'hono/html'
@@ -7,7 +7,7 @@ import type { ApiInfo } from './meta.ts'
 
 const STYLE =
   ':root{color-scheme:light dark}body{font:16px/1.5 system-ui,sans-serif;max-width:40rem;margin:3rem auto;padding:0 1rem}'
-/** Allows only the style above. */
+/** A Content Security Policy that allows only the inline stylesheet `STYLE`. */
 const POLICY = `default-src 'none'; style-src 'sha256-${createHash('sha256').update(STYLE).digest('base64')}'; frame-ancestors 'none'`
 
 const LINKS: readonly (readonly [path: string, what: string])[] = [

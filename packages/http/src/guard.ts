@@ -1,4 +1,4 @@
-/** Protects against pages of other sites: DNS rebinding, unlisted origins, and content sniffing. */
+/** Protects against cross-site attacks: DNS rebinding, unlisted origins, and content sniffing. */
 import type { MiddlewareHandler } from 'hono'
 import { isLoopbackHost } from './address.ts'
 import type { HttpEnv } from './context.ts'
@@ -71,7 +71,7 @@ export function originRefusal(origin = '', isEmbedded = false): string {
 
 /**
  * Rejects writes from unlisted origins while no API keys are required, or when cookies are used instead. Browsers send
- * a bodyless POST to any site without a preflight and only hide the response, so any open page could write.
+ * a bodyless POST to any site without a preflight and only hide the response, so any web page could write.
  *
  * @param isOpen whether requests are currently accepted without a key.
  */
@@ -102,7 +102,7 @@ export interface CrossOriginOptions {
   readonly allowOrigins: readonly string[]
   /** Additional request headers that CORS allows. */
   readonly headers: readonly string[]
-  /** Whether the routes at a path check the origin themselves, so that pages can read the refusal. */
+  /** Whether the routes at a path check the origin themselves. CORS then lets any page read the error. */
   readonly explainsOrigin?: (path: string) => boolean
   /** Whether clients authenticate with cookies. By default they send an API key in a header. */
   readonly cookies?: boolean

@@ -16,26 +16,26 @@ import { type Site, siteHandler } from './site.ts'
 export interface HostAppOptions extends JournalOptions {
   readonly limits: HttpLimits
   readonly keys: Pick<KeyCheck, 'required'>
-  /** Origins of other sites whose pages have access, such as `https://app.example`. */
+  /** The origins that may make cross-origin requests, such as `https://app.example`. */
   readonly allowOrigins: readonly string[]
   /** Additional request headers that CORS allows. */
   readonly headers: readonly string[]
-  /** Whether the routes at a path check the origin themselves, so that pages can read the refusal. */
+  /** Whether the routes at a path check the origin themselves. CORS then lets any page read the error. */
   readonly explainsOrigin?: (path: string) => boolean
-  /** Whether cookies authenticate clients. Browsers attach them to requests of any page. */
+  /** Whether clients authenticate with cookies. If so, writes need an origin check to prevent CSRF. */
   readonly cookies?: boolean
-  /** The path inside another application, such as `/sync`. */
+  /** The path at which the server is mounted inside another application, such as `/sync`. */
   readonly mountPath?: string | undefined
   /** Whether the server listens only on loopback. If so, and no keys are required, `Host` must be a loopback name. */
   readonly loopbackOnly: boolean
   readonly tls: boolean
   /** An application's static files, served alongside the API. */
   readonly site?: Site | undefined
-  /** Patterns of API paths. Their requests are counted and limited, and finished before the host stops. */
+  /** API path patterns. Matching requests count against the load limits, and shutdown waits for them. */
   readonly gated: readonly string[]
   /** Whether the resource at a path has an `ETag` and so supports conditional requests. Defaults to false. */
   readonly isTagged?: (path: string) => boolean
-  /** Turns any error into a refusal. The cause of an unexpected error is only logged. */
+  /** Converts any thrown value to an error response. The cause of an unexpected error is only logged. */
   readonly asRefusal: (thrown: unknown) => Refusal
 }
 
@@ -81,7 +81,7 @@ function mounted(mountPath: string): (request: Request) => string {
   }
 }
 
-/** The framework answers HEAD like GET and drops the body without cancelling it, so a stream would never end. */
+/** Cancels the body of a HEAD response. Hono drops it without cancelling, which would leave a stream open. */
 const letGoOfUnsent: MiddlewareHandler<HttpEnv> = async (c, next) => {
   await next()
   if (c.req.method === 'HEAD') await c.res.body?.cancel()
@@ -90,7 +90,7 @@ const letGoOfUnsent: MiddlewareHandler<HttpEnv> = async (c, next) => {
 const failures: ReadonlySet<string> = new Set(['INTERNAL', 'STORE_UNAVAILABLE'])
 
 function refuse(c: Context<HttpEnv>, thrown: unknown, { limits, log, asRefusal }: HostAppOptions): Response {
-  // `conditionGuard` throws `ConditionError`, so it is handled here instead of in each host's `asRefusal`.
+  // `conditionGuard` throws `ConditionError`, so it is handled here instead of in each server's `asRefusal`.
   const error = thrown instanceof ConditionError ? thrown : asRefusal(thrown)
   const state = c.get('state')
   state.code = error.code

@@ -18,12 +18,12 @@ export interface HostOptions extends Omit<ShutDownOptions, 'sockets' | 'graceMs'
   readonly random: (bytes: number) => Uint8Array
   /** Returns the current time in milliseconds. */
   readonly now: () => number
-  /** Adds other handlers, such as for upgrades, before the host listens. */
+  /** Called before the server starts listening, to add handlers such as the one for WebSocket upgrades. */
   readonly prepare?: (listener: Listener, connections: Connections) => void
 }
 
 export interface RunningHost {
-  /** The address for clients on this machine. */
+  /** The URL at which clients on this machine can reach the server. */
   readonly url: string
   readonly host: string
   readonly port: number

@@ -13,7 +13,7 @@ export interface Objection {
   readonly message: string
 }
 
-/** More validation errors would not help the caller. */
+/** The maximum number of validation errors to report. More would not help the caller. */
 const OBJECTIONS_MAX = 10
 /** Messages are truncated because they may quote the request. */
 const MESSAGE_LENGTH_MAX = 300

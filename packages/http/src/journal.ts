@@ -23,8 +23,8 @@ export interface JournalOptions {
   /** Returns the current time in milliseconds. */
   readonly now: () => number
   /**
-   * Maps a path to a route name for metrics and logs. Arbitrary paths must not create new labels. If `isNoted` is true,
-   * successful requests are logged at info instead of debug level.
+   * Maps a path to a route name for metrics and logs. Arbitrary paths must not create new metric labels. If `isNoted`
+   * is true, successful requests are logged at info instead of debug level.
    */
   readonly routeOf: (path: string) => { readonly route: string; readonly isNoted: boolean }
   readonly onAnswer?: ((measure: AnswerMeasure) => void) | undefined

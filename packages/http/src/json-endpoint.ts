@@ -4,7 +4,7 @@ import type { EndpointDescription } from './describe.ts'
 import { addEndpoint, type EndpointInput, type Endpoints } from './endpoint.ts'
 import type { HttpErrorCode } from './errors.ts'
 
-/** The names in braces of a path such as `/v1/vms/{vm}`. */
+/** Extracts the parameter names from a path such as `/v1/vms/{vm}`. */
 type ParameterOf<Path extends string> = Path extends `${string}{${infer Name}}${infer Rest}`
   ? Name | ParameterOf<Rest>
   : never
@@ -16,10 +16,10 @@ export interface JsonInput<Path extends string, Query, Body> extends Omit<Endpoi
 
 export interface JsonEndpoint<Path extends string, Query, Body, Code extends string>
   extends Pick<EndpointDescription<Query, Body>, 'operationId' | 'summary' | 'description' | 'body' | 'withoutBody'> {
-  /** Default: the endpoint takes no parameters. */
+  /** The schema of the query string. By default, no query parameters are accepted. */
   readonly query?: z.ZodType<Query>
   readonly returns: z.ZodType
-  /** Codes of errors beyond those that every endpoint can return. */
+  /** Error codes in addition to those that every endpoint can return. */
   readonly errors?: readonly Code[]
   readonly handle: (input: JsonInput<Path, Query, Body>) => object | Promise<object>
 }

@@ -1,26 +1,26 @@
-/** Default HTTP limits shared by all hosts. Names include the unit. Listed in `docs/reference/limits.md`. */
+/** Default HTTP limits shared by all servers. Names include the unit. Listed in `docs/reference/limits.md`. */
 export const defaultHttpLimits = {
-  /** Fits the largest value that core accepts (1 MiB encoded) plus its envelope. Larger requests must be split. */
+  /** Maximum size of a request body: the largest value (1 MiB encoded) plus its envelope. Split larger requests. */
   bodyBytesMax: 2_097_152,
   /** Total bytes buffered for request bodies, limited so that many slow senders cannot exhaust memory. */
   bodiesBufferedBytesMax: 67_108_864,
   /** Bytes buffered for one tenant's request bodies, limited so that no tenant can use up the total. */
   bodiesBufferedTenantBytesMax: 50_331_648,
-  /** Nesting depth of a body: core's 64 levels plus nested operations. Checked before parsing to protect the stack. */
+  /** Maximum JSON depth of a body: 64 levels for a value, plus nested operations. Prevents stack overflows. */
   bodyDepthMax: 128,
-  /** Requests in progress. More are refused instead of queued, because a queue would only grow. */
+  /** Maximum number of concurrent requests. More are refused instead of queued, because a queue would only grow. */
   requestsConcurrentMax: 256,
-  /** Requests in progress per tenant. Excess requests get `RATE_LIMITED`; other tenants are unaffected. */
+  /** Maximum number of concurrent requests per tenant. More get `RATE_LIMITED`; other tenants are unaffected. */
   requestsTenantMax: 192,
-  /** Open connections; more are dropped at accept. */
+  /** Maximum number of open connections. Further connections are closed immediately. */
   connectionsMax: 10_000,
   /** Total size of the request line and headers. Fits the longest ids, key and cursor, plus headers from proxies. */
   headersBytesMax: 16_384,
-  /** Number of headers per request. A proxy adds about a dozen. */
+  /** Maximum number of headers per request. A proxy adds about a dozen. */
   headersMax: 100,
-  /** Time to send the headers. Slower clients would occupy connections for nothing. */
+  /** Time allowed for a client to send its headers, so that slow clients cannot tie up connections. */
   headersTimeoutMs: 10_000,
-  /** Time to send the whole request. */
+  /** Time allowed for a client to send the whole request. */
   requestTimeoutMs: 30_000,
   /**
    * How long an idle connection stays open. Longer than the timeouts of common load balancers (60 to 600 s), so that
@@ -33,15 +33,15 @@ export const defaultHttpLimits = {
   unreadBytesMax: 268_435_456,
   /** Time for active requests to finish after SIGTERM. Orchestrators usually kill the process after 30 s. */
   shutdownGraceMs: 10_000,
-  /** Open streams and long polls. Each keeps a connection and a document in use. */
+  /** Maximum number of open streams and long polls. Each keeps a connection and a document in use. */
   streamsMax: 1_000,
-  /** Open streams and long polls per tenant. */
+  /** Maximum number of open streams and long polls per tenant. */
   streamsTenantMax: 750,
-  /** Interval of heartbeats on an idle stream, so that proxies keep it open. */
+  /** Interval between heartbeats on an idle stream, so that proxies keep it open. */
   streamHeartbeatMs: 15_000,
   /** Average rate of log lines of each kind (done, refused, failed). Excess lines are counted but not written. */
   logLinesPerSecondMax: 200,
-  /** Log lines of each kind allowed in a burst. */
+  /** Maximum number of log lines of each kind (done, refused, failed) in a burst. */
   logLinesBurstMax: 1_000,
   /** Total size of an application's static files, which are kept in memory both uncompressed and compressed. */
   siteBytesMax: 33_554_432,

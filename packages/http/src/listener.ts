@@ -9,7 +9,7 @@ import { Pending } from './pending.ts'
 import { problemOf } from './problem.ts'
 import { StartError } from './start-error.ts'
 
-/** Certificate chain and private key, PEM. */
+/** A certificate chain and its private key, in PEM format. */
 export interface TlsIdentity {
   readonly cert: string | Uint8Array
   readonly key: string | Uint8Array
@@ -58,7 +58,7 @@ export function createListener({ fetch, limits, tls, newRequestId }: ListenerOpt
     headersTimeout: limits.headersTimeoutMs,
     requestTimeout: limits.requestTimeoutMs,
     keepAliveTimeout: limits.keepAliveTimeoutMs,
-    // The TLS handshake has the same limit.
+    // Allow as much time for the TLS handshake as for the headers.
     handshakeTimeout: limits.headersTimeoutMs,
     // Let the application reject a missing `Host` header, so that the error has a request id.
     requireHostHeader: false,
@@ -88,7 +88,7 @@ export function createListener({ fetch, limits, tls, newRequestId }: ListenerOpt
 /** Minimum interval between sweeps for idle connections. */
 const ROOM_MS = 1000
 
-/** Closes idle connections when there are too many. */
+/** Closes idle connections when the server reaches its connection limit. */
 function makeRoom(server: Server): void {
   let isResting = false
   server.on('drop', () => {

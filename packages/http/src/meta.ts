@@ -16,7 +16,7 @@ export interface ApiInfo {
   readonly mountPath?: string | undefined
 }
 
-/** Adds `/healthz` and `/readyz`. `storeFailure` returns why writes fail, if so; a `Refusal` is sent unchanged. */
+/** Adds `/healthz` and `/readyz`. `/readyz` fails if `storeFailure` returns an error (a `Refusal` is sent as is). */
 export function addHealthRoutes(
   app: App,
   load: Pick<Load, 'draining'>,
@@ -51,7 +51,7 @@ function explained(cause: Error): string {
 /** The media type of the Prometheus text format. */
 const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8'
 
-/** Adds `/metrics` for Prometheus. Once keys exist, it requires one from any tenant, as it covers all tenants. */
+/** Adds `/metrics` for Prometheus. The metrics are server-wide, so any tenant's API key grants access. */
 export function addMetricsRoute(app: App, keys: KeyCheck, metrics: { text(): Promise<string> }): void {
   const answer = { description: 'Metrics.', content: { 'text/plain': { schema: z.string() } } }
   const refusal = { description: '`UNAUTHENTICATED`', content: { 'application/problem+json': { schema: problem } } }

@@ -1,4 +1,4 @@
-/** Mount paths. Some frameworks remove them from requests, others do not. */
+/** Handles the path prefix at which a server is mounted. Only some frameworks strip it from requests. */
 
 const usual = /^(?:\/(?!\.{1,2}(?:\/|$))[\w.~-]+)*$/
 
@@ -11,7 +11,7 @@ export function checkMountPath(path: string): string {
   )
 }
 
-/** The rest of a path below the mount path; undefined for any other path. */
+/** Strips the mount path from a path. Returns undefined if the path is outside the mount path. */
 export function belowMount(path: string, mountPath: string): string | undefined {
   if (path === mountPath) return '/'
   return path.startsWith(`${mountPath}/`) ? path.slice(mountPath.length) : undefined

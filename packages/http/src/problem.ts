@@ -1,4 +1,4 @@
-/** Refusals as RFC 9457 problem details. */
+/** Formats errors as RFC 9457 problem details. */
 
 import type { JsonValue } from '@joinery/core'
 import { toWellFormed } from '@joinery/core/internal'

@@ -1,4 +1,4 @@
-/** Schemas that several hosts share. */
+/** Schemas that several servers share. */
 import { z } from '@hono/zod-openapi'
 
 export const health: z.ZodType<unknown> = z.strictObject({ status: z.enum(['ok', 'ready']) }).openapi('Health')

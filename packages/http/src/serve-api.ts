@@ -44,7 +44,7 @@ export interface Api<Code extends string> extends Pick<HostAppOptions, 'headers'
   readonly limits?: Partial<HttpLimits>
   readonly table: Endpoints<Code>['table']
   readonly parameters: Endpoints<Code>['parameters']
-  /** The path without ids, for metrics and the log. */
+  /** Maps a request path to a route name without ids, for metrics and logs. */
   readonly routeOf: (path: string) => string
   readonly addRoutes: (to: Endpoints<Code>) => void
   /** Returns the error that prevents writes to the store, or undefined if it is writable. */

@@ -1,8 +1,8 @@
-/** Stops a host: refuses new requests, finishes those in progress, and cuts off those that take too long. */
+/** Stops a server: refuses new requests, finishes those in progress, and cuts off those that take too long. */
 import type { Logger } from 'pino'
 import type { Load } from './context.ts'
 
-/** The connections of a host. */
+/** Controls a server's open connections during shutdown. */
 export interface OpenSockets {
   /** Stops accepting connections. Resolves when all existing ones have closed. */
   close(): Promise<void>
@@ -40,7 +40,7 @@ export async function shutDown(options: ShutDownOptions): Promise<boolean> {
   logger.info({ active: load.active }, 'stopping: waiting for requests in progress')
   const sweep = setInterval(() => sockets.closeIdle(), IDLE_CHECK_MS)
   const clean = await within(graceMs, async () => {
-    // In parallel, so that a slow reader does not delay the others.
+    // Run both in parallel, so that a slow response does not delay closing the long-lived connections.
     await Promise.all([sockets.answered(), farewell?.()])
     await drain?.()
   })

@@ -12,7 +12,7 @@ import type { HttpEnv } from './context.ts'
 import { StartError } from './start-error.ts'
 
 export interface SiteOptions {
-  /** The built files. Names in `assets` contain a hash of the content. */
+  /** The folder with the build output. File names in its `assets` subfolder must contain a content hash. */
   readonly folder: string
   /** The file served at `/`, for folders that contain several entry pages. Default: `index.html`. */
   readonly index?: string

@@ -8,9 +8,9 @@ export type StartErrorCode =
   | 'START_ADDRESS_UNAVAILABLE'
   /** An origin must be written as browsers send it: scheme, host and any non-default port, with no path. */
   | 'START_ORIGIN_INVALID'
-  /** Certificate and key cannot be used: a PEM chain and its unencrypted PEM key are needed. */
+  /** The TLS certificate or key is unusable. Provide a PEM certificate chain and its unencrypted PEM key. */
   | 'START_TLS_INVALID'
-  /** The pages of the application are missing or too large. Build them first. */
+  /** The application's static files are missing or too large. Build them first. */
   | 'START_SITE_INVALID'
 
 export class StartError extends Error {

@@ -17,7 +17,7 @@ export interface AddressChoice {
   readonly insecure: boolean
 }
 
-/** Throws `START_ADDRESS_INVALID`, `START_ADDRESS_EXPOSED`. */
+/** Parses the listen address and picks a default host. Throws `START_ADDRESS_INVALID` or `START_ADDRESS_EXPOSED`. */
 export function chooseAddress({ address: text, keysRequired, insecure }: AddressChoice): ChosenAddress {
   const address = readAddress(text)
   if (address.host === undefined) {
@@ -57,7 +57,7 @@ export async function tryAddress(text: string): Promise<void> {
   await new Promise((resolve) => server.close(resolve))
 }
 
-/** Throws `START_ORIGIN_INVALID`. */
+/** Throws `START_ORIGIN_INVALID` unless a string is an origin in the exact form that browsers send. */
 export function checkOrigin(text: string): string {
   const origin = URL.canParse(text) ? new URL(text).origin : 'null'
   if (origin !== text) {
@@ -73,11 +73,11 @@ export function checkOrigin(text: string): string {
 export interface Bound {
   readonly host: string
   readonly port: number
-  /** The address for clients on this machine. */
+  /** The URL at which clients on this machine can reach the server. */
   readonly url: string
 }
 
-/** Throws `START_ADDRESS_UNAVAILABLE`. */
+/** Starts listening and returns the bound address. Throws `START_ADDRESS_UNAVAILABLE`. */
 export async function listenOn(listener: Listener, address: ChosenAddress, tls: boolean): Promise<Bound> {
   const bound = await listen(listener, address)
   const reachable = address.loopbackOnly || address.host !== undefined ? bound.address : '127.0.0.1'
@@ -86,8 +86,8 @@ export async function listenOn(listener: Listener, address: ChosenAddress, tls: 
 }
 
 /**
- * Connections that may wait to be accepted; the system may allow fewer. Node's 511 overflows when all clients reconnect
- * after a restart, and TCP repeats a dropped attempt only after one or more seconds.
+ * The length of the TCP accept queue, which the OS may cap. Node's default of 511 overflows when all clients reconnect
+ * after a restart, and TCP waits at least a second before retrying a dropped attempt.
  */
 const BACKLOG = 4096
 

@@ -1,16 +1,16 @@
-/** Metrics that are read from the status of a host, in the text format of Prometheus. */
+/** Renders a server's status object as metrics in the Prometheus text format. */
 
 export interface Instrument<Status, Name extends string = string> {
   readonly name: Name
   readonly type: 'counter' | 'gauge'
   readonly help: string
-  /** The label that tells the values apart, if there are several. */
+  /** The name of the Prometheus label, if the metric has several series. */
   readonly label: string | undefined
-  /** One value, or one for each value of the label. */
+  /** Returns the metric's value, or a map from each label value to its sample. */
   readonly read: (status: Status) => number | Readonly<Record<string, number>>
 }
 
-/** A metric whose name ends with `_total` is a counter, any other is a gauge. */
+/** Defines a metric: a counter if its name ends with `_total`, and otherwise a gauge. */
 export function instrument<Status, Name extends string>(
   name: Name,
   help: string,

@@ -1,7 +1,7 @@
-/** Checks of text that arrives in headers and paths, where every byte is possible. */
+/** Validates strings from headers and paths, which can contain arbitrary bytes. */
 import { HttpError, type HttpErrorCode } from './errors.ts'
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what it finds.
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern is meant to match them.
 const control = /[\u0000-\u001f\u007f-\u009f]/
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
@@ -23,7 +23,7 @@ export function headerText(raw: string, rule: TextRule): string {
   return checkText(value, rule)
 }
 
-/** A percent-decoded segment of a path. Broken encodings are refused. */
+/** Percent-decodes a path segment and validates it. Throws if the encoding is invalid. */
 export function segmentText(raw: string, rule: TextRule): string {
   let value: string
   try {
@@ -39,7 +39,7 @@ export function isDotSegment(value: string): boolean {
   return value === '.' || value === '..'
 }
 
-/** Returns whether text is 1 to `bytesMax` bytes long, with no control characters or lone surrogates. */
+/** Returns whether a string is 1 to `bytesMax` bytes long, with no control characters or lone surrogates. */
 export function isUsableText(value: string, bytesMax: number): boolean {
   const bytes = Buffer.byteLength(value)
   const isWellFormed = (value as unknown as { isWellFormed(): boolean }).isWellFormed()

@@ -146,7 +146,7 @@ class RunningAgent implements Agent {
   async #backlog(): Promise<Backlog> {
     if (this.trouble() !== undefined) return this.#lastBacklog
     this.#lastBacklog = await this.#source.backlog().catch(() => {
-      // The bucket watch sends the same requests, and reports a lasting failure as `trouble`.
+      // Safe to ignore: `watchBucket` sends the same requests, and reports persistent failures through `trouble()`.
       return this.#lastBacklog
     })
     return this.#lastBacklog
@@ -161,7 +161,7 @@ class RunningAgent implements Agent {
     await Promise.race([this.#finish(), delay(FINISH_MS_MAX, undefined, { ref: false })])
     this.#closing.abort()
     this.#site.publisher.close()
-    // Lets the client send its last messages: writing to a closing socket would end the process.
+    // Let the NATS client flush its last messages first: writing to a closing socket would crash the process.
     await setImmediate()
     await this.#site.connection.close()
   }
@@ -217,7 +217,7 @@ class RunningAgent implements Agent {
     }
   }
 
-  /** Handles keys that have a stamp but no entry, because they were purged or lost while no agent was running. */
+  /** Handles keys with merge metadata but no bucket entry: they were purged or lost while no agent was running. */
   async #restoreMissing(replica: Replica, policy: AgentOptions['missing']): Promise<void> {
     const { purged, lost } = replica.missing()
     if (purged.length + lost.length === 0) return
@@ -230,7 +230,7 @@ class RunningAgent implements Agent {
     }
     for (const key of isDeleting ? lost : [...purged, ...lost]) {
       replica.forget(key)
-      // Drop the stamp too, so that a lost key that is still unrestored is not taken as purged at the next start.
+      // Drop the metadata too. Otherwise the next start could mistake a lost, unrestored key for a purged one.
       this.#metas.forget(key)
     }
   }

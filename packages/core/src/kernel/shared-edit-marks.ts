@@ -34,7 +34,7 @@ export function isSelfIn(container: Container, actor: number): boolean {
   return site.joint?.has(adoptionMarker(container, actor)) || isSelfIn(parent, actor)
 }
 
-/** Call before applying a change to the local user's item. Returns true for a migration that counts as their edit. */
+/** Call before applying a change to the local user's item. Returns true if it is a migration that undo adopts. */
 export function adoptMigration(item: Container, author: number): boolean {
   if (!isMigrationActor(item[$.place].site.actors.id(author)) || isShared(item)) return false
   settleOthersEdit(item)
@@ -69,14 +69,14 @@ function hasOtherPieces(container: Container): boolean {
   return before === Number.POSITIVE_INFINITY || (before !== undefined && ownPieces(container) !== before)
 }
 
-/** Records another user's edit. @param counts whether to count local pieces: O(size), valid only before the edit. */
+/** Records another user's edit. `counts` also measures the local user's content (O(size), only before the edit). */
 export function noteOthersEdit(container: Container, counts = false): void {
   if (!piecesBefore.has(container))
     piecesBefore.set(container, counts ? ownPieces(container) : Number.POSITIVE_INFINITY)
 }
 
 /**
- * Call before a local edit changes the piece count. A container that both users have edited is not counted again.
+ * Call before a local edit invalidates `piecesBefore`. A container that both users have edited is not counted again.
  * @returns whether a count was recorded.
  */
 export function settleOthersEdit(container: Container): boolean {
@@ -105,7 +105,7 @@ export function isKeptByUndo(container: Container, ...element: string[]): boolea
   return container[$.place].site.joint?.isRedoing !== true && isSharedEdit(container, ...element)
 }
 
-/** Marks a container, or an element of a set, that undo has just restored. */
+/** Marks a container or set element as edited by other users, so that undo will not delete it. */
 export function markSharedEdit(container: Container, ...element: string[]): void {
   container[$.place].site.joint?.add([...addressOf(container), ...element])
 }

@@ -8,16 +8,16 @@ export type Address = readonly (string | number)[]
 /** A trie of marked addresses. */
 interface Marks extends Map<string | number, Marks> {}
 
-/** The markers of a document. */
+/** The addresses in a document that undo must not delete, because other users have edited their content. */
 export class SharedEdits {
   #root: Marks = new Map()
   /** The trie entries that the current change replaced, kept for rollback. */
   #replaced: { readonly at: Marks; readonly step: string | number; readonly former: Marks | undefined }[] = []
-  /** True while redo runs, which deletes exactly what undo has restored. */
+  /** True during a redo. Redo ignores the markers, because it deletes exactly what undo has restored. */
   isRedoing = false
   /** See `UndoOptions`. @internal */
   isProvisional: ((timeMicros: number) => boolean) | undefined
-  /** The values of keys that other users have restored: see `map/restorations.ts`. @internal */
+  /** Ids of the map values that other users have restored: see `map/restorations.ts`. @internal */
   readonly restored: Set<string> = new Set()
   /** True while a value that another user restored is being merged. @internal */
   isRestorationArriving = false

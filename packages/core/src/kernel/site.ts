@@ -28,8 +28,8 @@ export class Site {
    */
   declare context: CausalContext | undefined
   /**
-   * Actors that the state may refer to although none of their dots is known, as in early removals and transfers. The
-   * encoded actor table must include them.
+   * Actors that the state may refer to although none of their dots is known, as when a removal or transfer arrives
+   * before their writes. The encoded actor table must include them.
    */
   get mentioned(): Set<number> {
     this.#mentioned ??= new Set()
@@ -41,7 +41,7 @@ export class Site {
   first = 1
   /** Last pending counter that others may have seen, because a whole state was encoded before the delta was taken. */
   shown = 0
-  /** Number of the change in progress. Containers compare it to know whether they were touched in it. */
+  /** Sequence number of the current change. A container with the same stamp was already edited in this change. */
   stamp = 1
   /** Whether mutators may run: in a document only during `change`. */
   declare open: boolean
@@ -63,7 +63,7 @@ export class Site {
   }
   /** Maps list elements to the copies that undo has created for them. */
   copies: Copies | undefined
-  /** Shared-edit markers. Only set if there is an undo manager. See `shared-edits.ts`. */
+  /** Marks content that other users have edited. Only set if there is an undo manager. See `shared-edits.ts`. */
   joint: SharedEdits | undefined
   /** The patches of the current change. Only set if there are subscribers. */
   patches: Patch[] | undefined
@@ -168,7 +168,7 @@ export class Site {
     this.copies?.dropFrom(this.first)
   }
 
-  /** Called after loading: the next dot follows `last`. */
+  /** Continues allocating dots from `last + 1`. Called after loading. */
   resumeAfter(last: number): void {
     this.last = last
     this.next()

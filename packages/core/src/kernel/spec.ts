@@ -23,7 +23,7 @@ export interface Spec<H = unknown> {
 /** A spec that writes its own initial values. Separate from `Spec`, whose published type must stay compatible. */
 export interface FillingSpec<H> extends Spec<H> {
   fill(container: Container, value: JsonValue): void
-  /** Writes the difference between the current content and `value`. If absent, `fill` must do so. */
+  /** Writes the difference between the current content and `value`. If omitted, `fill` is called instead. */
   rewrite?(container: Container, present: JsonValue, value: JsonValue): void
 }
 
@@ -46,7 +46,7 @@ export interface AnchoredSpec extends Spec {
   readonly anchoring: Anchoring
 }
 
-/** Returns the first `Anchoring` undo hooks found in a spec or its nested specs. */
+/** Searches a spec and its nested specs for an `Anchoring`, which provides the undo hooks for text references. */
 export function anchoringIn(spec: Spec | undefined): Anchoring | undefined {
   return (spec as Partial<AnchoredSpec> | undefined)?.anchoring ?? spec?.inner?.map(anchoringIn).find(Boolean)
 }

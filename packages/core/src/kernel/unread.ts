@@ -1,5 +1,5 @@
 /**
- * Lazy decoding of a loaded document, since most of its texts and records are never accessed. This applies only to the
+ * A loaded document is decoded lazily, since most of its texts and records are never read. This applies only to the
  * document's own stored state; blocks from other replicas are decoded immediately.
  */
 import { Reader } from '../codec/reader.ts'
@@ -19,7 +19,7 @@ export interface Unread {
   readonly end: number
 }
 
-/** Decodes a skipped block with its original frame, against an empty context and without emitting patches. */
+/** Decodes a skipped block with its original decoder settings and an empty causal context. Emits no patches. */
 export function readUnread<T>({ input: frame, at, end }: Unread, read: (input: Decoder) => T): T {
   const { site } = frame
   const input = new codec.Decoder(new Reader(frame.reader.bytes, at, end), site, frame)
@@ -41,7 +41,7 @@ export function readUnread<T>({ input: frame, at, end }: Unread, read: (input: D
   return result as T
 }
 
-/** Reads a block that was skipped, and joins it. */
+/** Decodes a block that was skipped during loading, and merges it into its container. */
 export function openUnread(unread: Unread, read: (input: Decoder) => Apply): void {
   readUnread(unread, (input) => {
     const apply = read(input)

@@ -186,7 +186,7 @@ export abstract class KeyedEdits extends KeyedValues {
     if (order.length > 1) noteInverse(this, 'order', key, order)
   }
 
-  /** Raises the timestamps of a key's values where needed, so that the first type in `order` is visible. */
+  /** Raises the timestamps of a key's values where needed, so that the first type in `order` wins. */
   #reorder(key: string, order: readonly number[]): void {
     const { site } = this[$.place]
     const present = this[$.presences].of(key)
@@ -234,7 +234,7 @@ export abstract class KeyedEdits extends KeyedValues {
     if (container === undefined) return []
     if (this.observer?.keeps?.(key)) return [key]
     if (!this.#isKept(container)) return []
-    // If two users created the value concurrently, each can undo their own part.
+    // If two users created the value concurrently, each user can undo their own writes to it.
     const slot = this.slots.get(key, container[$.tag])
     const isConcurrent = new Set(slot?.state.live().map((write) => isOwn(this, write.dot))).size > 1
     // Concurrent edits look like a concurrent creation, and must not cause a record to lose its other fields.

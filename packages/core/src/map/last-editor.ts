@@ -1,4 +1,4 @@
-/** Identifies the last editor of a map value or tree node from its presence writes, which every edit replaces. */
+/** Finds who last edited a map value or tree node. Each edit replaces the write that marks the value as present. */
 import { dotActor } from '../causality/dot.ts'
 import { isMigrationActor } from '../causality/reserved-actors.ts'
 import type { Container } from '../kernel/container.ts'
@@ -14,12 +14,12 @@ import {
 import { SELF } from '../kernel/site.ts'
 import type { Slot } from '../types/slots.ts'
 
-/** Records for undo if the last edit came from another user. */
+/** If another user made the last edit, records that fact for undo. */
 export function noteLastEditor(slot: Slot | undefined): void {
   if (slot?.child === undefined || slot.state.dot === 0) return
   const { selves } = slot.child[$.place].site
   if (isSelfIn(slot.child, dotActor(slot.state.dot))) return
-  // If this user also has a live write, the others come from a concurrent creation or a graph pin, not an edit.
+  // If this user also has a live write, the other users only created the value too or pinned it in a graph.
   if (!slot.state.rest?.some(({ dot }) => selves.has(dotActor(dot)))) noteOthersEdit(slot.child)
 }
 

@@ -15,7 +15,7 @@ import { addressOf } from '../kernel/shared-edit-marks.ts'
 import type { Site } from '../kernel/site.ts'
 import { shortName } from '../types/new-ids.ts'
 
-/** The timestamp of the presence write with which undo restores a container. */
+/** Identifies a removed container's content. Undo uses it as the timestamp when it restores the container. */
 export type Version = { readonly by: string; readonly time: number }
 
 const hash = (value: unknown): string => shortName(JSON.stringify(value) as ActorId)
@@ -36,7 +36,7 @@ export function restorationId(map: Container, key: string, content: JsonValue | 
   return hash([addressOf(map), key, content])
 }
 
-/** Records an incoming write if it comes from another user's undo. Returns whether it does. */
+/** If an incoming write comes from another user's undo, records the write and returns true. */
 export function noteRestoration(map: Container, key: string, { dot, by, value }: Write, isPresence = false): boolean {
   if ((isPresence ? by === undefined : by !== RESTORED) || isOwn(map, dot)) return false
   map[$.place].site.joint?.restored.add(restorationId(map, key, isPresence ? by : value))

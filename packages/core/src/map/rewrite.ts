@@ -41,7 +41,7 @@ export const memberOf = (members: Members, name: string): JsonValue | undefined 
 /** Returns a record's fields, or undefined for other types, including those that are stored as structs. */
 const fieldsOf = (spec: Spec): Spec['fields'] => ('fill' in spec && !('rewrite' in spec) ? undefined : spec.fields)
 
-/** Rejects record handles and their spreads. `{ ...record }` copies no fields, only the marker symbol. */
+/** Rejects record handles and objects spread from them. `{ ...record }` copies no fields, only the marker symbol. */
 export function refuseSpreadRecords(spec: Spec | undefined, value: unknown): void {
   if (!spec?.inner?.length || typeof value !== 'object' || value === null) return
   if ($.self in value) refuse('CORE_VALUE_INVALID', 'expected plain data, got a record: use record.toJSON()')
@@ -85,7 +85,7 @@ export function rewrite(container: Container, spec: Spec, present: JsonValue | u
   else rewriteSet(to, present as JsonArray, value as JsonArray)
 }
 
-/** Rewrites a multi-value register. In a map it is cleared by removing it from its key, which undo can revert. */
+/** Rewrites a multi-value register. Inside a map, the register is removed rather than reset, so that undo works. */
 function rewriteValues(to: Target, spec: Spec, values: JsonArray): void {
   if (values.length === 1) {
     to.set(values[0] as JsonValue)
@@ -109,7 +109,7 @@ function rewriteFields(to: Target, { fields = {} }: Spec, present: Members, valu
     const [former, value] = [memberOf(present, name), memberOf(values, name)]
     if (value === undefined ? former === undefined : isSameJson(former, value)) continue
     const field = to.field(name, spec)
-    // An empty field may show the value of another type, from another version of the schema.
+    // If the field is empty, `former` may be a value of another type, written under another schema version.
     if (value !== undefined) rewrite(field, spec, field.isBottom() ? undefined : former, value)
     else if (!field.isBottom()) field.observedReset()
   }

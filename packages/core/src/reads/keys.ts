@@ -7,9 +7,9 @@ import type { Patch, Path } from '../kernel/patch.ts'
 import type { ReadTools } from './read-tools.ts'
 import type { StoredRecord } from './root-fields.ts'
 
-/** Key suffix that matches any change inside a part. */
+/** Key suffix that matches any change inside a value. */
 export const CONTENT = ''
-/** Key suffix that matches setting or removing a part, or inserting, deleting or moving its elements. */
+/** Key suffix that matches setting or removing a value, or inserting, deleting or moving its elements. */
 export const SHAPE = '/'
 /** Key suffix that matches changes to a collection's membership, or to members that are not records. */
 export const MEMBERS = '//'
@@ -24,14 +24,14 @@ export class Keys {
     this.#tools = tools
   }
 
-  /** Returns the key of a part, followed by the keys of its ancestors. */
+  /** Returns the dependency key of a container or plain value, followed by the keys of its ancestors. */
   of(...[container, step]: Part): string[] {
     const { parent, step: own } = this.#tools.placeOf(container)
     const keys = parent === undefined ? [''] : this.of(parent, own)
     return step === undefined ? keys : [`${keys[0]}/${step}`, ...keys]
   }
 
-  /** Returns the part at a path, or the first missing part along the path. */
+  /** Resolves a path to a container or plain value, stopping at the first step that does not exist. */
   partAt(root: object, path: Path, next?: string | number): Part {
     const { findContainer, placeOf, recordOf, tagOf, tags } = this.#tools
     const [struct, spec] = recordOf(root) as StoredRecord

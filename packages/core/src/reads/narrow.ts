@@ -12,11 +12,11 @@ import type { ReadTracker } from './root-fields.ts'
 
 /** Above this many keys, it is cheaper to track whole root fields. */
 const KEYS_MAX = 128
-/** Members of collections that read one element. */
+/** Collection methods that read a single element. */
 const ONE = /^(get|byId|has)$/
-/** Members that return ids or positions, and read nothing inside a record. */
+/** Collection members that return sizes, ids or positions without reading the fields of any element. */
 const ORDER = /^(length|size|keys|idAt|indexOf)$/
-/** Members that return elements, and read nothing inside a record. */
+/** Collection methods that return elements without reading their fields. */
 const ELEMENTS = /^(values|entries|at|slice|map|filter|find|findIndex|forEach|some|every|children|parent|pathTo)$/
 
 export function byRecord(tools: ReadTools): ReadTracker {
@@ -36,7 +36,7 @@ export function byRecord(tools: ReadTools): ReadTracker {
   }
 }
 
-/** One run of a selector. */
+/** Collects the dependencies of one run of a selector. */
 class Reads {
   readonly #tools: ReadTools
   readonly #names: Keys
@@ -54,7 +54,7 @@ class Reads {
     this.#keys = keys
   }
 
-  /** Records a dependency on one aspect of a part, and on the shape of all its ancestors. */
+  /** Records a dependency on a value's `CONTENT`, `SHAPE` or `MEMBERS`, and on the shape of all its ancestors. */
   note(aspect: string, ...[container, step]: Part): void {
     if (this.#keys.size > KEYS_MAX) {
       this.#keys.add(this.#tools.rootKeyOf(container))
@@ -65,7 +65,7 @@ class Reads {
     for (const key of way) this.#keys.add(key + SHAPE)
   }
 
-  /** Records a dependency on a part, and on enclosing records whose required fields can hide it. */
+  /** Records a dependency on a value, and on enclosing records that are hidden if they lack a required field. */
   notePath(...[container, step]: Part): void {
     this.note(CONTENT, container, step)
     for (let at: Container | undefined = container; at !== undefined; at = this.#tools.placeOf(at).parent) {
@@ -85,7 +85,7 @@ class Reads {
 
   #viewOf(collection: Container, elements: Spec | undefined): object {
     const { tagOf, tags } = this.#tools
-    // An edit inside a record can hide or show its key, if the record requires fields.
+    // A map hides records that lack a required field, so an edit inside a record can change the map's keys.
     const spec = tagOf(collection) === tags.ormap && 'required' in (elements ?? {}) ? undefined : elements
     const view = new Proxy(collection, { get: (_, name) => this.#member(collection, name, spec) })
     this.#views.set(collection, view)

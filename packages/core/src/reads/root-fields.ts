@@ -18,7 +18,7 @@ export interface ReadTracker {
 /** Called when a whole record or one field is read. For a field, a returned value replaces the handle. */
 export type OnRead = (record: Container, field?: Container, handle?: unknown, spec?: Spec) => unknown
 
-/** The container behind the handle of a record, and its type. */
+/** The container and spec behind a record handle. */
 export type StoredRecord = readonly [struct: Struct, spec: Spec]
 
 /** Returns the container and spec behind a record or root handle, or undefined for other values. */

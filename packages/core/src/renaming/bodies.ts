@@ -99,7 +99,7 @@ function copyCounter(it: Copying, removable: boolean): void {
   copyTotals(it, 1, removable ? 3 : 1)
 }
 
-/** Copies entries that each have `actors` actor references and `numbers` numbers, sorted by actor. */
+/** Copies counter totals, sorted by actor. `actors` and `numbers` give how many of each one entry holds. */
 function copyTotals({ input, out, rename }: Copying, actors: number, numbers: number): void {
   const { reader } = input
   const totals: { readonly references: readonly number[]; readonly numbers: readonly number[] }[] = []
@@ -124,7 +124,7 @@ function copyElems({ input, out }: Copying): void {
   for (const elem of elems) writeJson(out.writer, elem)
 }
 
-/** Sorts by the new dots. */
+/** Sorts items whose dots have already been renamed. */
 function sorted<T extends { readonly dot: number }>(out: Encoder, things: readonly T[]): T[] {
   const order = dotOrder(out)
   return [...things].sort((a, b) => order(a.dot, b.dot))
@@ -181,7 +181,7 @@ function copyMap(it: Copying, renamedValue: (write: Write) => JsonValue = ({ val
   })
 }
 
-/** Copies a map value. Containers other than registers are preceded by their presence writes. */
+/** Copies a map value. Containers other than registers are preceded by the writes that mark them as present. */
 function copySlot(it: Copying): void {
   const tag = it.input.reader.bytes[it.input.reader.at] as number
   copyPart(it, true, isRegister(tag) ? undefined : () => copyRegister(it))

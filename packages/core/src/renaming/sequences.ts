@@ -17,10 +17,9 @@ export interface Copying {
   readonly rename: (dot: number) => number
 }
 
-/** Content of a text, or of a list. */
 type Content = string | readonly Item[]
 
-/** The content decoder for each sequence type. Tree slots have no content. */
+/** The content decoder for each sequence type. A tree's sequence holds only positions, so it has no content. */
 const readers: Readonly<Record<number, (input: Pick<Decoder, 'reader'>, count: number) => Content>> = {
   [tags.text]: readText,
   [tags.rga]: readList,
@@ -49,7 +48,7 @@ function readList({ reader }: Pick<Decoder, 'reader'>, count: number): Content {
   return readItems(reader, count)
 }
 
-/** A run with its new ids, split in two if only its end is renamed. */
+/** Returns a run with its new ids, split in two if only its end is renamed. */
 function renameRun({ rename }: Copying, run: Run): Run[] {
   const { actor, counter, count } = run
   const isApart = (i: number): boolean => dotActor(rename(packDot(actor, counter + i))) !== actor

@@ -29,9 +29,9 @@ export interface Difference {
 }
 
 export interface RepeatOptions {
-  /** Whether the missing edits are permanently discarded. If so, edits that only revert them are skipped. */
+  /** Whether the edits that the target lacks are permanently discarded. If so, their reversals are skipped. */
   readonly isDiscarding?: boolean
-  /** The schema's anchor rewriting hooks, if it contains a rich text. */
+  /** Hooks that reattach formatting to recreated characters. Needed if the schema contains rich text. */
   readonly anchoring?: Anchoring | undefined
   readonly merging?: Merging
 }
@@ -39,7 +39,7 @@ export interface RepeatOptions {
 export class RepeatedEdits {
   /** False once any part of an edit has been skipped. */
   isComplete = true
-  /** Whether the last edit depends on the missing ones, even if its original change applies without them. */
+  /** Whether the last reapplied edit depends on edits that the target lacks, even if only for its meaning. */
   isDependent = false
   readonly #anchoring: Anchoring | undefined
   readonly #edit = {
@@ -64,7 +64,7 @@ export class RepeatedEdits {
     this.#anchoring = anchoring
   }
 
-  /** Returns the new change, or undefined if nothing could or needed to be applied. Rethrows container errors. */
+  /** Returns the new change, or undefined if nothing was applied. Errors from containers propagate. */
   repeat(
     doc: Pick<SchemaDoc, 'find' | 'change'>,
     { before, after, fields, steps }: Difference,

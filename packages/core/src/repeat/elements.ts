@@ -23,7 +23,7 @@ export class RepeatedElements {
     return indexOf(to, this.#written.get(id) ?? id)
   }
 
-  /** Returns a value with the original element ids that it stores as references replaced by the new ids. */
+  /** Returns a copy of a value in which references to list elements use the elements' new ids. */
   renamed<T>(value: T): T {
     const rename = (quoted: string, id: string): string =>
       this.#written.has(id) ? `"${this.#written.get(id)}"` : quoted
@@ -44,7 +44,7 @@ export class RepeatedElements {
     const known = new Set(before)
     for (const [at, id] of next.entries()) {
       if (id === undefined || known.has(now[at] as string)) continue
-      // This element is a copy: it either restores a missing edit's deletion, or carries a newly assigned value.
+      // This element is a copy, made either by an assignment or by undoing a deletion that the target lacks.
       if (!former.has(id)) this.#edit.skip()
       else if (isList && !isSame(is.get(at), to.get(to.indexOf(id) as number))) next[at] = undefined
     }
@@ -88,7 +88,7 @@ export class RepeatedElements {
   /** Inserts each new element after its predecessor. @param added the ids that the edit created, by index. */
   #insertNew(is: Target, to: Target, counterparts: Counterparts, added: readonly (string | undefined)[]): void {
     const isNew = (at: number): boolean => added[at] !== undefined && counterparts[at] === undefined
-    // Appended elements stay last, even if a missing edit had moved their predecessor.
+    // Appended elements stay last, even if a discarded edit had moved their predecessor.
     const appended =
       this.#edit.isDiscarding && is[$.tag] === tags.rga ? added.findLastIndex((_, at) => !isNew(at)) + 1 : -1
     let last: string | undefined
@@ -130,7 +130,7 @@ function indexOf(sequence: Target, id: string): number | undefined {
   }
 }
 
-/** Applies to `to` the moves, usually just one, that turn the order `before` into `now`. */
+/** Reorders the list `to` from the order `before` to the order `now`. This usually takes a single move. */
 function move(before: readonly string[], now: readonly string[], to: Target): void {
   const order = [...before]
   for (let [from, end] = [0, now.length]; ; ) {

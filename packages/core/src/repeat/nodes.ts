@@ -1,4 +1,4 @@
-/** Reapplies edits to a tree. Every move gives a node a new slot, so comparing slots reveals the moved nodes. */
+/** Reapplies edits to a tree. Every move gives a node a new position id (`slot`), which reveals moved nodes. */
 import type { Tree } from '../types/tree.ts'
 import type { TreeNode } from '../types/tree-shape.ts'
 import * as $ from './keys.ts'
@@ -10,7 +10,7 @@ export class RepeatedNodes {
   readonly #edit: Repetition
   /** Nodes whose creation or move has been reapplied. */
   readonly #placed = new Set<string>()
-  /** Nodes created under a missing parent. They are created in the target once an edit moves them out of it. */
+  /** Nodes whose parent is missing from the target. They are created once an edit moves them to another parent. */
   readonly #orphans = new Set<string>()
 
   constructor(edit: Repetition) {
@@ -89,7 +89,7 @@ function differ(one: Tree, other: Tree): boolean {
 }
 
 /**
- * Reapplies deletions and purges. A node is kept if it contains a node that a missing edit had moved out of it.
+ * Reapplies deletions and purges. A node is kept if, in `to`, it contains a descendant that survives in `is`.
  * @param shown the visible nodes of `to` before the edit, which may have restored a subtree and deleted part of it.
  */
 function removeNodes(was: Tree, is: Tree, to: Tree, shown?: ReadonlySet<string>): void {

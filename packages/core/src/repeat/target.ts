@@ -50,12 +50,12 @@ export interface Merging {
 export interface Repetition {
   /** The field names, keys and ids on the changed paths; undefined if everything must be compared. */
   readonly steps: ReadonlySet<string> | undefined
-  /** Whether the missing edits are permanently discarded. */
+  /** Whether the earlier edits that the target lacks are permanently discarded. */
   readonly isDiscarding: boolean
   readonly merging?: Merging | undefined
   /** Reapplies the edit to a nested value. */
   repeat(was: Target | undefined, is: Target, to: Target | undefined): void
-  /** Records that part of the edit was skipped because it depends on the missing edits. */
+  /** Records that part of the edit was skipped because it depends on edits that the target lacks. */
   skip(): void
   /** Records that the edit was adapted, so applying its original change would have a different effect. */
   adapt(): void

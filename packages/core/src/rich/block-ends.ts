@@ -13,7 +13,7 @@ import { hiddenAt, isReproducible, sideOf, unitAt } from './units.ts'
 const isBlockEnd = (text: Text, position: number): boolean =>
   position === text.length || text.slice(position, position + 1) === MARKER
 
-/** Returns the last tombstone of the block that ends at a position, excluding move slots and deleted blocks. */
+/** Returns the last tombstone of the block ending at `position`, ignoring move targets and deleted blocks. */
 export function endUnitAt({ text, rare, anchors }: FormatIndex, position: number): number | undefined {
   if (!isBlockEnd(text, position) || isReproducible(text)) return undefined
   const foreign = rare.flatMap(({ name, value, key, begin }) => {

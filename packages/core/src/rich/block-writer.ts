@@ -102,13 +102,13 @@ export class BlockWriter {
     }
   }
 
-  /** Stores as explicit moves the order that keeps containers contiguous, so that it survives container edits. */
+  /** Lines may be displayed out of order to keep containers contiguous. Makes that order permanent with moves. */
   #storeOrder(): void {
     const strays = straysIn(this.#index)
     if (strays.length === 0) return
     const { order } = this.#index
     for (const [block, before] of strays) this.#move([block], before)
-    // A moved line also jumps over the lines that share a slot with `before`, so correct the order.
+    // A moved line also jumps over lines with the same move target as `before`, so correct the order.
     this.#index.whileTorn(() => this.#arrange(order, 0, 0))
   }
 
@@ -147,9 +147,9 @@ export class BlockWriter {
   }
 
   /**
-   * Moves lines until the display order is `wanted`. A split or join can separate a line from its slots or fragment a
-   * container, after which `keepWhole` reorders concurrent lines, even moved ones. Lines moved in sequence are not
-   * concurrent, so each retry moves a wider range around the first misplaced line.
+   * Moves lines until the display order is `wanted`. A split or join can separate a line from its move targets or
+   * fragment a container, after which `keepWhole` reorders concurrent lines, even moved ones. Lines moved in sequence
+   * are not concurrent, so each retry moves a wider range around the first misplaced line.
    */
   #restore(wanted: readonly number[]): void {
     for (let reach = 0; reach < 2 * wanted.length; reach = 2 * reach || 1) {
@@ -182,7 +182,7 @@ export class BlockWriter {
     return block !== undefined && this.#index.containers.around(block.inside).length === wanted[0]?.inside.length
   }
 
-  /** Undeletes a first block that others have typed in, which would otherwise be hidden again once it is emptied. */
+  /** Undeletes the first block after others have typed in it. Otherwise, emptying it would hide it again. */
   #reviveFirst(): void {
     for (const format of this.#index.rare.filter(deletesFirst)) this.#formats.remove(format)
   }
@@ -215,7 +215,7 @@ export class BlockWriter {
     for (const { run } of edits.sort((a, b) => b.at - a.at || b.count - a.count)) run()
   }
 
-  /** Applies moves, then corrects the order, as a move also jumps over lines that share its predecessor's slot. */
+  /** Applies moves, then corrects the order: a move can overshoot when several lines share a move target. */
   #moveAll(moves: Plan['moves'], present: readonly StoredBlock[], former: StoredBlock | undefined): void {
     const lineOf = ({ from }: StoredBlock): number => this.#index.lines.at(from).index
     let wanted = this.#hasMoves ? this.#index.order : undefined
@@ -254,7 +254,7 @@ export class BlockWriter {
     // Position -1 makes this insertion run last, even after an insertion that follows an empty first block.
     if (position < 0 && beside.inside === undefined && beside.place === undefined && !isApart)
       return { at: position, count: 0, run: () => this.#insertFirst(units + MARKER) }
-    // If the first block is moved, or starts a container without a marker, insert after it and move to the front.
+    // Nothing can go before a first block that was moved or has no marker, so insert after it and then move.
     const isMoved = !before && (position < 0 || beside.place !== undefined)
     const run = (): void => {
       // Other edits have changed the first line by now.
@@ -284,7 +284,7 @@ export class BlockWriter {
     )
   }
 
-  /** Wraps an edit to preserve block order, because a new marker can separate a line from its move slots. */
+  /** Wraps an edit to preserve block order, because a new marker can separate a line from its move targets. */
   #splitting(edit: () => void): () => void {
     return this.#hasMoves ? () => this.keepOrder(edit) : edit
   }
@@ -344,7 +344,7 @@ export class BlockWriter {
 
   #edit({ from, place }: StoredBlock, change: TextChange): Edit {
     let { at, count, inserted } = change
-    // Insert before the block's own marker, so that its text keeps that marker. Unsafe if blocks were moved.
+    // Insert before the block's own marker, so that the existing text keeps it. Unsafe if blocks were moved.
     while (
       count === 0 &&
       at >= from &&
@@ -355,7 +355,7 @@ export class BlockWriter {
       inserted = MARKER + inserted.slice(0, -1)
       at -= 1
     }
-    // Insert a converted line break after the old one, so that text typed concurrently at the line's end stays there.
+    // When replacing a line break, insert after the old one, so that concurrent typing stays on its own line.
     const skipped = count === 1 && areBreaks(this.#text.slice(at, at + 1), inserted) ? 1 : 0
     const run = (): void => {
       if (count > skipped) this.#text.delete(at, count)

@@ -41,9 +41,9 @@ export const PARAGRAPH = 'paragraph'
  * they display an unknown type as a paragraph.
  */
 export const EMPTY_CONTAINER = '/'
-/** Begins a block in the stored text. */
+/** The character that starts a block in the stored text. */
 export const MARKER = '\n'
-/** An embed in the stored text. */
+/** The placeholder character for an embed in the stored text. */
 export const EMBED = '\uFFFC'
 /** The end anchor of a format that covers only the first block's implicit start marker. */
 export const MARKER_BEFORE = '^'
@@ -54,7 +54,7 @@ const BREAK = '\u2028'
 export const toUnits = (text: string): string => text.replaceAll('\n', BREAK)
 export const fromUnits = (units: string): string => units.replaceAll(BREAK, '\n')
 
-/** Whether one string is a code block's line break and the other is an embed, the form of a hard break. */
+/** Whether one string is a code block's line break and the other is an embed, as used for hard breaks. */
 export const areBreaks = (a: string, b: string): boolean => (a === BREAK && b === EMBED) || (a === EMBED && b === BREAK)
 
 /** A block with the positions at which its text begins and ends. */

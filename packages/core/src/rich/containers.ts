@@ -29,7 +29,7 @@ export class Containers {
   readonly #read = new Set<string>()
   /** Replaced with a new object whenever a cached container changes. */
   version: object = {}
-  /** Counts the changes of all keys, including the labels of tables. */
+  /** Incremented whenever any key of the map changes, including keys that hold table row and column data. */
   revision = 0
 
   constructor(map: OrMap, newId: () => string) {
@@ -49,7 +49,7 @@ export class Containers {
     }
   }
 
-  /** Returns a block's containers, outermost first. If concurrent edits formed a cycle, each is listed once. */
+  /** Returns a block's containers, outermost first. If concurrent edits formed a cycle, none is listed twice. */
   around(innermost: string | undefined): readonly Container[] {
     if (innermost === undefined) return NONE
     let around = this.#known.get(innermost)
@@ -103,7 +103,7 @@ export class Containers {
   /** Updates a container's type, attributes and parent, writing only what has changed. */
   update(id: string, head: NodeHead, around: string | undefined): void {
     const write = (): void => this.#update(id, head, around)
-    // Undo keeps a new table or row, because others may have added cells to it. It is invisible while empty.
+    // Undo keeps a new table or row, because others may have added cells to it. An empty one is hidden.
     if (head.type.startsWith('table') && !this.has(id)) unrecorded(this.#map, write)
     else write()
   }

@@ -85,7 +85,7 @@ function anchorOfCopy(text: Text, key: string, written: JsonValue): string | und
     : anchors.name(unit, anchor.isEnd)
 }
 
-/** Maps an anchor to the same or the nearest character of the target text. Undefined if no change is needed. */
+/** Maps an anchor to the same or the nearest character of the target text. Returns undefined if unchanged. */
 function transferred({ from, to, key, locate }: Transfer, written: JsonValue): string | undefined {
   const [source, target] = [textOf(from), textOf(to)]
   if (source === undefined || !target?.length) return undefined

@@ -25,7 +25,7 @@ export class FormatWriter {
   readonly #index: RichIndex
   readonly #formats: OrMap
   readonly #newId: () => string
-  /** Whether text that is typed at the end of a format belongs to it. */
+  /** Whether text that is typed at the end of a format gets that format too. */
   readonly #grows: (name: string) => boolean
 
   constructor(index: RichIndex, formats: OrMap, newId: () => string, grows: (name: string) => boolean) {
@@ -43,7 +43,7 @@ export class FormatWriter {
     const present = new Map<string, Format[]>()
     const first = wanted.reduce((begin, { from }) => Math.min(begin, from), Number.POSITIVE_INFINITY)
     const last = wanted.reduce((end, { to }) => Math.max(end, to), 0)
-    // Exclude formats that start at the end of the range, where those of deleted following blocks accumulate.
+    // Exclude formats that start at the end of the range, where the formats of deleted blocks accumulate.
     for (const format of this.#index.formats.over(first, last - 1)) pushTo(present, format.name, format)
     for (const [name, values] of byName) {
       values.sort((a, b) => a.from - b.from)
@@ -114,7 +114,7 @@ export class FormatWriter {
     this.#formats.setLww(key, history ? [...format, history] : format, stamp)
   }
 
-  /** Records a format only in the undo step: undo adds it and redo removes it. @param last may be a tombstone. */
+  /** Makes undo add a format, and redo remove it. `last` is the id of its last character, which may be deleted. */
   addOnUndo({ name, value, from }: Omit<Wanted, 'to'>, last: number): void {
     const key = this.#newId()
     const author = authorOf(key)

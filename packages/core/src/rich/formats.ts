@@ -51,7 +51,7 @@ export interface Wanted extends Value {
   readonly yields?: boolean | undefined
 }
 
-/** Encodes anchors as `>` (before) or `<` (after), the character's counter, and its author if not the format's. */
+/** Encodes an anchor as `>` (before) or `<` (after) and a character id. The format's own author is implied. */
 export class Anchors {
   readonly #text: Text
   readonly #authors = new Map<string, number[]>()
@@ -78,7 +78,7 @@ export class Anchors {
     if (name === undefined || counter === undefined) return undefined
     const number = Number.parseInt(counter, 36)
     const authors = this.#named(name)
-    // All seeds share one short name, so pick the seed that wrote this character.
+    // All actors that write initial content share one short name, so pick the one that wrote this character.
     const author =
       (authors.length > 1 ? authors.find((each) => this.#text[$.sequence].has(each, number)) : undefined) ?? authors[0]
     return author === undefined ? undefined : { unit: packDot(author, number), isEnd: side === '<' }

@@ -16,7 +16,7 @@ export interface Gap {
   readonly home?: string | undefined
   /** For an edit: how many code units to keep at each end. Defaults to the common prefix and suffix. */
   readonly kept?: Difference
-  /** For an edit: whether the caller knows only the new text, which may differ in several places. */
+  /** For an edit: whether the edited position is unknown, so that the text must be diffed word by word. */
   readonly isRewritten?: boolean
   /** For an insertion: whether the blocks, such as images or cells, must not absorb a neighbour's text or line. */
   readonly isApart?: boolean
@@ -124,7 +124,7 @@ export function ascending(numbers: readonly number[]): Set<number> {
   return found
 }
 
-/** Returns the moves that produce the order `wanted`, which may omit blocks, and the resulting order of all. */
+/** Returns the moves that put the blocks listed in `wanted` in that order, and the new order of all blocks. */
 export function reordering(
   count: number,
   wanted: readonly number[],

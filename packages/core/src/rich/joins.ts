@@ -23,7 +23,7 @@ interface Join {
 /** Tracks recent block joins. Every `text` argument must be a `storedView()`. */
 export class Joins {
   #joins: Join[] = []
-  /** The layout at the last check. */
+  /** The value of the index's `layout` counter at the last check. */
   #checked = -1
 
   /** Call this before replacing blocks, and call the returned function afterwards to record any joins. */
@@ -43,7 +43,7 @@ export class Joins {
     }
   }
 
-  /** The markers to be restored. Each is returned once. */
+  /** Finds and forgets the joins that put text into an image or table. Returns the ids of the markers to restore. */
   takeObstructed(text: RichText, isAtom: (type: string) => boolean): string[] {
     const { layout, text: units } = RichIndex.of(text.parts)
     if (layout === this.#checked) return []

@@ -2,12 +2,12 @@
 export const BLOCK = ':'
 export const INSIDE = ':in'
 export const TYPE = ':type'
-/** The marks of a block or container. It has no `:` prefix, because older editors would clear it. */
+/** Holds the marks of a block or container. With a `:` prefix, older editors would clear this format. */
 export const MARKS = '$marks'
 export const EMBEDDED = '='
-/** The block was deleted. */
+/** Marks a block as deleted. */
 export const REMOVED = '-'
-/** The block was moved. It is displayed at a slot, which is a tombstone in the text. */
+/** Marks a block as moved. The format's value refers to the tombstone at which the block is displayed. */
 export const PLACE = '@'
 
 /** Prefixes for suggested insertions, deletions and formatting. The suggestion id follows the prefix. */
@@ -17,6 +17,6 @@ export const FORMATTED = '*'
 
 export const isSuggestion = (name: string): boolean => /^[+~*]/.test(name)
 
-/** Whether a format is a suggested insertion or deletion, which excludes text that others type inside it. */
+/** Whether a format is a suggested insertion or deletion. These do not cover text that others type inside them. */
 export const isSuggestedText = (name: string): boolean => /^[+~]/.test(name)
 export const isMark = (name: string): boolean => /^\p{L}/u.test(name)

@@ -6,8 +6,8 @@ import type { Format } from './formats.ts'
 const idOf = (value: JsonValue): JsonValue | undefined => (isObject(value) ? value.id : undefined)
 
 /**
- * Returns the format names under which to write a mark. The plain type name, which applications read, is used unless
- * that would replace another mark. A null value removes all marks of the type.
+ * Returns the format names under which to write a mark. Applications look marks up by type, so `type/id` is used only
+ * to avoid replacing another mark. A null value removes all marks of the type.
  */
 export function overlappingNames(type: string, value: JsonValue, present: readonly Format[]): Iterable<string> {
   if (value === null)

@@ -13,7 +13,7 @@ import { inOrder, sideOf } from './units.ts'
 /** A move target. Blocks are displayed after the line that contains the slot, or before it if `isEnd` is set. */
 export type Slot = Anchor
 
-/** The slots of moved lines, by line number. */
+/** Returns the move target of each moved line, keyed by line number. */
 export function slotsOf(index: FormatIndex): ReadonlyMap<number, Slot> {
   const slots = new Map<number, Slot>()
   for (const place of placesIn(index)) {
@@ -48,7 +48,7 @@ function placesIn(index: FormatIndex): Format[] {
   return index.rare.filter(({ name }) => name === PLACE).sort(byAge)
 }
 
-/** Returns the slot of a `PLACE` format, or undefined if it has none or the slot has not arrived yet. */
+/** Returns the move target of a `PLACE` format, or undefined if it has none or the target has not arrived yet. */
 function readSlot({ anchors, text }: FormatIndex, { value, key }: Format): Slot | undefined {
   const slot = anchors.read(value, key)
   return !slot || sideOf(text, slot.unit, false) === undefined ? undefined : slot
@@ -59,7 +59,7 @@ interface Neighbour {
   readonly to: number
 }
 
-/** Creates a slot after a block, or before the first block. Returns it as the value for a `PLACE` format. */
+/** Creates a move target after a block, or before the first block. Returns it as the value for a `PLACE` format. */
 export function addSlot(index: FormatIndex, before: Neighbour | undefined): string {
   const marker = (before?.from ?? 0) - 1
   const place = before && placesIn(index).findLast(({ from, to }) => from <= marker && to > marker)

@@ -19,7 +19,7 @@ export interface Span {
 
 export class Positions {
   readonly #index: RichIndex
-  /** Undefined for a stored view, whose positions are the indices of the stored text. */
+  /** Undefined in a `storedView()`, whose positions are the indices of the stored text. */
   readonly #writer: BlockWriter | undefined
   #known: readonly [lines: object, containers: object, spans: readonly Span[] | undefined] | undefined
 

@@ -1,4 +1,4 @@
-/** Typing in a concurrently deleted block restores the block. This handles text that an editor stores late. */
+/** Restores a block that another user deleted while the local editor still had uncommitted typing in it. */
 import { REMOVED } from './names.ts'
 import { RichIndex } from './rich-index.ts'
 import type { RichText } from './rich-text.ts'
@@ -11,7 +11,7 @@ export function isInDeletedBlock({ parts }: RichText, cursor: string): boolean {
   return RichIndex.of(parts).rare.some(({ name, from, to }) => name === REMOVED && from <= position && position <= to)
 }
 
-/** Restores the deleted block at a cursor, empty, and returns the position in it. @param text the stored view. */
+/** Restores the deleted block at a cursor as an empty block, and returns its position. Pass a `storedView()`. */
 export function reviveBlock(text: RichText, cursor: string): number {
   const [placeholder] = text.parts.text.insertAfter(cursor.slice(1), ' ')
   settleTables(text)

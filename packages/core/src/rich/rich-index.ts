@@ -21,7 +21,7 @@ export interface RichParts {
   readonly newId: () => string
 }
 
-/** The cached display order of lines. `lines` is undefined if it equals the stored order. */
+/** The cached display order. `lines` is undefined if lines are displayed in stored order. */
 interface Order {
   readonly layout: number
   readonly containers: object
@@ -29,7 +29,7 @@ interface Order {
   readonly lines: readonly number[] | undefined
 }
 
-/** The versions of the blocks, and what they were computed from. */
+/** The cached result of `versions()`, and the inputs that it was computed from. */
 interface Versions {
   readonly lines: readonly Line[]
   readonly shown: Order['lines']
@@ -47,7 +47,7 @@ export class RichIndex extends FormatIndex {
   #versions: Versions | undefined
   #isTorn = false
 
-  /** The index of a text, which all handles share. */
+  /** Returns the index for a text. All handles of that text share one index. */
   static of(parts: RichParts): RichIndex {
     const index = indices.get(parts.text) ?? new RichIndex(parts)
     indices.set(parts.text, index)
@@ -90,7 +90,7 @@ export class RichIndex extends FormatIndex {
     return { blocks, firsts }
   }
 
-  /** Number of blocks. */
+  /** The number of visible blocks. */
   get size(): number {
     return this.#hasLoose() ? this.versions().length : (this.#shown() ?? this.lines.all).length
   }
@@ -113,7 +113,7 @@ export class RichIndex extends FormatIndex {
     return this.#shown() ?? this.lines.all.map((_, line) => line)
   }
 
-  /** Returns the last row that satisfies a predicate, which may be one past the last line. Only sums lengths. */
+  /** Sums line lengths to find the last row that satisfies `holds`. The result may be one past the last line. */
   seek(holds: (...row: Row) => boolean): Row {
     const [{ order }, { all }, hasLoose] = [this, this.lines, this.#hasLoose()]
     let rank = 0
@@ -139,7 +139,7 @@ export class RichIndex extends FormatIndex {
     })
   }
 
-  /** Runs a function with container-based reordering off, so that it can add blocks before assigning containers. */
+  /** Calls `run` without grouping lines by container, so that it can add blocks before assigning their containers. */
   whileTorn<R>(run: () => R): R {
     this.#order = undefined
     const wasTorn = this.#isTorn

@@ -108,7 +108,7 @@ export class RichText extends Handle {
     return this.#positions.length
   }
 
-  /** Returns the plain text, one line per block. Omits embeds and pending suggestions, which do have positions. */
+  /** Returns the plain text, one line per block. Omits embeds and suggested text, although positions count them. */
   override toString(): string {
     const [blocks, ranges, cells] = this.#withSuggested()
     return leaveOut(this.#index, blocks, ranges, cells)
@@ -311,7 +311,7 @@ export class RichText extends Handle {
     })
   }
 
-  /** Returns the stable ids of the characters in `[from, to)`. The boundary before the first stored block is `''`. */
+  /** Returns the stable ids of the characters in `[from, to)`. The first stored block's start has the id `''`. */
   idsAt(from: number, to: number): string[] {
     return Array.from({ length: to - from }, (_, i) => {
       const end = this.#positions.stored(from + i + 1)

@@ -2,7 +2,7 @@ import { isSeedActor } from '../causality/reserved-actors.ts'
 import * as $ from '../kernel/members.ts'
 import type { RichText } from './rich-text.ts'
 
-/** Whether a text's document contains only a seed, so that the next change would create the document. */
+/** Whether a text's document has only its initial content (its seed), so that the first edit would create it. */
 export function hasOnlySeed({ parts }: RichText): boolean {
   const { actors, context } = parts.text[$.place].site
   const hasWritten = (index: number): boolean => (context?.prefix(index) ?? 0) > 0

@@ -20,7 +20,7 @@ export interface StoredBlock {
   readonly runs: readonly Run[]
   /** Whether the block is text typed in a concurrently deleted block, and so has no start marker. */
   readonly isLoose: boolean
-  /** The slot at which the block is displayed, if it was moved. */
+  /** For a moved block, the anchor at which it is displayed. */
   readonly place: JsonValue | undefined
 }
 
@@ -58,7 +58,7 @@ export function readLine(text: Text, start: number, end: number, formats: readon
   return cuts.has(0) && isFirstDeleted ? blocks.slice(1) : blocks
 }
 
-/** Counts the tombstones that precede a format's start anchor at the same position; -1 if it is not among them. */
+/** Returns the index of a format's start anchor among the tombstones at its position, or -1 if it is not one. */
 function hiddenBefore(text: Text, { begin, from }: Format): number {
   let count = 0
   for (const [first, last] of hiddenAt(text, from)) {
@@ -68,7 +68,7 @@ function hiddenBefore(text: Text, { begin, from }: Format): number {
   return -1
 }
 
-/** Reads a block's properties at its marker. @param home its deletion's value, which may override the container. */
+/** Reads a block's properties at its marker. For a deleted block, a string `home` overrides the container id. */
 function headAt(
   marker: number,
   formats: readonly Format[],

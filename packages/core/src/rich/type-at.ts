@@ -14,13 +14,13 @@ import { unitAt } from './units.ts'
 interface Typing {
   /** The format name of the suggestion that the text belongs to. */
   readonly suggestion?: string
-  /** Whether the caller writes all formats of new blocks, so that it does not matter which they inherit. */
+  /** Whether the caller writes all formats of new blocks, so that it does not matter which formats they inherit. */
   readonly isReformatted?: boolean
 }
 
 /**
  * Inserts text without extending a preceding link or other non-growing mark. If the mark's last characters are deleted,
- * the text goes after their tombstones. If several marks end at different tombstones, or those are in a deleted block,
+ * the text goes after their tombstones. If several marks end at different tombstones, or inside a deleted block,
  * the marks are cleared from the new text instead. Other enclosing suggestions are cleared from it too.
  */
 export function typeAt(

@@ -1,6 +1,6 @@
 /**
- * Undoing the insertion of cells, or of blocks after a different kind of block, writes the same formats as deleting
- * them. Text that others typed in them then keeps its own block, instead of joining a cell, image or code block.
+ * When undo removes inserted cells or blocks, it marks them as deleted, as an ordinary deletion does. Text that others
+ * typed in them then keeps its own block, instead of joining a preceding cell, image or code block.
  */
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import * as $ from '../kernel/members.ts'

@@ -8,7 +8,7 @@ import { firstWhere } from '../search.ts'
 import { ROOT } from '../sequence/spans.ts'
 import type { Text } from '../types/text.ts'
 
-/** Whether a seed or migration is being written. They are hashed, so all releases must produce the same bytes. */
+/** Whether initial content or a migration is being written. Both are hashed, so their bytes must never vary. */
 export const isReproducible = (container: Container): boolean =>
   isReservedActor(container[$.place].site.actors.id(SELF))
 
@@ -72,10 +72,10 @@ function isBeside(a: Step, b: Step): boolean {
   return (a.unit < b.unit ? a : b).side === 1
 }
 
-/** The maximum number of one author's runs to scan for another author's text. */
+/** The maximum number of runs to scan when looking for the end of one author's text. */
 const RUNS_MAX = 20
 
-/** Returns the end of one author's text starting at `position`, if a concurrent insertion there follows it. */
+/** If two authors inserted text concurrently at `position`, returns where the second author's text starts. */
 export function concurrentTextBehind(text: Text, position: number): number | undefined {
   const first = unitAt(text, position)
   for (let at = position, runs = 0; at < text.length && runs < RUNS_MAX; runs += 1) {

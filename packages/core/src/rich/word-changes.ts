@@ -36,7 +36,7 @@ function divided(old: string, { at, count, inserted }: TextChange, pattern: RegE
   })
 }
 
-/** Long texts are first divided at the tokens that occur once in each, as in patience diff. */
+/** Long texts are first divided at the tokens that occur exactly once in both texts, as in patience diff. */
 function gapsOfAnySize(old: readonly string[], next: readonly string[]): Gap[] {
   const anchors = old.length * next.length > PAIRS_MAX ? uniquePairs(old, next) : []
   return [...anchors, [old.length, next.length] as const].flatMap(([end, nextEnd], i) => {
@@ -55,14 +55,14 @@ function uniquePairs(old: readonly string[], next: readonly string[]): (readonly
   return pairs.filter(([, place]) => ordered.has(place))
 }
 
-/** The index of each token; -1 for a repeated one. */
+/** Maps each token to its index, or to -1 if it occurs more than once. */
 function uniquePlaces(tokens: readonly string[]): Map<string, number> {
   const places = new Map<string, number>()
   for (const [i, token] of tokens.entries()) places.set(token, places.has(token) ? -1 : i)
   return places
 }
 
-/** Joins changes without a letter between them, so that two concurrent phrases do not interleave at their spaces. */
+/** Merges changes separated only by spaces or punctuation, so that concurrent phrases do not interleave. */
 function joinNeighbours(old: string, changes: readonly TextChange[]): TextChange[] {
   const joined: TextChange[] = []
   for (const change of changes) {

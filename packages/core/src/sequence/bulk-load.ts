@@ -68,7 +68,7 @@ function findParents(runs: RunColumns, groups: readonly number[]): Parents {
   return { offsets, holders }
 }
 
-/** Index of the last number in an ascending range that is not above a value; `from` when there is none. */
+/** Returns the index of the last number <= `value` in a sorted range, or `from` if there is none. */
 function lastAtMost(numbers: ArrayLike<number>, from: number, to: number, value: number): number {
   let low = from
   let high = to
@@ -189,7 +189,7 @@ function linkInOrder(tree: FugueTree, count: number): void {
   tree.order.load(rows)
 }
 
-/** Performs one traversal step. Returns the next span, or `ROOT` if its left children must be visited first. */
+/** Performs one traversal step. Returns the next span, or `ROOT` if that span's left children must be visited first. */
 function unfold(tree: FugueTree, top: number, stack: number[]): number {
   const { cells } = tree.spans
   const row = top < 0 ? ~top : top

@@ -5,7 +5,7 @@
  * Siblings on one side ascend by actor, then counter. `Spans` links the spans in that order. Each span also refers to
  * the left children of its first id and the right children of its last id:
  *
- *   ROOT (none) | handle of the only child | -1 - number of a group
+ *   ROOT (none) | handle of the only child | -1 - index of a group
  *
  * A group is a sorted array of two or more children on one side of an id, which results from concurrent inserts at one
  * position. References stay valid, because a span only disappears by merging into its predecessor, which is its parent
@@ -50,7 +50,7 @@ export class FugueTree {
     return at > 0 ? this.#cut(row, at) : row
   }
 
-  /** The span after which a new child of the span `parent` belongs. */
+  /** Returns the span after which to insert a new child of `parent`. */
   place(parent: number, side: number, actor: number, counter: number): number {
     this.#slot = NO_SLOT
     if (this.spans.cells[parent + CHILDREN + side] !== ROOT) {
@@ -106,7 +106,7 @@ export class FugueTree {
     return row
   }
 
-  /** Children on a side of a span, in order. */
+  /** Returns a span's left or right children, in order. */
   children(row: number, side: number): readonly number[] {
     const reference = this.spans.cells[row + CHILDREN + side]!
     return reference < 0 ? this.#groups[-1 - reference]! : reference === ROOT ? [] : [reference]

@@ -27,7 +27,7 @@ export class IdIndex {
     this.#spans = spans
   }
 
-  /** Adds all spans at once, ascending, to an index that only has the root span. */
+  /** Bulk-loads spans, which must be sorted by id. The index must contain only the root span. */
   load(rows: Int32Array): void {
     for (let i = 0; i < rows.length; i += CHUNK) this.#chunks.push([...rows.subarray(i, i + CHUNK)])
   }
@@ -63,7 +63,7 @@ export class IdIndex {
     return chunk[low]!
   }
 
-  /** The span that holds the id, else the one with the smallest first id above it, else the root. */
+  /** Returns the span that contains an id, or else the next span in id order, or else the root. */
   ceil(actor: number, counter: number): number {
     const row = this.floor(actor, counter)
     return this.#spans.holds(row, actor, counter) ? row : this.next()
@@ -83,7 +83,7 @@ export class IdIndex {
     return this.#chunks[this.#chunk]![this.#slot]!
   }
 
-  /** Adds a span whose ids no other span holds. */
+  /** Adds a span. Throws if another span already contains any of its ids. */
   add(row: number): void {
     const spans = this.#spans
     const before = this.floor(spans.actor(row), spans.counter(row))
@@ -105,7 +105,7 @@ export class IdIndex {
   }
 
   remove(row: number): void {
-    assert(this.floor(this.#spans.actor(row), this.#spans.counter(row)) === row, 'removed span is not indexed')
+    assert(this.floor(this.#spans.actor(row), this.#spans.counter(row)) === row, 'span is not indexed')
     const chunk = this.#chunks[this.#chunk]!
     chunk.splice(this.#slot, 1)
     if (chunk.length === 0) this.#chunks.splice(this.#chunk--, 1)

@@ -23,7 +23,7 @@ export class OrderTree {
   #free: number[] = NOTHING_YET
   #used = NODE
   #top = 0
-  /** Levels above the leaves. */
+  /** The number of levels above the leaves. */
   #height = 0
 
   /** Creates a tree that contains only the root span. */
@@ -92,7 +92,7 @@ export class OrderTree {
     return node
   }
 
-  /** Removes a span without visible ids. */
+  /** Removes a span, which must have no visible ids. */
   remove(row: number): void {
     const nodes = this.#nodes
     let node = this.#spans.cells[row + LEAF]!
@@ -200,7 +200,7 @@ export class OrderTree {
     nodes[sibling + FILL] = WIDTH - kept
     nodes[node + FILL] = kept
     if (node === this.#top) this.#raise()
-    // The moved weight is subtracted before the sibling is linked and added after, as it may get another parent.
+    // The sibling may end up under a different parent, so add its weight only after linking it.
     this.#addUp(node, -moved)
     this.#insertKid(this.#nodes[node + UP]!, level + 1, node, sibling)
     this.#addUp(sibling, moved)

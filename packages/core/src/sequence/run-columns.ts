@@ -5,10 +5,10 @@
  */
 export class RunColumns {
   readonly actors: number[] = []
-  /** Counter of the first id. */
+  /** The counter of each run's first id. */
   readonly counters: number[] = []
   readonly counts: number[] = []
-  /** Placement of the first id; the root is (-1, 0). */
+  /** The parent and side of each run's first id. The root is (-1, 0). */
   readonly parentActors: number[] = []
   readonly parentCounters: number[] = []
   readonly sides: (0 | 1)[] = []

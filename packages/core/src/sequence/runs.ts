@@ -4,7 +4,7 @@
  */
 import { PARENT_ACTOR, RIGHT, SIDE, type Spans } from './spans.ts'
 
-/** Receives a run of ids. The placement applies to the first; each later id is its predecessor's right child. */
+/** Receives a run of ids. Parent and side describe the first id; each later id is its predecessor's right child. */
 export type RunVisitor = (
   actor: number,
   counter: number,

@@ -31,7 +31,7 @@ import { CHILDREN, COUNT, LEFT, NEXT, PARENT_ACTOR, PREV, RIGHT, ROOT, SIDE, typ
 export interface Placement {
   readonly parentActor: number
   readonly parentCounter: number
-  /** 0 left child, 1 right child. */
+  /** 0 for a left child, 1 for a right child. */
   readonly side: 0 | 1
 }
 
@@ -113,7 +113,7 @@ export class Sequence {
     this.#insertHere(position > 0 ? position - 1 - this.#start : 0, actor, counter, count)
   }
 
-  /** Local insert right after a known id, deleted or not; (-1, 0) is the very start. */
+  /** Inserts local ids directly after a known id, which may be deleted. Pass (-1, 0) to insert at the start. */
   insertAfter(
     refActor: number,
     refCounter: number,
@@ -208,7 +208,7 @@ export class Sequence {
     }
   }
 
-  /** The id at a visible position, written into `id`. */
+  /** Returns the id at a visible position. Pass `id` to reuse an object. */
   idAt(position: number, id: SequenceId = { actor: 0, counter: 0 }): SequenceId {
     this.#checkRange(position, 1)
     this.#seek(position)
@@ -217,14 +217,14 @@ export class Sequence {
     return id
   }
 
-  /** Returns the number of ids from a position to the end of its span. They are consecutive and adjacent. */
+  /** Returns the number of ids from a position to the end of its span. These ids have consecutive counters. */
   stretchAt(position: number): number {
     this.#checkRange(position, 1)
     this.#seek(position)
     return this.#spans.count(this.#row) - (position - this.#start)
   }
 
-  /** The position of an id, or the one that it would have if it was not deleted. */
+  /** Returns the position of an id. For a deleted id, returns the position that it would have if visible. */
   positionOf(actor: number, counter: number): number {
     const row = this.#find(actor, counter)
     return this.#rank(row) + (this.#spans.weight(row) === 0 ? 0 : counter - this.#spans.counter(row))
@@ -282,7 +282,7 @@ export class Sequence {
     const spans = this.#spans
     const row = this.#row
     const start = spans.counter(row)
-    // The last edit was at the cursor.
+    // Check only the span at the cursor, which is where the last edit happened.
     if (!FAST_PATHS || !spans.holds(row, actor, last) || spans.weight(row) === 0) return undefined
     if (start > first) {
       const former = this.#tree.ids.floor(actor, start - 1)
@@ -335,7 +335,7 @@ export class Sequence {
     return { tree: this.#tree, idCount: this.#idCount, row: this.#row, start: this.#start }
   }
 
-  /** Inserts after an id of the span at the cursor. */
+  /** Inserts new ids after the id at `offset` in the cursor's span. */
   #insertHere(offset: number, actor: number, counter: number, count: number): void {
     this.#admit(counter, count, false)
     const spans = this.#spans

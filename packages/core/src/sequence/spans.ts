@@ -13,10 +13,10 @@
  * spans: one cache line instead of ten. A dozen arrays would also cost a short text 4 kB.
  */
 
-/** Handle of the root span. As a reference to a child it means "no child", since the root is never one. */
+/** Handle of the root span. In a child reference it means "no child", since the root is never a child. */
 export const ROOT = 0
 
-/** Sides of a parent. */
+/** The side of its parent on which a child is attached. */
 export const LEFT = 0
 export const RIGHT = 1
 
@@ -24,7 +24,7 @@ export const RIGHT = 1
 const ACTOR = 0
 export const COUNTER = 1
 export const COUNT = 2
-/** Placement of the first id. */
+/** The parent and side of the span's first id. */
 export const PARENT_ACTOR = 3
 export const PARENT_COUNTER = 4
 export const SIDE = 5
@@ -36,7 +36,7 @@ export const PREV = 9
 /** The number of visible ids: the span's length, or 0 if it is deleted. `OrderTree` maintains this and `LEAF`. */
 export const WEIGHT = 10
 export const LEAF = 11
-/** Number of cells of a row. */
+/** The number of cells per row. */
 export const ROW = 12
 
 const ROWS_MIN = 2
@@ -50,7 +50,7 @@ export function doubled(cells: Int32Array): Int32Array<ArrayBuffer> {
 export class Spans {
   cells: Int32Array = new Int32Array(ROWS_MIN * ROW)
   #used = ROW
-  /** Released rows, chained by `NEXT`. */
+  /** The head of the list of free rows, which are linked through `NEXT`. */
   #free = ROOT
 
   constructor() {
@@ -68,7 +68,7 @@ export class Spans {
     return this.cells[row + COUNTER]! >>> 0
   }
 
-  /** Ids in the span. */
+  /** The number of ids in the span. */
   count(row: number): number {
     return this.cells[row + COUNT]! >>> 0
   }
@@ -89,13 +89,12 @@ export class Spans {
     return this.cells[row + WEIGHT]!
   }
 
-  /** Whether a span has the id. */
   holds(row: number, actor: number, counter: number): boolean {
     const offset = counter - this.counter(row)
     return this.actor(row) === actor && offset >= 0 && offset < this.count(row)
   }
 
-  /** Whether a span begins with the id that follows the last one of another span. */
+  /** Whether the first id of `row` directly follows the last id of `former`. */
   follows(row: number, former: number): boolean {
     return this.actor(row) === this.actor(former) && this.counter(row) === this.counter(former) + this.count(former)
   }

@@ -1,4 +1,4 @@
-/** Copies tree nodes for undo. Includes deleted nodes and former slots, which older undo steps refer to. */
+/** Copies tree nodes for undo. Includes deleted nodes and their former positions, which older undo steps refer to. */
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { type Container, noteInverse, unrecorded } from '../kernel/container.ts'
@@ -37,7 +37,7 @@ export function copyNodes(tree: TreeNodes, site: Site, copied: Iterable<TreeNode
   return { slots: slots.map((slot) => slotName(site, slot)), nodes } as unknown as JsonValue
 }
 
-/** Removes nodes and their descendants, recording a copy for undo. Keeps their slots, which moves refer to. */
+/** Removes nodes and their descendants, recording a copy for undo. Keeps their positions, which moves refer to. */
 export function eraseNodes(container: Container, tree: TreeNodes, ids: readonly string[]): void {
   const { shape } = tree
   const nodes = new Set(ids.flatMap((id) => shape.get(id) ?? []))
@@ -59,7 +59,7 @@ export function pasteNodes(container: Container, tree: TreeNodes, copied: JsonVa
     tree,
     ids.filter((id) => tree.shown(id) === undefined),
   )
-  // If the enclosing list element was copied, this is a new tree and the slots must be recreated.
+  // If the enclosing list element was copied, this is a new tree and its sibling positions must be recreated.
   for (const slot of slots.map((name) => order.named(name))) if (!order.has(slot)) order.replace(slot)
   unrecorded(container, () =>
     tree.layout.settling(() => {

@@ -1,8 +1,8 @@
 /**
  * Tree edits and their undo. Callers validate the arguments.
  *
- * Each edit records the number of consecutive deleted ancestors of the node that its undo may restore. If there are
- * more at undo time, someone has deleted an ancestor since, and undo does not revive it by putting a node under it.
+ * Each undo record stores how many consecutive ancestors of its node were deleted. A higher count at undo time means
+ * that someone has since deleted an ancestor, which undo must not revive by putting a node under it.
  */
 import {
   type Container,
@@ -32,18 +32,18 @@ import { subtree } from './walks.ts'
 export type Showing = readonly [id: string, isPresent: boolean, mark: Mark]
 
 /**
- * The undo record of a move: the node, its new slot, and its old parent and slot. Undo format 2 has only these fields,
- * and format 3 lacks `to`, the new parent.
+ * The undo record of a move: the node, its new position, and its old parent and position. Undo format 2 has only these
+ * fields, and format 3 lacks `to`, the new parent.
  */
 type MoveNote = readonly [id: string, put: string, parent: string, left: string, deletedAbove?: number, to?: string]
 
-/** When a new node reuses a deleted node's id: the saved state of the one that undo or redo swaps back in. */
+/** The saved state of a node whose id was reused by another node. Undo and redo swap the two nodes. */
 type Replaced = readonly [mark: Mark, parent: string, slot: string, content: ContainerCopy]
 
 /** The undo or redo record of a node's creation. Undo format 2 has only the id. */
 type CreationNote = readonly [id: string, deletedAbove?: number, replaced?: Replaced]
 
-/** The `stamp` of the change that recorded a state. States from an earlier session have none. */
+/** The `stamp` of the change that recorded each node state. States from an earlier session have no entry. */
 const recordedAt = /* @__PURE__ */ new WeakMap<Showing, number>()
 
 export class TreeEdits {
@@ -93,7 +93,7 @@ export class TreeEdits {
     return [nodes.places.markOf(id), parent?.id ?? ROOT, slotName(this.#site, slot), copyOf(nodes.recordFor(id))]
   }
 
-  /** @param former an earlier slot of the node to move it back to. */
+  /** @param former the id of an earlier position to move the node back to. */
   move(node: TreeNode, parent: TreeNode, before?: TreeNode, former?: number): void {
     const site = this.#site
     this.#nodes.confirmPlaces()
@@ -142,11 +142,11 @@ export class TreeEdits {
     record[$.touch]()
   }
 
-  /** Records that an edit of a deleted node is about to make it present. */
+  /** Records that an edit of a deleted node is about to restore that node. */
   noteRevived(record: Container): void {
     const { inverses } = this.#site
     if (inverses === undefined) return
-    // Insert this record before the edit's own inverses, so that undo removes its keys while the node is present.
+    // Insert this record before the edit's own inverses, so that undo reverts the edit before deleting the node.
     const inner = inverses.splice(inverses.findLastIndex(([container]) => !isWithin(container, record)) + 1)
     this.#noteShowing([record[$.place].step as string])
     inverses.push(...inner)
@@ -270,7 +270,7 @@ export class TreeEdits {
     return true
   }
 
-  /** Whether a node is at a slot or is the next sibling after it, which is where another user's undo puts it. */
+  /** Whether a node is at the position `slot`, or directly after it, where another user's undo would put the node. */
   #standsAt(node: TreeNode, slot: number, parent: string | undefined): boolean {
     if (node.slot === slot) return true
     const { order } = this.#nodes

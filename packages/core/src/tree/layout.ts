@@ -9,11 +9,11 @@ import { type Placement, Standings } from '../types/tree-standings.ts'
 
 /** The three parts of a tree's state, each of which merges independently. */
 export interface TreeParts {
-  /** For each node and parent: the time and slot of the node's latest placement under that parent. */
+  /** For each node and parent: the time and position of the node's latest placement under that parent. */
   readonly places: NodePlaces
   /** For each node: its content and the write that marks it as present. */
   readonly records: Slots
-  /** The order of all slots. */
+  /** The order of all sibling positions (slots). */
   readonly order: SiblingOrder
 }
 
@@ -30,7 +30,7 @@ export class TreeLayout {
   #stale = new Set<string>()
   /** Nodes that do not exist but are named as a parent by other nodes, and may be recreated. */
   readonly #missing = new Set<string>()
-  /** Nodes that the operation or block in progress has changed. */
+  /** Nodes changed by the current local operation or remote update. */
   #changed: Set<string> | undefined
 
   constructor(site: Site, parts: TreeParts, listener: ShapeListener) {
@@ -83,7 +83,7 @@ export class TreeLayout {
     this.#changed?.add(id)
   }
 
-  /** Adds a node to the shape. `write` writes its place and content, and returns its slot. */
+  /** Adds a node to the shape. `write` stores the node's placement and content, and returns its position id. */
   add(id: string, parent: TreeNode, isLast: boolean, write: () => number): void {
     const { shape } = this
     // Use the general path if other replicas may have moved a node with this id or given it children.

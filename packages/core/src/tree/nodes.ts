@@ -14,7 +14,7 @@ export class TreeNodes implements TreeParts {
   readonly records: Slots = new Slots()
   readonly order: SiblingOrder
   readonly layout: TreeLayout
-  /** For each node, the `stamp` of the last local change that replaced or removed another user's presence write. */
+  /** For each node, the `stamp` of the last local change that overwrote the record of another user's edit. */
   readonly takenOver: Map<string, number> = new Map()
   readonly #tree: Container
 
@@ -22,7 +22,7 @@ export class TreeNodes implements TreeParts {
     const { site, removable, depth } = tree[$.place]
     this.#tree = tree
     this.places = new NodePlaces(site)
-    // Slots have no content, so they do not add to the nesting depth.
+    // Sibling positions have no content, so they do not add to the nesting depth.
     this.order = new SiblingOrder({ ...tree[$.placeOf](ROOT, removable), depth })
     this.layout = new TreeLayout(site, this, listener)
   }
@@ -37,18 +37,18 @@ export class TreeNodes implements TreeParts {
     return node?.parent !== undefined && node.shows ? node : undefined
   }
 
-  /** The content and the presence of a node, deleted or not. */
+  /** Returns the entry that stores a node's content and whether it is present. Also finds deleted nodes. */
   slotOf(id: string): Slot | undefined {
     return this.records.get(id, tags.struct)
   }
 
-  /** Whether another user has made the last edit of a present node. */
+  /** Whether a node is present and was last edited by another user. */
   isLastEditedByOthers(id: string): boolean {
     const writes = this.slotOf(id)?.state.live() ?? []
     return writes.some(({ dot }) => !isOwn(this.#tree, dot))
   }
 
-  /** To be called before a local change replaces or removes the presence of a node. */
+  /** Call before locally editing or deleting a node. Records whether another user edited it last. */
   noteTakeover(id: string): void {
     const { joint, stamp } = this.#tree[$.place].site
     if (joint !== undefined && this.isLastEditedByOthers(id)) this.takenOver.set(id, stamp)
@@ -67,7 +67,7 @@ export class TreeNodes implements TreeParts {
     this.records.add(new Slot(id, tags.struct, this.#tree[$.place].site.made++, record))
   }
 
-  /** Writes the place of a node. The caller updates the shape. */
+  /** Writes a node's parent and position. The caller updates the shape. */
   put(id: string, parent: string, slot: number): void {
     this.#tree[$.touch]()
     this.places.put(id, parent, slot)
@@ -85,7 +85,7 @@ export class TreeNodes implements TreeParts {
 
   /**
    * Moves a node under `parent`, which must not be one of its descendants.
-   * @param former an earlier slot of the node to move it back to. If given, `before` is ignored.
+   * @param former the id of an earlier position to move the node back to. If given, `before` is ignored.
    */
   move(node: TreeNode, parent: TreeNode, before?: TreeNode, former?: number): void {
     const { shape } = this
@@ -95,7 +95,7 @@ export class TreeNodes implements TreeParts {
     shape.link(node, parent, slot, before === undefined && former === undefined && this.#isOrdered(parent))
   }
 
-  /** Whether the last child's slot is known. Children whose corrupt placement has an unknown slot sort last. */
+  /** Whether all children have known positions. Checks only the last child, because corrupt positions sort last. */
   #isOrdered({ children }: TreeNode): boolean {
     const last = children.at(-1)
     return last === undefined || this.order.has(last.slot)
@@ -118,7 +118,7 @@ export class TreeNodes implements TreeParts {
   }
 
   /**
-   * Removes the presence writes of a node that the current author has seen, and keeps its content. Does not mark the
+   * Hides a node by removing the presence writes that the author has seen. Keeps its content. Does not mark the
    * enclosing keys as present, as they may be about to be removed. Must be called inside `settling`.
    */
   conceal(id: string): void {
@@ -132,7 +132,7 @@ export class TreeNodes implements TreeParts {
     this.layout.noteChanged(id)
   }
 
-  /** Removes the content and the places of nodes. */
+  /** Removes the content and placements of the given nodes. */
   erase(ids: readonly string[]): void {
     // Hide the nodes first, so that subscribers get no patches for their content.
     this.layout.settling(() => {

@@ -28,7 +28,7 @@ type Pair = number
 export class BoundedCounter extends Counter {
   /** @internal */
   readonly [$.tag]: number = tags.bcounter
-  /** Total transferred per pair. */
+  /** The total amount of rights transferred, per sender and receiver. */
   readonly #transfers = new Map<Pair, number>()
   readonly #pending = new Set<Pair>()
 
@@ -41,7 +41,7 @@ export class BoundedCounter extends Counter {
     return loadEncoded(new BoundedCounter(actor), bytes)
   }
 
-  /** Increments and gains the same amount of rights. O(1). Throws `CORE_VALUE_INVALID`, `CORE_LIMIT_EXCEEDED`. */
+  /** Increments the value and this replica's rights. O(1). Throws `CORE_VALUE_INVALID`, `CORE_LIMIT_EXCEEDED`. */
   increment(by = 1): void {
     this[$.count](this[$.up], by)
   }
@@ -53,7 +53,7 @@ export class BoundedCounter extends Counter {
     this[$.count](this[$.down], by)
   }
 
-  /** An increment whose rights were used or transferred since cannot be undone. @internal */
+  /** Undo skips an increment if its rights have since been spent or transferred. @internal */
   protected override [$.uncount](state: CounterState<ContainerSite>, by: number): void {
     if (state === this[$.down] || this.rights() >= by) super[$.uncount](state, by)
   }
@@ -150,7 +150,7 @@ export class BoundedCounter extends Counter {
       const from = input.actor()
       const to = input.actor()
       const amount = reader.varint()
-      if (amount === 0 || from === to) reader.invalid('out of range')
+      if (amount === 0 || from === to) reader.invalid('bad transfer')
       if (author !== undefined && from !== author) reader.invalid('wrong author')
       const pair = packDot(from, to)
       if (from === SELF && this.#mustKnow(site) && amount > this.#transferred(pair)) reusedActor()

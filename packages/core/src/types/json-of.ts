@@ -3,16 +3,16 @@ import type { JsonValue } from '../codec/json.ts'
 import type { Container } from '../kernel/container.ts'
 import type { LwwRegister } from './lww-register.ts'
 
-/** An element of a list: the plain data of a container, or the value itself. */
+/** The JSON type of a list element: a container's `toJSON` result, or a plain value's own type. */
 export type ElementJson<E> = E extends { toJSON(): infer J extends JsonValue } ? J : ValueJson<E>
 
-/** `E` in a form assignable to `JsonValue`, or `JsonValue` itself if there is none. */
+/** `E` in a form assignable to `JsonValue`, or `JsonValue` itself if there is no such form. */
 export type ValueJson<E> = AsType<E> extends infer V extends JsonValue ? V : JsonValue
 
 /** Converts an interface to an equivalent mapped type. */
 type AsType<E> = E extends JsonValue ? E : E extends object ? { [K in keyof E]: AsType<E[K]> } : E
 
-/** The JSON of a struct field or map value. Unwritten registers are omitted there, instead of being null. */
+/** The JSON of a struct field or map value. Excludes the null of an unwritten register, which is omitted. */
 export type MemberJson<H> = H extends LwwRegister<infer T> ? T : ElementJson<H>
 
 /** The type that a map returns for a key: a plain value, or a container's handle. */
@@ -38,7 +38,7 @@ type RecordWithId<H> =
       : J & { id: string }
     : never
 
-/** The plain data `J` of a handle, with ids in the records of its lists. */
+/** Adds an `id` property to every list record nested in `J`, the JSON type of the handle `H`. */
 type NestedIds<H, J> = H extends { idAt: unknown; get(index: number): infer E | undefined }
   ? ([E] extends [RecordHandle] ? RecordWithId<E> : NestedIds<E, ElementJson<E>>)[]
   : H extends { setLww: unknown; get(key: string): infer V | undefined }

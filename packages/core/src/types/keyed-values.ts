@@ -82,7 +82,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     return this.#presences
   }
 
-  /** Plain values. */
+  /** The map entries that hold plain JSON values. */
   protected get plain(): KeyedWrites {
     return this[$.presences].plain
   }
@@ -92,7 +92,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     return this[$.presences].slots
   }
 
-  /** Returns the container of a type under a key, creating it if necessary. @internal */
+  /** Returns a key's container of the given type, creating it if necessary. @internal */
   protected [$.container](key: string, spec: Spec): Container {
     const { tag } = spec
     const known = this.slots.get(key, tag)
@@ -134,7 +134,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     return child ?? openRegister(tag, this[$.placeOf](key, true), state)
   }
 
-  /** Whether a key holds an incomplete record, left over from a deletion with a concurrent edit. @internal */
+  /** Whether a key holds an incomplete record, left by an edit concurrent with its deletion. @internal */
   protected [$.isRest](key: string): boolean {
     return this[$.hidesRests] && isRest(this[$.find](key), this.#values as Spec)
   }
@@ -324,7 +324,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
       let isRestored = false
       for (const write of delta.writes) {
         if (noteRestoration(this, slot.key, write, !!apply)) isRestored = true
-        // Only a creation removes no presence write; a concurrent edit replaces one. Full states do not record this.
+        // A delta that replaces no earlier write created the value. Full states do not reveal this.
         else if (!input.context && delta.removed.length === 0) slot.isNew = true
       }
       const joint = isRestored && !site.joint?.isRestorationArriving && site.joint

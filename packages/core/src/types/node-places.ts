@@ -16,7 +16,7 @@ import { comparePlacements, type Placement } from './tree-standings.ts'
 
 /** Separates node and parent in a key. Node ids cannot contain it. */
 const BELOW = '/'
-/** Placements kept per node, besides concurrent ones. A node falls back to an older one to break a cycle. */
+/** The number of placements kept per node, not counting concurrent ones. Older ones are used to break cycles. */
 const KEPT = 4
 
 /**
@@ -76,7 +76,7 @@ export class NodePlaces {
     return time === this.#now && isPending(this.#site, dot)
   }
 
-  /** Writes the place of a node. */
+  /** Writes a node's parent and its position among its siblings. */
   put(id: string, parent: string, slot: number): void {
     const key = id + BELOW + parent
     this.writes.set(this.#site, key, this.writes.head(key), slot, this.#laterStamp(id))
@@ -92,7 +92,7 @@ export class NodePlaces {
     }
     if (now > this.#timeMax) return undefined
     const last = this.of(id)[0]?.write
-    // Within one change, the later slot wins.
+    // Within one change, the later placement wins without needing a new timestamp.
     if (last === undefined || last.time < now || this.#isOfThisChange(last)) return undefined
     return { timeMicros: after(last.time) }
   }
@@ -116,7 +116,7 @@ export class NodePlaces {
     return this.writes.has(id)
   }
 
-  /** @param byWriter whether to attribute a restored mark to the user who restored it. */
+  /** @param byWriter whether to attribute a restored deletion mark to the user who restored it. */
   markOf(id: string, byWriter = false): Mark {
     const { actors, selves } = this.#site
     const authors = this.writes
@@ -130,7 +130,7 @@ export class NodePlaces {
     else if (!this.isDeleted(id)) this.writes.set(this.#site, id, NONE, mark, undefined)
   }
 
-  /** Removes all places of a node. */
+  /** Removes a node's placements and its deletion mark. */
   forget(id: string): void {
     this.writes.remove(this.#site, id)
     for (const parent of this.#parents.get(id) ?? []) this.writes.remove(this.#site, id + BELOW + parent)

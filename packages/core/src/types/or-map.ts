@@ -64,7 +64,7 @@ export class OrMap<
     return loadEncoded(new OrMap<H>(actor, values, types), bytes)
   }
 
-  /** Sets the type of the values of a map that was received without it. @internal */
+  /** Sets the value type, which a map created by a remote change does not know yet. @internal */
   [$.bind](values: Spec<H> | undefined): this {
     this.values ??= values
     return this
@@ -200,7 +200,7 @@ export class OrMap<
     return this[$.hidesRests] ? keys.filter((key) => !this[$.isRest](key)) : keys
   }
 
-  /** Pairs of a key and its value, in the order of `keys`. */
+  /** Returns `[key, value]` pairs, in the order of `keys`. */
   entries(): IterableIterator<[string, G]> {
     return this.#asMap().entries()
   }
@@ -222,7 +222,7 @@ export class OrMap<
     return this.slots.isEmpty ? this.plain.size : this.keys().length
   }
 
-  /** Returns the hidden values of a key to which replicas have written different types. */
+  /** If replicas wrote values of different types to a key, returns all of them except the visible one. */
   conflicts(key: string): JsonValue[] {
     return this[$.presences]
       .of(key)
@@ -230,7 +230,7 @@ export class OrMap<
       .map(({ tag }) => this[$.json](key, tag))
   }
 
-  /** Removes a key and its nested content, keeping concurrent edits. Returns whether it existed. O(value size). */
+  /** Removes a key and its nested content, keeping concurrent edits. Returns whether the key existed. O(size). */
   remove(key: string): boolean {
     if (!this[$.presences].has(key)) return false
     this[$.touch]()

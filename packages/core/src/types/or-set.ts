@@ -30,7 +30,7 @@ import { ElementTable } from '../kernel/sets/element-table.ts'
 import { isKeptByUndo, isSharedEdit, markSharedEdit, unmarkSharedEdit } from '../kernel/shared-edit-marks.ts'
 import * as tags from './tag-numbers.ts'
 
-/** An element, and whether others had added it, too. */
+/** An element, and whether another user had also added it. */
 type CopiedElem<T> = readonly [elem: T, shared: boolean]
 
 export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
@@ -242,7 +242,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     for (let i = 0; i < added.length; i += 2) {
       const row = added[i] as number
       const dot = added[i + 1] as number
-      // The element may have been removed, or added again, since.
+      // The element may since have been removed, or re-added with a new dot.
       if (!this.#table.holds(row, dot)) continue
       elems.push(this.#table.elemAt(row))
       dots.push(dot)
@@ -259,7 +259,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     writeDots(out, [...this.#early])
   }
 
-  /** Forgets early removals whose additions have arrived. */
+  /** Forgets removals that arrived before their additions, once those additions have arrived too. */
   #settleEarly(): void {
     const { site } = this[$.place]
     for (const dot of this.#early) if (knows(site, dot)) this.#early.delete(dot)
@@ -300,7 +300,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     }
     for (let i = 0; i < dots.length; i += 1) {
       const dot = dots[i] as number
-      // A dot that is known and not in the set was removed here.
+      // Skip known dots: their elements are either in the set already or have been removed.
       if (!knows(site, dot) && !this.#early.has(dot)) this.#joinAddition(elems[i] as T, dot)
     }
   }
@@ -315,7 +315,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   #joinRemoval(dot: number): void {
     const row = this.#table.rowWith(dot)
     if (row === undefined) return
-    // Another replica saw this pending addition in a full state and removed it, so the next delta must list that.
+    // Another replica saw this pending addition in a full state and removed it. Repeat the removal in the next delta.
     if (isPending(this[$.place].site, dot)) this.#gone.push(dot)
     this.#setDots(
       row,
@@ -324,5 +324,5 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   }
 }
 
-/** @deprecated Re-exported for compatibility. Import them from `kernel/sets/additions.ts`. */
+/** @deprecated Re-exported for compatibility. Import these names from `kernel/sets/additions.ts`. */
 export { type Additions, readAdditions, writeAdditions }

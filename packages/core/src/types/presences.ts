@@ -16,7 +16,7 @@ interface Presence {
 export const NOTHING = 0
 
 export class Presences {
-  /** Plain values. */
+  /** The map entries that hold plain JSON values. */
   readonly plain: KeyedWrites = new KeyedWrites()
   /** The values that are containers. */
   readonly slots: Slots = new Slots()

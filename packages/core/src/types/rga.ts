@@ -52,7 +52,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
     return loadEncoded(new Rga<E>(actor, elements, types), bytes)
   }
 
-  /** Sets the type of the elements of a list that was received without it. @internal */
+  /** Sets the element type, which a list created by a remote change does not know yet. @internal */
   [$.bind](elements: Spec<E> | undefined, write?: typeof fill): this {
     this[$.elements] ??= elements
     this.#fill ??= write
@@ -160,7 +160,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
     this[$.checkRange](index, 0)
     if (type === undefined) throw new TypeError('an untyped list needs a type argument')
     if (typeof type?.create !== 'function') throw new TypeError('expected create(values, index) or create(index, type)')
-    // Checked before the element is inserted.
+    // Check the depth first, so that a failure leaves the list unchanged.
     this.#checkDepth()
     this[$.touch]()
     this[$.insertIds](index, 1)
@@ -187,7 +187,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
     this[$.deleteRange](index, count)
   }
 
-  /** The element at an index; undefined outside the list. O(1) for values, O(log n) for containers. */
+  /** Returns the element at an index, or undefined if out of range. O(1) for values, O(log n) for containers. */
   get(index: number): E | undefined {
     if (!Number.isInteger(index) || index < 0 || index >= this.length) return undefined
     const item = this.items.get(index)
@@ -220,7 +220,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
     return this.values()
   }
 
-  /** The element with an id; undefined when it is deleted or unknown. O(log n). */
+  /** Returns the element with the given id, or undefined if it is deleted or unknown. O(log n). */
   byId(id: string): E | undefined {
     return this.get(this.indexOf(id) ?? -1)
   }

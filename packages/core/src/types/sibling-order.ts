@@ -12,14 +12,14 @@ import * as $ from '../kernel/members.ts'
 import { beginPart, emptyPart, endPart, readPart } from '../kernel/parts.ts'
 import type { Site } from '../kernel/site.ts'
 
-/** Formats a slot for storage in an undo step. Slot 0 means that the node has no placement. */
+/** Formats a sibling position id for storage in an undo step. The id 0 means that the node has no placement. */
 export const slotName = (site: Site, slot: number): string => (slot === 0 ? '' : formatElementId(site, slot))
 
 export class SiblingOrder extends Ordered<undefined> {
   /** Unused: this container is only encoded as part of a tree, without a type tag. @internal */
   readonly [$.tag]: number = 0
 
-  /** Adds a slot after another one, or at the end, and returns it. Not recorded for undo. */
+  /** Adds a position after `slot`, or at the end, and returns its id. Not recorded for undo. */
   addBehind(slot: number | undefined): number {
     if (slot === undefined || !this.has(slot)) return this.#addAt(this.length)
     this[$.touch]()
@@ -28,19 +28,19 @@ export class SiblingOrder extends Ordered<undefined> {
     return added
   }
 
-  /** Adds a slot that replaces another one. Undo steps that refer to the old slot resolve to the new one. */
+  /** Adds a position that replaces `slot`. Undo steps that refer to the old position resolve to the new one. */
   replace(slot: number): number {
     const added = this.addBehind(slot)
     if (slot !== 0 && this[$.place].site.joint !== undefined) this[$.isCopy](slot, added, 1)
     return added
   }
 
-  /** Resolves a slot name from an undo step to the slot or its replacement. Returns 0 if unknown. */
+  /** Parses a position id from an undo step and follows any replacements. Returns 0 if the id is unknown. */
   named(name = ''): number {
     return this.standIn(lookUpElementId(this[$.place].site, name))
   }
 
-  /** Returns the latest replacement of a slot, or the slot itself. */
+  /** Returns the id of the latest position that replaced `slot`, or `slot` itself if it was never replaced. */
   standIn(slot = 0): number {
     const { copies } = this[$.place].site
     let at = slot
@@ -61,7 +61,7 @@ export class SiblingOrder extends Ordered<undefined> {
     return this[$.sequence].has(dotActor(slot), dotCounter(slot))
   }
 
-  /** Returns the position of a slot, or undefined if it has not been received. */
+  /** Returns the index of a position id in the order, or undefined if the id has not been received. */
   rank(slot: number): number | undefined {
     return this[$.shownAt](slot)
   }
@@ -82,7 +82,7 @@ export class SiblingOrder extends Ordered<undefined> {
   readPart(input: Decoder): Apply | undefined {
     const { context, reader } = input
     const head = reader.byte()
-    if (head > 1) reader.invalid('unknown kind')
+    if (head > 1) reader.invalid('bad tree flag')
     if (head === 1) return readPart(input, this)
     return context === undefined || this.isBottom() ? undefined : this[$.read](emptyPart(input))
   }

@@ -1,4 +1,4 @@
-/** The container values of a map, indexed by type and key. They nearly always have the same type. */
+/** The container values of a map, indexed by type and key. Nearly always, all values in a map share one type. */
 
 import type { Container, Decoder, Encoder } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
@@ -10,7 +10,7 @@ import { ALL_PASSED } from '../kernel/unread.ts'
 import * as limits from '../limits.ts'
 import * as tags from './tag-numbers.ts'
 
-/** A value under a key. */
+/** A map entry (slot): the value of one type under one key. */
 export class Slot {
   readonly key: string
   readonly tag: number
@@ -18,9 +18,9 @@ export class Slot {
   readonly state: DotWrites
   /** The container, unless the value is a register. */
   readonly child: Container | undefined
-  /** The number of containers that the site created before this slot. */
+  /** The number of containers that the site created before this entry. */
   readonly born: number
-  /** Whether a received change has created the value since it was last removed here. @internal */
+  /** Whether a remote change has created the value since this replica last removed it. @internal */
   declare isNew?: boolean
 
   constructor(key: string, tag: number, born: number, child?: Container, state: DotWrites = new DotWrites()) {
@@ -37,7 +37,7 @@ export class Slot {
   }
 }
 
-/** A weak reference to the state of a dropped empty slot, which application handles may still use. */
+/** A weak reference to the state of an entry that was dropped as empty. Application handles may still use it. */
 interface Vacated {
   readonly held: Pick<WeakRef<DotWrites | Container>, 'deref'>
   readonly born: number
@@ -45,9 +45,9 @@ interface Vacated {
 
 export class Slots {
   readonly #byTag = new Map<number, Map<string, Slot>>()
-  /** Slots that changed since the last delta. */
+  /** The entries that changed since the last delta. */
   #queue: Slot[] = []
-  /** Dropped slots. The application may still hold a handle to one, and its writes must reach the map. */
+  /** Entries dropped as empty. The application may still hold their handles, whose writes must reach the map. */
   readonly #vacated = new Map<string, Vacated>()
 
   get isEmpty(): boolean {
@@ -80,7 +80,7 @@ export class Slots {
     this.#vacated.set(nameOf(key, tag), { held: reference, born })
   }
 
-  /** The slots of all types under a key. */
+  /** Returns the entries for a key, one per value type. */
   of(key: string): Slot[] {
     const found: Slot[] = []
     for (const slots of this.#byTag.values()) {
@@ -94,7 +94,7 @@ export class Slots {
     for (const slots of this.#byTag.values()) yield* slots.values()
   }
 
-  /** Empties all slots, and drops those made after the first `madeMax` containers. */
+  /** Empties all entries, and drops those made after the first `madeMax` containers. */
   clear(madeMax: number): void {
     for (const [tag, slots] of this.#byTag) {
       for (const [key, { state, child, born }] of slots) {
@@ -151,7 +151,7 @@ export class Slots {
     }
   }
 
-  /** Drops empty slots, left by removed keys and keys that were only read. Returns the non-empty slots. */
+  /** Drops empty entries, left by removed keys and keys that were only read. Returns the non-empty entries. */
   tidy(site: Site): Slot[] {
     for (const [name, { held }] of this.#vacated) if (held.deref() === undefined) this.#vacated.delete(name)
     const slots: Slot[] = []
@@ -163,8 +163,8 @@ export class Slots {
   }
 
   /**
-   * Reads the slots of a block. Returns the newly created slots, and the functions that merge all received content.
-   * @param make creates a slot, or returns undefined for an unknown type.
+   * Decodes a block's entries. Returns the newly created entries, and the functions that merge all received content.
+   * @param make creates an entry, or returns undefined for an unknown type.
    */
   read(
     input: Decoder,
@@ -180,7 +180,7 @@ export class Slots {
     for (let left = count; left > 0; left -= 1) {
       const key = reader.string(limits.keyBytesMax)
       const tag = reader.byte()
-      if (tag === tags.lww) reader.invalid('not canonical')
+      if (tag === tags.lww) reader.invalid('bad value type')
       order.pass(key, tag)
       const known = this.get(key, tag)
       const slot = known ?? make(key, tag)
@@ -199,7 +199,7 @@ export class Slots {
       if (known === undefined) fresh.push(slot)
       steps.push(step)
     }
-    // Merge an empty state into every slot that a full state omits.
+    // Merge an empty state into every entry that a full state omits.
     if (context !== undefined) {
       for (const slot of this.all()) if (!listed.has(slot)) steps.push(readSlot(emptyPart(input), slot))
     }
@@ -220,7 +220,7 @@ function isEmpty(site: Site, { state, child }: Slot): boolean {
   return state.isBottom(site) && (child === undefined || child.isBottom())
 }
 
-/** `key  tag  part: state, [container]` */
+/** Writes an entry's key and type tag, then a length-prefixed part with its state and its container, if any. */
 function writeSlot(out: Encoder, { key, tag, state, child }: Slot, as: 'writePending' | 'writeState'): void {
   const { writer } = out
   writer.string(key)

@@ -2,8 +2,8 @@
  * Struct: a fixed set of fields of any types. Used for the root of every document, and for records in lists and maps.
  *
  * In `{ title, tags, votes }`, each field resolves conflicts by its own type. A field is identified by name and type:
- * if two schema versions give a name different types, there are two fields, and each version shows its own once that
- * has content. Fields unknown to the schema are also kept and replicated. Space: that of the fields. Fields cannot be
+ * if two schema versions give a name different types, there are two fields, and each version prefers its own unless it
+ * is empty. Fields unknown to the schema are also kept and replicated. Space: that of the fields. Fields cannot be
  * removed (see `OrMap`).
  */
 
@@ -37,7 +37,7 @@ interface Field {
 export class Struct extends LazyContainer implements Parent {
   /** @internal */
   readonly [$.tag]: number = tags.struct
-  /** Fields by name: nearly always one, but several where versions of a schema disagree on the type. */
+  /** Fields by name. A name has several fields only if schema versions disagree on its type. */
   #read: Map<string, Field[]> | undefined
   /** Fields to include in the next delta. */
   #dirty: Container[] = NO_CONTAINERS
@@ -332,7 +332,7 @@ function beginField(writer: Writer, name: string, tag: number): number {
   return beginPart(writer)
 }
 
-/** Checks a field name or map key: well-formed text within the limit. */
+/** Throws unless a field name or map key is a well-formed string within `limits.keyBytesMax`. */
 export function checkKey(name: string): void {
   if (!isWellFormed(name)) refuse('CORE_VALUE_INVALID', 'expected a well-formed string')
   if (takesMore(name, limits.keyBytesMax)) {

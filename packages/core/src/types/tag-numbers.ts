@@ -20,7 +20,7 @@ export function isResettable(tag: number): boolean {
   return tag !== gset && tag !== twoPhaseSet && tag !== bcounter
 }
 
-/** @deprecated Each type now reports this itself. See `kernel/lazy-container.ts`. */
+/** @deprecated Each type now reports whether it can be decoded lazily. See `kernel/lazy-container.ts`. */
 export function isSelfContained(tag: number): boolean {
   return tag !== ormap && tag !== rga && tag !== struct && tag !== tree && tag !== bcounter
 }

@@ -121,12 +121,12 @@ export class Text extends Ordered<string> {
     this.insert(start, text.slice(start, text.length - end))
   }
 
-  /** The index of a unit; undefined when it is deleted or unknown. O(log n). */
+  /** Returns the index of the code unit with the given id, or undefined if it is deleted or unknown. O(log n). */
   positionOf(id: string): number | undefined {
     return this[$.placeOfId](id)
   }
 
-  /** The ids of the units, and the copies that replace deleted ones. @deprecated Not part of the public API. */
+  /** The ids of the code units, and of the copies that undo restored. @deprecated Not part of the public API. */
   get units(): { readonly sequence: Sequence; readonly copies: Restored } {
     return { sequence: this[$.sequence], copies: this[$.restored] }
   }

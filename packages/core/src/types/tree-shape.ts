@@ -8,7 +8,7 @@ import { ROOT } from '../tree/root.ts'
 
 export { ROOT }
 
-/** Up to this many siblings are searched linearly. */
+/** Sibling lists up to this length are searched linearly instead of by binary search. */
 const FEW = 100
 
 export class TreeNode {
@@ -53,7 +53,7 @@ export class TreeShape {
   /** The children of each node, including deleted ones. Built on first use. */
   #below: Map<TreeNode, Set<TreeNode>> | undefined
 
-  /** @param rank returns the position of a slot in the sibling order. */
+  /** @param rank returns the index of a node's position id (`slot`) in the sibling order. */
   constructor(rank: (slot: number) => number, listener: ShapeListener) {
     this.#rank = rank
     this.#listener = listener
@@ -111,7 +111,7 @@ export class TreeShape {
     if (siblings?.delete(node) && siblings.size === 0) this.#below?.delete(parent)
   }
 
-  /** Removes a node from its parent's visible children, along with ancestors that only it kept visible. */
+  /** Hides a node, along with any deleted ancestors that were visible only because of that node. */
   #vanish(node: TreeNode): void {
     let top = node
     while (top.parent?.parent !== undefined && !top.parent.isPresent && top.parent.children.length === 1) {
@@ -124,7 +124,7 @@ export class TreeShape {
     for (let at = node; at !== top; at = at.parent as TreeNode) at.parent?.children.pop()
   }
 
-  /** Attaches a detached node to a parent. @param isLast whether its slot follows those of all its siblings. */
+  /** Attaches a detached node to a parent. @param isLast whether the node is known to sort after all its siblings. */
   link(node: TreeNode, parent: TreeNode, slot: number, isLast = false): void {
     node.parent = parent
     node.slot = slot
@@ -181,7 +181,7 @@ export class TreeShape {
       node.parent?.children.push(node)
       shown.delete(node)
     }
-    // Add the nodes whose slots have not arrived yet, which only happens in a standalone tree.
+    // Add the nodes whose sibling positions have not arrived yet, which only happens in a standalone tree.
     for (const node of shown) node.parent?.children.splice(this.#indexFor(node.parent.children, node), 0, node)
   }
 

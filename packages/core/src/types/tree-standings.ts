@@ -8,7 +8,7 @@ import { compareWrites, type Write } from '../kernel/registers/writes.ts'
 import type { Site } from '../kernel/site.ts'
 import { ROOT } from './tree-shape.ts'
 
-/** A position that a node was created at or moved to: a parent, and a slot in the sibling order. */
+/** Where a node was created or moved to: its parent, and the id of its position among its siblings (`slot`). */
 export interface Placement {
   readonly parent: string
   readonly slot: number
@@ -18,16 +18,16 @@ export interface Placement {
 /** The top-level fallback for a node without a usable placement. */
 const NOWHERE: Placement = { parent: ROOT, slot: 0, write: { dot: 0, time: 0, by: undefined } }
 
-/** Sorts placements newest first. If one change moves a node several times, the later slot is newer. */
+/** Sorts placements newest first. If one change moves a node several times, the higher position id is newer. */
 export function comparePlacements(site: Site, a: Placement, b: Placement): number {
   return compareWrites(site, b.write, a.write) || dotCounter(b.slot) - dotCounter(a.slot)
 }
 
 /** Provides the placement history and current parents of nodes. */
 export interface Placements {
-  /** Returns a node's placements, newest first. Every parent in them exists. */
+  /** Returns a node's placements, newest first. Omits placements whose parent does not exist. */
   of(id: string): readonly Placement[]
-  /** The parent of a node whose place has not changed. */
+  /** Returns a node's current parent. Called only for nodes that have not moved. */
   parentOf(id: string): string
 }
 

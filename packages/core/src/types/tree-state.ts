@@ -23,7 +23,7 @@ import { Slot, type Slots } from './slots.ts'
 import * as tags from './tag-numbers.ts'
 import { depthOf } from './tree-shape.ts'
 
-/** The name of the list of children in paths and plain data. */
+/** The property name for a node's children, in paths and in JSON. */
 export const CHILDREN = 'children'
 
 export abstract class TreeState extends TreeOperations implements Parent {
@@ -108,7 +108,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
     const slot = this.#records.get(child[$.place].step as string, child[$.tag]) as Slot
     if (site.joint !== undefined) beforeOwnEdit(slot)
     this[$.nodes].noteTakeover(slot.key)
-    // In a document, one presence write per change suffices, as all share a time. Standalone values write every time.
+    // Writes in one change share a timestamp, so mark the node present only once. Standalone trees do so each time.
     const isRenewed = !site.standalone && slot.state.rest === undefined && isPrivate(site, slot.state.dot)
     if (slot.state.dot === 0) {
       if (!site.migration?.deleted.has(child)) this.#makePresent(slot, child)
@@ -258,7 +258,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
         for (const step of steps) step()
         order?.()
       })
-      // In a standalone tree, slots may arrive after the nodes that use them, so rebuild the shape.
+      // In a standalone tree, sibling positions may arrive after the nodes that use them, so rebuild the shape.
       if (this[$.place].site.standalone) layout.invalidate()
     }
   }
@@ -269,8 +269,8 @@ export abstract class TreeState extends TreeOperations implements Parent {
   }
 
   #arriving({ reader }: Decoder, key: string, tag: number): Slot | undefined {
-    if (tag !== tags.struct) reader.invalid('unknown kind')
-    if (!isNodeId(key)) reader.invalid('out of range')
+    if (tag !== tags.struct) reader.invalid('bad node type')
+    if (!isNodeId(key)) reader.invalid('bad node id')
     const child = this[$.place].site.types?.(tag, this[$.placeOf](key, true))
     return child === undefined ? undefined : new Slot(key, tag, this[$.place].site.made++, child)
   }

@@ -27,9 +27,9 @@ import * as tags from './tag-numbers.ts'
 import { depthOf, ROOT, type TreeNode } from './tree-shape.ts'
 import { TreeState } from './tree-state.ts'
 
-/** The position of a node. Without a sibling, it is the last child. */
+/** Where to put a node. If neither `before` nor `after` is given, the node becomes the last child. */
 export interface NodePlace {
-  /** The id of the parent. The default is the parent of the sibling, or the top level. */
+  /** The id of the parent. Defaults to the parent of `before` or `after`, or else the top level. */
   readonly parent?: string | undefined
   /** The id of the next sibling. */
   readonly before?: string | undefined
@@ -84,7 +84,7 @@ export class Tree<N = Struct> extends TreeState {
     return loadEncoded(new Tree<N>(actor, nodes, types), bytes)
   }
 
-  /** Sets the type of the nodes of a tree that was received without it. @internal */
+  /** Sets the node type, which a tree created by a remote change does not know yet. @internal */
   [$.bind](nodes: Spec<N>, write?: typeof fill): this {
     this.#nodes = nodes
     this.#fill ??= write
@@ -149,7 +149,7 @@ export class Tree<N = Struct> extends TreeState {
     return this.#known(id) ?? refuse('CORE_POSITION_INVALID', `unknown node "${id}"`)
   }
 
-  /** Returns a visible node. A change based on an older version also finds deleted nodes, which it may have seen. */
+  /** Returns a visible node. Within a change based on an older version, also returns deleted nodes. */
   #known(id: string): TreeNode | undefined {
     const node = this[$.place].site.observes === undefined ? undefined : this[$.shape].get(id)
     return this[$.nodes].shown(id) ?? (node?.parent === undefined ? undefined : node)
@@ -215,7 +215,7 @@ export class Tree<N = Struct> extends TreeState {
     return true
   }
 
-  /** Lists a deleted node and its descendants, parents first, pruning where `passes` fails. Empty for other ids. */
+  /** Lists a deleted node's subtree, parents first, pruned by `passes`. Empty if the node is visible or unknown. */
   #deletedFrom(id: string, passes: (id: string) => boolean): string[] {
     const shape = this[$.shape]
     const top = shape.get(id)
@@ -224,7 +224,7 @@ export class Tree<N = Struct> extends TreeState {
     return found.map((node) => node.id)
   }
 
-  /** The node with an id; undefined when it is deleted or unknown. */
+  /** Returns the node with the given id, or undefined if it is deleted or unknown. */
   byId(id: string): N | undefined {
     const node = this.#known(id)
     return node && this.#handle(node)

@@ -10,7 +10,7 @@ import { readWrites } from '../kernel/registers/writes-delta.ts'
 import * as limits from '../limits.ts'
 import { isRegister } from './registers.ts'
 
-/** Maps with more plain values are decoded eagerly: they are often read in full, and skipping also takes time. */
+/** Maps with more plain values than this are decoded eagerly: they are often read in full, and slow to skip. */
 const PLAIN_MAX = 1000
 
 type Member = readonly [key: string, value: JsonValue]
@@ -32,7 +32,7 @@ export function mapJson(input: Decoder, map: Container): JsonValue | undefined {
   const json: Record<string, JsonValue> = {}
   let last: string | undefined
   for (const [key, value] of members) {
-    // Assigning `__proto__` would set the prototype, so leave that key to the map as well.
+    // Assigning `__proto__` would set the prototype, so fall back to full decoding for that key too.
     if (key === last || key === '__proto__') return undefined
     last = key
     json[key] = value
@@ -66,7 +66,7 @@ function readOther(input: Decoder, map: Container, tag: number): JsonValue | und
     reader.at = partEnd
     return undefined
   }
-  // A register's presence writes are its whole state, so read them again.
+  // For a register, the writes just read are the value itself, so rewind and decode them again.
   if (isRegister(tag)) reader.at = at
   return childJson(input, map, tag, true)
 }

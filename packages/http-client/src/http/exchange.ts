@@ -36,7 +36,7 @@ export async function exchange(
   { method, path, body, idempotencyKey, changesFrom }: WireRequest,
   signal: AbortSignal,
 ): Promise<{ readonly answer: FetchAnswer; readonly text: string }> {
-  // Sent as `Accept` parameters, which older servers ignore and which need no CORS permission.
+  // Send options as `Accept` parameters: older servers ignore them, and they need no CORS permission.
   const changes = changesFrom === undefined ? '' : `;changes=${changesFrom}`
   const headers = callerHeaders(caller)
   headers.Accept = `application/json;ids=runs${changes}`
@@ -86,7 +86,7 @@ export function accept({ status }: Pick<FetchAnswer, 'status'>, text: string, by
   throw new ClientError('CLIENT_BAD_ANSWER', what)
 }
 
-/** Recognizes a Joinery response by its store id or document list, or by `accepted` for older servers' migrations. */
+/** Recognizes a Joinery response by its fields. Older servers respond to a migration with only `accepted`. */
 function isOurs({ storeId, documents, accepted }: JsonObject): boolean {
   return typeof storeId === 'string' || Array.isArray(documents) || typeof accepted === 'boolean'
 }

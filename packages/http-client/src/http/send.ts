@@ -10,13 +10,13 @@ export interface DocumentRequestOptions extends Omit<TransportOptions, 'limits'>
   readonly requestTimeoutMs: number
 }
 
-/** Throws `CLIENT_OFFLINE`, `CLIENT_BAD_ANSWER`, `CLIENT_REFUSED`. */
+/** Sends a request once. Throws `CLIENT_OFFLINE`, `CLIENT_BAD_ANSWER` or `CLIENT_REFUSED`. */
 export async function send(request: WireRequest, options: DocumentRequestOptions): Promise<JsonObject> {
   try {
     const { answer, text } = await withDeadline(options, (signal) => exchange(options, request, signal))
     return accept(answer, text, answerBytesMax)
   } catch (error) {
-    // A queued request can wait for new credentials, but a one-off request is never retried, so this is final.
+    // A queued request can wait for new credentials, but a one-off request is never retried, so a 403 is final.
     const problem = error instanceof ClientError ? error.problem : undefined
     throw problem?.code === 'FORBIDDEN' ? refusedError(problem) : error
   }

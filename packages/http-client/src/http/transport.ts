@@ -42,7 +42,7 @@ export function createTransport(options: TransportOptions): Transport {
   }
 }
 
-/** Throws `Unavailable`, `Refusal`. */
+/** Parses a response. Throws `Unavailable` for a retryable failure and `Refusal` for a permanent one. */
 function acceptOrClassify({ host, limits }: TransportOptions, answer: FetchAnswer, text: string): JsonObject {
   try {
     return accept(answer, text, limits.answerBytesMax)

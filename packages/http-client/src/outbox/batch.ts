@@ -17,7 +17,7 @@ export interface WireOps {
   readonly created?: Seal['created']
 }
 
-/** Calls `take` until the request is full or it returns false. Returns the last accepted sequence number, if any. */
+/** Calls `take` until it returns false or the request is full. Returns the last accepted sequence number, if any. */
 export function takeOperations(
   { entries }: Batch,
   { requestBytesMax, requestOpsMax }: ClientLimits,

@@ -59,8 +59,8 @@ export function learnDeleted(outbox: Outbox, state: DocumentState): void {
 }
 
 /**
- * Maps each deleted element that a queued insertion follows to its nearest surviving predecessor. This keeps the
- * insertion visible where it was typed until the server determines its exact position.
+ * If a queued insertion follows a deleted element, maps that element to its nearest surviving predecessor. This keeps
+ * the insertion visible where it was typed until the server determines its exact position.
  */
 function anchorsOf(
   outbox: Outbox,

@@ -52,7 +52,7 @@ export class Outbox {
   readonly entries: Entry[]
   readonly refused: Map<number, RefusedRecord>
   readonly waiters: Map<number, Waiter> = new Map()
-  /** Cached documents, least recently used first. */
+  /** Cached documents, least recently updated first. */
   readonly #documents: Map<string, { record: DocumentRecord; bytes: number }>
   readonly #views = new Map<string, DocumentView | undefined>()
   readonly #writer: Writer
@@ -163,7 +163,7 @@ export class Outbox {
     return this.#documents.get(id)?.record
   }
 
-  /** Entries of a document, in order. */
+  /** Returns the queued requests for a document, oldest first. */
   entriesOf(id: string): Entry[] {
     return this.entries.filter((entry) => entry.id === id)
   }
@@ -184,7 +184,7 @@ export class Outbox {
     this.#views.delete(record.id)
   }
 
-  /** Evicts the least recently used documents without queued requests until the cache is within its limits. */
+  /** Shrinks the cache to its limits, least recently updated first. Keeps documents that have queued requests. */
   #evict(): void {
     const { documentsMax, documentsBytesMax } = this.limits
     if (this.#documents.size <= documentsMax && this.#documentBytes <= documentsBytesMax) return

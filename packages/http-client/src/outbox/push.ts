@@ -76,7 +76,7 @@ function dependsOnState(error: unknown): boolean {
   return cause instanceof OperationError && (cause.code === 'PRECONDITION_FAILED' || cause.code === 'POSITION_INVALID')
 }
 
-/** Queues a whole value. */
+/** Queues a request that replaces a document's whole value. */
 export function pushPut(outbox: Outbox, id: string, type: DocumentType, given: JsonValue): Pushed {
   requireType(type)
   const value = checked(() => normalizeJson(given), 'CLIENT_ARGUMENT')
@@ -87,7 +87,7 @@ export function pushPut(outbox: Outbox, id: string, type: DocumentType, given: J
   return enqueue(outbox, { kind: 'put', uid, id, type, value })
 }
 
-/** Queues a deletion. */
+/** Queues a request that deletes a document. */
 export function pushRemove(outbox: Outbox, id: string): Pushed {
   requireRoom(outbox, 1, 0)
   outbox.show(id, undefined)

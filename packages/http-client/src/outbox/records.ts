@@ -12,7 +12,7 @@ import type { DocumentType, Operation } from '@joinery/sync'
 import type { Problem } from '../errors.ts'
 import type { WireRequest } from '../http/transport.ts'
 
-/** The server version that an edit is based on, with its store and incarnation. Version 0 means none was seen. */
+/** Identifies the server state that an edit is based on. `version` is 0 if the document was never fetched. */
 export interface Base {
   readonly version: number
   readonly storeId: string
@@ -28,7 +28,7 @@ interface EntryBase {
   readonly id: string
   /** Send this entry in its own request, because a batch that contained it was refused. */
   alone?: boolean
-  /** How often the entry was resent with a new base version. */
+  /** The number of times that the entry was resent with a new base version. */
   reissued?: number
 }
 
@@ -67,7 +67,7 @@ export function handleOf(entry: Entry): number {
   return entry.uid + lengthOf(entry) - 1
 }
 
-/** An element inserted by a sealed request, with its temporary reference. */
+/** An element inserted by the in-flight request. `ref` is its temporary id until the server assigns one. */
 export interface Created {
   readonly ref: string
   readonly value: JsonValue
@@ -104,11 +104,11 @@ export interface DocumentRecord {
   readonly ids?: readonly PackedIds[]
   /** Whether this incarnation of the document was deleted. */
   readonly deleted?: boolean
-  /** Maps deleted elements that queued insertions refer to onto the element to display the insertion after. */
+  /** For queued insertions after a deleted element: maps that element's id to its nearest surviving predecessor. */
   readonly anchors?: Readonly<Record<string, string | null>>
   /** The last version returned by `get` or `pull`. Responses to writes advance `base` but not this. */
   readonly told?: Base
-  /** The version and modified parts of this client's writes that were accepted after the queued entries' `since`. */
+  /** This client's writes accepted since the queued entries were made: the resulting version, and what they touched. */
   readonly own?: { readonly base: Base; readonly touched: readonly string[] }
 }
 

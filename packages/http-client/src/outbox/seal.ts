@@ -72,7 +72,7 @@ function keyOf({ meta }: Outbox, uid: number): string {
   return `${meta.nodeId}:${uid + meta.shift}`
 }
 
-/** The oldest entries that go to the same document with the same `since`. */
+/** Returns the leading queue entries that target the same document and share a base version. */
 function batchOf(outbox: Outbox, first: OpsEntry, record: DocumentRecord | undefined): Batch {
   const since = effectiveSince(first, record)
   const entries = [first]
@@ -89,8 +89,8 @@ function batchOf(outbox: Outbox, first: OpsEntry, record: DocumentRecord | undef
 }
 
 /**
- * Returns an entry's base version, advanced past this client's accepted writes if it depends on them. This is needed
- * because the server infers causality only from `since` and from the order within a request.
+ * Returns an entry's base version, advanced past this client's accepted writes if the entry depends on them. The server
+ * infers causality only from `since` and from the order within a request.
  */
 function effectiveSince(entry: OpsEntry, record: DocumentRecord | undefined): Base {
   const own = record?.own

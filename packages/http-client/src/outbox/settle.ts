@@ -1,4 +1,4 @@
-/** Updates the outbox with the server's response to a sealed request. The caller must commit the changes. */
+/** Updates the outbox with the server's response to the in-flight request. The caller must commit the changes. */
 import type { JsonValue } from '@joinery/core'
 import type { Problem } from '../errors.ts'
 import { refusedError } from '../http/failure.ts'
@@ -10,7 +10,7 @@ import { baseOf, learn, learnDeleted } from './learn.ts'
 import type { Outbox } from './outbox.ts'
 import { type DocumentRecord, type Entry, handleOf, type OpsEntry, type Seal } from './records.ts'
 
-/** Maximum modified parts tracked per document. Beyond it, every later request is assumed to overlap. */
+/** Maximum number of modified keys tracked per document. Beyond this, the whole document counts as modified. */
 const TOUCHED_MAX = 10_000
 
 export interface Accepted {
@@ -78,7 +78,7 @@ function nameCreated(
   }
 }
 
-/** Entries that are in the sealed request. */
+/** Returns the queue entries that the in-flight request contains. */
 export function sealedEntries(outbox: Outbox, { id, upTo }: Seal): Entry[] {
   return outbox.entries.filter((entry) => entry.id === id && entry.uid <= upTo)
 }
@@ -102,7 +102,7 @@ export function refuseSealed(outbox: Outbox, seal: Seal, problem: Problem): void
   }
 }
 
-/** Marks a request as refused when it is unknown whether it was stored, so that it is not resent automatically. */
+/** Lists a request as refused instead of resending it, because the server may already have stored it. */
 export function refuseUncertain(outbox: Outbox, seal: Seal, problem: Problem): void {
   outbox.seal = undefined
   for (const entry of sealedEntries(outbox, seal)) setAside(outbox, entry, problem)
@@ -117,7 +117,7 @@ export function setAside(outbox: Outbox, entry: Entry, problem: Problem): void {
   outbox.invalidate(entry.id)
 }
 
-/** Returns the problem for an entry that refers to an element that was never inserted. */
+/** Returns the error details for an entry that refers to an element that was never inserted. */
 export function unresolvedProblem(): Problem {
   return { code: 'CLIENT_UNRESOLVED', status: 0, detail: 'the request refers to an element that was never inserted' }
 }

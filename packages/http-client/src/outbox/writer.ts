@@ -31,7 +31,7 @@ export function createWriter(queue: Queue): Writer {
     try {
       await queue.write(changes)
     } catch (error) {
-      // The stored state is now unknown, so fail all later writes. Earlier ones survive for the next process.
+      // The stored state is now unknown, so fail all later writes. Earlier writes remain durable.
       broken = queueError(error, 'cannot write the queue')
       throw broken
     }

@@ -13,7 +13,7 @@ export function memoryQueueMedium(): MemoryQueueMedium {
   return { records: new Map(), open: false }
 }
 
-/** Throws `CLIENT_QUEUE_LOCKED` while another queue has the medium open. */
+/** Creates an in-memory queue. Throws `CLIENT_QUEUE_LOCKED` if another queue is using `medium`. */
 export function memoryQueue(medium: MemoryQueueMedium = memoryQueueMedium()): Queue {
   if (medium.open) refuse('CLIENT_QUEUE_LOCKED', 'another client has this queue open')
   medium.open = true
@@ -34,7 +34,7 @@ export function memoryQueue(medium: MemoryQueueMedium = memoryQueueMedium()): Qu
       }
     },
     async close() {
-      // Release the medium only on the first close, because another queue may have opened it since.
+      // Release the storage only on the first close, because another queue may have opened it since.
       if (!closed) medium.open = false
       closed = true
     },

@@ -33,7 +33,7 @@ export interface Leaf {
 
 /** Creates a leaf. `value` is undefined if the current value is unknown. */
 export function leafOf(type: OperationType, value: JsonValue | undefined): Leaf {
-  // A multi-value register reads as an array. Keep it aside: writing it back would make the array a single value.
+  // A multi-value register reads as an array. Do not load that array: it would become a single value.
   const shown = type === 'mvreg' ? value : undefined
   const applied: Operation[] = []
   const build = (): Container => {
@@ -98,7 +98,7 @@ function evaluatePatch(map: JsonTree, op: Operation): JsonTree {
   return leaf.json() as JsonTree
 }
 
-/** Nested sequences have no ids over HTTP: positions refer to the view, and ids take effect only on the server. */
+/** Edits a nested list or text. Its element ids are unknown here, so only the server can resolve edits by id. */
 function evaluateSequence(type: 'rga' | 'text', value: JsonValue | undefined, op: Operation): JsonValue {
   const sequence = sequenceOf(type, value ?? (type === 'text' ? '' : []), undefined)
   if (op.type === 'create') {

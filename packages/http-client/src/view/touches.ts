@@ -1,7 +1,7 @@
 /**
  * Describes the part of a document that an operation modifies, as a comparable string. A request queued before an
- * earlier one was acknowledged has an outdated `since`. If the two overlap, it must use the newer version, or a removal
- * would miss an element that the same client had just added. Over-approximating is safe.
+ * earlier one was acknowledged has an outdated `since`. If the two overlap, the later one must use the newer version,
+ * or a removal would miss an element that the same client had just added. Over-approximating is safe.
  */
 import type { JsonValue } from '@joinery/core'
 import type { DocumentType, Operation } from '@joinery/sync'

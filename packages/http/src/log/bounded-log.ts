@@ -12,13 +12,13 @@ import { shownFailure } from './failure.ts'
 export type LogMembers = Readonly<Record<string, string | number | boolean | undefined>>
 
 export interface BoundedLog {
-  /** A successful request. */
+  /** Logs a successful request. */
   done(members: LogMembers, message: string): void
-  /** Details for debugging. */
+  /** Logs at debug level, without a rate limit. */
   detail(members: LogMembers, message: string): void
-  /** A refusal for which the server is not at fault. */
+  /** Logs a request that was rejected with an error response. */
   refused(members: LogMembers, message: string): void
-  /** An unexpected failure. */
+  /** Logs an unexpected failure at error level. */
   failed(error: unknown, members: LogMembers, message: string): void
 }
 
@@ -27,7 +27,7 @@ export interface BoundedLogOptions {
   /** Returns the current time in milliseconds. */
   readonly now: () => number
   readonly limits: Pick<HttpLimits, 'logLinesPerSecondMax' | 'logLinesBurstMax'>
-  /** Called for each line that is left out. */
+  /** Called for each line that the rate limit drops. */
   readonly onLeftOut?: (() => void) | undefined
 }
 
@@ -58,11 +58,11 @@ export function boundedLog({ logger, now, limits, onLeftOut }: BoundedLogOptions
   }
 }
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what it finds.
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern is meant to match them.
 const control = /[\u0000-\u001f\u007f-\u009f]/g
 const TEXT_UNITS_MAX = 256
 
-/** Makes unchecked text safe for the log: no control characters, and a limited length. */
+/** Makes an untrusted string safe to log by truncating it and replacing control characters. */
 export function loggable(text: string): string {
   return truncate(text, TEXT_UNITS_MAX).replace(control, '\ufffd')
 }

@@ -6,7 +6,7 @@ export interface FailureShown {
   readonly code?: string
   /** Set only for errors with a code. Other messages, such as parser errors, may quote user input. */
   readonly message?: string
-  /** The stack. */
+  /** The stack frames, innermost first. */
   readonly at?: readonly string[]
   readonly cause?: FailureShown
 }

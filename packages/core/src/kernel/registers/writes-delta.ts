@@ -6,13 +6,13 @@ import { readDot, readDots } from '../dots.ts'
 import { readColumns, readSingle, type SingleWrite, type WriteBlock } from './write-block.ts'
 import { RESTORED, type Write } from './writes.ts'
 
-/** Removed dots of a key. */
+/** The dots of the writes that were removed from one key. */
 export interface Removal {
   readonly key: string
   readonly dots: readonly number[]
 }
 
-/** The writes of a block, as one write or in columns, and its removals. */
+/** A block's writes and removals. A lone write is in `single`; several are stored as columns in `block`. */
 export interface WritesDelta {
   readonly single: SingleWrite | undefined
   readonly block: WriteBlock | undefined
@@ -49,7 +49,7 @@ export function writesOf({ single, block }: WritesDelta): { readonly key: string
   })
 }
 
-/** Reads the tail of a single-write delta. Returns the dot if it only removes one dot of the same key, else 0. */
+/** Reads the rest of a single-write delta. Returns the overwritten dot if that is the only removal, else 0. */
 export function readReplaced(input: Decoder): number {
   const { reader } = input
   if (reader.byte() !== 1 || reader.byte() !== 1 || reader.byte() !== 1) return 0
@@ -57,7 +57,7 @@ export function readReplaced(input: Decoder): number {
   return reader.endsInZeros(1) ? dot : 0
 }
 
-/** Reads per key: `position of its write + 1, or 0 and the key  dots`. In a whole state keys ascend. */
+/** Each removal is a key (write index + 1, or 0 and a string), then its dots. A full state sorts them by key. */
 function readRemovals(input: Decoder, count: number, keys: readonly string[]): Removal[] {
   const { reader } = input
   const whole = input.context !== undefined
@@ -65,9 +65,9 @@ function readRemovals(input: Decoder, count: number, keys: readonly string[]): R
   for (let i = 0; i < count; i += 1) {
     const place = reader.varint(whole ? 0 : keys.length)
     const key = place === 0 ? reader.string(limits.keyBytesMax) : (keys[place - 1] as string)
-    if (whole && i > 0 && key <= (removed[i - 1] as Removal).key) reader.invalid('out of order')
+    if (whole && i > 0 && key <= (removed[i - 1] as Removal).key) reader.invalid('unsorted keys')
     const dots = readDots(input)
-    if (dots.length === 0) reader.invalid('not canonical')
+    if (dots.length === 0) reader.invalid('empty removal')
     removed.push({ key, dots })
   }
   if (!whole && count > 1 && new Set(removed.map(({ key }) => key)).size !== count) reader.invalid('duplicate key')

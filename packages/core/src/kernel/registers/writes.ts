@@ -1,4 +1,4 @@
-/** Writes of registers, and the order of their timestamps. */
+/** Register writes and their timestamp ordering. */
 import { type ActorId, epochOf, replicaId, replicaOf } from '../../causality/actor.ts'
 import { dotActor, dotCounter } from '../../causality/dot.ts'
 import type { JsonValue } from '../../codec/json.ts'
@@ -61,7 +61,7 @@ export function compareWrites(site: Site, a: Omit<Write, 'value'>, b: Omit<Write
   return actors.compare(actorA, actorB) || dotCounter(a.dot) - dotCounter(b.dot)
 }
 
-/** Whether any of the dots belongs to an actor. */
+/** Whether any of the dots belongs to `actor`. */
 export function mentionsActor(dots: Iterable<number>, actor: number): boolean {
   for (const dot of dots) if (dotActor(dot) === actor) return true
   return false

@@ -25,7 +25,7 @@ export class ElementTable<T extends JsonValue> {
     return this.#rows.get(key)
   }
 
-  /** Returns the row that has a dot, or undefined. The first call is O(elements). */
+  /** Returns the row that contains `dot`, or undefined. The first call is O(elements). */
   rowWith(dot: number): number | undefined {
     this.#byDot ??= new Map(this.rows().flatMap((row) => this.dotsOf(row).map((of) => [of, row])))
     return this.#byDot.get(dot)
@@ -54,7 +54,6 @@ export class ElementTable<T extends JsonValue> {
     return this.rows().flatMap((row) => this.dotsOf(row))
   }
 
-  /** Whether a row still has a dot. */
   holds(row: number, dot: number): boolean {
     return this.#dots[row] === dot || (this.#more.size > 0 && this.#more.get(row)?.includes(dot) === true)
   }

@@ -1,6 +1,6 @@
 /**
- * Attributes that are stored as one value, but merge one by one. A write records when each was last changed. Releases
- * that do not read these times show the latest write as a whole.
+ * Attributes are stored as one value but merged individually, so each write includes a timestamp per attribute. Older
+ * releases ignore these timestamps and use all attributes of the latest write.
  */
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'

@@ -1,6 +1,6 @@
 /**
- * A block type is applied to a range, which may cover a concurrently inserted image or rule. Such a block consists only
- * of its type, so its type format is flagged, and concurrent range formats do not override it.
+ * A block type is applied to a range, which may cover a concurrently inserted image or horizontal rule. Changing the
+ * type would destroy such a block, so its type format is flagged and concurrent formats do not override it.
  */
 import type { Attributes } from '../blocks.ts'
 import type { Format } from '../formats.ts'
@@ -9,6 +9,6 @@ import type { Format } from '../formats.ts'
 export const typeHistory = (units: string): Attributes | undefined =>
   /^\n+$/.test(units) ? { empty: true } : undefined
 
-/** Whether a type format is concurrent with an empty block's. If not, it would have removed that covered format. */
+/** Whether `younger` covers an empty block that its author never saw (or else `older` would have been removed). */
 export const overlooks = (younger: Format, older: Format | undefined): boolean =>
   older?.history?.empty === true && younger.from < older.from && younger.to >= older.to

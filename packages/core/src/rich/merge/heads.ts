@@ -4,7 +4,7 @@ import type { OrMap } from '../../types/or-map.ts'
 import { type Attributes, headOf, type NodeHead, readHead } from '../blocks.ts'
 import { maxima, membersOf, mergeAttributes, type Numbers, type Timed, timesAfter } from './attributes.ts'
 
-/** The type merges like an attribute with this name. */
+/** For merging, a container's type is treated as an attribute with this name. */
 const TYPE = '$type'
 
 export interface TimedHead extends Required<NodeHead> {

@@ -81,7 +81,7 @@ export function editContent(
 const idOf = ({ author, counter }: Token): string => `${counter} ${author}`
 const isNewTo = ({ seen }: InlineContent, { author, counter }: Token): boolean => counter > (seen[author] ?? 0)
 
-/** The newer value wins unless both descend from the same content. */
+/** Merges two edits of the same original content. If the values are unrelated, the newer one wins. */
 export function mergeContent(older: InlineContent, newer: InlineContent): InlineContent {
   if (!Object.keys(older.seen).some((author) => author[0] === '#' && author in newer.seen)) return newer
   const inNewer = new Set(newer.tokens.map(idOf))

@@ -1,6 +1,6 @@
 /**
- * In BlockNote, a `blockContainer` holds one block, then a `blockGroup` with its children. Position and container merge
- * independently, so a move can separate a child from its parent. The container then takes precedence.
+ * In BlockNote, a `blockContainer` holds one block, then a `blockGroup` with its children. A block's position and
+ * container merge independently, so a move can separate a child from its parent. The container then takes precedence.
  */
 import { pushTo } from '../../lists.ts'
 import type { Row } from '../whole.ts'

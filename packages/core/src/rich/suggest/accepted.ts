@@ -25,7 +25,7 @@ export function acceptedValue(present: Value, was: Value, wanted: JsonValue): Js
 export const headJson = ({ type, attrs = {} }: NodeHead): JsonValue => ({ type, attrs })
 
 export function acceptedHead(present: NodeHead, was: Value, wanted: NodeHead): Required<NodeHead> {
-  // If the block has since changed to a third type, its attributes do not apply to the suggested type.
+  // If the block has since changed to an unrelated type, its attributes do not apply to the suggested type.
   const isThirdType = new Set([present.type, membersOf(was).type, wanted.type]).size === 3
   return acceptedValue(
     headJson(present),
@@ -34,7 +34,7 @@ export function acceptedHead(present: NodeHead, was: Value, wanted: NodeHead): R
   ) as unknown as Required<NodeHead>
 }
 
-/** The value of a mark in each run of a range. */
+/** Returns the value of a mark in each run of a range. */
 export function markValues(blocks: readonly PlacedBlock[], range: Range, name: string): [Range, JsonValue][] {
   return blocks.flatMap(({ from, runs }) => {
     let at = from

@@ -33,7 +33,7 @@ function precedesSplitText(
   return last !== undefined && stored.text.slice(last, last + 1)[0]?.to !== split?.end
 }
 
-/** Whether a new table follows a block that is suggested to move to other containers, and so must move with it. */
+/** Whether a new table follows a block with a suggested move, in which case the table must move too. */
 function followsMovedBlock(
   text: RichText,
   own: OwnFormatting,
@@ -47,7 +47,7 @@ function followsMovedBlock(
   return typeof table?.ref !== 'string' && previous !== undefined && own.at(previous, isMove) !== undefined
 }
 
-/** Whether a pending suggestion moves blocks into or out of the new cells' table, and would miss the new cells. */
+/** Whether a pending suggestion moves blocks into or out of the table. That move would omit the `added` cells. */
 function isTableReplaced(own: OwnFormatting, added: readonly Block[]): boolean {
   const containers = new Set(added.flatMap(({ inside }) => inside.filter(isTable).map(({ ref }) => ref)))
   return own.blocksToMove().some(({ block, inside }) => {
@@ -60,7 +60,7 @@ function isTableReplaced(own: OwnFormatting, added: readonly Block[]): boolean {
 const countIn = (blocks: readonly Block[], id: string): number =>
   blocks.filter(({ inside }) => inside.some(({ ref }) => ref === id)).length
 
-/** Whether an edit changes a table whose cells a pending suggestion has shifted, and may hit the wrong cells. */
+/** Whether an edit might affect the wrong cells, because a pending suggestion has shifted cells in its table. */
 function changesShiftedTable(stored: StoredSuggestions, present: readonly Block[], wanted: readonly Block[]): boolean {
   if (outlineOf(present) === outlineOf(wanted)) return false
   const tables = new Set([...present, ...wanted].flatMap(({ inside }) => inside.filter(isTable).map(({ ref }) => ref)))

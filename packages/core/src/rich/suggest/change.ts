@@ -73,7 +73,7 @@ export function compare(
 
 const PRIVATE_USE = 0xe000
 
-/** Gives each different embed a character of its own, so that a changed one counts as replaced. */
+/** Maps each distinct embed to its own character, so that a text diff detects changed embeds. */
 function withDistinctEmbeds(units: string, formats: readonly Unit[], seen: NodeHead[]): string {
   return units.replaceAll(EMBED, (unit, at: number) => {
     const head = formats[at]?.embed
@@ -125,7 +125,7 @@ function markChanges(
   return joinChanges(changes)
 }
 
-/** Joins equal changes of neighbouring runs. */
+/** Merges identical mark changes in adjacent ranges. */
 function joinChanges(changes: readonly MarkChange[]): MarkChange[] {
   const joined: MarkChange[] = []
   for (const change of changes.toSorted((a, b) => compareUtf8(a.name, b.name))) {

@@ -23,7 +23,7 @@ interface ChangedBlock extends SurroundedBlock {
   readonly changes: readonly ContainerChange[]
 }
 
-/** Returns an edit's in-place container changes, or an empty array if it also changes anything else. */
+/** Returns an edit's in-place container changes, or an empty array if the edit also changes anything else. */
 export function containerChanges(
   text: RichText,
   present: readonly PlacedBlock[],
@@ -161,7 +161,7 @@ export function changedContainer(
   }
 }
 
-/** Applies a suggested container change. A new label merges or splits cells when the table is next laid out. */
+/** Applies a suggested container change. Cell merges and splits take effect when the table is next laid out. */
 export function acceptChange({ parts }: RichText, change: ContainerChange): void {
   const { containers } = RichIndex.of(parts)
   const [present, parent] = containers.around(change.ref).toReversed()

@@ -1,4 +1,4 @@
-/** Carries suggestions from copied text to pasted text. Both are given as the stored index of each code unit. */
+/** Carries suggestions from copied text to pasted text. Each text is given as a list of stored indices. */
 import { MARKER } from '../blocks.ts'
 import { INSERTED, STRUCK } from '../names.ts'
 import type { RichText } from '../rich-text.ts'

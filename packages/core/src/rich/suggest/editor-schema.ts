@@ -1,4 +1,4 @@
-/** The constraints of an editor's schema. Suggestions are combined outside the editor, which cannot validate them. */
+/** An editor's schema constraints, used to validate suggestions that are combined outside the editor. */
 export interface EditorSchema {
   /** Whether blocks of a type can have an attribute. */
   hasAttribute(type: string, name: string): boolean

@@ -30,7 +30,7 @@ export const TO_BE_SETTLED = 'Accept or reject the suggested list, quote or tabl
 export const hasSameTypes = (a: readonly Wrapper[], b: readonly Wrapper[]): boolean =>
   a.length === b.length && a.every(({ type }, depth) => type === b[depth]?.type)
 
-/** Whether a block goes to another level of a list. */
+/** Whether a move indents or outdents a list item. */
 export const isIndentation = (from: readonly Wrapper[], to: readonly Wrapper[]): boolean =>
   isItem(from.at(-1)) && isItem(to.at(-1)) && from.length !== to.length
 
@@ -136,7 +136,7 @@ function behind(own: OwnFormatting, shown: Path, previous: Destination, isSplit:
   return last && isItem(last) && isNewItem ? [...to.slice(0, -1), { ref: own.newId(), type: last.type, attrs: {} }] : to
 }
 
-/** Whether a cell is added to a table with pending moves into it, for which editors show empty placeholder cells. */
+/** Whether a cell is added to a table that shows empty placeholder cells for blocks suggested to move there. */
 function addsCellToIncompleteTable(own: OwnFormatting, path: Path, shared: number): boolean {
   const table = path.findLastIndex(isTable)
   if (table < 0 || shared > table + 2) return false
@@ -145,7 +145,7 @@ function addsCellToIncompleteTable(own: OwnFormatting, path: Path, shared: numbe
   })
 }
 
-/** Replaces the containers that a path shares with another block by their suggested equivalents, if any. */
+/** Where `path` shares containers with another block, substitutes the containers suggested for that block. */
 function translated({ shown: from, accepted: to }: Destination, path: Path): Path {
   const depth = sharedDepth(from, path)
   if (depth <= sharedDepth(from, to)) return path
@@ -184,7 +184,7 @@ function afterMove({ shown: from, accepted: to }: Destination, path: Path): Path
   if (path.slice(from.length).some(isTable) && areWrapped) return undefined
   if (hasSameTypes(to, path) || !areWrapped) return path
   if (!isItem(to.at(-1))) return [...to, ...path.slice(from.length)]
-  // Another kind of list replaces the suggested one.
+  // If the user picks another list type, it replaces the list suggested earlier.
   return isItem(path.at(-1)) ? [...to.slice(0, -2), ...path.slice(from.length)] : path
 }
 

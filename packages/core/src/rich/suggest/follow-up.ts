@@ -27,7 +27,7 @@ export interface Writers {
   readonly text: RichText
   readonly by: SuggestedEdits
   readonly own: OwnFormatting
-  /** Returns the id that the new parts of this edit share. */
+  /** Returns the suggestion id shared by everything that this edit suggests. */
   readonly editId: () => string
 }
 
@@ -55,8 +55,8 @@ export function suggestHead({ by, own }: Writers, block: PlacedBlock, wanted: No
 }
 
 /**
- * Resolves a conflict between a suggested block type and a suggested list item that cannot start with that type, such
- * as a heading, by withdrawing the earlier suggestion.
+ * A list item cannot start with certain block types, such as a heading. If both such a type and a list item are
+ * suggested for one block, withdraws the earlier suggestion.
  */
 export function keepOnlyLater(
   writers: Writers,
@@ -85,7 +85,7 @@ const headWithoutType = (own: OwnFormatting, block: PlacedBlock, options: Replac
 export const suggestedHead = (own: OwnFormatting, block: PlacedBlock): NodeHead | undefined =>
   own.at(block, (value) => value.block !== undefined)?.value.block
 
-/** Merges block attributes. A new type supplies its own, such as heading level; shared ones like alignment remain. */
+/** Takes type-specific attributes (heading level) from the new type, and keeps common attributes (alignment). */
 function mergedHead(
   type: string,
   [shown, earlier, wanted]: readonly [NodeHead, NodeHead, NodeHead],
@@ -129,7 +129,7 @@ export function withdrawRepeated(
   return true
 }
 
-/** Marks with attributes, such as colours and links, are set instead of toggled. */
+/** Whether a change toggles an already suggested mark again. Marks with attributes, like links, never toggle. */
 function repeatsMark(own: OwnFormatting, change: MarkChange): boolean {
   if ((change.value ?? change.was) !== true) return false
   const same = own.parts(({ mark, value }) => mark === change.name && value === change.value, rangeOf(change))

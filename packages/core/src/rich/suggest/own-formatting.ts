@@ -59,7 +59,7 @@ export class OwnFormatting {
     for (const { name, ranges } of this.parts(isMeant, range)) this.#stored.clear(name, cut(ranges, range))
   }
 
-  /** Adds a part to the suggestion with an id. */
+  /** Adds a formatting change for a range to the suggestion `id`. */
   write(id: string, { start, end }: Range, formatting: Partial<SuggestionValue>): void {
     this.#stored.write(`${FORMATTED}${id}/${this.newId()}`, { ...this.#author, ...formatting }, start, end)
   }

@@ -1,4 +1,4 @@
-/** Splits an edit that touches several places into separate suggestions, so the text between is not rewritten. */
+/** Splits an edit that touches several places into pieces, so that the text between them is not rewritten. */
 
 import { difference, textDifference } from '../../codec/difference.ts'
 import type { PlacedBlock } from '../blocks.ts'
@@ -23,7 +23,7 @@ const startOf = (block: number): Place => ({ block, offset: 0 })
 const endOf = ({ block, offset }: Place): number => (offset > 0 ? block + 1 : block)
 const byPlace = (a: Place, b: Place): number => a.block - b.block || a.offset - b.offset
 
-/** Like `suggestBlocks`, except that a refusal can leave some pieces written. */
+/** Calls `suggestBlocks` for each piece of an edit. If one piece is refused, those already written remain. */
 export function suggestPieces(
   writers: Writers,
   [first, end]: readonly [number, number],
@@ -56,7 +56,7 @@ export function suggestPieces(
   return { caret: cursor === undefined ? undefined : text.resolveCursor(cursor), isDivided: true }
 }
 
-/** Assigns ids to new containers up front, so that one piece cannot claim a container that another still uses. */
+/** Assigns ids to new containers up front, so that two pieces of an edit cannot claim the same container. */
 function withNewIds(text: RichText, blocks: readonly Block[]): Block[] {
   const surrounded = blocks.map(({ inside }) => ({ present: undefined, wanted: inside }))
   const paths = nameContainers(surrounded, text.parts.newId)
@@ -115,7 +115,7 @@ const changesText = (blocks: Blocks, piece: Piece): boolean =>
   countIn(piece, 'present') !== countIn(piece, 'wanted') ||
   unitsIn(blocks, piece, 'present') !== unitsIn(blocks, piece, 'wanted')
 
-/** Extends a piece to whole blocks by adding the current text before and after it. */
+/** Extends one piece of an edit to whole blocks by adding the current text before and after it. */
 function completed(wanted: Block[], [{ present: from }, { present: to }]: Piece, present: readonly Block[]): Block[] {
   const [first, last] = [present[0] as Block, present.at(-1) as Block]
   return wanted.map((block, i) => {
@@ -128,7 +128,7 @@ function completed(wanted: Block[], [{ present: from }, { present: to }]: Piece,
   })
 }
 
-/** The position in the text at which a piece ends. */
+/** Returns the text position at which one piece of an edit ends. */
 function positionOf(text: RichText, first: number, place: Place): number {
   const end = first + endOf(place)
   const [last] = text.slice(Math.max(0, end - 1), end)
@@ -149,8 +149,8 @@ function cursorOutside(
 }
 
 /**
- * A suggested move inserts a copy of the block. The returned function omits from such copies any text suggested for
- * deletion in the original, which would otherwise survive accepting all suggestions.
+ * A suggested move inserts a copy of the block. The returned function strips suggested deletions from such copies.
+ * Otherwise that text would remain after all suggestions are accepted.
  */
 function accepting(text: RichText, originals: readonly PlacedBlock[]) {
   const struck = originals.length < 2 ? [] : suggestedRanges(RichIndex.of(text.parts).suggested, STRUCK)

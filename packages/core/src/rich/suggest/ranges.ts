@@ -5,7 +5,7 @@ import type { Range } from '../runs.ts'
 /** Returns the range of a block's text, including the boundary before it. */
 export const withBorder = ({ from, to }: PlacedBlock): Range => ({ start: from - 1, end: to })
 
-/** Whether a range is fully covered by `ranges`, which must not touch each other. */
+/** Whether a range is fully covered by `ranges`. Adjacent ranges must already have been merged. */
 export function isWithin({ start, end }: Range, ranges: readonly Range[]): boolean {
   return ranges.some((range) => range.start <= start && range.end >= end)
 }

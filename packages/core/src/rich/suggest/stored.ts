@@ -37,15 +37,15 @@ export interface SuggestionValue {
   readonly was?: JsonValue
   /** The suggested containers of the blocks, outermost first. */
   readonly inside?: readonly NamedWrapper[]
-  /** Replaces `inside` if the blocks stay in their containers. */
+  /** Changes to the blocks' current containers. If set, `inside` is only a fallback for older releases. */
   readonly changes?: readonly ContainerChange[] | undefined
-  /** Set for whole cells. `hasFirst` replaces a range that starts at -1, which older clients cannot delete. */
+  /** Set for whole cells. `hasFirst` adds the text's first block, as older clients cannot delete a range from -1. */
   readonly cells?: { readonly hasFirst: boolean; readonly axis?: JsonValue }
 }
 
 /** One part of a suggestion: a value and the ranges that it applies to. */
 export interface StoredPart {
-  /** `+`, `~` or `*`, and the id. */
+  /** The format name: `+`, `~` or `*`, followed by the suggestion id. */
   readonly name: string
   readonly id: string
   readonly value: SuggestionValue
@@ -63,7 +63,7 @@ export interface ContainerChange {
 
 /** The formats of a rich text that are suggestions. */
 export class StoredSuggestions {
-  /** The stored view. All positions in this class are indices in the stored text. */
+  /** The result of `storedView()`. All positions in this class are indices in the stored text. */
   readonly text: RichText
   readonly index: RichIndex
   readonly writer: FormatWriter
@@ -87,14 +87,14 @@ export class StoredSuggestions {
     return parts.sort(byPlace)
   }
 
-  /** Returns a function that looks up the current ranges of one part without rereading the others. */
+  /** Returns a function that looks up the current ranges of one suggestion part, without rereading all parts. */
   follow(): (name: string) => Range[] {
     const keys = new Map<string, string[]>()
     for (const { name, key } of this.index.suggested) pushTo(keys, name, key)
     return (name) => rangesOf(keys.get(name)?.flatMap((key) => this.index.formats.get(key) ?? []) ?? [])
   }
 
-  /** Returns the suggested insertions and deletions that touch a range. Their ranges outside it may be incomplete. */
+  /** Returns the suggested insertions and deletions that touch a range. Their extent beyond it may be truncated. */
   textAround({ start, end }: Range): StoredPart[] {
     const near = this.index.formats.over(start - 1, end + 1)
     return this.parts(near.filter(({ name }) => name[0] === INSERTED || name[0] === STRUCK))
@@ -172,7 +172,7 @@ export class StoredSuggestions {
   }
 }
 
-/** Sorts parts by position, then by time. */
+/** Sorts suggestion parts by position, then by time. */
 function byPlace(a: StoredPart, b: StoredPart): number {
   const order = (a.ranges[0] as Range).start - (b.ranges[0] as Range).start || a.value.atMs - b.value.atMs
   return order || (a.name < b.name ? -1 : 1)

@@ -259,7 +259,7 @@ export class Suggesting {
     return { id: this.#newId(), value: this.#author }
   }
 
-  /** Whether part of a range was cleared from a suggestion. Clearing is permanent, so it cannot be added again. */
+  /** Whether part of a range was cleared from a suggestion. Clearing is permanent, so a new id is needed there. */
   #isSettled(suggestion: string, start: number, end: number): boolean {
     const here = this.#stored.index.formats.over(start, end)
     return here.some(({ name, value, from, to }) => name === suggestion && value === null && from <= end && to >= start)

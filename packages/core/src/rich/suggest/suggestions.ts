@@ -102,7 +102,7 @@ export class Suggestions {
     if (resizesCells) storeArrangement(this.#stored.text)
   }
 
-  /** Whether deleting cells may shrink merged ones. Undo and older releases need the new spans in the same change. */
+  /** Whether a deletion may shrink merged cells. Their spans must then be updated now, for undo and old releases. */
   #mayShrinkCells(id: string | undefined, kind: string): boolean {
     const deletesCells = this.#select(id).some(({ name, value }) => name[0] === kind && value.cells)
     const cells = deletesCells ? this.#stored.text.blocks().flatMap(cellsAround) : []

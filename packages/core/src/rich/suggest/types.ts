@@ -1,4 +1,4 @@
-/** The values that editors and the steps of a suggestion exchange. */
+/** Types shared by editor bindings and the code that turns their edits into suggestions. */
 
 import type { PlacedBlock } from '../blocks.ts'
 import type { RichText } from '../rich-text.ts'
@@ -11,7 +11,7 @@ export interface Cut {
   readonly wanted: Place
 }
 
-/** A position relative to the first edited block. Offset 0 is before the block, including its type. */
+/** A position relative to the first edited block. Offset 0 precedes the block's start marker and type. */
 export interface Place {
   readonly block: number
   readonly offset: number
@@ -26,7 +26,7 @@ export interface Replaced {
   readonly hiddenBlocks?: readonly number[]
   /** Whether the edit was split into pieces. If so, `caret` is `caretAfter` as an index in the stored text. */
   readonly isDivided?: boolean
-  /** Why nothing was suggested. */
+  /** If the edit was refused, the reason to show to the user. */
   readonly refused?: string
 }
 

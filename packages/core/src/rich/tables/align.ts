@@ -1,4 +1,4 @@
-/** Reorders table rows and columns before `set()` diffs blocks, or a moved column would look like edits to all rows. */
+/** Reorders rows and columns before `set()` diffs blocks, so that a moved column does not look like text edits. */
 
 import { pushTo } from '../../lists.ts'
 import { type Block, MARKER, unitsOf } from '../blocks.ts'
@@ -58,7 +58,7 @@ function alignedBlocks(table: Table, candidates: readonly ReadonlyMap<string, Ce
 
 const longest = <T>(lists: readonly T[][]): T[] => lists.reduce((a, b) => (b.length > a.length ? b : a), [])
 
-/** Maps each row or column to its new index: where most of its matched cells go, or else after its predecessor. */
+/** Maps rows or columns to new indices. Each follows the majority of its cells, or else its predecessor. */
 function lineRanks(pairs: readonly Pair[], axis: Axis, count: number): Map<number, number> {
   const votes = new Map<number, number[]>()
   for (const [present, wanted] of pairs) pushTo(votes, present.start[axis], wanted.start[axis])

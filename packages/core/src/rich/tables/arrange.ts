@@ -1,4 +1,4 @@
-/** Makes tables rectangular after concurrent edits, with each cell in the row and column that its label names. */
+/** Makes tables rectangular after concurrent edits, placing each cell by its row and column ids. */
 import { isArray } from '../../codec/json-shapes.ts'
 import type { OrMap } from '../../types/or-map.ts'
 import { type Attributes, type Block, PARAGRAPH, type Wrapper } from '../blocks.ts'
@@ -19,7 +19,7 @@ import { type Lines, shownLines } from './lines.ts'
 import { placeCells } from './place-cells.ts'
 
 /**
- * Lays out tables by their labels, preserving other block properties. Returns `blocks` itself if nothing changes.
+ * Lays out tables by row and column ids, preserving other block properties. Returns `blocks` if nothing changes.
  * @param deleted the keys of additional rows and columns to treat as deleted.
  */
 export function arrangeTables(

@@ -1,4 +1,4 @@
-/** Records what an edit does to rows and columns. A table without labels gets them with the first such edit. */
+/** Records edits to a table's structure. The first such edit assigns ids to its rows and columns. */
 
 import { unrecorded } from '../../kernel/container.ts'
 import type { Block } from '../blocks.ts'
@@ -15,7 +15,7 @@ export function outlineOf(blocks: readonly Block[]): string {
   return [...new Set(blocks.flatMap(cellsAround).map((cell) => `${cell.ref} ${spanOf(cell)}`))].join()
 }
 
-/** Runs a write that replaces blocks, and updates the table labels. `settleTables` must have been called. */
+/** Calls `write` to replace blocks, then updates the row and column ids of cells. Call `settleTables` first. */
 export function editTables(
   text: StoredBlocks,
   present: readonly Block[],
@@ -48,7 +48,7 @@ export function editTables(
   for (const key of deleted) containers.setLww(key, true)
 }
 
-/** Disables labels that disagree with the stored layout, so that tables appear exactly as passed to `set()`. */
+/** Drops column ids that contradict the stored layout, so that tables appear exactly as passed to `set()`. */
 export function overrideLabels(text: StoredBlocks): void {
   const { containers } = text.parts
   if (isReproducible(containers) || !arrangementOf(text)) return

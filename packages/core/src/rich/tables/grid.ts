@@ -11,7 +11,7 @@ export const readAxis = (value: unknown): Axis | undefined => (value === ROWS ||
 
 export const byAxis = <T>(make: (axis: Axis) => T): ByAxis<T> => [make(ROWS), make(COLUMNS)]
 
-/** The maximum ratio of grid positions to cells. Tables above it are displayed as stored. */
+/** The maximum ratio of grid positions to cells. Sparser tables are displayed without rearranging. */
 export const PLACES_MAX = 200
 
 export interface Area {

@@ -1,4 +1,4 @@
-/** Labels the cells of a regular table from their stored positions. Existing row and column names are kept. */
+/** Stores the row and column ids (the label) of each cell of a rectangular table. Existing ids are kept. */
 
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
@@ -23,7 +23,7 @@ import {
 } from './labels.ts'
 import { labelIn } from './lines.ts'
 
-/** Returns the names of all rows and columns. @param former their names before the edit being recorded. */
+/** Returns the ids of all rows and columns. @param former their ids before the edit being recorded. */
 export function writeLabels(map: OrMap, grid: Grid, former?: Label): Label {
   const lines = byAxis((axis) => nameLines(map, grid, axis, former?.[axis]))
   const moved = byAxis((axis) => writeRanks(map, grid, lines[axis]))
@@ -43,7 +43,7 @@ export function writeLabels(map: OrMap, grid: Grid, former?: Label): Label {
   }
   const columns = fingerprint(lines[COLUMNS])
   for (const row of grid.rows) {
-    // Always write for a moved row, because the move can override a concurrent column move within that row.
+    // Always rewrite a moved row's column fingerprint: the move can override a concurrent column move in that row.
     if (former && row.cells.some(({ start }) => moved[ROWS].has(start[ROWS]))) map.setLww(columnsKey(row), columns)
     else update(map, columnsKey(row), columns)
   }
@@ -51,7 +51,7 @@ export function writeLabels(map: OrMap, grid: Grid, former?: Label): Label {
   return lines
 }
 
-/** Records a merge or split, if `label` differs from the cell's current label. */
+/** Records a cell merge or split, if `label` lists different rows or columns than the cell now occupies. */
 export function chooseLabel(map: OrMap, cell: Wrapper, label: Label): void {
   const former = readLabel(map.getLww(labelKey(cell)))
   if (!former || isSameJson(former, label)) return
@@ -59,14 +59,14 @@ export function chooseLabel(map: OrMap, cell: Wrapper, label: Label): void {
   update(map, chosenKey(cell), label)
 }
 
-/** Writes a value if any live write differs. The first write is not undoable, as others' labels may rely on it. */
+/** Sets a key unless all its values equal `value`. Creating a key is not undoable, as other users may rely on it. */
 function update(map: OrMap, key: string, value: JsonValue): void {
   const writes = map.writes(key)
   if (writes.length === 0) unrecorded(map, () => map.setLww(key, value))
   else if (writes.some((write) => !isSameJson(write.value, value))) map.setLww(key, value)
 }
 
-/** Names the rows or columns. New names are deterministic, so replicas that label a table concurrently agree. */
+/** Assigns ids to rows or columns. New ids are deterministic, so replicas that assign them concurrently agree. */
 function nameLines(map: OrMap, { cells, size }: Grid, axis: Axis, former: Names = []): Names {
   const names = new Array<string | undefined>(size[axis]).fill(undefined)
   const used = new Set<string>()
@@ -89,7 +89,7 @@ function nameLines(map: OrMap, { cells, size }: Grid, axis: Axis, former: Names 
   return names as Names
 }
 
-/** Assigns new ranks to as few rows or columns as possible to match their order, and returns their indices. */
+/** Stores the order of rows or columns by changing as few sort ranks as possible. Returns the changed indices. */
 function writeRanks(map: OrMap, grid: Grid, lines: Names): Set<number> {
   const isNew = (line: string): boolean => line.includes(':') && !map.has(rankKey(grid, line))
   const present = lines.map((line) => (isNew(line) ? undefined : rankOf(map, grid, line)))

@@ -12,15 +12,15 @@ import { type Axis, type ByAxis, byAxis, type Cell, COLUMNS, type Grid, type Row
 export type Names = readonly string[]
 export type Label = ByAxis<Names>
 
-/** The key of a flag that is set once any table in the text has labels. */
+/** The key of a flag that is set once any table in the text has row and column ids. */
 export const LABELLED = '/tables'
 
 export const labelKey = ({ ref }: Wrapper): string => `${ref}/at`
-/** The label that the last merge or split gave a cell. No other edit writes it, so undo can always revert it. */
+/** The key for a cell's area after its last merge or split. No other edit writes it, so undo can revert it. */
 export const chosenKey = ({ ref }: Wrapper): string => `${ref}/chosen`
 export const rankKey = ({ id }: Grid, line: string): string => `${id}/${line}`
 export const deletedKey = ({ id }: Pick<Grid, 'id'>, line: string): string => `${id}/${line}/deleted`
-/** The fingerprint of the columns for which a row was last written. */
+/** The key for a fingerprint of the columns that the table had when a row was last written. */
 export const columnsKey = ({ wrapper }: Row): string => `${wrapper.ref}/columns`
 
 /** @param further the keys of additional rows and columns to treat as deleted. */
@@ -30,13 +30,13 @@ export const isDeleted = (map: OrMap, key: string, further?: ReadonlySet<string>
 export const fingerprint = (columns: Names): string =>
   `${columns.length} ${checksum32(encodeUtf8(columns.join())).toString(36)}`
 
-/** Returns the sort rank of a row or column. Initial ones have their rank in their name, so it is not stored. */
+/** Returns the sort rank of a row or column. If no rank is stored, it is derived from the id, such as `r2`. */
 export function rankOf(map: OrMap, grid: Grid, line: string): number {
   const rank = map.getLww(rankKey(grid, line))
   return typeof rank === 'number' ? rank : Number(line.slice(1)) || 0
 }
 
-/** Sorts row or column names by rank. Ties keep the order of their first cells. */
+/** Sorts row or column ids by rank. Ties keep the order of their first cells. */
 export function sortLines(labels: readonly Label[], axis: Axis, rank: (line: string) => number): string[] {
   return [...new Set(labels.flatMap((label) => label[axis]))].sort((a, b) => rank(a) - rank(b))
 }
@@ -54,7 +54,7 @@ export interface PreviewedCell extends Wrapper {
   readonly chosen?: Label | undefined
 }
 
-/** Returns the label from the last merge or split, unless the stored label equals it or records it as superseded. */
+/** Returns a cell's area after its last merge or split, unless that area was already applied or superseded. */
 function pendingChoice(map: OrMap, cell: PreviewedCell): Label | undefined {
   const chosen = cell.chosen ?? readLabel(map.getLww(chosenKey(cell)))
   if (!chosen) return undefined
@@ -62,7 +62,7 @@ function pendingChoice(map: OrMap, cell: PreviewedCell): Label | undefined {
   return isArray(stored) && isSameJson(stored[2] ?? stored, chosen) ? undefined : chosen
 }
 
-/** Returns a cell's row or column names. Among concurrent labels, picks the one that matches the cell's span. */
+/** Returns a cell's row or column ids. Among concurrent values, picks the one that matches the cell's span. */
 export function linesOf(map: OrMap, cell: Cell, axis: Axis): Names | undefined {
   const fitting = (value: JsonValue | undefined): Names | undefined => {
     const names = isArray(value) ? value[axis] : undefined
@@ -78,15 +78,15 @@ export function linesOf(map: OrMap, cell: Cell, axis: Axis): Names | undefined {
   )
 }
 
-/** Returns a cell's label, or undefined if a writer that does not maintain labels added or resized the cell. */
+/** Returns a cell's row and column ids, or undefined if the cell was added or resized without updating them. */
 export function labelOf(map: OrMap, cell: Cell): Label | undefined {
   const [rows, columns] = byAxis((axis) => linesOf(map, cell, axis))
   return pendingChoice(map, cell.wrapper) ?? (rows && columns && [rows, columns])
 }
 
 /**
- * Whether a table must be laid out by its labels. Older releases, `set()` and the HTTP API change tables without
- * updating labels, so a regular table is displayed as stored unless its rows have missed a column change.
+ * Whether a table must be laid out by row and column ids. Older releases, `set()` and the HTTP API do not update these
+ * ids, so a rectangular table is displayed as stored unless its rows have missed a column change.
  */
 export function needsArranging(map: OrMap, grid: Grid, deleted?: ReadonlySet<string>): boolean {
   const [written, another] = new Set(grid.rows.flatMap((row) => map.writes(columnsKey(row)).map(({ value }) => value)))

@@ -67,7 +67,7 @@ function withShownWidths(cell: Cell, columns: Names, shown: ReadonlyMap<string, 
   return { ...cell, wrapper: { ...cell.wrapper, attrs: kept.some(Boolean) ? { ...attrs, colwidth: kept } : attrs } }
 }
 
-/** Returns a cell's label. If it was split into a concurrently deleted row or column, uses a surviving one. */
+/** Returns a cell's row and column ids. If a split left it in a deleted row or column, uses a surviving one. */
 function liveLabel(map: OrMap, cell: Cell, isLive: IsLive): Label | undefined {
   const label = labelOf(map, cell)
   if (!label) return undefined
@@ -79,7 +79,7 @@ function liveLabel(map: OrMap, cell: Cell, isLive: IsLive): Label | undefined {
   })
 }
 
-/** Fills in missing labels: an unlabelled row follows the previous stored row, and fills columns from the left. */
+/** Fills in missing ids. A row without ids follows the previous stored row, and fills columns from the left. */
 function completeLabels(map: OrMap, grid: Grid, isLive: IsLive) {
   const ranks = new Map<string, number>()
   const rank = (line: string): number => ranks.get(line) ?? rankOf(map, grid, line)
@@ -91,7 +91,7 @@ function completeLabels(map: OrMap, grid: Grid, isLive: IsLive) {
   const rows = new Map<string, Wrapper>()
   let previous = -Number.MAX_VALUE
   for (const [i, { wrapper }] of grid.rows.entries()) {
-    // Prefer a live row: deleting a row shifts its merged cells down, but a concurrent label may still start there.
+    // Prefer a live row: deleting a row shifts its merged cells down, but a concurrent write may still name it.
     const firsts = (stored[i] ?? []).flatMap((label) => label?.[ROWS][0] ?? [])
     const own = firsts.find(isLive) ?? firsts[0]
     const line = own === undefined || rows.has(own) ? invent(`row ${i}`, previous) : own
@@ -116,6 +116,6 @@ function completeLabels(map: OrMap, grid: Grid, isLive: IsLive) {
   return { labels, rows, rank }
 }
 
-/** Returns the label for a cell's stored position. */
+/** Returns the row and column ids for a cell's stored position. */
 export const labelIn = (lines: ByAxis<Names>, { start, span }: Area): Label =>
   byAxis((axis) => lines[axis].slice(start[axis], start[axis] + span[axis]))

@@ -1,4 +1,4 @@
-/** Finds the rows or columns of a cell suggestion, to which others may have added cells since. */
+/** Finds the rows or columns that a cell suggestion covers. Other users may have added cells to them since. */
 import type { OrMap } from '../../types/or-map.ts'
 import type { Block, PlacedBlock } from '../blocks.ts'
 import { RichIndex, type RichParts } from '../rich-index.ts'
@@ -8,7 +8,7 @@ import { arrangeTables } from './arrange.ts'
 import { byAxis, gridsIn, ROWS } from './grid.ts'
 import { deletedKey, linesOf } from './labels.ts'
 
-/** Returns the deletion keys of the suggested rows or columns. An unrecorded axis is inferred from the cells. */
+/** Returns the keys that flag the suggested rows or columns as deleted. Infers the axis if it was not recorded. */
 export function suggestedLines(map: OrMap, blocks: readonly PlacedBlock[], suggested: SuggestedCells): string[] {
   return gridsIn(blocks).flatMap((grid) => {
     const cells = grid.cells.filter((cell) => covers(suggested.ranges, (cell.blocks[0] as PlacedBlock).from - 1))

@@ -1,4 +1,4 @@
-/** A view of a text's blocks with tables laid out by their labels, as editors display them. */
+/** A view of a text's blocks with tables laid out by row and column ids, as editors display them. */
 
 import type { OrMap } from '../../types/or-map.ts'
 import type { WriteOptions } from '../block-writer.ts'

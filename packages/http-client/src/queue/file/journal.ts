@@ -20,7 +20,7 @@ export function encodeLine(changes: readonly QueueChange[]): Buffer {
 
 export interface Journal {
   readonly records: Map<string, string>
-  /** Bytes up to the end of the last whole line. */
+  /** The number of bytes up to the end of the last intact line. */
   readonly wholeBytes: number
 }
 

@@ -10,7 +10,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { refuse } from '../../errors.ts'
 
-/** Maximum attempts to acquire the lock under contention. Each failure means that another process won the race. */
+/** Maximum number of attempts to acquire the lock. Each failure means that another process won the race. */
 const ATTEMPTS_MAX = 100
 
 interface Holder {
