@@ -1,8 +1,8 @@
-/** Stable codes of the errors of agents and tools. */
+/** Stable error codes used by the agent and the command-line tools. */
 export type NatsKvErrorCode =
   /** No server responds at the address, or it runs without JetStream. */
   | 'NATS_KV_UNREACHABLE'
-  /** The user of the connection lacks a permission. */
+  /** The NATS user lacks a required permission. */
   | 'NATS_KV_FORBIDDEN'
   /** The bucket does not exist. */
   | 'NATS_KV_BUCKET_MISSING'
@@ -14,7 +14,7 @@ export type NatsKvErrorCode =
   | 'NATS_KV_BUCKET_REMADE'
   /** Another agent is running for the bucket at this site. */
   | 'NATS_KV_AGENT_RUNS'
-  /** Another site used this name first. The agent stops. */
+  /** Another site already uses this node id. The agent stops. */
   | 'NATS_KV_NODE_TAKEN'
   /** Another agent has taken over the bucket at this site. This one stops. */
   | 'NATS_KV_REPLACED'
@@ -31,7 +31,7 @@ export type NatsKvErrorCode =
   /** No agent has ever run for the bucket at this site. */
   | 'NATS_KV_AGENT_MISSING'
 
-/** What the operator should do. */
+/** The suggested fix for each error code. */
 export const natsKvAdvice: Readonly<Record<NatsKvErrorCode, string>> = {
   NATS_KV_UNREACHABLE: 'Check --nats-url and the credentials, and that JetStream is enabled on the server.',
   NATS_KV_FORBIDDEN: 'Grant the permission on the server, or switch user with --creds, --nkey or --user.',

@@ -4,13 +4,13 @@ export const natsKvLimits = {
   nodeBytesMax: 128,
   /** Maximum key size. Key and bucket name form a subject, and servers limit a protocol line to 4 KiB. */
   keyBytesMax: 1_024,
-  /** The latest valid Lamport time. A time close to the largest integer would make later writes impossible. */
+  /** The highest valid Lamport time. A time close to the largest integer would make later writes impossible. */
   clockTicksMax: 4_503_599_627_370_496,
-  /** The latest valid Lamport time in third-party operations. Large enough for milliseconds since 1970. */
+  /** The highest valid Lamport time in third-party operations. Large enough for milliseconds since 1970. */
   foreignTicksMax: 4_398_046_511_104,
-  /** Message space reserved for headers and metadata. Values too large for the rest are logged, not replicated. */
+  /** Message space reserved for headers and metadata. A value that exceeds the remaining space is not replicated. */
   envelopeBytes: 1_024,
-  /** The number of Lamport times reserved per write. A crash skips the unused rest of a block. */
+  /** The number of Lamport times reserved as one block. After a crash, the block's unused times are skipped. */
   clockBlockTicks: 1_000,
   /** Maximum unacknowledged operations that the server delivers. */
   ackPendingMax: 5_000,
@@ -19,13 +19,13 @@ export const natsKvLimits = {
    * agent reads two streams at once.
    */
   readAheadBytes: 25_165_824,
-  /** Maximum entries or operations processed concurrently. One with a large value counts as several. */
+  /** Maximum number of entries or operations processed concurrently. A large value counts as several entries. */
   entriesConcurrentMax: 1_024,
-  /** How long stamps are buffered, so that they can be stored in batches. */
+  /** How long Lamport timestamps are buffered, so that they can be stored in batches. */
   metaDelayMs: 20,
   /** The interval between agent heartbeats, which also detect when a broken link has recovered. */
   presenceMs: 500,
-  /** An agent without a heartbeat for this time counts as disconnected. */
+  /** An agent that sends no heartbeat for this long is considered disconnected. */
   absenceMs: 1_500,
   /** Maximum number of tracked peers. */
   peersMax: 256,

@@ -16,7 +16,7 @@ export interface AgentOptions {
   readonly reconcile: ReconcileOptions
   /** What to do with keys that were purged while no agent was running. */
   readonly missing: 'restore' | 'delete'
-  /** Operations per request. */
+  /** The maximum number of operations fetched per request. */
   readonly fetchBatch: number
   /** How long a request waits for new operations. */
   readonly fetchWaitMs: number
@@ -26,9 +26,9 @@ export interface AgentOptions {
 
 /** When the bucket is compared with the buckets of other sites. */
 export interface ReconcileOptions {
-  /** Whether to compare with each site after the agent starts. */
+  /** Whether to compare buckets with each site after the agent starts. */
   readonly onStart: boolean
-  /** Whether to compare with a site when it reconnects. */
+  /** Whether to compare buckets with a site when it reconnects. */
   readonly onReconnect: boolean
   /** The interval between periodic comparisons. 0 disables them. */
   readonly everyMs: number

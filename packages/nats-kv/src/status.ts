@@ -11,16 +11,16 @@ export interface AgentStatus extends Backlog {
   readonly trouble?: string
   /** The number of times the NATS connection was lost. */
   readonly breaks?: number
-  /** Lamport time. */
+  /** The current value of the site's Lamport clock. */
   readonly clock: number
-  /** Keys with a value. */
+  /** The number of keys that have a value. */
   readonly keys: number
-  /** Deleted keys, whose stamps are kept. */
+  /** The number of deleted keys. Their timestamps are retained. */
   readonly tombstones: number
   readonly operations: Readonly<Record<Taken, number>>
   /** The number of local writes not replicated because the value is too large or the key is unsupported. */
   readonly kept: number
-  /** Writes that lost against a concurrent one. */
+  /** The number of writes that lost to a concurrent write. */
   readonly overrides: number
   readonly peers: readonly PeerStatus[]
   readonly reconciled?: ReconciledStatus
@@ -40,7 +40,7 @@ export interface PeerStatus {
 /** The result of a comparison of two buckets. */
 export interface Reconciled {
   readonly peer: string
-  /** Keys that differed. */
+  /** The number of keys that differed. */
   readonly differed: number
   readonly tookMs: number
 }

@@ -5,7 +5,7 @@ const DIGEST_KEY_BYTES = 16
 const FINGERPRINT_BYTES = 4
 
 export interface ClusterKeys {
-  /** For `NodeOptions.digestKey`. */
+  /** The value to pass as `NodeOptions.digestKey`. */
   readonly digestKey: Uint8Array
   /** The cluster name and a key fingerprint. Transports compare it to refuse nodes whose digests cannot match. */
   readonly cluster: string

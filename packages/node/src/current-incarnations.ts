@@ -6,7 +6,7 @@ import type { IncarnationKey } from '@joinery/sync/replication'
 import { NodeError } from './errors.ts'
 import { documentNameBytesMax } from './limits.ts'
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what it finds.
+// biome-ignore lint/suspicious/noControlCharactersInRegex: this pattern is meant to match control characters.
 const control = /[\u0000-\u001f\u007f-\u009f]/
 const ordinal = /^[1-9]\d{0,14}$/
 
@@ -26,7 +26,7 @@ function isWellFormed(text: string): boolean {
 interface Last {
   readonly number: number
   hasEnded: boolean
-  /** Later incarnations and their deleted flag, held until there is no gap, so a peer cannot exhaust the numbers. */
+  /** Deleted flags of incarnations that await their predecessors. Allowing gaps would let a peer use up all numbers. */
   readonly later: Map<number, boolean>
 }
 
@@ -53,12 +53,12 @@ export class CurrentIncarnations {
     return last === undefined || last.hasEnded ? undefined : incarnationOf(document, last.number)
   }
 
-  /** The incarnation to write to: the current one, or the one after the last that was deleted. */
+  /** The incarnation to write to: the current one, or a new one if the document is deleted or does not exist. */
   toWrite(document: string): IncarnationKey {
     return this.current(document) ?? incarnationOf(document, (this.#last.get(document)?.number ?? 0) + 1)
   }
 
-  /** Names of existing documents, ascending. */
+  /** Returns the sorted names of all existing documents. */
   documents(): string[] {
     return [...this.#last]
       .filter(([, { hasEnded }]) => !hasEnded)

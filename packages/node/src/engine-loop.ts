@@ -7,7 +7,7 @@ import type { NodeObserver } from './observer.ts'
 
 /** Delay before a failed read is retried. */
 const LOAD_AGAIN_MS = 500
-/** Number of reads failing with `STORE_IO` after which the content is considered lost. */
+/** A document's content is considered lost once this many reads have failed with `STORE_IO` or a damaged record. */
 const LOST_READS = 5
 
 export interface EngineLoopOptions {
@@ -50,7 +50,7 @@ export class EngineLoop {
     }
   }
 
-  /** Stops running the engine. Resolves when all reads and writes that were begun have ended. */
+  /** Stops running the engine. Resolves when all in-flight reads and writes have finished. */
   async stop(): Promise<void> {
     this.#isStopped = true
     this.#cancelWake()
@@ -108,14 +108,14 @@ export class EngineLoop {
     this.take({ type: 'stored', write: write.write })
   }
 
-  /** Retries a read: the failure may be transient, and giving up means a fetch from peers and a new actor. */
+  /** Retries a read: the failure may be transient, and giving up means refetching from peers under a new actor id. */
   #loadAgain(incarnation: IncarnationKey, lost: number): void {
     this.#options.scheduler.after(LOAD_AGAIN_MS, () => {
       if (!this.#isStopped) this.#begin(this.#load(incarnation, lost))
     })
   }
 
-  /** @param lost number of reads that have failed with `STORE_IO` so far. */
+  /** @param lost the number of reads so far that have found the content unreadable. */
   async #load(incarnation: IncarnationKey, lost = 0): Promise<void> {
     const { store, observer } = this.#options
     let parts: Uint8Array[]

@@ -1,4 +1,4 @@
-/** Stable codes of errors of a node. Its engine has codes of its own, `REPLICATION_*`. */
+/** Stable error codes for a node. The replication engine has its own `REPLICATION_*` codes. */
 export type NodeErrorCode =
   /** The node has not started yet, or is stopping. Nothing was done. */
   | 'NODE_STOPPED'
@@ -6,7 +6,7 @@ export type NodeErrorCode =
   | 'NODE_DOCUMENT_INVALID'
   /** There is no such document on this node, or it was deleted. */
   | 'NODE_DOCUMENT_MISSING'
-  /** The store can have several owners, and a node needs one of its own: use SQLite, LevelDB or memory. */
+  /** The store can be shared between processes, but a node needs exclusive access. Use SQLite, LevelDB or memory. */
   | 'NODE_STORE_SHARED'
   /** The store has signed changes but the node does not sign, or vice versa. A cluster cannot switch modes. */
   | 'NODE_STORE_SIGNING'
@@ -16,11 +16,11 @@ export type NodeErrorCode =
   | 'NODE_NOT_HANDED_OVER'
   /** The presence state is too large. The previous state remains in effect. */
   | 'NODE_PRESENCE_TOO_LARGE'
-  /** No node answers on the control socket. */
+  /** No node responds on the control socket. */
   | 'NODE_NOT_RUNNING'
-  /** A request on the control socket is unknown, or not JSON. Nothing was done. */
+  /** A request on the control socket has an unknown endpoint or an invalid body. Nothing was done. */
   | 'NODE_REQUEST_INVALID'
-  /** A key, secret or list of keys cannot be read, or can be read by other users. */
+  /** A key, secret or allow-list file is unreadable or invalid, or a key or secret is accessible to other users. */
   | 'NODE_KEY_FILE'
 
 export class NodeError extends Error {

@@ -55,7 +55,7 @@ export class HandOver {
     if (message?.kind === 'equal' && this.#digests.has(hashText(message.root))) this.#resolve()
   }
 
-  /** Inspects an outgoing message of the engine and returns whether it may be sent. */
+  /** Inspects an outgoing message from the engine and returns whether it may be sent. */
   maySend(bytes: Uint8Array): boolean {
     const message = this.#decode(bytes)
     if (message?.kind === 'digest') this.#digests.add(hashText(message.root))

@@ -140,18 +140,18 @@ export function isUnreadable(error: unknown): boolean {
   return error instanceof DamagedRecordError || (error instanceof StoreError && error.code === 'STORE_IO')
 }
 
-/** Returns a head for a deleted incarnation that was never stored here. Creation and deletion make version 2. */
+/** Returns a head for a deleted incarnation that was never stored here. Version 2 counts its creation and deletion. */
 function neverHere(key: DocumentKey, incarnation: string): DocumentHead {
   return { key, version: 2, incarnation, deleted: true, attributes: '', snapshotVersion: 0, compactedVersion: 2 }
 }
 
-/** A deleted document with this tombstone. */
+/** Builds the stored form of a deleted document, using the first entry as its tombstone. */
 function endedWith(head: DocumentHead, [entry]: readonly NewEntry[]): StoredDocument {
   return { head, tombstone: logEntry(head.key, head.incarnation, head.version, entry as NewEntry), log: [] }
 }
 
 function logEntry(key: DocumentKey, incarnation: string, version: number, entry: NewEntry): LogEntry {
-  // The store assigns new positions. Here they only have to ascend.
+  // The store reassigns log positions on import, so these placeholders only need to be ascending.
   return { ...entry, key, incarnation, version, position: version }
 }
 

@@ -66,7 +66,7 @@ function stamp(path: string): string {
     const { ino, size, mtimeNs } = stats(path)
     return `${ino} ${size} ${mtimeNs}`
   } catch {
-    // Reading the file fails for the same reason, and reports it.
+    // The subsequent read will hit the same error and report it.
     return ''
   }
 }

@@ -1,22 +1,22 @@
 /** Default limits of a node. The engine and the transports have their own limits. */
 export const nodeLimits = {
-  /** Summaries of documents that are read in parallel when the node starts. */
+  /** The number of document summaries read in parallel when the node starts. */
   startReadsMax: 16,
-  /** Documents in one page of the store's list. */
+  /** The page size for listing the store's documents at startup. */
   startPageLivesMax: 1_000,
-  /** Log entries of a document that are read at a time. */
+  /** The number of log entries read at a time when loading a document. */
   readEntriesMax: 1_000,
-  /** Callers that may wait at once for another node to confirm a change. Further callers are rejected. */
+  /** Maximum number of callers waiting for another node to confirm a change. Further callers are rejected. */
   replicationWaitersMax: 10_000,
-  /** How long a caller waits for the confirmation of a change by another node. */
+  /** How long a caller waits for another node to confirm a change. */
   replicationMsMax: 10_000,
-  /** Log lines per second about other nodes, so that a node that is refused again and again cannot fill the disk. */
+  /** Maximum number of log lines per second, so that a peer that is repeatedly refused cannot fill the disk. */
   logLinesPerSecondMax: 10,
-  /** Log lines about other nodes allowed in one burst. */
+  /** Maximum number of log lines in one burst. */
   logLinesBurstMax: 100,
   /** How long a stopping node waits for its pending writes. */
   stopMsMax: 10_000,
-  /** How long a leaving node waits until another one has all its content. */
+  /** How long a leaving node waits for a peer to receive all of its data. */
   handOverMsMax: 30_000,
 } as const
 

@@ -46,7 +46,7 @@ export class NodeActor {
     this.#id = id
   }
 
-  /** Throws `STORE_UNFINISHED` if the store holds only a part of its data. */
+  /** Throws `STORE_UNFINISHED` if the store's data is incomplete. */
   static async open(options: NodeActorOptions): Promise<NodeActor> {
     const { store, node } = options
     await requireFinished(store)
@@ -61,7 +61,7 @@ export class NodeActor {
     return actor
   }
 
-  /** Loads the actors of repaired documents, unless they were saved with another main actor (an older store copy). */
+  /** Loads the actor ids of repaired documents. Ids saved under a different main actor are stale and are ignored. */
   async #recall(): Promise<void> {
     const kept = await this.#options.store.value(REPAIRED)
     if (kept === undefined) return

@@ -1,4 +1,4 @@
-/** The documents of a node as its users see them: the current incarnation of each, and listeners. */
+/** Maps document names to their current incarnations, and notifies listeners of changes. */
 import { Doc, type SchemaDoc } from '@joinery/core'
 import type { ActorChoice, IncarnationKey, IncarnationWrite, NodeEngine } from '@joinery/sync/replication'
 import { CurrentIncarnations, checkDocumentName } from './current-incarnations.ts'
@@ -17,7 +17,7 @@ export class NodeDocuments {
     this.#engine = engine
   }
 
-  /** The incarnation to edit: the present one, or a new one. */
+  /** The incarnation to edit: the current one, or a new one. */
   toEdit(document: string): IncarnationKey {
     return this.#undeleted(document, () => this.incarnations.toWrite(document))
   }
@@ -43,12 +43,12 @@ export class NodeDocuments {
   /** Opens a document for the engine. */
   open(key: IncarnationKey, parts: readonly Uint8Array[], choice: ActorChoice, own: NodeActor): Doc {
     const { document, incarnation } = key
-    // Without parts a document is new, or its content was lost.
+    // If there is no stored data, either the document is new or its content was lost.
     const isLost = choice === 'new' && parts.length === 0
     const name = nameOf(key)
     const actor = isLost ? own.forRepair(name) : own.forIncarnation(name, choice)
     const doc = parts.length === 0 ? new Doc({ actor, incarnation }) : Doc.load(parts, { actor })
-    // Listeners only see the current incarnation, not deleted ones or those that peers begin early.
+    // Listeners only see the current incarnation, not deleted ones or later ones that arrive out of order.
     const isCurrent = this.incarnations.toWrite(document).incarnation === incarnation
     if (isCurrent) this.#watched.opened(document, doc, parts.length === 0 && choice === 'own')
     return doc

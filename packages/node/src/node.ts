@@ -1,4 +1,4 @@
-/** A node: an engine with a store, transports and an actor. Catalog and cluster are built on it. */
+/** A node combines a replication engine, a store, transports and an actor. The catalog and cluster packages use it. */
 import {
   type ActorId,
   type ChangeHeader,
@@ -69,7 +69,7 @@ class RunningNode implements JoineryNode {
   #handOver: HandOver | undefined
   /** Whether the node is leaving permanently. Local writes are refused because they could be lost with its disk. */
   #isLeaving = false
-  /** Peer addresses may have changed since the transports were last updated. */
+  /** Whether peer addresses may have changed since the transports were last updated. */
   #hasNewAddresses = false
 
   constructor(options: NodeOptions) {
@@ -127,7 +127,7 @@ class RunningNode implements JoineryNode {
       store: this.#store,
       send: (to, bytes) => this.#send(engine, to, bytes),
       onOutput: (output) => this.#onOutput(output),
-      // The engine retries the write until there is disk space, so reject callers instead of keeping them waiting.
+      // On a full disk the engine retries indefinitely, so reject pending writes rather than keep callers waiting.
       onWriteFailed: (error) => {
         if (error instanceof StoreError && error.code === 'STORE_FULL') this.#outcomes.refuseWrites(refusalOf(error))
       },

@@ -8,7 +8,7 @@ export interface NodeObserver {
   disconnected?(node: string): void
   /** A transport refused a connection, or could not make one. */
   refused?(code: TransportRefusal, who: RefusedEnd): void
-  /** An output of the engine, before it is performed. */
+  /** Called with each output of the replication engine, before the node acts on it. */
   output?(output: Output): void
   /** A write became durable. `seconds` is its duration. */
   stored?(seconds: number): void

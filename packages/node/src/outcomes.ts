@@ -1,4 +1,4 @@
-/** Promises of callers that wait for the engine. */
+/** Tracks the pending promises of callers that are waiting for the replication engine. */
 import type { ChangeHeader } from '@joinery/core'
 import type { Scheduler } from '@joinery/sync'
 import type { IncarnationKey, Output } from '@joinery/sync/replication'
@@ -41,7 +41,7 @@ export class Outcomes {
     return this.#byTicket.size
   }
 
-  /** A new ticket, and a promise of its outcome. */
+  /** Returns a new request id (`ticket`) and a promise for the request's result. */
   ticket(isWrite: boolean): { readonly ticket: number; readonly outcome: Promise<readonly ChangeHeader[]> } {
     this.#lastTicket += 1
     const ticket = this.#lastTicket

@@ -29,7 +29,7 @@ export function signingWith({ identity, signers }: NodeSigning): Signing {
   }
 }
 
-/** Keys by node. A node whose key was replaced may have two. */
+/** Looks up public keys by node name. A node whose key was replaced may have two. */
 class SignerKeys {
   readonly #signers: () => AllowList
   #list: AllowList | undefined

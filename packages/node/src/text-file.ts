@@ -37,7 +37,7 @@ function decodeUtf16(bytes: Uint8Array, encoding: string): string {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes)
   } catch (cause) {
-    throw new EncodingError('the file has a UTF-16 byte order mark but is damaged: save it as UTF-8', { cause })
+    throw new EncodingError('the file looks like UTF-16 but cannot be decoded: save it as UTF-8', { cause })
   }
 }
 

@@ -8,7 +8,7 @@ import {
   type TransportPeer,
 } from '@joinery/transport/nodes'
 
-/** Separates the addresses of a node that has several. */
+/** The separator in a node's list of addresses. */
 const BETWEEN = ' '
 
 export class Transports {

@@ -13,13 +13,13 @@ export interface NodeOptions {
   readonly node: string
   /** Region name. Nodes prefer peers in their own region. */
   readonly region: string
-  /** Used by this node alone. It stays open when the node stops. */
+  /** A store for this node's exclusive use. It stays open when the node stops. */
   readonly store: Store
   /** Unopened transports. Without any, the node runs standalone. */
   readonly transports: readonly NodeTransport[]
   /** A 16-byte secret shared by all nodes of the cluster. Derive it with `clusterKeys`. */
   readonly digestKey: Uint8Array
-  /** Milliseconds since 1970. */
+  /** Returns the Unix time in milliseconds. */
   readonly wallMs: () => number
   /** Must use a monotonic clock. */
   readonly scheduler: Scheduler
@@ -72,7 +72,7 @@ export interface JoineryNode {
    * reconnecting; an open connection remains while it is in use. Throws `TRANSPORT_ADDRESS`.
    */
   join(address: string): () => void
-  /** Schedules a comparison with a node that external gossip says has new data. Unknown nodes are ignored. */
+  /** Schedules a sync with a node, e.g. when external gossip says it has new data. Unknown nodes are ignored. */
   doorbell(node: string): void
   /** Simulates a network partition: no messages are sent or received. Local reads and writes still work. */
   isIsolated: boolean
@@ -100,9 +100,9 @@ export interface JoineryNode {
    * signed. Throws `NODE_DOCUMENT_MISSING`.
    */
   delete(document: string): Promise<void>
-  /** Names of all documents, ascending. */
+  /** Returns the sorted names of all documents. */
   documents(): string[]
-  /** Returns the actor that this node uses to write to a document. Repaired documents have their own. */
+  /** Returns the actor id that this node uses to write to a document. A document restored from peers has its own id. */
   actorOf(document: string): ActorId
   /**
    * Returns the changes of a document after a version, in causal order. Returns undefined if the document does not

@@ -31,7 +31,7 @@ export type BlockWriter = (
   replacement: Replacement & Lineage,
 ) => void
 
-/** The steps that bring a document up to date, and the binding of their result. */
+/** The steps that bring a document up to date, and the binding for the resulting document. */
 export interface Rendering {
   readonly tr: Transform
   readonly binding: Binding
@@ -130,7 +130,7 @@ export class Binding {
     return updates
   }
 
-  /** Writes an edit of an up-to-date document, and returns the resulting binding. Call it after `settleTables`. */
+  /** Stores an edit made to an up-to-date document, and returns the resulting binding. Call it after `settleTables`. */
   write(edit: Edit, text: RichText, writer: BlockWriter, repairs?: Repairs): Binding {
     writeAttributes(this.doc, edit.doc, text)
     if (edit.doc.nodeSize === this.doc.nodeSize && edit.doc.content.eq(this.doc.content))

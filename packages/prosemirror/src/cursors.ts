@@ -8,7 +8,7 @@ import { widgetSide } from './editor/widgets.ts'
 
 const key = new PluginKey<DecorationSet>('joinery-cursors')
 
-/** Shows remote users' carets and publishes this user's. Requires `richTextPlugin` in the same editor. */
+/** Shows remote users' carets and publishes the local caret. Requires `richTextPlugin` in the same editor. */
 export function cursorsPlugin(presence: CaretPresence, user: CaretUser): Plugin<DecorationSet> {
   return new Plugin<DecorationSet>({
     key,
@@ -74,7 +74,7 @@ function decorations(view: EditorView, presence: CaretPresence): Decoration[] {
   const { text, binding } = editor
   const carets = caretsOf(presence, (cursor) => {
     const position = binding.positionOf(text, text.resolveCursor(cursor))
-    // During a composition, the view can have edits that the binding does not know yet.
+    // During IME composition, the view can contain edits that the binding has not seen yet.
     return position === undefined || position > view.state.doc.content.size ? undefined : position
   })
   return carets.flatMap(({ session, anchor, head, ...user }) => {

@@ -20,7 +20,7 @@ export function diff<E>(a: ArrayLike<E>, b: ArrayLike<E>, isEqual: (a: E, b: E) 
   return path === undefined ? [whole] : hunksOf(path)
 }
 
-/** `difference` specialized for identity. It scans all blocks on each keystroke, so a callback is too slow. */
+/** Like `difference`, but with `===` inlined: this scans all blocks on each keystroke, so a callback is too slow. */
 export function sameEnds(a: readonly object[], b: readonly object[]): Difference {
   const most = Math.min(a.length, b.length)
   let [start, end] = [0, 0]

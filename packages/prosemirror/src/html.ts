@@ -6,7 +6,7 @@ import { readHtml } from './markdown/html.ts'
 import { resolveTaskItems, withTaskItems, withTasks } from './markdown/tasks.ts'
 
 export interface FromHtmlOptions {
-  /** The editor whose nodes and marks are created. The default is `prosemirror-schema-basic`. */
+  /** The editor whose node and mark names the result uses. The default is `prosemirror-schema-basic`. */
   readonly names?: 'basic' | 'tiptap' | 'milkdown' | 'blocknote'
   /**
    * By default, items with a checkbox become tasks unless `names` is `basic`. `true` enables tasks for any `names` and

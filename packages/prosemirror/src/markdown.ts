@@ -9,11 +9,11 @@ import { documentMarkdown } from './markdown/write-blocks.ts'
 import { documentHtml } from './markdown/write-html.ts'
 
 export interface FromMarkdownOptions {
-  /** The editor whose nodes and marks are created. The default is `prosemirror-schema-basic`. */
+  /** The editor whose node and mark names the result uses. The default is `prosemirror-schema-basic`. */
   readonly names?: 'basic' | 'tiptap' | 'milkdown' | 'blocknote'
   /** Whether bare web and email addresses become links, as on GitHub. By default they stay text. */
   readonly autolinks?: boolean
-  /** Whether `- [x]` makes a task list. By default it does, except with the basic names. */
+  /** Whether `- [x]` makes a task list. Defaults to true unless `names` is `basic`. */
   readonly tasks?: boolean
 }
 

@@ -23,11 +23,11 @@ export interface BoundDocument<R> {
 export interface RichTextPluginOptions {
   /** Called when an edit cannot be stored, for example without write access. The editor then reverts it. */
   readonly onError?: (error: unknown) => void
-  /** Whether to revert the edits of a user who may write only other fields. By default the server refuses them. */
+  /** Whether to revert edits locally if the user cannot write to this field. By default only the server checks. */
   readonly checkAccess?: boolean
   /**
-   * Whether users who write in an empty text concurrently each get blocks of their own. The stored `text` then begins
-   * with a line feed, which editors, `toString()` and exports leave out.
+   * Whether users who concurrently start typing in an empty text each get their own blocks. The stored `text` then
+   * begins with a line feed, which editors, `toString()` and exports leave out.
    */
   readonly separateStarts?: boolean
 }
@@ -83,7 +83,7 @@ export function richTextPlugin<R>(
           attachment.show()
         },
         () => {
-          // The document was refused or closed, which its status reports.
+          // The document was refused or closed. Its status already reports this.
         },
       )
       return {

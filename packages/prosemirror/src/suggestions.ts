@@ -85,7 +85,7 @@ export function suggestionsPlugin<R>(
       }
       const end = doc.subscribe(later)
       Promise.resolve(doc.ready).then(later, () => {
-        // The plugin that binds the editor passes this error to its `onError`.
+        // `richTextPlugin` already passes this error to its `onError`.
       })
       return {
         update(_, before) {
@@ -136,7 +136,7 @@ function refresh(view: EditorView, look: SuggestionLook): void {
 /** Returns whether suggestion mode is on. */
 export const isSuggesting = (state: EditorState): boolean => key.getState(state)?.isOn ?? false
 
-/** The suggestions that an editor shows, in the order of the text. */
+/** The suggestions that an editor shows, in document order. */
 export const shownSuggestions = (state: EditorState): readonly ShownSuggestion[] =>
   key.getState(state)?.drawing.all ?? []
 

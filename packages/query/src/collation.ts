@@ -3,7 +3,7 @@ import type { JsonValue } from '@joinery/core'
 import { QueryError } from './errors.ts'
 import { exactTextKey, type IndexKey, isTextKey, keysOf } from './index-key.ts'
 
-/** English uses the Unicode root collation. Without this fallback, unsupported locales would use the system's. */
+/** English uses the Unicode root collation. Without this fallback, unsupported locales would use the system locale. */
 const FALLBACK_LOCALE = 'en'
 
 export class Collation {

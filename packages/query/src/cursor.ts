@@ -23,7 +23,7 @@ function parsed(text: string): readonly unknown[] {
     const value: unknown = JSON.parse(decodeUtf8(fromBase64(text)))
     return Array.isArray(value) ? value : []
   } catch {
-    // The caller refuses the cursor.
+    // An empty array makes the caller reject the cursor as invalid.
     return []
   }
 }

@@ -1,6 +1,6 @@
 /** Stable error codes for queries. */
 export type QueryErrorCode =
-  /** The query cannot be understood, or exceeds a limit. The message says where; correct the query. */
+  /** The query is malformed or exceeds a limit. The message identifies what to correct. */
   | 'QUERY_INVALID'
   /** The cursor is malformed, or belongs to another query or sort order. Start again without a cursor. */
   | 'QUERY_CURSOR_INVALID'

@@ -10,8 +10,8 @@ export type Expression =
   | { readonly type: 'prefix'; readonly prefix: string }
   /** Matches entries that contain this text, ignoring case, and each of its words as a whole word. */
   | { readonly type: 'phrase'; readonly words: readonly string[]; readonly text: string }
-  /** A field with a value in one of these ranges. */
+  /** Matches entries whose field has a value in one of these ranges. */
   | { readonly type: 'field'; readonly field: string; readonly ranges: readonly KeyRange[] }
-  /** An id in this range, in the order of code units. */
+  /** Matches entries whose id is in this range, comparing by UTF-16 code unit. */
   | { readonly type: 'id'; readonly range: KeyRange }
   | { readonly type: 'has'; readonly field: string }

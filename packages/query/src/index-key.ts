@@ -18,7 +18,7 @@ const TEXT = 't'
 /** Sentinels that sort after all date keys and all text keys, respectively. */
 export const AFTER_DATES = 'e'
 export const AFTER_TEXTS = 'u'
-/** Only the beginning of a text is compared. */
+/** Strings are truncated to this many UTF-16 code units for comparison. */
 const TEXT_UNITS_MAX = 256
 /** Array elements beyond this count are not indexed. */
 const ELEMENTS_MAX = 64
@@ -86,7 +86,7 @@ function dateTextKey(text: string, ms: number): IndexKey {
   return isCanonical ? DATE + text : dateKey(ms)
 }
 
-/** The keys of a value, in ascending order without duplicates. The first determines its place in the sort order. */
+/** Returns a value's distinct index keys in ascending order. The value sorts by the first key. */
 export function keysOf(value: JsonValue | undefined): readonly IndexKey[] {
   if (value === undefined) return NO_KEYS
   if (!Array.isArray(value)) {
@@ -99,7 +99,7 @@ export function keysOf(value: JsonValue | undefined): readonly IndexKey[] {
 
 const NO_KEYS: readonly IndexKey[] = []
 
-/** Numbers come before text. */
+/** Numbers sort before strings. */
 export function compareKeys(a: IndexKey, b: IndexKey): number {
   if (a === b) return 0
   if (typeof a === 'number') return typeof b === 'number' ? a - b : -1

@@ -7,12 +7,12 @@ export interface Token {
   readonly text: string
   /** The token's offset in the query. */
   readonly at: number
-  /** Whether it follows the previous token without a space. */
+  /** Whether this token follows the previous one without a space. */
   readonly joined: boolean
 }
 
 const blank = /\s/
-/** An equals sign is an operator only before a value: other text may end with one. */
+/** An equals sign is an operator only if a value follows, because a search term may end in `=`. */
 const operator = /:?[<>]=?|:|(?:==?|!=)(?=[^\s()])/y
 
 function operatorAt(text: string, at: number): string | undefined {
@@ -70,7 +70,7 @@ function quoted(text: string, from: number, refuse: (what: string, at: number) =
 const ends = /[\s()"]/
 
 function bare(text: string, from: number, isValue: boolean): [string, number] {
-  // A range in brackets contains spaces.
+  // A range such as `[a TO b]` is one token despite its spaces.
   const close = isValue && text[from] === '[' ? text.indexOf(']', from) : -1
   if (close > 0) return [text.slice(from, close + 1), close + 1]
   const isInside = (at: number) => !ends.test(text[at] as string) && (isValue || operatorAt(text, at) === undefined)

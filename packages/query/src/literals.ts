@@ -52,7 +52,7 @@ export function rangesOf(operator: Operator, text: string, isQuoted: boolean): r
 function equalTo(text: string, isQuoted: boolean): readonly KeyRange[] {
   const ranges: KeyRange[] = []
   if (!isQuoted) {
-    // A number with more digits than a double can hold can only match text.
+    // A number with more digits than a double can hold can only match a string.
     if (number.test(text) && isExactNumber(text)) ranges.push(exactly(Number(text)))
     if (text === 'true' || text === 'false') ranges.push(exactly(booleanKey(text === 'true')))
     if (text === 'null') ranges.push(exactly(NULL_KEY))
@@ -93,7 +93,7 @@ export function inexactBound(operator: Operator, text: string): string | undefin
   return bounds.find((bound) => number.test(bound) && !isExactNumber(bound))
 }
 
-/** A comparison only matches values of the same type: a number is neither greater nor less than text. */
+/** A comparison only matches values of the same type: a number is neither greater nor less than a string. */
 function comparedWith(operator: Operator, text: string, isQuoted: boolean): readonly KeyRange[] {
   const isAbove = operator.startsWith('>')
   const inclusive = operator.endsWith('=')
@@ -106,7 +106,7 @@ function comparedWith(operator: Operator, text: string, isQuoted: boolean): read
   const instants = instantsOf(text)
   if (instants === undefined) return [texts]
   const dates = isAbove ? datesAbove(instants, inclusive) : datesBelow(instants, inclusive)
-  // `2026-01` is text in an entry, not a date: it could also be a part number.
+  // Search strings too: a value such as `2026-01` is indexed as a string, since it could be a part number.
   return month.test(text) ? [dates, texts] : [dates]
 }
 

@@ -11,13 +11,13 @@ import { compareIds } from './natural-order.ts'
 import { expressionOf, type Where } from './where.ts'
 
 export interface LiveQueryOptions<Fields extends object = EntryFields> {
-  /** Default: all entries. */
+  /** The filter. By default, all entries match. */
   readonly where?: Where<Fields> | undefined
-  /** A field or `id` (the default). Prefix `-` for descending order. Entries without the field come last. */
+  /** The field to sort by (default `id`). Prefix `-` for descending order. Entries without the field come last. */
   readonly sort?: string | undefined
   /** Locale for sorting strings, such as `de`; digits sort numerically. Default: by code unit, ignoring case. */
   readonly locale?: string | undefined
-  /** Default: all matches. */
+  /** The maximum number of results. Unlimited by default. */
   readonly limit?: number | undefined
 }
 
@@ -73,13 +73,13 @@ export class LiveQuery<Fields extends object = EntryFields> {
     return this.#matches.get(id)?.item.fields as Fields | undefined
   }
 
-  /** Whether one matching entry comes before another. False if one does not match. */
+  /** Whether one matching entry comes before another. False if either entry does not match the query. */
   isBefore(id: string, other: string): boolean {
     const [one, two] = [this.#matches.get(id), this.#matches.get(other)]
     return one !== undefined && two !== undefined && this.#compare(one, two) < 0
   }
 
-  /** Returns a cursor for an entry's current position, valid for `request`. Undefined if it does not match. */
+  /** Returns a cursor for an entry's current position, valid for `request`. Undefined for a non-matching entry. */
   cursorOf(id: string, request: string): string | undefined {
     const match = this.#matches.get(id)
     return match && writeCursor(match, request)
@@ -94,7 +94,7 @@ export class LiveQuery<Fields extends object = EntryFields> {
     return Math.min(length, found !== undefined && this.#compare(found, place) === 0 ? at + 1 : at)
   }
 
-  /** Adds or replaces an entry. Returns whether it matches, or did before. */
+  /** Adds or replaces an entry. Returns whether the old or the new entry matches the query. */
   set(id: string, fields: Fields): boolean {
     const hasMatched = this.delete(id)
     const item = { id, fields: fields as EntryFields }
@@ -106,7 +106,7 @@ export class LiveQuery<Fields extends object = EntryFields> {
     return true
   }
 
-  /** Returns whether the entry was there and matched. */
+  /** Removes an entry. Returns whether it was among the matches. */
   delete(id: string): boolean {
     const match = this.#matches.get(id)
     if (match === undefined) return false

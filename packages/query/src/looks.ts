@@ -6,7 +6,7 @@ import type { Expression } from './expression.ts'
 import type { QueryLimits } from './limits.ts'
 import type { Part } from './part.ts'
 
-/** Searching this much text takes as long as reading one field. */
+/** Searching this many characters takes as long as reading one field. */
 const LOOK_UNITS = 32
 
 export class Looks {
@@ -53,7 +53,7 @@ export class Looks {
     if (earlier < this.#looksMax) return
     throw new QueryError(
       'QUERY_INVALID',
-      'the query has too many phrases, or fields without an index, for a table of this size: split it',
+      'the query is too costly for a table of this size: use fewer phrases and fewer fields without an index',
     )
   }
 }

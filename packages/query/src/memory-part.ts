@@ -21,7 +21,7 @@ export class MemoryPart implements Part {
   readonly #entries: (Entry | undefined)[] = []
   readonly #free: number[] = []
   readonly #numbers = new Map<string, number>()
-  /** Until the indexes are built, changes do not update them. */
+  /** Whether the indexes have been built. Until then, changes skip index maintenance. */
   #isBuilt = false
 
   constructor(indexed: readonly string[], limits: QueryLimits) {
@@ -126,7 +126,7 @@ export class MemoryPart implements Part {
     })
     if (after?.key !== null) {
       const from = after && this.#placeOf(after, after.key, table)
-      // An entry with several keys counts only at its first one.
+      // An entry with several keys is yielded only for its first key.
       const accepts = (n: number, key: IndexKey): boolean =>
         among.has(n) && (field === undefined || keysOf(fieldOf(this.entry(n), field))[0] === key)
       const pairs = isDescending ? index.walkBack(accepts, from) : index.walk(accepts, from)

@@ -36,7 +36,7 @@ export function mergeSorted(results: readonly Iterator<Match>[], count: number, 
 
 type IsBefore = (a: Head, b: Head) => boolean
 
-/** Moves the last head up to its place in a binary heap. */
+/** Sifts up the last element of a binary heap. */
 function rise(heap: Head[], isBefore: IsBefore): void {
   for (let at = heap.length - 1; at > 0; ) {
     const parent = (at - 1) >>> 1
@@ -45,7 +45,7 @@ function rise(heap: Head[], isBefore: IsBefore): void {
   }
 }
 
-/** Moves the first head down to its place. */
+/** Sifts down the root of a binary heap. */
 function sink(heap: Head[], isBefore: IsBefore): void {
   for (let at = 0; 2 * at + 1 < heap.length; ) {
     const left = 2 * at + 1

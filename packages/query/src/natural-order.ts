@@ -35,7 +35,7 @@ function sortKey(id: string): string {
   return id.replace(/0*(\d+)/g, (_, digits: string) => lengthMark(digits.length) + digits)
 }
 
-/** Encodes a length as digits, so that numbers still sort the same against letters: 1 is "0", 9 "8", 10 "90". */
+/** Encodes a length as digits, so numbers keep their order relative to letters: 1 → "0", 9 → "8", 10 → "90". */
 function lengthMark(length: number): string {
   return '9'.repeat(Math.floor((length - 1) / 9)) + ((length - 1) % 9)
 }

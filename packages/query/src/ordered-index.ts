@@ -1,4 +1,4 @@
-/** An index sorted by key, then by id. Entries are stored in bounded blocks, so an insertion moves only a few. */
+/** An index sorted by key, then by id. It is split into small blocks, so an insertion shifts few entries. */
 import type { Bitset } from './bitset.ts'
 import { compareKeys, type IndexKey, isBefore, isBeyond, type KeyRange } from './index-key.ts'
 
@@ -128,7 +128,7 @@ export class OrderedIndex {
   /** Returns the block and offset of the first pair for which `isLess` is false. */
   #find(isLess: (key: IndexKey, entry: number) => boolean): [number, number] {
     let [low, high] = [0, this.#blocks.length]
-    // The pair is in the last block whose first pair is less, or right after it.
+    // Find the last block whose first pair satisfies `isLess`. The target is in that block or starts the next one.
     while (low < high) {
       const middle = (low + high) >>> 1
       const { keys, entries } = this.#blocks[middle] as Block
@@ -176,7 +176,7 @@ function sortedKeys(keys: Iterable<IndexKey>): IndexKey[] {
   return [...Float64Array.from(numbers).sort(), ...texts.sort()]
 }
 
-/** Compares a pair with a position. */
+/** Returns a negative number if the given key and entry sort before `place`. */
 function orderOf(place: IndexPlace, key: IndexKey, entry: number): number {
   return compareKeys(key, place.key) || -place.compare(entry)
 }

@@ -32,7 +32,7 @@ export interface WalkOptions {
 }
 
 export interface Part {
-  /** The numbers of all entries. */
+  /** The set of entry numbers in use. */
   readonly all: Bitset
   /** @param n the number of an existing entry. */
   entry(n: number): Entry

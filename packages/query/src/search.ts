@@ -11,7 +11,7 @@ import type { Match, Order, Part, WalkOptions } from './part.ts'
 /** Up to this number of matches it is faster to sort them than to walk an index until the page is full. */
 const SORTED_MAX = 4_096
 
-/** A part with the name of its table. */
+/** A separately indexed part of a table, with the table's name. */
 export interface TablePart {
   readonly table: string
   readonly part: Part
@@ -20,7 +20,7 @@ export interface TablePart {
 export interface SearchOptions {
   /** The filter. Undefined matches all entries. */
   readonly expression: Expression | undefined
-  /** A field or `id`. Prefix `-` for descending order. */
+  /** The field to sort by, or `id`. Prefix `-` for descending order. */
   readonly sort?: string | undefined
   readonly natural?: boolean | undefined
   /** The last entry of the previous page. */

@@ -1,4 +1,4 @@
-/** A table: entries by id, and queries over them. */
+/** A queryable table of entries, keyed by id. */
 import { readCursor, writeCursor } from './cursor.ts'
 import type { Entry, EntryFields, EntryPlace } from './entry.ts'
 import type { Expression } from './expression.ts'
@@ -26,11 +26,11 @@ export interface EntryChange {
 }
 
 export interface TableQuery<Fields extends object = EntryFields> {
-  /** Default: all entries. */
+  /** The filter. By default, all entries match. */
   readonly where?: Where<Fields> | undefined
-  /** A field or `id` (the default). Prefix `-` for descending order. Entries without the field come last. */
+  /** The field to sort by (default `id`). Prefix `-` for descending order. Entries without the field come last. */
   readonly sort?: string | undefined
-  /** Default: 50. */
+  /** The maximum number of entries per page. Default: 50. */
   readonly limit?: number | undefined
   /** The cursor of the previous page. `where` and `sort` must be unchanged. */
   readonly cursor?: string | undefined
@@ -47,9 +47,9 @@ export interface Table<Fields extends object = EntryFields> {
   get(id: string): Fields | undefined
   /** Adds or replaces an entry. The table keeps the object, so it must not change afterwards. */
   set(id: string, fields: Fields): void
-  /** Returns whether there was such an entry. */
+  /** Deletes an entry. Returns whether it existed. */
   delete(id: string): boolean
-  /** Throws `QUERY_INVALID`, `QUERY_CURSOR_INVALID`. */
+  /** Returns one page of matching entries. Throws `QUERY_INVALID` or `QUERY_CURSOR_INVALID`. */
   query(request?: TableQuery<Fields>): TablePage<Fields>
   /** Returns the entries of one section, or of the whole table by default. */
   entries(section?: string): Iterable<Entry>
@@ -58,7 +58,7 @@ export interface Table<Fields extends object = EntryFields> {
    * without parsing. Later changes are kept separately until the section is packed again.
    */
   pack(section?: string): Packed
-  /** Replaces the entries of a section, and packs them. For many entries this takes a third of the time of `set`. */
+  /** Replaces the entries of a section, and packs them. For many entries this is three times as fast as `set`. */
   fill(entries: Iterable<Entry>, section?: string): void
   /** Replaces a section with packed data. Returns false if the data is damaged or from another version. */
   open(packed: Packed, section?: string): boolean
@@ -180,7 +180,7 @@ export interface SearchRequest {
   /** The filter. Undefined matches all entries. */
   readonly expression: Expression | undefined
   readonly sort?: string | undefined
-  /** Natural order of ids, `snap2` before `snap10`, instead of the order of code units. */
+  /** Whether to sort ids naturally (`snap2` before `snap10`) instead of by code unit. */
   readonly natural?: boolean | undefined
   readonly limit?: number | undefined
   /** The last entry of the previous page. */
@@ -191,7 +191,7 @@ export interface SearchRequest {
 export interface SearchPage {
   /** Entries with the names of their tables. */
   readonly items: readonly (Entry & { readonly table: string })[]
-  /** Where the next page begins. Absent on the last one. */
+  /** Pass this as `after` to get the next page. Absent on the last page. */
   readonly last?: EntryPlace
 }
 

@@ -1,7 +1,7 @@
-/** An inverted index of words. Most words occur in only one entry, so its number is stored instead of a list. */
+/** An inverted index. Most words occur in only one entry, so they map to that entry's number instead of a list. */
 import type { Bitset } from './bitset.ts'
 
-/** The entries with a word, unsorted. */
+/** An unsorted list of the entries that contain a word. */
 interface Postings {
   entries: Uint32Array
   length: number
@@ -42,12 +42,12 @@ export class TextIndex {
     if (found.length === 1) part.set(word, found.entries[0] as number)
   }
 
-  /** Adds the entries with a word to a set. */
+  /** Adds the entries that contain `word` to `into`. */
   collect(word: string, into: Bitset): void {
     addAll(this.#part(word).get(word), into)
   }
 
-  /** Adds the entries with a word that starts with the prefix to a set. Reads all words with the same first letter. */
+  /** Like `collect`, for every word that starts with `prefix`. Scans all words with the same first letter. */
   collectPrefix(prefix: string, into: Bitset): void {
     for (const [word, found] of this.#part(prefix)) if (word.startsWith(prefix)) addAll(found, into)
   }

@@ -98,7 +98,7 @@ function compared(field: string, operator: Operator, value: string | number): Ex
 
 function anyOf(field: string, values: unknown): Expression {
   const ranges = (Array.isArray(values) ? values : [values]).flatMap((value: unknown) => {
-    if (!isScalar(value)) refuse(`${field} can only be compared with text, numbers, true, false and null`)
+    if (!isScalar(value)) refuse(`${field} can only be compared with a string, number, boolean or null`)
     return field === 'id' ? (idRangeOf(':', String(value), true) ?? []) : rangesEqualTo(value)
   })
   return inRanges(field, ranges)

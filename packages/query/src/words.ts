@@ -37,7 +37,7 @@ function addWords(words: Set<string>, value: JsonValue, limits: WordLimits): voi
   }
 }
 
-/** The id and all values as text. */
+/** Returns an entry's id and all its values as strings. */
 export function textsOf({ id, fields }: Entry): string[] {
   const texts = [id]
   for (const value of Object.values(fields)) addTexts(texts, value)

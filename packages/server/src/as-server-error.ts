@@ -19,7 +19,7 @@ const coreCodes: Partial<Record<CoreErrorCode, ServerErrorCode>> = {
 /** Transient store errors, after which the write can be retried. */
 const retryable: ReadonlySet<string> = new Set(['STORE_BUSY', 'STORE_CONFLICT'])
 
-/** The store, or the connection to it, has failed. */
+/** Error codes meaning that the store, or the connection to it, has failed. */
 const unreachable: ReadonlySet<string> = new Set([
   'STORE_IO',
   'STORE_UNKNOWN',

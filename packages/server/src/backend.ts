@@ -35,7 +35,7 @@ export interface BackendOptions {
   readonly store: Store
   readonly logger: Logger
   readonly metrics: ServerMetrics
-  /** Secure random bytes. */
+  /** Returns cryptographically secure random bytes. */
   readonly random: (bytes: number) => Uint8Array
   /** The wall clock in milliseconds. */
   readonly nowMs: () => number
@@ -69,7 +69,7 @@ export interface Backend {
 
 const EPOCH_BYTES = 12
 const INCARNATION_BYTES = 16
-/** The interval for purging expired receipts. Receipts for opaque idempotency keys are kept for a day. */
+/** The interval for purging expired idempotency records. Those for opaque idempotency keys are kept for a day. */
 const PURGE_MS = 3_600_000
 /** How often the server checks whether a scan for unused files is due. */
 const SEARCH_MS = 600_000
@@ -172,7 +172,7 @@ function purgeReceipts({ store, nowMs, logger }: BackendOptions): void {
 
 function collectFiles({ files }: DocumentService, logger: Logger): void {
   files?.collectWhenDue().then(
-    (collected) => collected && logger.debug(collected, 'looked for unused files'),
-    (error: unknown) => logger.warn({ failure: shownFailure(error) }, 'could not look for unused files'),
+    (collected) => collected && logger.debug(collected, 'scanned for unused files'),
+    (error: unknown) => logger.warn({ failure: shownFailure(error) }, 'could not scan for unused files'),
   )
 }

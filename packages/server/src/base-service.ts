@@ -35,18 +35,18 @@ export interface FoldOptions {
   readonly keepVersions: number
   /** Called after each document. */
   readonly onProgress?: (progress: Folded) => void
-  /** Stops at the next document. */
+  /** Aborting this signal stops compaction before the next document. */
   readonly signal?: AbortSignal
 }
 
 export interface Folded {
-  /** Documents examined. */
+  /** The number of documents examined. */
   readonly documents: number
-  /** Documents whose history was compacted. */
+  /** The number of documents whose history was compacted. */
   readonly folded: number
 }
 
-/** Documents in memory. */
+/** The number and total size of the documents in memory. */
 export interface Resident {
   readonly documents: number
   readonly bytes: number
@@ -56,9 +56,9 @@ export interface Resident {
 
 /** Pending work. */
 export interface Backlog {
-  /** Reads and writes that hold or are waiting for a document lock. */
+  /** The number of reads and writes that hold or are waiting for a document lock. */
   readonly tasks: number
-  /** Queued and running compactions. */
+  /** The number of queued and running compactions. */
   readonly compactions: number
 }
 

@@ -32,9 +32,9 @@ import type { KeyRing } from './keys.ts'
 export interface DocumentServiceOptions extends BaseServiceOptions {
   /** The tenants' API keys, used to find and erase references to a person. */
   readonly keys?: KeyRing
-  /** Limits of the tenants. By default, there are none. */
+  /** Per-tenant quotas. By default, there are none. */
   readonly quotas?: Quotas
-  /** Sends events about changes of documents. */
+  /** Sends events about document changes. */
   readonly webhooks?: Webhooks
   /** Records traces of edits. */
   readonly tracer?: EditTracer | undefined
@@ -64,7 +64,7 @@ export interface DocumentService extends BaseService {
   readonly webhooks?: TenantWebhooks | undefined
 }
 
-/** History comes first, because the files of its kept versions must not be collected. */
+/** History comes first, because files referenced by saved versions must not be garbage-collected. */
 export const builtInFeatures: readonly Feature<DocumentServiceOptions, Partial<DocumentService>>[] = [
   historyFeature,
   listsFeature,

@@ -11,7 +11,7 @@ export interface Row {
 
 /** The writes that each side has to send to the other. */
 export interface Differences {
-  /** Keys whose latest write is ours. */
+  /** The keys for which this site has the newer write. */
   readonly ours: readonly Row[]
   readonly theirs: readonly Row[]
 }
@@ -44,7 +44,7 @@ export function differencesOf(ours: readonly Row[], theirs: readonly Row[]): Dif
     const other = left.get(own.key)
     left.delete(own.key)
     const order = other === undefined ? 1 : compareStamps(own.stamp, other.stamp)
-    // Different values with the same stamp: both sites send theirs, and the receivers choose the same winner.
+    // If the stamps are equal but the values differ, both sites send their value and then pick the same winner.
     const isTied = other !== undefined && order === 0 && !isEqual(own.digest, other.digest)
     if (order > 0 || isTied) later.push(own)
     if (other !== undefined && (order < 0 || isTied)) earlier.push(other)
@@ -52,7 +52,7 @@ export function differencesOf(ours: readonly Row[], theirs: readonly Row[]): Dif
   return { ours: later, theirs: [...earlier, ...left.values()] }
 }
 
-/** Returns the differences found by both comparisons. The others were just writes in transit. */
+/** Returns the differences found by both comparisons. A difference seen only once was a write in transit. */
 export function stillDiffering(first: Differences, second: Differences): Differences {
   const same = (rows: readonly Row[], others: readonly Row[]): Row[] => {
     const before = new Map(rows.map((row) => [row.key, row.digest]))

@@ -84,7 +84,7 @@ export class KeyTable {
     return this.#sums.slice()
   }
 
-  /** A digest over all sums: equal for equal tables. */
+  /** Combines the range checksums into one digest of the whole table. */
   total(): string {
     let [low, high] = [0, 0]
     for (let i = 0; i < RANGES; i += 1) {
@@ -102,7 +102,7 @@ export class KeyTable {
     const row = this.#rows.size
     if (row === this.#revisions.length) this.#grow()
     this.#rows.set(key, row)
-    // Marked as deleted, so that the first `set` does not subtract it from the live keys.
+    // Mark the new row as deleted, so that the first `set` does not decrement the live key count.
     this.#marks[row] = 1
     return row
   }

@@ -2,7 +2,7 @@
 import type { Stamp } from './stamp.ts'
 
 export interface Content {
-  /** Undefined once the key was deleted. */
+  /** Undefined if the key has been deleted. */
   readonly value: Uint8Array | undefined
 }
 
@@ -17,11 +17,11 @@ export interface BucketEntry extends Content {
   readonly writtenMs?: number
 }
 
-/** A write, as sites send it to each other. */
+/** A write in the form exchanged between sites. */
 export interface Operation extends Content {
   readonly key: string
   readonly stamp: Stamp
-  /** The stamp that the write replaced. If another site has a different one, the two writes were concurrent. */
+  /** The stamp of the overwritten entry. If the receiver's entry has a different stamp, the writes were concurrent. */
   readonly replaces: Stamp | undefined
 }
 
@@ -54,7 +54,7 @@ export interface Meta {
   readonly revision: number
 }
 
-/** Stores the stamps of entries, because entries written by users have none. */
+/** Stores Lamport timestamps outside the bucket, because entries written by users do not carry one. */
 export interface MetaStore {
   /** Stores a key's state after a short delay, superseding any pending state for the same key. */
   set(key: string, meta: Meta): void

@@ -11,7 +11,7 @@ import { type Digest, isEqual, isLarger, KeyTable, type Known } from './key-tabl
 import type { Bucket, BucketEntry, Meta, MetaStore, Operation, OperationLog } from './ports.ts'
 import { compareStamps, type Stamp } from './stamp.ts'
 
-/** A write that lost against a concurrent one. */
+/** A write that lost to a concurrent write. */
 export interface Override {
   readonly key: string
   readonly lost: Stamp
@@ -46,12 +46,12 @@ export interface Past {
 export const ANOTHER_BUCKET: Past = { revision: Number.POSITIVE_INFINITY, rememberedMs: Number.POSITIVE_INFINITY }
 
 export class Replica {
-  /** Set while the existing entries are read at the start. */
+  /** Set while the existing entries are being read at startup. */
   #past: Past | undefined
   #hasLostEntries = false
   /** The highest revision among the entries that were already known before startup. */
   #lastOld = 0
-  /** Maps keys stamped by third-party programs to the time the stamp was stored, until their entries are read. */
+  /** When each third-party stamp was stored, by key. A key is removed once its bucket entry has been read. */
   readonly #adopted = new Map<string, number>()
   readonly table: KeyTable = new KeyTable()
   readonly #options: ReplicaOptions
@@ -69,7 +69,7 @@ export class Replica {
   }
 
   /**
-   * Restores a third-party stamp, which has no revision. It applies to the current entry unless that is newer.
+   * Restores a third-party stamp, which has no revision. It is ignored if the key's entry was written later.
    *
    * @param stampedMs the NATS server time at which the stamp was stored
    */
@@ -97,7 +97,7 @@ export class Replica {
     const isBehind = this.#past !== undefined && this.#past.revision > last
     this.#past = undefined
     if (!isBehind) return !this.#hasLostEntries
-    // Clear the revisions of lost deletions: the bucket will reuse them, which would mislead the next start.
+    // The bucket will reuse the revisions of lost deletions. Clear them so they cannot match new entries on restart.
     for (const key of this.table.keys()) {
       const known = this.table.get(key) as Known
       if (!known.deleted || (known.revision > 0 && known.revision <= last)) continue
@@ -147,7 +147,7 @@ export class Replica {
     return this.#mutex.run(entry.key, () => this.#takeEntry(entry))
   }
 
-  /** Applies an operation of another site. Resolves once the bucket is up to date. */
+  /** Applies an operation from another site. Resolves once the bucket is up to date. */
   operation(operation: Operation): Promise<Outcome> {
     this.#options.clock.observe(operation.stamp.ts)
     return this.#mutex.run(operation.key, () => this.#takeOperation(operation))
@@ -200,7 +200,7 @@ export class Replica {
     return !isOld
   }
 
-  /** Falls back to an older entry after the bucket lost the known one. If unstamped, it loses to any remote write. */
+  /** Reverts to an older entry because the bucket lost the newer one. An unstamped entry loses to any remote write. */
   #revert(entry: BucketEntry): void {
     this.#hasLostEntries = true
     this.#learn(entry, entry.stamp ?? { ts: 0, node: this.#options.node })

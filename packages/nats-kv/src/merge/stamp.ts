@@ -8,7 +8,7 @@ export interface Stamp {
   readonly node: string
 }
 
-/** Negative if `a` loses against `b`. A total order: by time, then by the UTF-8 bytes of the node name. */
+/** Negative if `a` loses to `b`. A total order: by time, then by the UTF-8 bytes of the node name. */
 export function compareStamps(a: Stamp, b: Stamp): number {
   return a.ts - b.ts || compareUtf8(a.node, b.node)
 }

@@ -1,4 +1,4 @@
-/** The metrics of an agent. The table in `docs/reference/metrics.md` is generated from this one. */
+/** The metrics of an agent. The table in `docs/reference/metrics.md` is generated from this file. */
 import type { AgentStatus } from '../status.ts'
 
 export interface NatsKvInstrument {

@@ -18,7 +18,7 @@ const PING = 'ping'
 const CREATED = 'created'
 const PING_MS = 2_000
 
-/** The agent of the bucket at this site. */
+/** The agent that replicates the bucket at this site. */
 export interface Owner {
   /** A random id, regenerated each time the agent starts. */
   readonly instance: string
@@ -48,18 +48,18 @@ export class ClockStore {
     this.#onReplaced = onReplaced
   }
 
-  /** Returns the clock, which starts after all reserved times. */
+  /** Loads the Lamport clock, which resumes after the last reserved block of times. */
   async clock(): Promise<BlockClock> {
     const stored = await this.#read(CLOCK)
     const reserved = Number(stored ?? 0)
     if (!Number.isSafeInteger(reserved)) {
-      throw new NatsKvError('NATS_KV_STREAM', `the stored clock of the bucket is invalid: ${JSON.stringify(stored)}`)
+      throw new NatsKvError('NATS_KV_STREAM', `expected an integer as the stored clock, got ${JSON.stringify(stored)}`)
     }
     const reserve = (end: number): Promise<void> => this.#write(CLOCK, `${end}`)
     return new BlockClock({ reserved, reserve, size: this.#site.limits.clockBlockTicks })
   }
 
-  /** Becomes the agent of the bucket, unless the previous one still responds. */
+  /** Registers this agent as the bucket's owner. Throws if the previous owner is still running. */
   async takeOver(own: Owner): Promise<void> {
     const stored = await this.#read(OWNER)
     const before: Owner | undefined = stored && JSON.parse(stored)
@@ -74,7 +74,7 @@ export class ClockStore {
     await this.#write(OWNER, this.#own)
   }
 
-  /** False if the bucket was recreated since the last start, so that its revisions started again at 1. */
+  /** False if the bucket was recreated since the last start, which restarts its revisions at 1. */
   async isSameBucket(): Promise<boolean> {
     const { manager, bucket } = this.#site
     const { created } = await manager.streams.info(streamOf(bucket))

@@ -33,7 +33,7 @@ async function follow({ connection, health, logger }: Watched): Promise<void> {
   let isBroken = false
   let logged = ''
   for await (const status of connection.status()) {
-    // The client also reports a disconnect for each failed attempt.
+    // The client also reports a disconnect for each failed reconnect attempt.
     if (status.type === 'disconnect' && !isBroken) {
       isBroken = true
       logged = ''
@@ -45,7 +45,7 @@ async function follow({ connection, health, logger }: Watched): Promise<void> {
       health.succeeded(connection)
     } else if (status.type === 'error' && isRefusal(status.error)) {
       health.failed(connection, new Error(`NATS rejects the credentials: ${status.error.message}`))
-      // Log it once, not for each attempt.
+      // Log the error once, not on every reconnect attempt.
       if (logged !== status.error.message) logger.error({ err: status.error }, 'NATS rejected the credentials')
       logged = status.error.message
     }

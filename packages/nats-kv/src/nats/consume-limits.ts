@@ -4,7 +4,7 @@ import type { NatsConnection } from '@nats-io/transport-node'
 
 /** The default `max_payload` of a server. */
 const PAYLOAD_BYTES = 1_024 * 1_024
-/** Safety factor: how many times larger than the stream's average a run of messages may be. */
+/** Safety factor: the messages in one batch may be this many times larger than the stream's average. */
 const SPREAD = 64
 /** The idle heartbeat interval. Missing heartbeats reveal that a restarted server has dropped the pull request. */
 const HEARTBEAT_MS = 500

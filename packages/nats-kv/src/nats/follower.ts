@@ -30,7 +30,7 @@ export interface FollowerOptions {
   readonly manager: JetStreamManager
   readonly stream: string
   readonly subject: string
-  /** The first sequence number to read. Default: first read the last message of each subject. */
+  /** The first sequence number to read. By default, reading starts with the last message of each subject. */
   readonly from?: number | undefined
   readonly readAhead: ReadAhead
   /** Notified when creating the consumer fails or succeeds. */
@@ -97,7 +97,7 @@ export class Follower {
     try {
       if (!this.#isStopped) yield* messages
     } catch {
-      // `read` continues with a new consumer. If the stream was deleted, creating that one fails.
+      // `read` continues with a new consumer. If the stream was deleted, creating the consumer will throw.
       this.#isCareful = true
     } finally {
       void messages.close()
@@ -129,7 +129,7 @@ export class Follower {
     for await (const status of messages.status()) {
       const isIdle = status.type === 'heartbeat'
       const isGap = isIdle && status.lastConsumerSequence > messages.getReceived()
-      // Idle before catching up: the remaining messages have been overwritten and will never be sent.
+      // If the consumer goes idle before catching up, the remaining messages were overwritten and will never be sent.
       const isOver = isIdle && !isGap && !this.#isLive
       if (isOver) this.#isLive = true
       if (isGap || status.type === 'reset') this.#isCareful = true

@@ -1,7 +1,7 @@
-/** The payload size that costs a task one additional slot. */
+/** A task takes one extra semaphore permit for each multiple of this payload size. */
 const BYTES_PER_PLACE = 32 * 1_024
 
-/** A weighted FIFO semaphore that limits concurrent tasks. Tasks with large values occupy several slots. */
+/** A weighted FIFO semaphore that limits concurrent tasks. Tasks with large values take several permits. */
 export class Gate {
   readonly #places: number
   #free: number
@@ -12,7 +12,7 @@ export class Gate {
     this.#free = places
   }
 
-  /** Waits for free slots. Resolves with a function that releases them. */
+  /** Waits until enough permits are free. Resolves with a function that releases them. */
   async enter(bytes = 0): Promise<() => void> {
     const places = Math.min(1 + Math.floor(bytes / BYTES_PER_PLACE), this.#places)
     if (this.#waiting.length === 0 && this.#free >= places) this.#free -= places

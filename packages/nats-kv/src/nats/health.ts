@@ -1,6 +1,6 @@
 /** Tracks ongoing failures, such as an unreachable or full server, bad credentials or a missing permission. */
 
-/** Failures are reported only after this time. Shorter ones are normal, for example during a server restart. */
+/** How long a failure must last to be reported. Brief failures are normal, e.g. during a server restart. */
 const TROUBLE_MS = 3_000
 
 export class Health {

@@ -8,7 +8,7 @@ export const REVISION = 'Joinery-Revision'
 export const REPLACES = 'Joinery-Replaces'
 /** Operation header with the encoding of the value. */
 export const ENCODING = 'Joinery-Encoding'
-/** Header with an operation's remaining fields, used when the message body is the raw value. */
+/** Header with all of an operation's fields except the value. Used when the message body is the raw value. */
 export const OPERATION = 'Joinery-Operation'
 /** The standard NATS header that marks an entry as a deletion. */
 export const KV_OPERATION = 'KV-Operation'
@@ -25,12 +25,12 @@ export function keyOf(bucket: string, subject: string): string {
   return subject.slice(subjectOf(bucket, '').length)
 }
 
-/** The bucket with the stamps of all entries. */
+/** Returns the name of the bucket that stores each entry's Lamport timestamp. */
 export function metaBucket(bucket: string): string {
   return `${bucket}_meta`
 }
 
-/** The bucket with the clock and the current agent. */
+/** Returns the name of the bucket that stores the Lamport clock and the current agent's identity. */
 export function clockBucket(bucket: string): string {
   return `${bucket}_clock`
 }

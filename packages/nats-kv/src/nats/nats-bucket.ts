@@ -1,4 +1,4 @@
-/** Writes entries with their stamps to the bucket, if the key has not changed in the meantime. */
+/** Reads and writes a NATS KV bucket. Stamped entries are written with compare-and-set. */
 import { JetStreamApiCodes, JetStreamApiError, type JsMsg, PubHeaders, type StoredMsg } from '@nats-io/jetstream'
 import { headers, type MsgHdrs } from '@nats-io/transport-node'
 import { NatsKvError } from '../errors.ts'

@@ -85,7 +85,7 @@ export class NatsOperationLog implements OperationLog {
     return answers
   }
 
-  /** Messages published on the common subject, and their acknowledgements by domain. */
+  /** The number of messages published on the common subject, and the number acknowledged by each domain. */
   get counts(): { readonly published: number; readonly acknowledged: ReadonlyMap<string, number> } {
     return { published: this.#published, acknowledged: this.#site.publisher.acknowledged }
   }
@@ -117,7 +117,7 @@ export class NatsOperationLog implements OperationLog {
     return undefined
   }
 
-  /** The largest value that fits into a message. */
+  /** The size of the largest value that fits into a message. */
   #bytesMax(): number {
     const { connection, limits } = this.#site
     return (connection.info?.max_payload ?? 0) - limits.envelopeBytes

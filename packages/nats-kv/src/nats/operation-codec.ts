@@ -101,7 +101,7 @@ function parse(text: string): unknown {
 }
 
 function checked(body: unknown, { nodeBytesMax, keyBytesMax }: NatsKvLimits, ticksMax: number): Body {
-  if (typeof body !== 'object' || body === null) refuse('the body is not a JSON object')
+  if (typeof body !== 'object' || body === null) refuse('the body must be a JSON object')
   const { op, bucket, key, value, ts, node_id: node } = body as Readonly<Record<string, unknown>>
   if (op !== 'put' && op !== 'delete') refuse('"op" must be "put" or "delete"')
   if (typeof bucket !== 'string') refuse('"bucket" must be a string')

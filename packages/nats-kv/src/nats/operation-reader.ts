@@ -1,4 +1,4 @@
-/** Reads the operations of all sites, applies them, and acknowledges each once its result is stored. */
+/** Reads operations from all sites, applies them, and acknowledges each once its result is stored. */
 import type { Consumer, ConsumerMessages, JsMsg } from '@nats-io/jetstream'
 import { NatsKvError } from '../errors.ts'
 import type { Operation } from '../merge/ports.ts'
@@ -23,7 +23,7 @@ export interface OperationReaderOptions {
   readonly stored: () => Promise<void>
   /** Republishes a third-party operation on this site's subject, so that other sites can fetch it. */
   readonly relay: (received: ReceivedOperation) => Promise<void>
-  /** Operations per request, and how long a request waits for new ones. */
+  /** The maximum number of operations per pull request, and how long the request waits for them. */
   readonly fetchBatch: number
   readonly fetchWaitMs: number
   /** Called when operations can no longer be read. */

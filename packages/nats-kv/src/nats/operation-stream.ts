@@ -25,7 +25,7 @@ import type { Site } from './site.ts'
 const DAY_MS = 86_400_000
 /** Unacknowledged operations are delivered again after this time. */
 const ACK_WAIT_MS = 5_000
-/** A source counts as silent after this time. It normally sends a heartbeat every second. */
+/** A stream source is considered silent after this long without a heartbeat. It normally sends one every second. */
 const SILENCE_MS = 1_500
 const FETCH_MS_MIN = 2_000
 
@@ -39,11 +39,11 @@ export interface OperationStreamOptions {
 
 /** Counts of operations that have not been applied at this site yet. */
 export interface Backlog {
-  /** Stored here, but not read yet. */
+  /** The number of operations stored at this site but not read yet. */
   readonly pending: number
-  /** Being applied. */
+  /** The number of operations being applied. */
   readonly ackPending: number
-  /** Not fetched from other sites yet. */
+  /** The number of operations not yet fetched from other sites. */
   readonly lag: number
   /** Whether all other sites are reachable. */
   readonly isFetching: boolean
@@ -200,7 +200,7 @@ export class OperationStream {
 
   #subjects(): string[] {
     const { subject } = this.options
-    // Older servers reject a source with the same name unless the stream has its subject as well.
+    // Older servers reject a source that has the stream's own name, unless the stream also lists the source's subject.
     return this.route === 'own-subjects' ? [subject, this.#subjectOf('*')] : [subject]
   }
 
@@ -240,7 +240,7 @@ function domainsOf({ config }: StreamInfo): ReadonlySet<string> {
   return new Set(own.map(domainOf).filter((domain) => domain !== undefined))
 }
 
-/** The sources that an operator has added to the stream. Updates keep them. */
+/** The sources that an operator has added to the stream. The agent preserves them when it updates the stream. */
 function foreignSources({ name, sources = [] }: StreamConfig): StreamSource[] {
   return sources.filter((source) => !isOwn(source, name))
 }

@@ -18,7 +18,7 @@ export async function watchPermissions(
   }
 }
 
-/** Rejects as soon as a permission is missing while the work is in progress. */
+/** Awaits `work`, but rejects immediately if the server reports a permission violation in the meantime. */
 export async function whilePermitted<Result>(connection: NatsConnection, work: Promise<Result>): Promise<Result> {
   const forbidden = new Promise<never>((_, reject) => {
     void watchPermissions(connection, reject)

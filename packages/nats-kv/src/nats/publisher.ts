@@ -56,7 +56,7 @@ export class Publisher {
   /** The number of disconnects so far. Messages sent before a disconnect may have been lost. */
   #breaks = 0
   #count = 0
-  /** Acknowledgements of `isCounted` messages per JetStream domain ('' for no domain). */
+  /** The number of acknowledgements of `isCounted` messages per JetStream domain ('' for no domain). */
   readonly acknowledged: Map<string, number> = new Map()
 
   /** @param domain this site's domain, used to distinguish local acknowledgements from those of other sites. */
@@ -73,7 +73,7 @@ export class Publisher {
     return this.#breaks
   }
 
-  /** Waits for the local stream's ack. Throws `JetStreamApiError` on rejection, other errors if none responds. */
+  /** Waits for the local stream's ack. Throws `JetStreamApiError` if rejected, or a plain error if no ack arrives. */
   publish(message: Outgoing): Promise<Stored> {
     this.#count += 1
     const id = `${message.isCounted ? COUNTED : ''}${this.#count}`

@@ -1,4 +1,4 @@
-/** Restores the state of a replica after a restart: from the stored stamps, and from the log for the latest ones. */
+/** Restores a replica from its stored stamps after a restart. Stamps that were not stored yet come from the log. */
 import type { JsMsg } from '@nats-io/jetstream'
 import { natsKvLimits } from '../limits.ts'
 import type { Meta } from '../merge/ports.ts'

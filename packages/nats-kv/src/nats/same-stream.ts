@@ -10,7 +10,7 @@ export function identityOf({ created, state }: StreamInfo): StreamIdentity {
   return { created, last: state.last_seq }
 }
 
-/** False if the stream was recreated or has lost its last messages, so that known sequence numbers are not valid. */
+/** False if the stream was recreated or has lost its last messages, which invalidates known sequence numbers. */
 export function isSameStream(before: StreamIdentity, now: StreamIdentity): boolean {
   return now.created === before.created && now.last >= before.last
 }

@@ -6,7 +6,7 @@ export function formatStamp({ ts, node }: Stamp): string {
   return `${ts} ${encodeURIComponent(node)}`
 }
 
-/** Undefined for malformed text. */
+/** Returns undefined if the string is malformed. */
 export function parseStamp(text: string): Stamp | undefined {
   const [, time, name] = /^(\d{1,16}) (\S+)$/.exec(text) ?? []
   if (time === undefined || name === undefined) return undefined
@@ -14,7 +14,7 @@ export function parseStamp(text: string): Stamp | undefined {
   try {
     return { ts: Number(time), node: decodeURIComponent(name) }
   } catch {
-    // The name is not percent-encoded, so the text is malformed.
+    // The node name has invalid percent-encoding.
     return undefined
   }
 }

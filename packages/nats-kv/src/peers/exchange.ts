@@ -80,7 +80,7 @@ export class AgentRequests {
   }
 }
 
-/** The keys of both sides in differing ranges. */
+/** The keys that each site has in the ranges whose checksums differ. */
 export interface Compared {
   readonly ours: readonly Row[]
   readonly theirs: readonly Row[]

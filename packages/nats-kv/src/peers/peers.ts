@@ -105,7 +105,7 @@ export class Peers {
     if (isFirst && (arrival === 'returned' ? when.onReconnect : when.onStart)) await this.#compare(peer)
   }
 
-  /** Restarts fetching after a link outage too brief for agents to notice, which still makes servers back off. */
+  /** Restarts stalled sources. Servers back off even after a link outage that is too brief for agents to notice. */
   async #fetchFromSilentSources(): Promise<void> {
     const { source } = this.#options
     const silent = await source.silent()

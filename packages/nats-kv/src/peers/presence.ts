@@ -6,7 +6,7 @@ import type { Subscription } from '@nats-io/transport-node'
 import { listen } from '../nats/listen.ts'
 import type { Site } from '../nats/site.ts'
 
-/** A heartbeat. */
+/** The payload of an agent's heartbeat. */
 export interface Presence {
   /** A random id, regenerated each time the agent starts. */
   readonly instance: string
@@ -15,14 +15,14 @@ export interface Presence {
   readonly uptime_ms: number
   /** The agent's NATS disconnect count. After a disconnect, other sites may have stopped fetching from its site. */
   readonly breaks: number
-  /** A digest over all keys, stamps and values: equal for equal buckets. */
+  /** A digest of all keys, stamps and values, used to check whether two buckets match. */
   readonly sum: string
 }
 
 export interface Peer {
   readonly presence: Presence
   readonly heardMs: number
-  /** Whether there is a recent heartbeat. */
+  /** Whether the peer has sent a heartbeat recently. */
   readonly isThere: boolean
   /** Whether both buckets were equal at the last heartbeat. */
   readonly isEqual: boolean
@@ -33,7 +33,7 @@ export type Arrival = 'new' | 'returned' | 'restarted'
 
 export interface PresenceEvents {
   readonly onArrival: (peer: Presence, arrival: Arrival) => void
-  /** Called when an agent that has been running for longer has the same name. */
+  /** Called when another agent that started earlier has the same node name. */
   readonly onNameTaken: (peer: Presence) => void
 }
 
@@ -89,7 +89,7 @@ export class PresenceTable {
     if (presence.node_id === own.node_id && isOlder(presence, own)) this.#options.onNameTaken(presence)
     const before = this.#peers.get(presence.node_id)
     if (before === undefined && this.#peers.size === this.#site.limits.peersMax) return
-    // A new agent should learn about this one immediately.
+    // Reply with a heartbeat, so that a newly started agent discovers this one immediately.
     if (before?.presence.instance !== presence.instance) this.#send()
     const isEqual = presence.sum === own.sum
     this.#peers.set(presence.node_id, { presence, heardMs: this.#options.nowMs(), isThere: true, isEqual })

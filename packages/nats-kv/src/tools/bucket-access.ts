@@ -24,7 +24,7 @@ export async function openBucket(connection: NatsConnection, name: string): Prom
 }
 
 /**
- * Yields the last entry of each key, including deletions, and then each write. Throws `NATS_KV_UNREACHABLE` if no
+ * Yields the last entry of each key, including deletions, and then every new write. Throws `NATS_KV_UNREACHABLE` if no
  * server responds, and `NATS_KV_BUCKET_MISSING` or `NATS_KV_BUCKET_REMADE` if the bucket was deleted or recreated.
  */
 export async function* watchEntries(bucket: KV): AsyncGenerator<KvWatchEntry> {
@@ -89,7 +89,7 @@ export async function writeAll(bucket: KV, writes: AsyncIterable<BucketWrite>): 
         leave()
       })
   }
-  // Acquire every slot to wait until all writes have finished.
+  // Acquire every semaphore permit to wait until all writes have finished.
   for (let i = 0; i < WRITES_AT_ONCE; i += 1) await gate.enter()
   if (failures.length > 0) throw failures[0]
   return count

@@ -8,17 +8,17 @@ import { requestStatus } from '../peers/exchange.ts'
 import type { AgentStatus } from '../status.ts'
 
 export interface SiteStatus {
-  /** The name of the current agent, or of the last one. */
+  /** The node name of the running agent, or of the agent that ran most recently. */
   readonly node: string
-  /** Operations that the agent has not read yet. */
+  /** The number of operations that the agent has not read yet. */
   readonly pending: number
-  /** Operations that the agent has read but not acknowledged yet. */
+  /** The number of operations that the agent has read but not acknowledged yet. */
   readonly ackPending: number
   /** Absent if no agent responds. */
   readonly agent?: AgentStatus
 }
 
-/** Throws `NATS_KV_AGENT_MISSING` if no agent has ever run for the bucket, and `NATS_KV_STREAM_GONE`. */
+/** Throws `NATS_KV_AGENT_MISSING` if no agent has ever run, or `NATS_KV_STREAM_GONE` if its consumer was deleted. */
 export async function siteStatus(connection: NatsConnection, bucket: string): Promise<SiteStatus> {
   const manager = await jetstreamManager(connection)
   const owner = await readOwner(manager, bucket)

@@ -7,13 +7,13 @@ import { entriesOf, openBucket } from './bucket-access.ts'
 export interface Difference {
   readonly key: string
   readonly kind: 'value' | 'stamp'
-  /** The values of both sites; undefined if the site does not have the key. */
+  /** The value at each site; undefined if the site does not have the key. */
   readonly a: string | undefined
   readonly b: string | undefined
 }
 
 export interface Verified {
-  /** Keys with a value at either site. */
+  /** The number of keys that have a value at either site. */
   readonly keys: number
   readonly differences: readonly Difference[]
 }
@@ -33,7 +33,7 @@ export async function verifySites(a: NatsConnection, b: NatsConnection, bucket: 
 }
 
 interface Held {
-  /** The text that is compared. */
+  /** The string used for comparison: a value's hash or a normalized stamp. */
   readonly exact: string
   readonly shown: string
 }

@@ -1,4 +1,4 @@
-/** Performs a user write to a bucket. Size errors state the limit that was exceeded. */
+/** Writes to a bucket as an ordinary client. Size errors state the limit that was exceeded. */
 import { JetStreamApiError } from '@nats-io/jetstream'
 import type { Bucket, KV } from '@nats-io/kv'
 import { InvalidArgumentError, type NatsConnection } from '@nats-io/transport-node'
@@ -11,7 +11,7 @@ export interface BucketWrite {
   readonly value: string | Uint8Array | null
 }
 
-/** Returns the revision of a written value. Throws `NATS_KV_TOO_LARGE` and `NATS_KV_REFUSED`. */
+/** Returns the revision of a written value. Throws `NATS_KV_TOO_LARGE` or `NATS_KV_REFUSED`. */
 export async function write(bucket: KV, { key, value }: BucketWrite): Promise<number | undefined> {
   try {
     if (value !== null) return await bucket.put(key, value)

@@ -13,7 +13,7 @@ export interface NodeControlClient {
   metrics(): Promise<string>
   documents(): Promise<readonly string[]>
   get(document: string): Promise<JsonValue>
-  /** Applies operations and returns the number of changes: 1, or 0 if they had no effect. */
+  /** Applies operations and returns the number of changes: 1, or 0 if the operations had no effect. */
   set(
     document: string,
     operations: readonly Operation[],
@@ -21,7 +21,7 @@ export interface NodeControlClient {
   ): Promise<{ readonly changes: number }>
   delete(document: string): Promise<void>
   join(address: string): Promise<void>
-  /** Makes the node hand over its data (unless forced), announce that it leaves permanently, and stop. */
+  /** Makes the node hand over its data (unless forced), announce that it is leaving permanently, and stop. */
   leave(options?: { readonly force?: boolean }): Promise<void>
 }
 

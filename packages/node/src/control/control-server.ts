@@ -26,7 +26,7 @@ export interface NodeControlOptions {
 
 export type NodeControl = ControlSocket
 
-/** Listens on the socket. The caller owns the store, so an existing socket file was left behind by a crash. */
+/** Listens on the socket. The caller has exclusive use of the store, so any existing socket file must be stale. */
 export function serveNodeControl(path: string, options: NodeControlOptions): Promise<NodeControl> {
   return listenForControl(path, {
     ...controlLimits,

@@ -1,4 +1,4 @@
-/** Key bindings, paste handling and input rules for any schema. Features that it does not support are skipped. */
+/** Key bindings, paste handling and input rules for any schema. Features that the schema lacks are skipped. */
 import { baseKeymap, chainCommands, exitCode, toggleMark } from 'prosemirror-commands'
 import { type InputRule, inputRules, textblockTypeInputRule, wrappingInputRule } from 'prosemirror-inputrules'
 import { keymap } from 'prosemirror-keymap'
@@ -37,7 +37,7 @@ const insert =
     return true
   }
 
-/** `# ` makes a heading, `- ` a list, `1. ` a numbered one, `> ` a quote, three backticks code. */
+/** Markdown-style input rules for headings, bullet lists, numbered lists, quotes and code blocks. */
 function rulesFor(nodes: Schema['nodes']): InputRule[] {
   const { heading, code_block: code, bullet_list: bullets, ordered_list: numbers, blockquote: quote } = nodes
   const level = ([, marks = '#']: RegExpMatchArray): { level: number } => ({ level: marks.length })

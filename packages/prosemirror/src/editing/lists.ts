@@ -5,7 +5,7 @@ import { AllSelection, type Command, EditorState, Selection, TextSelection } fro
 
 const LISTS = ['bullet_list', 'ordered_list']
 
-/** Wraps the selection in a list of `type`. Lifts it out of such a list, or converts a list of the other type. */
+/** Wraps the selection in a list of `type`. An existing list is removed if it has that type, or else converted. */
 export function toggleList(type: NodeType, item: NodeType): Command {
   return (shown, dispatch) => {
     const state = selectText(shown)
@@ -26,7 +26,7 @@ export const isInList =
     return depth !== undefined && state.selection.$from.node(depth).type === type
   }
 
-/** Converts select-all to a text selection, because it would target the document rather than its list items. */
+/** Converts select-all to a text selection, because select-all targets the document rather than its list items. */
 function selectText(state: EditorState): EditorState {
   const { doc, selection } = state
   if (!(selection instanceof AllSelection)) return state

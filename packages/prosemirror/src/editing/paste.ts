@@ -9,7 +9,7 @@ export function pastePlugin(schema: Schema): Plugin {
   return new Plugin({ props: { clipboardParser, transformPastedHTML: keepListStyles } })
 }
 
-/** Makes `mso-list` a custom property. Browsers drop unknown ones when ProseMirror inlines a style sheet. */
+/** Renames `mso-list` to `--mso-list`, because browsers drop unknown CSS properties when ProseMirror inlines styles. */
 const keepListStyles = (html: string): string =>
   html.replace(/<(?:p|span)\s[^<>]*>/gi, (tag) => tag.replace('mso-list:', '--mso-list:'))
 
@@ -21,7 +21,7 @@ class PasteParser extends DOMParser {
   }
 }
 
-/** Reapplies inline styles by script, since a CSP may block them in HTML. Google Docs marks bold text this way. */
+/** Reapplies inline styles by script, since a CSP may block them in HTML. Google Docs uses them for bold text. */
 function readStyles(pasted: HTMLElement): void {
   for (const element of pasted.querySelectorAll<HTMLElement>('[style]')) {
     element.style.cssText = element.getAttribute('style') ?? ''

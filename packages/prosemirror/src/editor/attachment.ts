@@ -33,8 +33,8 @@ export interface Source {
 }
 
 /**
- * Stores an edit as a suggestion, or throws a `Refusal`. Returns the new position of the caret, if that has to move.
- * @param caret its position in the text before the edit.
+ * Stores an edit as a suggestion, or throws a `Refusal`. Returns the caret's new position if it has to move.
+ * @param caret the caret's position in the text before the edit.
  */
 export type Suggester = (
   edit: Edit,
@@ -81,7 +81,7 @@ export class Attachment {
     this.#view = view
     this.#source = source
     this.#binding = Binding.of(view.state.doc)
-    // ProseMirror creates the views of all plugins again when one is added.
+    // ProseMirror recreates all plugin views whenever a plugin is added.
     const former = attached.get(view)
     if (former && former.#source === source && former.binding.doc === view.state.doc) {
       this.#binding = former.binding
@@ -138,7 +138,7 @@ export class Attachment {
       const { tr } = state
       for (const step of rendered.steps) tr.step(step)
       if (isOpening) placeCaretAtStart(tr)
-      // Text that undo restores at the caret goes before it.
+      // When undo restores text at the caret, the caret should end up after that text.
       if (!isOwn || tr.mapping.mapResult(state.selection.head).deletedAcross)
         this.#caret?.restore(state, tr, binding, text)
       if (isOwn && view.hasFocus?.()) this.#followChange(tr, binding)
@@ -273,7 +273,7 @@ export class Attachment {
     })
   }
 
-  /** Reports a failed automatic change. Read-only errors are ignored: a writer's editor will store the values. */
+  /** Reports a failed automatic change. Read-only errors are ignored: a user with write access will make it. */
   #reportAutomatic(error: unknown): void {
     if ((error as { code?: unknown }).code !== 'CLIENT_READ_ONLY') this.#source.onError(error)
   }
@@ -315,7 +315,7 @@ export class Attachment {
     return rebase
   }
 
-  /** Returns the binding of the edited document, and the caret's position in the text if that has to move. */
+  /** Returns the binding of the edited document, and the caret's position in the text if the caret has to move. */
   #store(transforms: readonly Transform[], present: Binding, text: RichText, suggest: Suggester | undefined) {
     let binding = present
     if (suggest === undefined) {

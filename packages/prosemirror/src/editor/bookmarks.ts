@@ -9,14 +9,14 @@ import { TextSelection, type Transaction } from 'prosemirror-state'
 import type { Binding } from '../binding.ts'
 
 export interface Bookmark {
-  /** Anchor and head. */
+  /** Text cursors for the selection's anchor and head. */
   readonly cursors: readonly string[]
   /** The text block that contains the selection's head. */
   readonly block: Node
   readonly depth: number
 }
 
-/** Each keystroke adds a bookmark. Undoing an edit older than this puts the caret after the change. */
+/** The number of selections kept, one per keystroke. Undoing an older edit just puts the caret after the change. */
 const BOOKMARKS_MAX = 300
 
 export class Bookmarks {
@@ -26,7 +26,7 @@ export class Bookmarks {
     if (bookmark && this.#all.push(bookmark) > BOOKMARKS_MAX) this.#all.shift()
   }
 
-  /** Removes and returns the latest selection in the changed range whose block the transaction restores. */
+  /** Finds the latest bookmark whose block is restored by the transaction, removes it, and returns its selection. */
   take({ before, doc }: Transaction, binding: Binding, text: RichText): TextSelection | undefined {
     const ends = [before.content.findDiffStart(doc.content), before.content.findDiffEnd(doc.content)?.b].map(Number)
     for (const [i, { cursors, block, depth }] of [...this.#all.entries()].reverse()) {
@@ -42,7 +42,7 @@ export class Bookmarks {
   }
 }
 
-/** Resolves cursors to editor positions. Returns none if the text was replaced and the cursors are invalid. */
+/** Resolves cursors to editor positions. Returns `[]` if the text was replaced and the cursors are invalid. */
 export function positionsOf(
   cursors: readonly string[],
   binding: Binding,

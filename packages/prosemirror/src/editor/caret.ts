@@ -7,7 +7,7 @@ import type { Binding } from '../binding.ts'
 import type { Pin } from '../write/rebase.ts'
 import { type Bookmark, positionsOf } from './bookmarks.ts'
 
-/** Anchor and head, as text offsets. */
+/** A selection's anchor and head, as text offsets. */
 export type Ends = readonly (number | undefined)[]
 
 export class Caret {
@@ -37,7 +37,7 @@ export class Caret {
     return head === undefined ? undefined : [this.#state.selection.head, head]
   }
 
-  /** Whether others have deleted the block that the caret is in. */
+  /** Whether another user has deleted the block that the caret is in. */
   isOrphaned(outdated: Binding, present: Binding, text: RichText): boolean {
     const isValid = this.#state.doc === outdated.doc && this.#positions(present, text).length > 0
     return isValid && isInDeletedBlock(text, this.#cursors[1] as string)

@@ -22,7 +22,7 @@ export function beginComposition(view: EditorView, onExit: () => void): void {
   abandoned.delete(view)
   ignoreExit(view)
   exitListeners.set(view, onExit)
-  // Only while composing, since `beforeunload` can keep a page out of the back/forward cache.
+  // Listen only while composing, since a `beforeunload` listener can keep a page out of the back/forward cache.
   for (const type of EXITS) view.dom.ownerDocument.defaultView?.addEventListener(type, onExit)
 }
 

@@ -1,4 +1,4 @@
-/** Decides when the values that plugins give to blocks, such as ids, may be stored. */
+/** Decides when the attribute values that plugins assign to blocks, such as ids, may be stored. */
 import type { RichText } from '@joinery/core'
 import { hasOnlySeed } from '@joinery/core/internal'
 
@@ -6,17 +6,17 @@ import { hasOnlySeed } from '@joinery/core/internal'
 const isBlank = (text: RichText): boolean => text.length === 0 && text.slice(0, 1)[0]?.type === 'paragraph'
 
 export class PluginValues {
-  /** Whether the editor has values that were not stored, because the text may be replaced. */
+  /** Whether the editor has plugin-assigned values that were withheld because the initial text may be replaced. */
   #areHeld = false
 
-  /** Returns whether to withhold values, because they would create the document or overwrite the server's. */
+  /** Whether to withhold plugin values: storing them could create the document or overwrite the server's values. */
   hold(text: RichText): boolean {
     const isSeed = hasOnlySeed(text)
     this.#areHeld ||= isSeed
     return isSeed || isBlank(text)
   }
 
-  /** Whether to remove the held values from the editor now. Their plugins then set them again, and they are stored. */
+  /** Whether to clear withheld values from the editor now, so that plugins reassign them in an edit that is stored. */
   release(text: RichText): boolean {
     if (!this.#areHeld || hasOnlySeed(text)) return false
     this.#areHeld = false

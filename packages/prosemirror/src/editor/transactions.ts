@@ -11,7 +11,7 @@ const REMOTE = 'joinery$'
 const handled = new WeakSet<Transaction>()
 const bindings = new WeakMap<Transaction, Binding>()
 
-/** Only collects transactions, since a state may be speculative. They are handled once a view shows the state. */
+/** Records transactions for handling once a view shows the resulting state, because a state may be speculative. */
 export const transactionLog: StateField<readonly Transaction[]> = {
   init: () => [],
   apply: (tr, log) => (tr.docChanged ? [...log.filter((each) => !handled.has(each)), tr] : log),

@@ -29,7 +29,7 @@ function rowOf({ version, storedAtMs, name, namedBy, authors }: LastingVersion):
   return { ...common, kind: 'named', authors: namedBy === undefined ? [] : [namedBy] }
 }
 
-/** The names of a row's authors, each once. */
+/** Returns the distinct names of a row's authors, separated by commas. */
 export function namesOf(row: Row, nameOf: (change: PastChange) => string): string {
   const names = (row.authors ?? [row]).map(({ who, node }) => nameOf({ ...row, who, node }))
   return [...new Set(names)].join(', ')

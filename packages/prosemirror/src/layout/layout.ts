@@ -4,7 +4,7 @@ import type { Node } from 'prosemirror-model'
 import { countLeaves, leafAt, leafOf, recount, type Span } from './leaves.ts'
 import { offsetAfter, unitsBefore } from './units.ts'
 
-/** A leaf that is not stored, such as a paragraph that the schema requires or a plugin appends. */
+/** Marks an editor block that is not stored, such as a paragraph that the schema requires or a plugin appends. */
 export const FILLER = -1
 
 /**
@@ -13,13 +13,13 @@ export const FILLER = -1
  */
 export type LeafStart = number
 
-/** A leaf that does not begin a block. */
+/** An editor leaf that is either not stored or a continuation of the previous stored block. */
 interface Extra {
   readonly leaf: number
   readonly start: LeafStart
 }
 
-/** A place in the stored text. */
+/** A position in the stored text. */
 export interface BlockOffset {
   readonly block: number
   readonly offset: number
@@ -52,12 +52,12 @@ export class Layout {
     return leaf - this.#extrasBefore(leaf)
   }
 
-  /** The first leaf of a block. */
+  /** Returns the index of the first editor leaf that shows a stored block. */
   leafOf(block: number): number {
     return block + firstWhere(this.#extras.length, (i) => (this.#extras[i] as Extra).leaf - i > block)
   }
 
-  /** The layout of a document with the same leaves. */
+  /** Returns the layout for an edited document in which no leaves were added or removed. */
   withDoc(doc: Node): Layout {
     recount(this.doc, doc)
     return new Layout(doc, this.#extras)
@@ -74,7 +74,7 @@ export class Layout {
     ])
   }
 
-  /** Converts an editor position to a stored block and offset. Undefined between blocks and in fillers. */
+  /** Converts an editor position to a stored block and offset. Undefined between blocks and in unstored blocks. */
   placeAt(position: number): BlockOffset | undefined {
     const leaf = leafAt(this.doc, position)
     if (!leaf?.node.inlineContent || this.startOf(leaf.index) === FILLER) return undefined
@@ -82,7 +82,7 @@ export class Layout {
     return { block: this.blocksBefore(leaf.index + 1) - 1, offset }
   }
 
-  /** Converts a block and offset to an editor position. Undefined for a block without text, such as a rule. */
+  /** Converts a block and offset to an editor position. Undefined for a block without text, e.g. a horizontal rule. */
   positionOf({ block, offset }: BlockOffset): number | undefined {
     const first = this.leafOf(block)
     for (let index = this.leafOf(block + 1) - 1; index >= first; index -= 1) {

@@ -74,7 +74,7 @@ function prefixSums(
   return sums
 }
 
-/** Counts the leaves of an edited node from those of its former version, without visiting the unchanged children. */
+/** Derives an edited node's cached leaf counts from its previous version, without visiting unchanged children. */
 export function recount(former: Node, node: Node): void {
   const sums = knownSums.get(former)
   if (sums === undefined || knownSums.has(node) || isLeaf(node)) return
@@ -87,7 +87,7 @@ export function recount(former: Node, node: Node): void {
 const childReaching = (sums: Uint32Array, value: number): number =>
   firstWhere(sums.length - 1, (child) => (sums[child + 1] as number) > value)
 
-/** The index of the child that contains a leaf; the number of children if there are fewer leaves. */
+/** The index of the child that contains a leaf, or the child count if `leaf` is out of range. */
 export const childWithLeaf = (parent: Node, leaf: number): number => childReaching(sumsOf(parent).leaves, leaf)
 
 /** Lists the leaves in a span, which may reach beyond the document. */

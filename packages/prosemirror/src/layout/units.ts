@@ -5,7 +5,7 @@ export const EMBED = '\uFFFC'
 
 export const unitsOf = (leaf: Node): string => leaf.children.map(({ text }) => text ?? EMBED).join('')
 
-/** Converts an offset in the content of a leaf to units. */
+/** Converts a ProseMirror offset within a leaf to a stored offset, in which each inline node has length 1. */
 export function unitsBefore(leaf: Node, offset: number): number {
   let units = offset
   leaf.forEach(({ isText, nodeSize }, start) => {
@@ -14,7 +14,7 @@ export function unitsBefore(leaf: Node, offset: number): number {
   return units
 }
 
-/** Converts units to an offset in the content of a leaf. */
+/** Converts a stored offset to a ProseMirror offset within a leaf. */
 export function offsetAfter(leaf: Node, units: number): number {
   let offset = units
   leaf.forEach(({ isText, nodeSize }, start) => {

@@ -40,7 +40,7 @@ function flattened(nodes: readonly RichNode[]): RichNode[] {
   return blocks
 }
 
-/** Concurrent edits can leave several blocks in one container. Each gets its own, as in the editor. */
+/** Gives each block its own container, as the editor does. Concurrent edits can leave several blocks in one. */
 function ungrouped(each: RichNode): RichNode[] {
   const { type, content = [] } = each
   if (type === 'blockGroup') return content.flatMap(ungrouped)

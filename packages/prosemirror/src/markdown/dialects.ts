@@ -1,4 +1,4 @@
-/** Converts between the nodes of each editor and the basic ones, which this folder reads and writes. */
+/** Converts between each editor's node types and those of `prosemirror-schema-basic`, which this folder uses. */
 import type { RichDocument, RichNode } from '@joinery/core'
 import { fromBlockNote, toBlockNote } from './blocknote.ts'
 import { fromMilkdown, toMilkdown } from './milkdown.ts'
@@ -7,7 +7,7 @@ import { withTextBoxesAsTasks } from './tasks.ts'
 
 export type Names = 'basic' | 'tiptap' | 'milkdown' | 'blocknote'
 
-/** Whether any list item can have a checkbox. Otherwise only the items of a task list can. */
+/** Whether the editor allows checkboxes in ordinary lists, rather than only in task lists. */
 export const mixesTasks = (names: Names): boolean => names === 'milkdown' || names === 'blocknote'
 
 export const toBasic = (nodes: readonly RichNode[]): RichNode[] =>

@@ -34,7 +34,7 @@ export function longestRun(text: string, pattern: RegExp): number {
   return (text.match(pattern) ?? []).reduce((longest, run) => Math.max(longest, run.length), 0)
 }
 
-/** The address and title of a link or an image, in parentheses. */
+/** Formats the `(url "title")` part of a link or image. */
 export function destination(address: string, title: unknown): string {
   const isPlain = /^[^\s<>()\\]+$/.test(address) && !/&#?\w+;/.test(address)
   const target = isPlain ? address : `<${address.replace(/[<>\\]|&(?=#?\w+;)/g, '\\$&')}>`

@@ -4,10 +4,10 @@ import { node } from './nodes.ts'
 
 interface Syntax {
   readonly language: string
-  /** An empty line after the opening fence means that the fence is a rule or text. */
+  /** Matches the whole block. An opening fence followed by a blank line is a horizontal rule or plain text instead. */
   readonly fenced: RegExp
   readonly entry: RegExp
-  /** Lines between entries: empty and indented ones, comments, and parts of collections. */
+  /** Matches the lines allowed between entries: blank or indented lines, comments, list items and brackets. */
   readonly other: RegExp
 }
 
@@ -26,7 +26,7 @@ const SYNTAXES: readonly Syntax[] = [
   },
 ]
 
-/** Front matter becomes a code block, so nothing is lost where text only resembles it. */
+/** Extracts front matter as a code block, so that nothing is lost if ordinary text is mistaken for front matter. */
 export function splitFrontMatter(markdown: string): { head: RichNode[]; body: string } {
   const source = markdown.replace(/\r\n?/g, '\n')
   for (const { language, fenced, entry, other } of SYNTAXES) {

@@ -20,7 +20,7 @@ export interface Cell {
   readonly rowspan: number
 }
 
-/** Rows of equal length. A slot is undefined where a merged cell from above or from the left covers it. */
+/** Rows of equal length. An entry is undefined where a merged cell from above or from the left covers it. */
 export type Grid = readonly (readonly (Cell | undefined)[])[]
 
 interface Placed extends Cell {
@@ -47,7 +47,7 @@ function cellOf({ attrs = {}, content = [] }: RichNode, rowsLeft: number): Cell 
   return { content, align: alignmentOf(attrs.align), colspan, rowspan }
 }
 
-/** Returns the cells of a row and those that reach into it from above, from left to right. */
+/** Returns a row's cells from left to right, including cells that span into it from the rows above. */
 function placeRow(cells: readonly Cell[], above: readonly Placed[], y: number): Placed[] {
   const placed = [...above]
   let [x, passed] = [0, 0]

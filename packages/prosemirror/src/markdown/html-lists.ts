@@ -22,7 +22,7 @@ interface OpenList {
 const isBlank = (child: Dom.ChildNode): boolean => ('value' in child ? child.value.trim() === '' : !isElement(child))
 const styleOf = (element: Dom.Element): string => attributeOf(element, 'style') ?? ''
 
-/** Word writes list items as paragraphs with a level in their style. Replaces these with list elements. */
+/** Converts Word's list items, which are paragraphs with a nesting level in their style, to HTML lists. */
 export function withWordLists(children: readonly Dom.ChildNode[]): Dom.ChildNode[] {
   const top: Dom.ChildNode[] = []
   let open: readonly OpenList[] = []
@@ -45,7 +45,7 @@ function wordItemOf(paragraph: Dom.Element): WordItem | undefined {
   return { list, level: Number(level), marker, element: { ...paragraph, tagName: 'li' } }
 }
 
-/** Removes the bullet or number from an item, and returns its text. */
+/** Removes the bullet or number from an item, and returns the removed text. */
 function takeMarker(element: Dom.Element, depth: number): string | undefined {
   if (/mso-list:\s*ignore/i.test(styleOf(element))) {
     return element.childNodes

@@ -17,7 +17,7 @@ const TAGS: Readonly<Record<string, string>> = {
   tt: 'code',
 }
 
-/** The styles that set and unset a mark. The semicolon excludes Word's own, such as `mso-bidi-font-weight`. */
+/** The CSS that sets and unsets each mark. The leading `;` excludes Word properties such as `mso-bidi-font-weight`. */
 const STYLES: readonly (readonly [mark: string, isThere: RegExp, isNot: RegExp])[] = [
   ['strong', /;font-weight:(?:bold|[6-9]00)/, /;font-weight:(?:normal|[1-5]00)/],
   ['em', /;font-style:(?:italic|oblique)/, /;font-style:normal/],

@@ -51,7 +51,7 @@ export function readHtml(top: Dom.ParentNode, marks: readonly RichMark[] = [], d
   return blocks
 }
 
-/** KaTeX and Wikipedia put a hidden copy in MathML beside each formula. */
+/** KaTeX and Wikipedia put a hidden MathML copy next to each formula. */
 function isHidden(element: Dom.Element): boolean {
   const { tagName, childNodes } = element
   const isCopy = /mathml/.test(attributeOf(element, 'class') ?? '')

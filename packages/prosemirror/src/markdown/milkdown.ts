@@ -23,7 +23,7 @@ function basicNode(each: RichNode): RichNode {
   if (type === 'list_item' && typeof attrs.checked === 'boolean') return { ...each, type: 'task_item' }
   if (type === 'hardbreak' && attrs.isInline === true) return { ...each, type: 'text', text: ' ' }
   if (type === 'footnote_reference' && attrs.label) return { ...each, attrs: { label: `[${stringOf(attrs.label)}]` } }
-  // Use a label: a text node would make its siblings count as inline, but `html` is a block in some schemas.
+  // Use the `label` attribute: `html` is a block in some schemas, and a text node would make its siblings seem inline.
   if (type === 'html' && attrs.value) return { ...each, attrs: { label: attrs.value } }
   const [first, ...rest] = content
   if (type !== 'footnote_definition' || first?.type !== 'paragraph' || !attrs.label) return each

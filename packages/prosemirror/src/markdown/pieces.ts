@@ -1,4 +1,4 @@
-/** Splits a block's content into words, whitespace and objects, each with the marks that Markdown supports. */
+/** Splits a block's content into words, whitespace and images, each with the marks that Markdown supports. */
 import type { RichMark, RichNode } from '@joinery/core'
 import { codeSpan, destination, escapeText } from './escape.ts'
 import { safeAddress } from './tokenizer.ts'
@@ -21,7 +21,7 @@ export function piecesOf(content: readonly RichNode[], hasLines: boolean): Piece
   return shown.map((piece, i) => (isSpace(piece) ? { ...piece, marks: marksOfSpace(shown, i) } : piece))
 }
 
-/** Drops the blanks at the start of each line. */
+/** Drops the whitespace at the start of each line. */
 function withoutIndents(pieces: readonly Piece[]): Piece[] {
   const kept: Piece[] = []
   for (const piece of pieces) {
@@ -33,7 +33,7 @@ function withoutIndents(pieces: readonly Piece[]): Piece[] {
 
 export const isSpace = (piece: Piece | undefined): boolean => piece?.kind === 'blank' || piece?.kind === 'break'
 
-/** Returns the marks that continue on both sides of a space, since marks cannot begin or end with one. */
+/** Returns the marks that continue on both sides of a space, since marks cannot begin or end with whitespace. */
 function marksOfSpace(pieces: readonly Piece[], at: number): Set<string> {
   let [before, after] = [at, at]
   while (isSpace(pieces[before])) before -= 1
@@ -56,7 +56,7 @@ function split(node: RichNode, hasLines: boolean): Piece[] {
   })
 }
 
-/** Returns the plain text of a node, or the label of an object such as a mention. */
+/** Returns the plain text of a node, or the `label` attribute of an inline node such as a mention. */
 export function textOf({ type, text, attrs, content }: RichNode): string {
   if (text !== undefined) return text
   if (type === 'hard_break') return '\n'

@@ -43,7 +43,7 @@ export function readBlocks(tokens: readonly Token[]): RichNode[] {
   return top.content
 }
 
-/** Appends inline content. Wraps it in a paragraph for table cells, whose tokens have none. */
+/** Appends inline content. In table cells, wraps it in a paragraph, because the parser does not emit one there. */
 function addInline({ type, content }: Open, inline: readonly RichNode[]): void {
   if (!holdsBlocks(type)) content.push(...inline)
   else if (inline.length > 0) content.push({ type: 'paragraph', content: inline })

@@ -78,7 +78,7 @@ export function withTextBoxesAsTasks(nodes: readonly RichNode[]): RichNode[] {
 }
 
 /**
- * Makes a task list of each bullet list that has only task items. Other task items show their box as text.
+ * Converts bullet lists that contain only task items to task lists. Other task items get a plain-text checkbox.
  * @param hasTaskLists whether the schema has task lists.
  */
 export function resolveTaskItems(nodes: readonly RichNode[], hasTaskLists: boolean): RichNode[] {

@@ -38,7 +38,7 @@ function blocksMarkdown(nodes: readonly RichNode[], grids: Grid[]): string[] {
   return written
 }
 
-/** Concurrent edits can leave text in a block that cannot hold any. It shows as a paragraph. */
+/** Concurrent edits can leave text in a block that cannot hold any. Such text becomes a separate paragraph. */
 function withTextApart(node: RichNode): RichNode[] {
   const { type, content = [] } = node
   const paragraph = { type: 'paragraph', content }
@@ -138,7 +138,7 @@ function cell(content: readonly RichNode[]): string {
   return inlineMarkdown(lineOf(content), false).replaceAll('|', '\\|')
 }
 
-/** The content of blocks on one line, with a space between them. */
+/** Flattens blocks into one line of inline content, separated by spaces. */
 function lineOf(blocks: readonly RichNode[]): readonly RichNode[] {
   if (isText(blocks)) return blocks
   const lines = blocks.flatMap(withTextApart).map((node) => {

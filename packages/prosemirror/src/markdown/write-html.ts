@@ -11,7 +11,7 @@ export function documentHtml(nodes: readonly RichNode[]): string {
   const dropped = new Set(tablesIn(tokens).flatMap((table, i) => restoreCells(table, grids[i] as Grid)))
   const kept = tokens.filter((token) => !dropped.has(token))
   const html = exportTokenizer.renderer.render(kept, exportTokenizer.options, {})
-  // Drop the final line feed of code, which editors read as an extra line. Browsers need it after a blank line.
+  // Editors read a code block's final newline as an extra line. Keep it only after a blank line, as browsers need it.
   return html.replace(/([^\n])\n(?=<\/code><\/pre>)/g, '$1')
 }
 

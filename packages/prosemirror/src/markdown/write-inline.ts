@@ -13,7 +13,7 @@ interface Edge {
   /** The delimiter, shared by the opening and the closing edge. */
   readonly pair: { text: string }
 }
-/** A piece, and whether its first and last characters are written as numeric references. */
+/** A run of inline content, and whether its first and last characters are written as numeric references. */
 interface Part {
   readonly kind: 'piece'
   readonly piece: Piece
@@ -31,7 +31,7 @@ export function inlineMarkdown(content: readonly RichNode[], hasLines: boolean):
   return hasLines && DEFINITION.test(text) ? `[]()${text}` : text
 }
 
-/** Matches a leading link with `]:` in code, which parses as a link definition unless `[]()` precedes it. */
+/** Matches a line that would parse as a link definition, as when it starts with a linked code span containing `]:`. */
 const DEFINITION = /^\[(?:\\.|[^[\]\\])*\]:/s
 
 function tokensOf(pieces: readonly Piece[]): Token[] {
@@ -72,7 +72,7 @@ function nest(pieces: readonly Piece[], open: ReadonlySet<string>, tokens: Token
   }
 }
 
-/** Returns `start` if the mark cannot open there: only links can begin or end with a space. */
+/** Returns the mark's end index, or `start` if it cannot open there. Only links can begin or end with a space. */
 function endOfMark(pieces: readonly Piece[], start: number, mark: string): number {
   const canBeEdge = (at: number): boolean => isLinkMark(mark) || !isSpace(pieces[at])
   if (!canBeEdge(start)) return start
@@ -93,7 +93,7 @@ function separate(tokens: readonly Token[]): void {
   }
 }
 
-/** Escapes characters that would disable a delimiter. Returns true if it did, since that may affect others. */
+/** Escapes characters that would disable a delimiter. Returns true if any were escaped, so another pass is needed. */
 function escapeNeighbours(tokens: readonly Token[]): boolean {
   let isChanged = false
   for (const [i, token] of tokens.entries()) {

@@ -23,7 +23,7 @@ interface EditedDocument<R> extends PastDocument {
 
 export interface RichTextHistoryProps<R, V extends EarlierVersion> {
   readonly doc: Omit<BoundDocument<R>, 'subscribe'> & EditedDocument<R>
-  /** Finds the text in the document. */
+  /** Selects the rich text field from the document's root. */
   readonly select: (root: R) => RichText
   /** Reads an earlier version: `async (version) => ({ text: (await readVersion(doc, version)).body })`. */
   readonly read: (version: number) => Promise<V>
@@ -40,9 +40,9 @@ export interface RichTextHistoryProps<R, V extends EarlierVersion> {
   readonly readOnly?: boolean
   /** Overrides the default restore, which only sets the text. `message` is meant for the history entry. */
   readonly onRestore?: (then: V, message: string) => void
-  /** Shown above an earlier text, such as the title that the document had. */
+  /** Renders extra content above the preview, such as the document's title in that version. */
   readonly above?: (then: V) => ReactNode
-  /** Shown beside the heading, such as a button that names the present version. `reload` updates the list. */
+  /** Shown beside the heading, such as a button that names the current version. `reload` updates the list. */
   readonly children?: ReactNode | ((reload: () => void) => ReactNode)
 }
 

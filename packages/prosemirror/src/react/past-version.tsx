@@ -22,7 +22,7 @@ interface PastVersionProps<V extends EarlierVersion> {
   readonly above: ((then: V) => ReactNode) | undefined
   /** Undefined if the text is read-only. */
   readonly onRestore: ((then: V) => void) | undefined
-  /** Undefined unless it is a named version that may be deleted. */
+  /** Undefined unless the dialog shows a named version that may be deleted. */
   readonly onDelete: (() => Promise<void>) | undefined
   readonly onClose: () => void
 }

@@ -5,7 +5,7 @@ import { type RichTextDocument, type UseRichTextOptions, useRichText } from './u
 
 export interface RichTextEditorProps<R> extends UseRichTextOptions {
   readonly doc: RichTextDocument<R>
-  /** Finds the text in the document. */
+  /** Selects the rich text field from the document's root. */
   readonly select: (root: R) => RichText
 }
 

@@ -19,7 +19,7 @@ type ShownPart = ShownSuggestion['parts'][number]
 
 const TEXT_MAX = 120
 
-/** Switches between edits and suggestions. The editor needs `suggestionsPlugin`. */
+/** A button that toggles suggestion mode. The editor needs `suggestionsPlugin`. */
 export function SuggestButton({ editor: { view, state } }: { readonly editor: RichTextEditing }): ReactElement | null {
   if (!view || !state) return null
   return (
@@ -44,13 +44,13 @@ export interface SuggestionListProps<R> {
   /** The result of `useRichText`, or a TipTap editor if the parent renders after each transaction. */
   readonly editor: RichTextEditing | Pick<RichTextEditing, 'view' | 'state'>
   readonly doc: BoundDocument<R> & { readonly undo?: { stopGrouping?(): void } }
-  /** Finds the text in the document. */
+  /** Selects the rich text field from the document's root. */
   readonly select: (root: R) => RichText
   /** Returns a display name, for when the plugin's `by` option is a user id. */
   readonly nameOf?: (by: string) => string
   /** The id of the suggestion that gets `aria-current`. */
   readonly current?: string | undefined
-  /** Adds a button "Show" to each suggestion. */
+  /** Adds a "Show" button to each suggestion. */
   readonly onShow?: (id: string) => void
 }
 

@@ -89,7 +89,7 @@ function toolsFor({ marks, nodes }: Schema, askAddress: AskAddress): Tool[] {
 
 export interface RichTextToolbarProps {
   readonly editor: RichTextEditing
-  /** Asks for the address of a link, by default with `window.prompt`. */
+  /** Prompts for a link's URL, by default with `window.prompt`. */
   readonly askAddress?: () => Promise<string | null | undefined>
   /** Additional buttons. */
   readonly children?: ReactNode

@@ -26,14 +26,14 @@ export function useHistory(doc: PastDocument, listVersions?: () => Promise<reado
   const load = useCallback(
     async (before?: number) => {
       try {
-        // Send `together` only with `listVersions`: a server too old for one also refuses the other.
+        // Older servers reject `together`. If the application lists versions, its server is recent enough.
         const query = { ...(before !== undefined && { before }), ...(list.current && { together: true }) }
         const [loaded, kept] = await Promise.all([doc.history(query), list.current?.()])
         if (kept !== undefined) setVersions(kept)
         setPage((shown) => (before === undefined ? renew(shown, loaded) : append(shown, loaded)))
         setUnreachable(false)
       } catch {
-        // Reported as `isUnreachable`, and tried again after the next change or connection.
+        // The failure is exposed as `isUnreachable`. Loading is retried after the next change or reconnect.
         setUnreachable(true)
       }
     },
@@ -45,7 +45,7 @@ export function useHistory(doc: PastDocument, listVersions?: () => Promise<reado
       // Wait for pending edits, or the server's history would not include them.
       const saved = isOffline ? Promise.resolve() : doc.saved()
       const isStored = saved.catch(() => {
-        // The history is loaded without refused edits, which `doc.refused` reports.
+        // Load the history anyway. Refused edits are reported by `doc.refused`.
       })
       void isStored.then(() => load())
     }

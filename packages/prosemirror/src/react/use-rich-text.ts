@@ -24,7 +24,7 @@ export interface UseRichTextOptions {
   readonly user?: CaretUser | undefined
   /** Additional plugins, which take precedence over the built-in key bindings. Read when the editor is created. */
   readonly plugins?: readonly Plugin[]
-  /** The label of the text for screen readers. */
+  /** The editor's `aria-label`. */
   readonly label?: string
   readonly readOnly?: boolean
 }
@@ -38,7 +38,7 @@ export interface RichTextEditing {
   readonly state: EditorState | undefined
 }
 
-/** @param select finds the text in the document. */
+/** @param select selects the rich text field from the document's root. */
 export function useRichText<R>(
   doc: RichTextDocument<R>,
   select: (root: R) => RichText,

@@ -57,7 +57,7 @@ function keepsOtherRows(layout: Layout, { node, pos }: Located, { content }: Upd
   return isStored && areIndependent([...node.children, ...content.content])
 }
 
-/** A node, and the stored containers that it and its ancestors show. */
+/** An editor node, with the stored containers that correspond to it and its ancestors. */
 interface Parent extends Located {
   readonly path: Path
 }

@@ -3,7 +3,7 @@ import { type ContentMatch, Fragment, type Node, type NodeType } from 'prosemirr
 import { withAllowedMarks } from './nodes.ts'
 import { evenRows, isTable } from './tables.ts'
 
-/** A node that is still open. */
+/** A node whose children are still being added. */
 interface Frame {
   readonly node: Node
   readonly children: Node[]
@@ -56,7 +56,7 @@ export class Builder {
     return true
   }
 
-  /** Fits a type by wrapping it. Siblings share an implied wrapper, and a full node defers to its last child. */
+  /** Opens the wrappers that a type needs. Reuses a sibling's implied wrapper; tries the last child of a full node. */
   fitInContainers(type: NodeType, depth: number): boolean {
     const last = this.#frames[depth + 1]
     const depths = last === undefined ? [depth] : last.isImplied ? [depth + 1, depth] : [depth, depth + 1]

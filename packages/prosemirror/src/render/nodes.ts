@@ -15,7 +15,7 @@ function created<T>(type: { create(attrs: Attributes): T } | undefined, attrs: A
   try {
     return type?.create(attrs)
   } catch {
-    // ProseMirror throws for a missing attribute. The caller shows a substitute, and the stored value stays.
+    // ProseMirror throws for a missing attribute. The caller shows a substitute, leaving the stored value intact.
     return undefined
   }
 }
@@ -29,7 +29,7 @@ function marksOf(schema: Schema, marks: RichNode['marks']): readonly Mark[] {
 /** Sanitizes a stored list. Embed content and block marks are untrusted, since any program can write them. */
 const listOf = <T>(list: readonly T[] | undefined): readonly T[] => (Array.isArray(list) ? list.filter(Boolean) : [])
 
-/** Converts a run to a node. The result is a block if the schema defines the run's embed as a block. */
+/** Converts a stored text run or embed to an editor node. The schema decides whether an embed is inline or a block. */
 export const nodeOfRun = (schema: Schema, run: Run): Node => nodeOfJson(schema, inlineNodeOf(run))
 
 function nodeOfJson(schema: Schema, json: RichNode): Node {

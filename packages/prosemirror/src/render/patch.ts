@@ -5,7 +5,7 @@ import { ReplaceStep, type Step, Transform } from 'prosemirror-transform'
 import { diff } from '../diff.ts'
 import { EMBED } from '../layout/units.ts'
 
-/** Returns the steps that replace the siblings at a position, which must give a valid document. */
+/** Returns the steps that replace the nodes `old` at `from` with `next`. The resulting document must be valid. */
 export function patch(doc: Node, from: number, old: Fragment, next: Fragment): readonly Step[] {
   if (old.eq(next)) return []
   for (const attempt of [patchContent, replaceDifference]) {

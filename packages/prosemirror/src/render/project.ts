@@ -10,7 +10,7 @@ import { countLeaves, listLeaves } from '../layout/leaves.ts'
 import { Builder } from './builder.ts'
 import { contentFor, emptyNode, nodeOfRun } from './nodes.ts'
 
-/** ProseMirror recurses over the depth of a document. Deeper containers are not shown, but their blocks are. */
+/** Limits nesting, because ProseMirror is recursive. Deeper containers are omitted, but their blocks are shown. */
 export const DEPTH_MAX = 200
 
 export interface Projection {
@@ -28,7 +28,7 @@ export function project(top: Node, blocks: readonly Block[], match: ContentMatch
   return { ...projector.finish(), isComplete }
 }
 
-/** Rebuilds a container of only images, which `set()` stores as one block with embeds because it has no schema. */
+/** Rebuilds a container that holds only images. Having no schema, `set()` stores it as a text block with embeds. */
 export function outsideOwnContainer(schema: Schema, block: Block): Block {
   const { type, attrs = {}, inside, runs } = block
   const known = schema.nodes[type]
@@ -50,7 +50,7 @@ interface Piece {
   readonly inline: Node[]
 }
 
-/** Splits a block at embeds that the schema only has as blocks. */
+/** Splits a block at each embed that the schema defines as a block node. */
 function piecesOf(schema: Schema, block: Block): Piece[] {
   const head = emptyNode(schema, block)
   const pieces: Piece[] = []
@@ -71,7 +71,7 @@ function leafFor({ head, inline }: Omit<Piece, 'start'>): Node | undefined {
   return content && head?.copy(content)
 }
 
-/** The leaf for a block; undefined unless the schema can show it as one leaf of its own type. */
+/** Converts a stored block to a single editor node of the same type. Returns undefined if the schema forbids that. */
 export function singleLeaf(schema: Schema, block: Block): Node | undefined {
   const pieces = piecesOf(schema, block)
   const leaf = pieces.length === 1 ? leafFor(pieces[0] as Piece) : undefined
@@ -104,7 +104,7 @@ class Projector {
     return piecesOf(this.#schema, block).every((piece) => this.#addPiece(piece))
   }
 
-  /** Opens a container and returns the depth for its children: the parent's depth if it cannot be shown. */
+  /** Opens a container and returns its depth. If the schema forbids it here, returns the parent's depth instead. */
   #open(wrapper: Wrapper): number {
     const [builder, depth] = [this.#builder, this.#depth]
     const node = emptyNode(this.#schema, wrapper)

@@ -4,7 +4,7 @@
  */
 import { Fragment, type Node, type NodeType } from 'prosemirror-model'
 
-/** Maximum padding per row. A larger gap comes from a huge `colspan`, which some pages use to span a whole row. */
+/** Maximum number of padding cells per row. Some web pages use a huge `colspan` just to span a whole row. */
 const MISSING_MAX = 50
 
 /** Returns whether a type is a table, by its `tableRole` (`prosemirror-tables`, TipTap) or else its name. */
@@ -27,7 +27,7 @@ export function evenRows(rows: readonly Node[]): Node[] {
 export const areIndependent = (rows: readonly Node[]): boolean =>
   new Set(widthsOf(rows)).size === 1 && !rows.some(({ children }) => children.some(({ attrs }) => attrs.rowspan > 1))
 
-/** How many columns each row has, with the cells that reach into it from above. */
+/** Returns the number of columns in each row, including cells that span into it from above. */
 function widthsOf(rows: readonly Node[]): readonly number[] {
   const widths = rows.map(() => 0)
   for (const [i, row] of rows.entries()) {

@@ -42,14 +42,14 @@ export function copyWithout(kind: 'insertion' | 'deletion', shown: Slice, view: 
 
 function selectionWithout({ tr }: EditorState, units: readonly ExcerptUnit[]): Slice {
   const ranges: EditorRange[] = []
-  // Only siblings can be joined.
+  // Delete a block boundary only if it is between siblings, since other blocks cannot be joined.
   for (const { from, to } of units.filter((unit) => !unit.isBorder || unit.to - unit.from === 2))
     ranges.push({ from: ranges.at(-1)?.to === from ? (ranges.pop() as EditorRange).from : from, to })
   for (const { from, to } of ranges.reverse()) tr.delete(from, to)
   return tr.selection.content()
 }
 
-/** Needed because TipTap takes plain text from the selection instead of the slice. Empty if both are the same. */
+/** Returns the slice's plain text, since TipTap would use the selection's. Returns '' if the two are the same. */
 export function plainText({ content }: Slice, view: EditorView): string {
   const copy = copies.get(view)
   if (copy?.settled === copy?.shown) return ''

@@ -53,7 +53,7 @@ function mark(
   return part.kind === 'formatting' ? text : [...text, ...borders(doc, id, part, positionOf, attributes)]
 }
 
-/** Returns inline decorations for a part, which may span several blocks. */
+/** Returns inline decorations for one part of a suggestion, which may span several blocks. */
 function inline(id: string, part: SuggestedPart, positionOf: PositionOf, attributes: DecorationAttrs): Decoration[] {
   let unit = part.from
   return part.text.split('\n').flatMap((line) => {
@@ -99,7 +99,7 @@ function border(attributes: Attributes): HTMLElement {
   return element
 }
 
-/** Returns node decorations for a part's blocks. Its text may start with the line feed before the first block. */
+/** Returns node decorations for a suggested block change. `part.text` may start with the preceding line feed. */
 function blockDecorations(
   doc: Node,
   id: string,

@@ -10,7 +10,7 @@ export interface ShownSuggestion extends Omit<Suggestion, 'parts'> {
 }
 
 interface Drawn {
-  /** The drawn parts as JSON, for detecting changes. */
+  /** The suggestion's `parts` as last drawn, in JSON, for detecting changes. */
   readonly parts: string
   /** The total size of the decorations, for detecting that an edit has removed some. */
   readonly size: number

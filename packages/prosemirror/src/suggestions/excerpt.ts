@@ -1,4 +1,4 @@
-/** Ranges of an editor's document as one string of units, with a line break between text blocks. */
+/** Flattens ranges of an editor document into one character sequence, with a line break between text blocks. */
 import type { RichText } from '@joinery/core'
 import type { Fragment } from 'prosemirror-model'
 import type { Binding } from '../binding.ts'
@@ -30,14 +30,14 @@ export function excerptOf(content: Fragment, ranges: readonly EditorRange[]): Ex
       return !isInline
     })
   }
-  // Pasting joins empty blocks at the ends to their neighbours.
+  // Trim leading and trailing empty blocks, because pasting merges them into their neighbours.
   const isText = ({ isBorder }: ExcerptUnit): boolean => !isBorder
   return units.slice(units.findIndex(isText), units.findLastIndex(isText) + 1)
 }
 
 export const stringOf = (excerpt: readonly ExcerptUnit[]): string => excerpt.map(({ char }) => char).join('')
 
-/** The index of each unit in the stored text; undefined in blocks that are not stored. */
+/** The index of each excerpt character in the stored text; undefined in blocks that are not stored. */
 export function storedUnits(excerpt: readonly ExcerptUnit[], binding: Binding, text: RichText): (number | undefined)[] {
   let end: number | undefined
   return excerpt.map(({ from, to, isBorder }, i) => {

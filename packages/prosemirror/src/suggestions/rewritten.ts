@@ -36,7 +36,7 @@ function convertedBreak({ steps: [step, next] }: Edit, { doc }: Binding): Editor
     : undefined
 }
 
-/** The blocks that an edit changes; undefined if that is at most one text block. */
+/** Returns the range that an edit changes, or undefined if the edit only inserts or stays within one text block. */
 function blocksAround(edit: Edit, { doc }: Binding): EditorRange | undefined {
   const [start, end] = [doc.content.findDiffStart(edit.doc.content), doc.content.findDiffEnd(edit.doc.content)]
   if (start === null || end === null || end.a <= start) return undefined

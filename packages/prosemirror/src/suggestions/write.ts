@@ -1,4 +1,4 @@
-/** Stores an edit of the editor as a suggestion. */
+/** Stores a user's edit as a suggestion. */
 import type { RichText } from '@joinery/core'
 import { type Replaced, type ReplaceOptions, suggest } from '@joinery/core/suggestions'
 import type { Schema } from 'prosemirror-model'
@@ -10,16 +10,16 @@ import { guard } from './guard.ts'
 
 interface Suggested {
   readonly binding: Binding
-  /** The caret's position in the text; undefined if the editor's selection is right. */
+  /** The caret's position in the text; undefined if the editor's selection is already correct. */
   readonly caret: number | undefined
   /** Why the edit cannot be suggested. The caller has to roll back what was written. */
   readonly refused: string | undefined
 }
 
 interface Carets {
-  /** The position in the text before the edit. */
+  /** The caret's offset in the stored text before the edit. */
   readonly before: number | undefined
-  /** The position in the edited document. */
+  /** The caret's position in the edited document. */
   readonly after: number
 }
 

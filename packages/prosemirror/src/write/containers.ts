@@ -28,7 +28,7 @@ export class Containers {
   readonly #origins: Origins
   /** The stored container for each editor node from before the edit. */
   readonly #stored = new Map<Located | undefined, Wrapper>()
-  /** Pre-edit nodes that contain stored blocks, rather than only fillers. */
+  /** Pre-edit nodes that contain stored blocks, rather than only unstored placeholder blocks. */
   readonly #used = new Set<Located | undefined>()
   /** The computed containers, keyed by their ref and their parent. */
   readonly #wanted = new Map<unknown, Map<Wrapper | undefined, Wrapper>>()
@@ -41,7 +41,7 @@ export class Containers {
     }
   }
 
-  /** Returns the containers for a leaf inserted between two blocks. It joins a hidden one only if clearly inside. */
+  /** Returns the containers for a new leaf between two blocks. Hidden containers must clearly enclose it to count. */
   chainBetween({ parents }: Leaf, previous: readonly Link[] = [], next: readonly Link[] = []): readonly Link[] {
     const origins = parents.map((parent) => this.#origins.ofContainer(parent))
     const shared = (chain: readonly Link[]): number =>
@@ -52,7 +52,7 @@ export class Containers {
     return isInHidden ? chain : chain.slice(0, shared(chain))
   }
 
-  /** Returns the containers to store for a leaf. `chain` holds those of the block whose place it takes. */
+  /** Returns the containers to store for a leaf. `chain` lists the containers of the block that the leaf replaces. */
   around({ parents }: Leaf, chain: readonly Link[]): Wrapper[] {
     const origins = parents.map((parent) => this.#origins.ofContainer(parent))
     const links = chain.filter((link) => isHidden(link) || origins.includes(link.shown))
@@ -68,7 +68,7 @@ export class Containers {
       const origin = origins[depth]
       const at = origin === undefined ? -1 : links.findIndex(({ shown }) => shown === origin)
       const stored = links[at]?.stored ?? this.#stored.get(origin)
-      // Do not store a container that only this schema requires if the block also has hidden containers.
+      // If the block has containers that the editor cannot show, skip wrappers added only to satisfy the schema.
       if (stored === undefined && this.#used.has(origin) && chain.some(isHidden)) continue
       const head = stored && origin ? mergeHead(stored, origin.node, parent.node) : headOf(parent.node)
       this.#add(inside, { ...head, ref: stored?.ref ?? parent })

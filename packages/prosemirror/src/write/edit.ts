@@ -72,7 +72,7 @@ export class Comparison {
     this.origins = new Origins(this.old, this.next, maps)
   }
 
-  /** The block that each former leaf shows. Fillers are left out. */
+  /** Maps each pre-edit leaf to the stored block that it shows. Leaves that are not stored are omitted. */
   storedBlocks(text: BlockView): Map<Leaf, Block> {
     const leaves = leavesIn(this.old).filter(({ index }) => this.layout.startOf(index) !== FILLER)
     const numbers = leaves.map(({ index }) => this.layout.blocksBefore(index + 1) - 1)
@@ -83,7 +83,7 @@ export class Comparison {
     return new Map(leaves.map((leaf, i) => [leaf, blocks[(numbers[i] as number) - first] as Block]))
   }
 
-  /** @param starts one for each changed leaf. */
+  /** @param starts the offset of each changed leaf within its stored block. */
   replacement(blocks: readonly Block[], starts: readonly LeafStart[]): Replacement {
     const { layout } = this
     const [first, end] = [layout.blocksBefore(this.#span.first), layout.blocksBefore(this.#span.end)]

@@ -1,6 +1,6 @@
 /**
  * The first block of a text has no marker, so users who write concurrently in an empty text share it: their lines
- * merge, and its type spreads to the other user's blocks. To avoid that, an editor can hide it and add its own blocks.
+ * merge, and its type spreads to the other user's blocks. To avoid that, an editor can replace it with its own blocks.
  */
 import type { Block, PlacedBlock, RichText } from '@joinery/core'
 import { removalOf, unrecorded } from '@joinery/core/internal'

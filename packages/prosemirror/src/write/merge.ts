@@ -63,7 +63,7 @@ function mergeEmbed(stored?: NodeHead, before?: NodeHead, after?: NodeHead): Nod
   return { ...after, attrs: mergeMembers(stored?.attrs, before.attrs, after.attrs) }
 }
 
-/** A leaf's runs before an edit, as stored and as shown. Both lists have the same text. */
+/** A leaf's formatted text runs before an edit, as stored and as the editor showed them. Both have the same text. */
 export interface FormerRuns {
   readonly stored: readonly Run[]
   readonly shown: readonly Run[]

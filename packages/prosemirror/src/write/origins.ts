@@ -88,7 +88,7 @@ export class Origins {
     }
   }
 
-  /** A container that was deleted and inserted with the same `id` is the same one, at any depth. */
+  /** Pairs a deleted container with an inserted one that has the same `id` attribute, even at a different depth. */
   #followIds(old: readonly Leaf[], next: readonly Leaf[]): void {
     const named = (leaves: readonly Leaf[]): Located[] =>
       leaves.flatMap(({ parents }) => parents.filter(({ node }) => node.attrs.id && !node.type.spec.tableRole))
@@ -144,7 +144,7 @@ export class Origins {
     if (item && empty?.node.childCount === 1 && item.node.type === former?.node.type) this.#pairContainer(item, former)
   }
 
-  /** Pairs leaves that were replaced by equal ones, then moved ones, then those that were replaced one for one. */
+  /** Pairs the remaining leaves in three passes: equal leaves in order, moved leaves, then one-for-one replacements. */
   #compareContent(old: readonly Leaf[], next: readonly Leaf[]): void {
     if (old.every((leaf) => this.#taken.has(leaf))) return
     const isFree = (former: Leaf, leaf: Leaf): boolean =>
@@ -183,7 +183,7 @@ const isEmpty = (node: Node): boolean => node.childCount === 0
 export const isEmptyCell = ({ node, parents }: Leaf): boolean =>
   node.isTextblock && isEmpty(node) && parents.some((parent) => isTable(parent.node.type))
 
-/** Returns false for steps that swap tokens one for one, as a type or attribute change does to the same node. */
+/** Returns false for steps that only swap tokens one for one, such as a change to a node's type or attributes. */
 function movesTokens(map: StepMap): boolean {
   let moves = false
   map.forEach((from, to, nextFrom, nextTo) => {

@@ -80,7 +80,7 @@ export function planAround(
   return { ...plan, reorder }
 }
 
-/** Moves a removed block out of a BlockNote container that its successor took, so concurrent text shows outside. */
+/** Lifts a removed block out of a reused BlockNote container, so text typed in it concurrently appears outside. */
 function displaced(block: Block, successor: Block): Block {
   const own = block.inside.at(-1)
   const isTaken = own?.type === 'blockContainer' && successor.inside.some(({ ref }) => ref === own.ref)

@@ -51,7 +51,7 @@ function withEmbeds(block: Block, start: number, leaf: Node, update: (head: Node
   return { ...block, runs }
 }
 
-/** Applies a plugin's edit. New leaves become unstored fillers; `hasValues` is true if attributes were filled in. */
+/** Applies a plugin's edit. Blocks that it adds are not stored. `hasValues` is true if attributes were filled in. */
 export function reactionTo(layout: Layout, edit: Edit, text: BlockView): Replacement & { readonly hasValues: boolean } {
   const comparison = new Comparison(layout, edit)
   const { next, origins } = comparison

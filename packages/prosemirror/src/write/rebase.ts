@@ -26,7 +26,7 @@ function mapBetween(outdated: Node, present: Node, [a, b]: Pin): StepMap {
   const right = diff(old.slice(a), next.slice(b))
   const ranges = left.flatMap(({ from, to, nextFrom, nextTo }) => [a - to, to - from, nextTo - nextFrom])
   for (const { from, to, nextFrom, nextTo } of right) {
-    // The ranges of a map must not touch.
+    // Merge ranges that meet at the caret, because the ranges of a `StepMap` must not be adjacent.
     const [start = a + from, size = 0, nextSize = 0] = from === 0 && left.at(-1)?.from === 0 ? ranges.splice(-3) : []
     ranges.push(start, size + to - from, nextSize + nextTo - nextFrom)
   }

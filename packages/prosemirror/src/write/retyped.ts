@@ -43,7 +43,7 @@ export function replacedLength({ deleted, inserted }: WordEdit): number | undefi
 export class RetypedWords {
   /** The ids of the first letters of recently retyped words. */
   #ids: string[] = []
-  /** A cursor where the last edit has deleted a word. */
+  /** If the last edit deleted a word, a cursor at that position. */
   #cleared: string | undefined
 
   /** Call after each edit is written. `at` is the edit's offset in the text. */
@@ -62,7 +62,7 @@ export class RetypedWords {
     this.#ids = [...this.#ids.slice(1 - REMEMBERED_MAX), text.parts.text.idAt(at)]
   }
 
-  /** Cursors at the places that need a space. Each is returned once. */
+  /** Returns cursors where concurrently typed words have run together and need a space. Reports each only once. */
   takeCollisions({ parts: { text } }: RichText): string[] {
     const found = new Set<number>()
     this.#ids = this.#ids.filter((id) => {

@@ -1,4 +1,4 @@
-/** Nodes and marks of an editor in the form in which they are stored. */
+/** Converts editor nodes and marks to their stored form. */
 import type { Attributes, JsonValue, NodeHead, RichNode, RichText, Run } from '@joinery/core'
 import { EMPTY_CONTAINER, headOfNode } from '@joinery/core/internal'
 import type { Mark, Node } from 'prosemirror-model'

@@ -91,7 +91,7 @@ export class UserEdit {
     return this.#containers.chainBetween(leaf, this.#chains.get(leaves[next - 1]), this.#chains.get(leaves[next]))
   }
 
-  /** Whether a leaf and the one before it are pieces of one stored block, of which at least one is an embed. */
+  /** Whether a leaf and the one before it belong to the same stored block, and at least one of the two is an embed. */
   #continuesBlock(leaf: Leaf, previous: Leaf | undefined): boolean {
     if (previous === undefined || !(leaf.node.isLeaf || previous.node.isLeaf)) return false
     const { origins } = this.#comparison
@@ -99,7 +99,7 @@ export class UserEdit {
     return block !== undefined && block === this.#stored.get(origins.ofLeaf(previous).tail)
   }
 
-  /** Whether a leaf shows an embed as a block. */
+  /** Whether an editor block, such as an image, is stored as an inline embed. */
   #isEmbed({ node }: Leaf, origin: Leaf | undefined): boolean {
     return node.isLeaf && node.type === origin?.node.type && (this.#stored.get(origin)?.runs.length ?? 0) > 0
   }

@@ -12,7 +12,7 @@ interface Replacing {
   /** Where the edit begins in the text, if that is known. */
   readonly at: number | undefined
   readonly word: WordEdit | undefined
-  /** Whether the steps have deleted the unit at a position of the text. */
+  /** Whether the edit deleted the character at this offset in the stored text. */
   readonly isDeleted: (position: number) => boolean
 }
 

@@ -20,12 +20,12 @@ function sameLeaves(old: Node, next: Node): Difference {
   }
 }
 
-/** The former leaves that have changed, extended to whole blocks. */
+/** Returns the range of pre-edit leaves that changed, extended to cover whole stored blocks. */
 export function changedSpan(layout: Layout, next: Node): Span {
   recount(layout.doc, next)
   const same = sameLeaves(layout.doc, next)
   let [first, end] = [same.start, layout.leafCount - same.end]
-  // Include preceding fillers, such as empty cells, or content written after them would take their place.
+  // Include preceding unstored blocks, such as empty cells, or content written after them would take their place.
   if (first === end || layout.startOf(first) === FILLER) while (layout.startOf(first - 1) === FILLER) first -= 1
   while (isInsideBlock(layout, first)) first -= 1
   while (isInsideBlock(layout, end)) end += 1

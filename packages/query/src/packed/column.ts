@@ -57,7 +57,7 @@ function compareDistinct({ keys: [a], text: textA }: Distinct, { keys: [b], text
   return a === b ? compareKeys(textA, textB) : a === undefined ? 1 : -1
 }
 
-/** Entries with a key, sorted by it, then by number. */
+/** The entries that have a sort key, ordered by key and then by entry number. */
 interface SortedEntries {
   readonly entries: Numbers
   /** The offset in `entries` at which each value's entries start. Values with equal keys share one run. */
@@ -126,7 +126,7 @@ export class Column {
     return this.#order
   }
 
-  /** Returns the first value at or after `first` for which `isLess` is false. Gallops, as it is often nearby. */
+  /** Finds the first value for which `isLess` is false. It is often near `first`, so this uses galloping search. */
   #find(isLess: (key: IndexKey) => boolean, first = 0): number {
     let [from, to] = [first, this.#keyed]
     for (let step = 1; first > 0 && from + step < to; step *= 2) {

@@ -1,4 +1,4 @@
-/** Authentication: by API keys, or by a callback of the application that embeds the server. */
+/** Authentication: by API keys, or by a callback from the application that embeds the server. */
 import type { IncomingMessage } from 'node:http'
 import type { Caller } from '../types.ts'
 
@@ -12,10 +12,10 @@ export interface Claim {
   readonly bearer?: string | undefined
 }
 
-/** The connection on which a claim arrived. */
+/** The connection on which a client's credentials arrived. */
 export interface Sender {
   readonly remoteAddress: string | undefined
-  /** Returns the HTTP request that carried the claim, without its body; for a WebSocket, the upgrade request. */
+  /** Returns the HTTP request (for a WebSocket, the upgrade request) that carried the credentials, minus its body. */
   request(): Request
 }
 
@@ -27,7 +27,7 @@ export interface Access {
   isOpen(): boolean
   /** Whether cookies can authenticate a client. If so, origins must be checked to block cross-site requests. */
   readonly cookies: boolean
-  /** Verifies a claim. Throws `HEADER_MISSING`, `UNAUTHENTICATED`, `FORBIDDEN` or `POLICY_UNAVAILABLE`. */
+  /** Authenticates a client. Throws `HEADER_MISSING`, `UNAUTHENTICATED`, `FORBIDDEN` or `POLICY_UNAVAILABLE`. */
   admit(claim: Claim, sender: Sender): Admitted | Promise<Admitted>
   /** Whether a client that was admitted with this key, or without one, would still be admitted. */
   admits(key: string | undefined): boolean

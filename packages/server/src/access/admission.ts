@@ -28,7 +28,7 @@ export async function* whileAdmitted(caller: Caller, chunks: AsyncIterable<Uint8
   requireAdmitted(caller)
 }
 
-/** Copies a caller without its revocation check, for work that must finish even if it revokes that caller. */
+/** Copies a caller without its revocation check, for work that must finish even if it revokes the caller's access. */
 export function exemptFromReview(caller: Caller): Caller {
   return { ...caller }
 }

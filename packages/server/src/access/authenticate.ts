@@ -8,7 +8,7 @@ import type { Access, Admitted, Claim, Sender } from './access.ts'
 
 /** An authenticated client. */
 export interface Identity {
-  /** The client can reach the documents of this tenant only. */
+  /** The only tenant whose documents the client can access. */
   readonly tenant: string
   /** The only `nodeId` that the client may use. Without it, the client chooses one. */
   readonly node?: string | undefined

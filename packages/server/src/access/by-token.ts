@@ -19,7 +19,7 @@ export interface LoadTokensOptions {
 
 /** Loads the token verifier. Throws `ServerStartError` if the options are invalid. */
 export async function loadTokens(options: TokenOptions, { logger, nowMs }: LoadTokensOptions): Promise<Tokens> {
-  // Most servers check no tokens, and start faster without the library.
+  // Import lazily: most servers do not use tokens, and they start faster without the JWT library.
   const { openTokens } = await import('./tokens.ts')
   const place = `${options.jwks}`
   const { protocol, hostname = '' } = URL.canParse(place) ? new URL(place) : {}

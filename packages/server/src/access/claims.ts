@@ -14,7 +14,7 @@ const ID_BYTES_MAX = 255
 /** The maximum length of a tenant name. */
 export const nameBytesMax = 128
 
-/** Marks a logout token of OpenID Connect, whose `typ` is optional. */
+/** The event that identifies an OpenID Connect logout token. Such tokens may omit the `typ` header. */
 const LOGOUT_EVENT = 'http://schemas.openid.net/event/backchannel-logout'
 
 export type Person = Admitted & DefaultRole & { readonly expiresAtMs: number }
@@ -24,7 +24,7 @@ export function requireSession(claims: JWTPayload, { typ }: JWTHeaderParameters)
   if (/^(?:application\/)?(?:logout|secevent)\+jwt$/i.test(`${typ}`) || claimAt(claims.events, LOGOUT_EVENT)) {
     throw refusalFor('it is a logout or security event token, not a sign-in token')
   }
-  // Clerk: the person still has to complete a task, such as setting up a second factor.
+  // Clerk sets this status while the user still has to complete a task, such as setting up a second factor.
   if (claims.sts === 'pending') throw refusalFor('the sign-in is not complete ("sts" is "pending")')
 }
 
@@ -39,7 +39,7 @@ export function personOf(claims: JWTPayload, options: TokenOptions, nowMs: numbe
   const nowS = nowMs / 1000
   const issuedS = iat === undefined ? undefined : iat + backdatedSeconds
   if (exp - Math.min(issuedS ?? nowS, nowS) > tokenLifeSecondsMax + clockToleranceSeconds) {
-    throw refusalFor('it is valid for more than 24 hours')
+    throw refusalFor('its lifetime must not be more than 24 hours')
   }
   const groups = claimAt(claims, groupsClaim)
   const role = roleOf(claims, options)
@@ -117,8 +117,8 @@ function roleOf(claims: JWTPayload, { roleClaim }: TokenOptions): Role | undefin
 }
 
 /**
- * A list in the default claim may belong to another application, so it never gives access. If it names only roles of
- * Joinery, the strongest one limits what the person may do in open documents.
+ * A list in the default `role` claim may be meant for another application, so it never grants access. If it contains
+ * only Joinery roles, the strongest one limits what the user may do in open documents.
  */
 function defaultRoleOf({ role: list }: JWTPayload, { roleClaim }: TokenOptions): Role | undefined {
   if (roleClaim !== undefined || !Array.isArray(list) || !list.every((name) => roles.includes(name))) return undefined

@@ -8,7 +8,7 @@ import type { Store } from '@joinery/sync'
 const PREFIX = 'future-token/'
 /** Records are kept this much longer than needed, for servers whose clocks are behind. */
 const MARGIN_MS = 60_000
-/** More than one, so that old records are removed faster than new ones are added. */
+/** The number of expired records removed for each new one. Must exceed 1, so that a backlog shrinks. */
 const REMOVED_PER_RECORD = 2
 
 type Values = Pick<Store, 'values' | 'setValue'>

@@ -7,7 +7,7 @@ const TENANT_PLACEHOLDER = '{tenantid}'
 const entraHost =
   /^(?:login\.microsoftonline\.(?:com|us)|login\.partner\.microsoftonline\.cn|sts\.windows\.net|[\w-]+\.ciamlogin\.com)\//
 
-/** Google writes its name with and without `https://`, and Auth0 ends it with a slash that is easy to overlook. */
+/** Google's issuer appears with and without `https://`, and Auth0's has a trailing slash that is easy to overlook. */
 function normalized(issuer: string): string {
   return issuer.replace(/^https:\/\//, '').replace(/\/$/, '')
 }

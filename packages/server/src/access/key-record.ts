@@ -11,7 +11,7 @@ export interface KeyScope {
   readonly expiresAt?: string | undefined
 }
 
-/** A key without its secret. */
+/** An API key's metadata, without its secret. */
 export interface KeyRecord extends KeyScope {
   readonly id: string
   /** Empty for operator keys. */
@@ -19,6 +19,6 @@ export interface KeyRecord extends KeyScope {
   readonly name: string
   readonly createdAt: string
   readonly revokedAt?: string
-  /** Operator keys can use the console for all tenants, but cannot access documents outside it. */
+  /** Operator keys can use the console for all tenants, but cannot access documents in any other way. */
   readonly isOperator?: boolean | undefined
 }

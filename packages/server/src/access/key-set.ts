@@ -66,7 +66,7 @@ export class KeySet {
     return this.#asking
   }
 
-  /** Finds the key that a token names. Throws `NoKeySet`, and errors of `jose`. */
+  /** Finds the key that a token names. Throws `NoKeySet` or a `jose` error. */
   readonly find: JWTVerifyGetKey = async (header, token) => {
     if (this.#ageMs >= KEPT_MS) await this.#askAgain(FIRST_ASK_MS_MIN)
     else if (this.#ageMs >= FRESH_MS) void this.#askAgain(ASK_MS_MIN)

@@ -5,14 +5,14 @@ import { parseRetryAfter } from '@joinery/sync/internal'
 import type { JWK } from 'jose'
 
 const FETCH_MS_MAX = 5_000
-/** Issuers have a few keys of a kilobyte each. */
+/** A generous limit: a typical key set has a few keys of about a kilobyte each. */
 const KEY_SET_BYTES_MAX = 1_048_576
 /** Required by RFC 7518. */
 const RSA_BITS_MIN = 2_048
 
 export interface PublishedKeys {
   readonly keys: JWK[]
-  /** Signing keys that were left out of `keys`, so that they do not disable the others. */
+  /** Malformed or weak signing keys. They are omitted from `keys`, so that the remaining keys still work. */
   readonly unusable: readonly UnusableKey[]
   /** The issuer that the discovery document names, if the keys were found through one. */
   readonly issuer?: string | undefined
@@ -134,7 +134,7 @@ function parseObject(text: string, place: string): Readonly<Record<string, unkno
   try {
     return { ...JSON.parse(text) }
   } catch {
-    // The parser's message quotes the text, which is a secret if the wrong file was given.
+    // Omit the parser's message: it quotes the input, which could be a secret if the wrong file was given.
     throw wrong(place, 'is not valid JSON')
   }
 }
@@ -159,7 +159,7 @@ function certificateKeys(document: Readonly<Record<string, unknown>>, place: str
   const entries = Object.entries(document)
   const isCertificate = (value: unknown) => typeof value === 'string' && value.startsWith('-----BEGIN CERTIFICATE')
   const problem = 'is neither a JSON Web Key Set nor a discovery document'
-  // A certificate map is also an empty object once its last certificate is removed.
+  // An empty object may be a certificate map whose last certificate was removed.
   if (entries.length === 0) throw new EmptyKeySet(`${shown(place)} ${problem}`)
   if (!entries.every(([, value]) => isCertificate(value))) throw wrong(place, problem)
   return entries.map(([kid, pem]) => {

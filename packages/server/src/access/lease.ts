@@ -38,7 +38,7 @@ export class AccessLease {
     return this.#options.nowMs() < this.#untilMs
   }
 
-  /** Reads the settings. Rejects if one cannot be read; the lease ends only if the store is unavailable. */
+  /** Reloads the settings and extends the lease. Rejects on any failure, but only a store outage ends the lease. */
   async renew(): Promise<void> {
     const { reads, requireFinished, nowMs } = this.#options
     const untilMs = nowMs() + LEASE_MS
@@ -99,7 +99,7 @@ function unlessReported(error: unknown): void {
   if (isOutage(error)) throw error
 }
 
-/** Wraps a store so that reads return only under a valid lease. Renewing it closes revoked sessions first. */
+/** Wraps a store so that reads return only under a valid lease. Renewal first closes any revoked sessions. */
 export function leasedStore(store: Store, lease: AccessLease): Store {
   const leased = <T>(result: T): T | Promise<T> => (lease.isValid ? result : lease.require().then(() => result))
   const found = <T>(result: T): T | Promise<T> =>

@@ -40,7 +40,7 @@ const CHANGED = 'sign-outs-changed'
 /** The entry that signs out all users. Backups use it to replace lost sign-outs. Cannot collide with a hash. */
 const ALL = 'all'
 const LOCK = 'sign-outs'
-/** A stored sign-out further in the future is from a wrong clock. A new one replaces it to end the lockout. */
+/** A sign-out dated further ahead than this indicates a faulty clock. A new sign-out replaces it to end the lockout. */
 const SKEW_MS_MAX = 3_600_000
 
 class StoredSignOuts implements SignOuts {
@@ -50,7 +50,7 @@ class StoredSignOuts implements SignOuts {
   readonly #mutex = new KeyedMutex()
   readonly #futureTokens: FutureTokens
   #times: ReadonlyMap<string, number> = new Map()
-  /** Null until the first read: sign-outs may exist without a marker, if a server stopped between the two writes. */
+  /** The last change marker read. Starts as null to force a load, since a crash can leave sign-outs but no marker. */
   #changed: string | undefined | null = null
 
   constructor(options: SignOutsOptions, futureTokens: FutureTokens) {
@@ -92,7 +92,7 @@ class StoredSignOuts implements SignOuts {
   concerns(principal: Omit<Principal, 'node'>, sinceMs: number): boolean {
     const { tenant, subject: who, token: id, expiresAtMs } = principal
     if (this.#times.size === 0 || who === undefined) return false
-    // A token that does not say when it was issued may be old.
+    // Treat a token without `iat` as older than any sign-out.
     const { issuedAtMs = expiresAtMs === undefined ? sinceMs : 0 } = principal
     if (id !== undefined && this.#times.has(nameOf({ tenant, who, token: id }))) return true
     const allMs = this.#times.get(ALL) ?? Number.NEGATIVE_INFINITY

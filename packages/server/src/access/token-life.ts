@@ -3,7 +3,7 @@
 export const tokenLifeSecondsMax = 86_400
 /** Clocks of this server and the issuer may differ by this much. */
 export const clockToleranceSeconds = 10
-/** The most by which an issuer may backdate `iat`. */
+/** The maximum number of seconds by which an issuer may backdate `iat`. */
 export const backdatedSecondsMax = 300
 
 /** The longest time for which a token can be accepted, including clock tolerance. */

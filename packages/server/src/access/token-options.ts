@@ -16,16 +16,16 @@ export interface TokenOptions {
   readonly audience: string
   /** Audiences that are accepted as well, such as the client ids of an application's mobile versions. */
   readonly otherAudiences?: readonly string[] | undefined
-  /** The tenant of all tokens. Together with `tenantClaim`, only tokens that name this tenant are accepted. */
+  /** A fixed tenant for all tokens. If `tenantClaim` is also set, only tokens that name this tenant are accepted. */
   readonly tenant?: string | undefined
   /** The claim that names the tenant. Default: `tenant`, unless the option `tenant` is set. */
   readonly tenantClaim?: string | undefined
-  /** The claim with the id of the person. Default: `sub`. */
+  /** The claim that holds the user id. Default: `sub`. */
   readonly userClaim?: string | undefined
-  /** The claim with the person's groups. Default: `groups`. */
+  /** The claim that holds the user's groups. Default: `groups`. */
   readonly groupsClaim?: string | undefined
   /**
-   * The claim with the person's role in all documents, or with a list in which the strongest role counts. If this is
+   * The claim that holds the user's role in all documents. In a list, the strongest role applies. If this is
    * set, a token without a role has `none`. By default the claim is `role`, and optional. With `false`, no claim
    * gives a role: use it if your tokens have a `role` that means something else.
    */

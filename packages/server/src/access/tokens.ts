@@ -110,7 +110,7 @@ class VerifiedTokens implements Tokens {
     }
   }
 
-  /** Where many directories share a key set, some of its keys are valid for one directory only. */
+  /** Entra ID directories share one key set, but some of its keys are valid for only one directory. */
   #keyIssuer(kid: string | undefined): string | undefined {
     return this.#keys instanceof KeySet && isMultiTenant(this.#options.issuer) ? this.#keys.issuerOf(kid) : undefined
   }
@@ -120,7 +120,7 @@ class VerifiedTokens implements Tokens {
     const { nowMs, onWarning } = this.#context
     const published = await readKeys(`${jwks}`, this.#closing.signal)
     const { issuer: found = expected, dateMs = nowMs() } = published
-    // Not an error: a service that is reached under an internal name may use that name in the document.
+    // Not an error: a service that is reached under an internal name may use that name in its discovery document.
     if (!isIssuer(expected, found)) {
       onWarning?.('the issuer in the discovery document differs from the configured issuer', { expected, found })
     }
@@ -162,7 +162,7 @@ function requireUsable(options: TokenOptions): void {
   if (!issuer || !audience) refuseStart('token verification requires an issuer and an audience')
   if ((jwks === undefined) === (secret === undefined)) refuseStart('tokens require a key set or a secret, but not both')
   if (tenant !== undefined && !isName(tenant, nameBytesMax)) {
-    refuseStart('the tenant for tokens is not valid', `Use 1 to ${nameBytesMax} bytes without control characters.`)
+    refuseStart('the token tenant name is invalid', `Use 1 to ${nameBytesMax} bytes without control characters.`)
   }
   if (isMultiTenant(issuer) && tenantClaim !== 'tid') {
     const advice = 'Use "tid" as the tenant claim, or replace {tenantid} with the id of your directory.'

@@ -22,7 +22,7 @@ export interface ViewerOptions {
 export function viewerOf(sent: string | undefined, { access, keys, loopbackOnly }: ViewerOptions): Viewer {
   const record = keys.isValid(sent) ? keys.list().find(({ id }) => sent?.startsWith(`jk_${id}_`)) : undefined
   if (record !== undefined) return { key: record.id, ...(!record.isOperator && { tenant: record.tenant }) }
-  // Until there are keys, everybody on this machine can read and write everything.
+  // Until an API key exists, everybody on this machine can read and write everything.
   if (access.isOpen() && loopbackOnly) return {}
   throw new ServerError('UNAUTHENTICATED', 'the console requires an operator key or an unrestricted tenant key', {
     words: { title: 'The console is for operators', advice: 'Create a key with `joinery keys create --operator`.' },

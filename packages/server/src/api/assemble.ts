@@ -39,7 +39,7 @@ const SWEEPS = 3
 
 type Writes = Pick<Writer, 'put' | 'ops' | 'remove'>
 
-/** The parts of the centre that features build on. */
+/** The core components of the document service that features build on. */
 export interface ServiceParts extends ServiceContext {
   /** The same store, but its reads are not counted in the metrics. */
   readonly unobservedStore: Store
@@ -146,7 +146,7 @@ function compactorOf(context: ServiceContext, registry: DocumentRegistry, builde
   })
 }
 
-/** Creates the link to other servers, if there is a network. `parts` is lazy because they are created later. */
+/** Creates the link to other servers, if there is a network. `parts` is lazy because those are created later. */
 function peersOf(
   { network, store, lease, newIncarnation, observer, onWarning }: BaseServiceOptions,
   hooks: Hooks,
@@ -167,7 +167,7 @@ function peersOf(
   })
 }
 
-/** Wraps the write methods so that each write is forwarded to the document's home server. */
+/** Wraps the write methods so that each write is forwarded to the server responsible for the document. */
 function writesOf(writer: Writer, peers: DocumentPeers | undefined): Writes {
   if (peers === undefined) return writer
   const { forwarding } = peers
@@ -187,7 +187,7 @@ function gateOf(
   return new Gate({ policy, after: (ms, task) => scheduler.after(ms, task), policyMsMax, retryAfterMs, onFailure })
 }
 
-/** Drops idle entries periodically. Returns a function that stops it. */
+/** Drops idle entries periodically. Returns a function that stops the timer. */
 function sweepEach(idle: readonly { sweep(): void }[], scheduler: Scheduler, everyMs: number): () => void {
   let cancel = (): void => {}
   const later = (): void => {

@@ -44,7 +44,7 @@ export async function documentAt(
   return (await log.at(head, version))?.doc ?? hooks.keptVersions?.at(head, version)
 }
 
-/** Throws `VERSION_UNKNOWN`, and `VERSION_GONE` for a version that is not in the log. */
+/** Throws `VERSION_UNKNOWN` if the version never existed, or `VERSION_GONE` if it is no longer in the log. */
 export function checkVersion(head: DocumentHead, version: number): void {
   const { base } = documentAttributes(head)
   if (version > head.version || version === 0) {

@@ -1,4 +1,4 @@
-/** Applies the operations of a request to a document. Each becomes one change, and one entry of the log. */
+/** Applies a request's operations to a document, and creates a log entry for each resulting change. */
 
 import type { ChangeNote, Doc } from '@joinery/core'
 import { RESTORE_AUTHOR } from '@joinery/core/internal'
@@ -20,7 +20,7 @@ import { isPatch, setsRecord, targetOf } from '../since/whole-values.ts'
 import type { Caller, DocumentType, Operation } from '../types.ts'
 import type { Prepared } from './prepare.ts'
 
-/** The current time, and how far ahead a timestamp may be. */
+/** The current time, and how far in the future a client's timestamp may be. */
 export interface Moment {
   /** A description of the change, shown in the document's history. */
   readonly message?: string | undefined
@@ -29,7 +29,7 @@ export interface Moment {
 }
 
 export function entryAttributes(caller: Caller, op: Operation, { nowMs }: Moment): string {
-  // A deletion entry is kept forever, so it omits the subject, which could never be erased from it.
+  // A deletion entry is kept forever, so it omits the user's identity, which could not be erased later.
   const by = op.type === 'delete' ? undefined : caller.subject
   return writeEntryAttributes({ node: caller.node, time: new Date(nowMs).toISOString(), op, by })
 }
@@ -104,7 +104,7 @@ function changesOf(caller: Caller, doc: Doc, task: Task & Part, moment: Moment):
   return made
 }
 
-/** Applies the operation to the copy, then writes to the document any effects that the merge does not produce. */
+/** Applies the operation to a copy at version `since`, then writes to `doc` any effects that merging would miss. */
 function changeBoth(
   caller: Caller,
   doc: Doc,
@@ -146,7 +146,7 @@ function changePresent(caller: Caller, doc: Doc, { type, op, view }: Task, momen
   return { change, effective }
 }
 
-/** Changes the copy. Returns undefined if the operation needs the current document, e.g. for a newer element. */
+/** Edits the copy at version `since`. Returns undefined if the operation needs newer state, such as a new element. */
 function changeCopy(caller: Caller, doc: Doc, copy: OfflineCopy, task: Task, moment: Moment): Made | undefined {
   const { type, op, view } = task
   const { tests, rest } = splitTests(op)

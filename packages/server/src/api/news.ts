@@ -1,4 +1,4 @@
-/** Waits for changes of a document. */
+/** Waits for changes to a document. */
 import type { Scheduler } from '@joinery/sync'
 import type { LiveDocument } from '../documents/live-document.ts'
 

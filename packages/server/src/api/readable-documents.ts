@@ -13,7 +13,7 @@ export interface ReadableDocumentsOptions extends ListOptions {
   readonly hiddenDocumentsMax: number
 }
 
-/** The maximum size that store pages grow to when few documents are readable. */
+/** When few documents are readable, the number fetched per store query doubles up to this limit. */
 const READ_AT_ONCE = 1000
 
 /** Throws `LIMIT_EXCEEDED`. */

@@ -129,7 +129,7 @@ export class Reader {
         past,
         onEvent,
         scheduler: this.#options.scheduler,
-        // The lock is held now, and again for every later read.
+        // The document's lock is already held here. Later reads acquire it again.
         now: this.#valueOf(existing),
         // All subscribers share this function, so it must not depend on this caller's permissions.
         read: () => this.#locked(key, async (now) => this.#valueOf(requireExisting(now, id, this.#storeId))),

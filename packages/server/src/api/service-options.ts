@@ -23,7 +23,7 @@ export interface BaseServiceOptions {
   /** The wall clock in milliseconds. */
   readonly nowMs: () => number
   readonly limits?: Partial<ServiceLimits>
-  /** Timers for presence and updates. Node's by default. */
+  /** Timers for presence and updates. Defaults to Node.js timers. */
   readonly scheduler?: Scheduler
   readonly sessionLimits?: Partial<SessionLimits>
   /** Decides what a caller may do. By default, everything within its tenant. */
@@ -36,12 +36,12 @@ export interface BaseServiceOptions {
   readonly lease?: AccessLease | undefined
   /** Connections to the other servers on the store. Without them, each server works alone. */
   readonly network?: PeerNetwork | undefined
-  /** Records changes of grants and rules. */
+  /** Records changes to grants and rules. */
   readonly audit?: AuditLog
   /** @internal By default, compaction builds snapshots on the main thread. */
   readonly snapshotBuilder?: SnapshotBuilder
   /** Receives metrics. */
   readonly observer?: ServiceObserver
-  /** Receives failures that do not affect a request, such as those of a compaction. */
+  /** Receives failures that do not affect a request, such as a failed compaction. */
   readonly onWarning?: (message: string, cause: unknown) => void
 }

@@ -30,7 +30,7 @@ export function watchValues(document: LiveDocument, options: WatchValuesOptions)
   }
 }
 
-/** The stream ends with the live document. */
+/** Never unsubscribes, because the stream has the same lifetime as the live document. */
 function follow(document: LiveDocument, stream: ValueStream): ValueStream {
   document.feed.follow(stream)
   return stream

@@ -31,7 +31,7 @@ export interface WriterOptions extends ServiceContext {
   readonly pasts: PastStates
   readonly committer: Committer
   readonly previews: Previews
-  /** Author of the changes. */
+  /** The actor under which HTTP writes are recorded. */
   readonly actor: Actor
   readonly newIncarnation: () => string
 }
@@ -118,7 +118,7 @@ export class Writer {
     }
     const { type, since, idempotency } = request
     const again = async (before: ShortAnswer, loaded: LoadedDocument | undefined): Promise<OpsAnswer> => {
-      // Never answer with data from a later incarnation.
+      // If the document has since been deleted or recreated, do not respond with its current data.
       if (loaded?.doc === undefined || loaded.head.incarnation !== before.incarnation) {
         return { ...before, ops: [], truncated: true }
       }

@@ -16,7 +16,7 @@ export class AuditBacklog implements AuditLog {
   readonly #log: AuditLog
   readonly #options: AuditBacklogOptions
   readonly #waiting: AuditEntry[] = []
-  /** Lines that did not fit into the queue. */
+  /** The number of entries dropped because the queue was full. */
   #lost = 0
   #failure: Error | undefined
   #flushing: Promise<void> | undefined

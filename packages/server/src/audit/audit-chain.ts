@@ -24,10 +24,10 @@ export const BEGINNING: string = '0'.repeat(64)
 
 export const hashOf = (line: string): string => createHash('sha256').update(line).digest('hex')
 
-/** Checks one file of an audit log. A name that ends with `.gz` is decompressed. */
+/** Checks one file of an audit log. A `.gz` file is decompressed. */
 export function checkAuditFile(path: string): Promise<AuditCheck> {
   const file = createReadStream(path)
-  // A failure destroys both streams, so the reader of the lines receives it.
+  // The callback can ignore errors: `pipeline` destroys both streams, so `checkChain` sees the error.
   return checkChain(path.endsWith('.gz') ? pipeline(file, createGunzip(), () => {}) : file)
 }
 
@@ -51,7 +51,7 @@ function linkOf(line: string): { readonly previous?: unknown; readonly rotated?:
   try {
     return JSON.parse(line) ?? {}
   } catch {
-    // The caller reports a line without a link as a break of the chain.
+    // The caller reports a line without a `previous` hash as a break in the chain.
     return {}
   }
 }

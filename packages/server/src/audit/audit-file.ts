@@ -119,7 +119,7 @@ class ChainedFile implements AuditFile {
   }
 }
 
-/** Appends a line durably. After a failure it is removed, because the next line will not refer to it. */
+/** Appends a line durably. On failure, removes the line, because the next one will not contain its hash. */
 async function appendLine(file: FileHandle, line: string, end: number): Promise<void> {
   try {
     await file.appendFile(`${line}\n`)

@@ -26,7 +26,7 @@ export type PermissionEvent =
   | { readonly event: 'rule'; readonly rule: TenantRule }
   | { readonly event: 'rule removed'; readonly rule: Pick<TenantRule, 'documents' | 'who'> }
   | { readonly event: 'key created' | 'key revoked'; readonly key: Omit<KeyRecord, 'tenant'> }
-  /** Only the origin of the address is recorded, because its path and query often contain a secret. */
+  /** Only the origin of the webhook's URL is recorded, because its path and query often contain a secret. */
   | {
       readonly event: 'webhook added' | 'webhook removed'
       readonly webhook: { readonly id: string; readonly origin: string; readonly documents?: string | undefined }
@@ -55,7 +55,7 @@ export type AuditEntry = PermissionEvent & {
 }
 
 export interface AuditLog {
-  /** Resolves when the entry is durable, to its hash if the log has one. */
+  /** Resolves when the entry is durable. The result is the entry's hash, if the log computes hashes. */
   record(entry: AuditEntry): Promise<string | undefined>
   /** Why entries cannot be recorded at present. While it is set, the server is not ready. */
   readonly failure?: Error | undefined
@@ -141,8 +141,8 @@ export interface Erased {
   readonly invitations: number
   readonly rules: number
   readonly keys: number
-  /** Documents whose history was compacted because it mentioned the person. */
+  /** The number of documents whose history was compacted because it mentioned the person. */
   readonly histories: number
-  /** Stored responses to the person's idempotent requests. */
+  /** The number of stored responses to the person's idempotent requests. */
   readonly answers: number
 }

@@ -22,7 +22,7 @@ async function run(job: SnapshotJob): Promise<WorkerMessage> {
   try {
     return { kind: 'done', snapshot: await snapshotAt(job, log) }
   } catch {
-    // An error loses its class and code between threads. The main thread repeats the job and reports its own.
+    // Errors lose their class and code between threads, so the main thread reruns the job to get the original error.
     return { kind: 'failed' }
   }
 }

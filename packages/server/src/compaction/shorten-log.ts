@@ -20,12 +20,12 @@ export function shortenLog(loaded: ExistingDocument, snapshot: StoredSnapshot): 
   return { head, doc, arrivals: isWorthPruning ? arrivals.pruned(doc.tags(), snapshot.version) : arrivals, bytes }
 }
 
-/** Estimates how many runs pruning would keep, without visiting the tags of the document. */
+/** Estimates how many `arrivals` records would survive pruning, without traversing the document. */
 function neededArrivals({ head }: ExistingDocument, { attributes, version }: StoredSnapshot): number {
   return attributes.length / ARRIVAL_LENGTH + head.version - version
 }
 
-/** Reuses the stored snapshot to trim a large document's log, since encoding one would block the event loop. */
+/** Reuses the stored snapshot to trim a large document's log, as encoding a new snapshot blocks the event loop. */
 function adopt(doc: Doc, { bytes, attributes }: StoredSnapshot): number | undefined {
   const chain = bytes.length < compactionThreadBytesMin ? undefined : readSnapshotChain(attributes)
   return chain && trimLog(doc, bytes, chain)

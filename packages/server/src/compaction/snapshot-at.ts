@@ -1,4 +1,4 @@
-/** Builds the snapshot of a compaction, on whichever thread calls it. */
+/** Builds the snapshot for a compaction, on whichever thread calls it. */
 import { HybridClock } from '@joinery/core'
 import type { DocumentHead, Store, StoredSnapshot } from '@joinery/sync'
 import { compactionPageEntriesMax } from '../documents/limits.ts'

@@ -12,7 +12,7 @@ type OnWarning = ((message: string, cause: unknown) => void) | undefined
 
 const FAILED = { kind: 'failed' } as const
 
-/** Size of a small change, such as a new key. */
+/** The assumed size of one change, based on a small edit such as adding a map key. */
 const CHANGE_BYTES = 64
 
 /** Estimates the size of the stored snapshot and the changes that a job adds to it. */
@@ -66,7 +66,7 @@ export class SnapshotThread {
       this.#idle = setTimeout(() => void this.stop(), compactionThreadIdleMsMax).unref()
       return reply
     } catch (error) {
-      // The thread still waits for the page that the store could not read.
+      // Stop the worker, which would otherwise wait forever for the log page that could not be read.
       await this.stop()
       throw error
     }
@@ -88,7 +88,7 @@ export class SnapshotThread {
   #start(): Worker | undefined {
     if (this.#file === undefined) return undefined
     try {
-      // Flags of the application, such as --input-type or --import, are not meant for this thread.
+      // Do not inherit the application's Node.js flags, such as --input-type or --import.
       const worker = new Worker(this.#file, { execArgv: [] })
       const onEnd = (cause: unknown): void => {
         if (this.#worker === worker) this.#giveUp(cause)

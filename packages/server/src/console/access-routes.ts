@@ -56,7 +56,7 @@ function addKeys(to: ConsoleEndpoints): void {
       requireKeyManager(viewer)
       const isWanted = ({ id, name, node = '' }: KeyRecord): boolean =>
         [id, name, node].some((text) => text.toLowerCase().includes(q.toLowerCase()))
-      // Keys of operators belong to no tenant.
+      // Operator keys belong to no tenant.
       const found = keys.list(query.tenant ?? '').filter(isWanted)
       const isValid = ({ revokedAt, expiresAt }: KeyRecord): boolean =>
         revokedAt === undefined && (expiresAt === undefined || Date.parse(expiresAt) > nowMs())

@@ -19,7 +19,7 @@ export interface LoadPoint {
   readonly failed: number
   /** Operation latency, or null if there were no operations. */
   readonly latency: Quantiles | null
-  /** Time until commits were durable. */
+  /** The time taken for commits to become durable. */
   readonly commits: Quantiles | null
   readonly changes: number
   /** Time from the arrival of a change until it was stored and broadcast. */
@@ -38,7 +38,7 @@ export interface LoadAnswer {
   readonly stepMs: number
   /** The maximum number of steps retained. */
   readonly stepsMax: number
-  /** Types of documents that were in use. */
+  /** The document types that appear in the recorded load. */
   readonly types: readonly DocumentType[]
   /** Oldest first. */
   readonly points: readonly LoadPoint[]
@@ -46,7 +46,7 @@ export interface LoadAnswer {
   readonly silent?: readonly string[]
 }
 
-/** A server on the same store. */
+/** One of the servers that share the store. */
 export interface ServerRow {
   /** The server's `--peer-addr`, as `HOST:PORT`. */
   readonly name: string
@@ -69,7 +69,7 @@ export interface ViewerAnswer {
   readonly keysRequired: boolean
 }
 
-/** Who made the last change of a document, and when. */
+/** Who made the last change to a document, and when. */
 export interface LastChange {
   /** An RFC 3339 timestamp. */
   readonly time: string
@@ -130,9 +130,9 @@ export interface KeyPage {
 
 export interface TenantRow {
   readonly name: string
-  /** Live connections to this server. */
+  /** The number of connections that the tenant has open to this server. */
   readonly connections: number
-  /** Keys that were not revoked. */
+  /** The number of the tenant's API keys that have not been revoked. */
   readonly keys: number
   /** Whether a webhook has pending events that its receiver is rejecting. */
   readonly hasFailingWebhook: boolean

@@ -6,7 +6,7 @@ import type { ServerGroup } from './server-group.ts'
 
 const text = z.string().optional()
 
-/** Operators see the connections of all tenants, unless they ask for one. */
+/** Operators see the connections of all tenants, unless they specify a tenant. */
 function scopeOf(viewer: Viewer, asked: string | undefined): string | undefined {
   return viewer.tenant === undefined && asked === undefined ? undefined : tenantFor(viewer, asked)
 }

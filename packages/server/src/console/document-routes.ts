@@ -1,4 +1,4 @@
-/** Documents of a tenant: search, values at any version, and history. */
+/** Console routes for a tenant's documents: search, values at any version, and history. */
 import { z } from 'zod'
 import { callerFor, tenantFor } from '../access/viewer.ts'
 import { stateOf } from '../documents/attributes.ts'

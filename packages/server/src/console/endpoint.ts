@@ -14,12 +14,12 @@ export const CONSOLE_PATH = '/console'
 
 /** The console's dependencies. A server without them has no console. */
 export interface ServerConsole {
-  /** The folder of the built pages. */
+  /** The directory that contains the console's built static files. */
   readonly folder: string
-  /** The store of the service. */
+  /** The store that the document service uses. */
   readonly store: Store
   readonly load: LoadRecorder
-  /** Connections to other servers on the store, which the console shows as well. */
+  /** Connections to the other servers that share the store, so that the console can show their data too. */
   readonly network?: PeerNetwork | undefined
 }
 
@@ -52,7 +52,7 @@ export function addConsoleEndpoint<Query, Body = undefined>(
     const visit = to.load.enter(viewer.tenant ?? '')
     try {
       const sent = body === undefined ? undefined : checkValue(await bodyOf(c, to, viewer), body)
-      // The key may have been revoked while the body arrived.
+      // The key may have been revoked while the body was being read.
       if (body !== undefined) admitted(c, to)
       return c.json(await handle({ viewer, query: checkQuery(c, query), body: sent as Body }))
     } finally {

@@ -9,7 +9,7 @@ export interface ServerLoad {
   readonly nowMs: number
   readonly stepMs: number
   readonly stepsMax: number
-  /** The duration of each part. Part boundaries are the same on all servers. */
+  /** The time span of each entry in `parts`. The boundaries are the same on all servers. */
   readonly partMs: number
   readonly types: readonly DocumentType[]
   readonly parts: readonly LoadPart[]

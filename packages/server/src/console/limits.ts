@@ -4,19 +4,19 @@ export const consoleLimits = {
   loadStepMs: 10_000,
   /** The number of steps retained, which covers six hours. Each uses up to one kilobyte. */
   loadStepsMax: 2_160,
-  /** Points per chart. More would be indistinguishable on screen, so longer ranges use longer steps. */
+  /** Maximum points per chart. More would be indistinguishable on screen, so longer ranges use longer steps. */
   loadPointsMax: 180,
-  /** Documents, connections or keys per page. */
+  /** Maximum number of documents, connections or keys per page. */
   consolePageMax: 50,
-  /** Documents scanned per request when searching by id substring. */
+  /** Maximum number of documents scanned per request when searching by id substring. */
   searchedDocumentsMax: 20_000,
-  /** Tenants shown in the tenant list. Others can be found by searching for their name. */
+  /** Maximum number of tenants shown in the tenant list. Others can be found by searching for their name. */
   listedTenantsMax: 1_000,
-  /** Tenants scanned when searching by name. */
+  /** Maximum number of tenants scanned when searching by name. */
   searchedTenantsMax: 100_000,
-  /** Bytes read to measure the documents on one page. Beyond this, sizes are omitted. */
+  /** Maximum number of bytes read to measure the documents on one page. Beyond this, sizes are omitted. */
   measuredBytesMax: 16_777_216,
-  /** Documents whose size is cached until they change. */
+  /** Maximum number of cached document sizes. A cached size is valid until the document changes. */
   measuredDocumentsMax: 10_000,
 } as const
 

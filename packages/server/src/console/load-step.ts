@@ -1,8 +1,8 @@
-/** A server's activity during one time step. Steps can be summed, so long ranges need no more chart points. */
+/** A server's activity during one time step. Steps can be summed, to chart a long range with few points. */
 import type { DocumentType } from '@joinery/sync'
 import { Histogram } from './histogram.ts'
 
-/** The load of one server within a step, as JSON. Parts of several servers can be added up. */
+/** The load of one server within a step, as JSON. Figures from several servers can be summed. */
 export interface LoadPart {
   readonly startMs: number
   readonly lengthMs: number

@@ -31,7 +31,7 @@ interface Answer {
 
 interface Answers {
   readonly answers: readonly Answer[]
-  /** Servers that did not answer. */
+  /** Servers that did not respond. */
   readonly silent: readonly string[]
 }
 

@@ -201,7 +201,7 @@ async function sendFindings(output: Output, request: VerifyRequest, context: Con
     async onFinding(finding) {
       send(output, { progress: { finding } })
       if (output.writableNeedDrain) await taken(output)
-      // The server then repairs what it can, and asks devices for the rest.
+      // Notify the document service, which repairs what it can and asks devices for any missing data.
       if (!finding.isRepaired) service[DAMAGE]?.noticed(new DamagedRecordError(finding.record))
     },
   })

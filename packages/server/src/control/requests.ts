@@ -22,7 +22,7 @@ export interface ReadRequest extends Part {
   readonly content: 'documents' | 'everything'
   /** Whether to include each document's value as JSON as well. */
   readonly values: boolean
-  /** Skips damaged records. The archive is followed by `END_OF_ARCHIVE` and a line with their list or an error. */
+  /** Skips damaged records. The archive is followed by `END_OF_ARCHIVE` and a line that lists them (or an error). */
   readonly skipsDamaged?: boolean | undefined
 }
 

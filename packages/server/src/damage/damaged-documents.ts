@@ -53,7 +53,7 @@ interface Damage {
   readonly turn: RecoveryTurn
   /** The in-memory copy of the document, kept until its content is stored. */
   copy?: LastCopy | undefined
-  /** Whether an examination waits for the lock of the document, or is in progress. */
+  /** Whether a check of the damage is running or waiting for the document's lock. */
   isQueued?: boolean
   /** The result of examining the document; absent until then. */
   found?: Found | undefined
@@ -65,7 +65,7 @@ interface Found {
   /** The highest counter of each actor in the intact records. */
   readonly known: ReadonlyMap<string, number>
   readonly missing: ReadonlyMap<ActorId, number>
-  /** Whether an earlier recovery may have replaced the lost data, so that no device may have anything to add. */
+  /** Whether an earlier recovery may already have restored the lost data, leaving nothing for devices to add. */
   readonly isRefilled: boolean
 }
 
@@ -140,7 +140,7 @@ export class DamagedDocuments {
     }
   }
 
-  /** Tries again to store the copies that only this server has. */
+  /** Retries storing the in-memory copies of damaged documents, which only this server has. */
   async sweep(): Promise<void> {
     const unsaved = [...this.#damaged.values()].filter(({ copy }) => copy !== undefined)
     for (const damage of unsaved) await this.#examineSoon(damage)
@@ -150,7 +150,7 @@ export class DamagedDocuments {
     return found !== undefined && this.#options.nowMs() - found.atMs > EXAMINE_AGAIN_MS
   }
 
-  /** Repairs the document if that loses nothing. The caller holds its lock. */
+  /** Repairs the document if no content would be lost. The caller holds its lock. */
   async #examine(key: DocumentKey): Promise<void> {
     const { registry, nowMs } = this.#options
     const damage = this.#damaged.get(nameOf(key))
@@ -193,7 +193,7 @@ export class DamagedDocuments {
     damage.copy = undefined
   }
 
-  /** Acquires the document's write turn, and runs `task` if the document is still damaged. */
+  /** Acquires the document's cross-server write lock, and runs `task` if the document is still damaged. */
   async #withRemains(key: DocumentKey, task: (remains: Remains) => Promise<void>): Promise<void> {
     const { store } = this.#options
     const endTurn = await store.turn?.(key)
@@ -223,7 +223,7 @@ export class DamagedDocuments {
     return true
   }
 
-  /** Rebuilds a document from its intact records, giving up the rest. Resolves to true on success. */
+  /** Rebuilds a document from its intact records, discarding the damaged ones. Resolves to true on success. */
   acceptLoss(key: DocumentKey): Promise<boolean> {
     return this.#options.registry.locked(key, async () => {
       let isIntact = true
@@ -294,7 +294,7 @@ export class DamagedDocuments {
   }
 }
 
-/** Whether a device may have the lost data. If it sent only a position, it resubscribes with a version vector. */
+/** Whether a device may have the lost data. If it sent only a log position, it will retry with a version vector. */
 function mayHelp(from: From, { found, turn }: Damage, nowMs: number): boolean {
   if (from.by === 'nothing' || found === undefined) return false
   if (found.head !== undefined && found.head.incarnation !== from.incarnation) return false
@@ -306,7 +306,7 @@ function mayHelp(from: From, { found, turn }: Damage, nowMs: number): boolean {
 }
 
 function lossOfHead({ tenant }: DocumentKey): string {
-  if (isCompanionTenant(tenant)) return 'its name and number were lost, so it is listed as "Recovered after damage"'
+  if (isCompanionTenant(tenant)) return 'its name and version were lost, so it is listed as "Recovered after damage"'
   return 'its grants were lost, so access to it is closed: list such documents with joinery access closed'
 }
 

@@ -20,6 +20,6 @@ export interface Damage {
   readonly records: readonly DamagedRecord[]
   /** Describes damage to the store's own files, which may hide the loss of any record. */
   readonly store?: string | undefined
-  /** True if the file damage provably exposed no outdated record. Absent if only writes are missing. */
+  /** True if the file damage cannot have brought back outdated records. Absent if the only damage is missing writes. */
   readonly isCurrent?: boolean
 }

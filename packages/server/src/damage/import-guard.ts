@@ -37,12 +37,12 @@ export class ImportGuard {
     this.#store = store
   }
 
-  /** The documents that `prepare` has closed. */
+  /** The documents whose grants `prepare` has removed. */
   get closed(): readonly ClosedDocument[] {
     return this.#closed
   }
 
-  /** The documents for which a kept version or file was skipped. */
+  /** The documents for which a saved version or an attached file was skipped. */
   get withheld(): readonly DocumentKey[] {
     return [...this.#withheld.values()]
   }
@@ -64,7 +64,7 @@ export class ImportGuard {
     return markLostGrants(this.#store, leftOut)
   }
 
-  /** Returns the document to store. If it must be closed, its grants are dropped so reopening cannot restore them. */
+  /** Returns the document to store. Possibly outdated grants are dropped, so reopening access cannot restore them. */
   prepare(copy: StoredDocument): StoredDocument {
     const { head } = copy
     const reason = this.#verdicts.get(nameOf(head.key))
@@ -81,7 +81,7 @@ export class ImportGuard {
     return verdict === 'withheld'
   }
 
-  /** Handles a document missing from the archive. A stored copy is safe only if a lost-grants mark has closed it. */
+  /** Handles a document missing from the archive. A stored copy is safe only if its grants are marked as lost. */
   async #verdictWithoutCopy(key: DocumentKey): Promise<Verdict> {
     const isPresent = (await this.#store.head(key))?.deleted === false
     return isPresent && !(await hasLostGrants(this.#store, key)) ? 'withheld' : 'unchanged'

@@ -1,4 +1,4 @@
-/** A damaged document as a server had it in memory. It may be the only intact copy. */
+/** A server's in-memory copy of a document that is damaged in the store. It may be the only intact copy. */
 import type { DocumentHead, StoredSnapshot } from '@joinery/sync'
 import { documentAttributes } from '../documents/attributes.ts'
 import type { LoadedDocument } from '../documents/loaded-document.ts'

@@ -15,7 +15,7 @@ import { unnamedMarksOf } from './unnamed-documents.ts'
 export const leftOutValue = 'left-out-of-backup'
 
 export interface LeftOut extends Damage, Withdrawn {
-  /** Tenants that got an empty list of rules. */
+  /** Tenants whose access rules may be lost, and were replaced with an empty list. */
   readonly closedTenants: readonly string[]
   /** All API keys were lost. A revoked placeholder key was added so that authentication stays required. */
   readonly hasNoKeys: boolean
@@ -72,7 +72,7 @@ export function replaceLostSettings(
   const unknown = lost.filter((name) => !isPlausible(name))
   const isUncertain = damage.store !== undefined || unknown.length > 0
   const under = (prefix: string, names: Iterable<string>) => [...names].filter((name) => name.startsWith(prefix))
-  // Each change writes a marker, so its absence proves that no such settings existed, unless it may be lost too.
+  // Every settings change writes a marker. Unless the marker may be lost, its absence proves there were no settings.
   const isUnused = (prefix: string, marker: string) =>
     damage.store === undefined &&
     unknown.length === 1 &&

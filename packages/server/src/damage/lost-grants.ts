@@ -9,7 +9,7 @@ import { sha256 } from '../sha256.ts'
 import { unlessDamaged } from './watched-store.ts'
 
 export const LOST_GRANTS = 'lost-grants/'
-/** The value of a mark. Only its presence matters. */
+/** The value stored to flag a document's grants as lost. Only its presence matters. */
 export const MARKED = 'lost'
 
 export const markOf = ({ tenant, id }: DocumentKey): string =>

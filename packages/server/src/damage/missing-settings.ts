@@ -20,13 +20,13 @@ const canLoseRows = (store: Store): boolean => store.watch !== undefined || stru
 
 const isGuarded = (name: string): boolean => GUARDED.some((prefix) => name.startsWith(prefix))
 
-/** Returns the witness value for a setting. For a sign-out, this is its timestamp. */
+/** Returns the value stored as proof that a setting exists. For a sign-out, this is its timestamp. */
 const witnessOf = ({ name, value }: HostValue): string => (name.startsWith(SIGN_OUT) ? value : 'present')
 
 const mustExist = ({ name, value }: HostValue, nowMs: number): boolean =>
   !name.startsWith(SIGN_OUT) || Number(value) > nowMs - tokenLifeMsMax + SKEW_MS
 
-/** Returns the witnesses under the names of their settings. Skips damaged ones, which are rewritten later. */
+/** Returns the witness records, labelled by setting name. Skips damaged ones, which are rewritten later. */
 async function readWitnesses(store: Store, prefix: string): Promise<HostValue[]> {
   if (prefix !== '' && !isGuarded(prefix)) return []
   const found = await store.values(WITNESS + prefix, () => {})

@@ -11,7 +11,7 @@ export async function missingWrites(store: Store): Promise<number | undefined> {
   return isAccepted ? undefined : missingSteps
 }
 
-/** Passes the missing-write count to a copy, which reports it when next opened, until the loss is accepted. */
+/** Records the number of missing writes in a copy of the store, so the copy reports the loss until it is accepted. */
 export async function carryMissingWrites(source: Store, copy: Store): Promise<void> {
   await copy.setValue(missingStepsValue, (await missingWrites(source))?.toString())
 }

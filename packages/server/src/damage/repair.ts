@@ -26,7 +26,7 @@ import { RULES } from '../permissions/who.ts'
 import { isDeleted, type Remains } from './remains.ts'
 import type { Salvage } from './salvage.ts'
 
-/** The grants used if a head is damaged. They disable tenant rules too, as the document may have been closed. */
+/** The grants used if a document's head is damaged. They disable tenant rules too, in case the lost grants did. */
 export const CLOSED: Grants = { [RULES]: 'none' }
 
 export interface Repair {
@@ -102,7 +102,7 @@ function logEntry({ key, version, incarnation }: DocumentHead, { change, attribu
   return { key, version, position: 2, incarnation, change, attributes }
 }
 
-/** Returns attributes that close the document, as after a restore, until a tenant-wide owner reopens it. */
+/** Returns attributes that block access to the document, as after a restore, until a tenant-wide owner reopens it. */
 function closedAttributes({ tombstone }: Remains, doc: Doc): DocumentAttributes {
   return { type: typeOf(doc), base: tombstone?.version ?? 0, access: CLOSED, suspended: CLOSED }
 }

@@ -14,7 +14,7 @@ import { overriding } from './watched-store.ts'
 /** Change markers: each is rewritten whenever a setting of its kind changes. The content is arbitrary. */
 const MARKERS = ['keys', 'rules', 'limits', 'sign-outs', `${ownValuePrefix}webhooks`].map((kind) => `${kind}-changed`)
 
-/** The replacement for a value of which only the presence, or a change, matters. */
+/** Replaces values whose content is irrelevant, because readers only check whether they exist or have changed. */
 const PRESENT = 'damaged'
 
 const BLOCKED = JSON.stringify({ connections: 0, operationsPerSecond: 0 })

@@ -16,7 +16,7 @@ export function unnamedMarksOf({ records, isCurrent }: Damage): string[] {
   return isCurrent !== undefined || records.some(({ type }) => type === 'head') ? [ALL_TENANTS] : []
 }
 
-/** Stores the marks. If `tenant` is given, marks only that tenant, provided that a mark covers it. */
+/** Records that tenants may have lost unknown documents. With `tenant`, records only that one, if `marks` covers it. */
 export async function markUnnamed(store: Store, marks: readonly string[], tenant?: string): Promise<void> {
   const own = tenant === undefined ? undefined : markOf(tenant)
   for (const mark of marks) {
@@ -28,12 +28,12 @@ export async function lacksUnnamed(store: Pick<Store, 'value'>, tenant: string):
   return (await hasMark(store, markOf(tenant))) || hasMark(store, ALL_TENANTS)
 }
 
-/** Whether a backup omitted a missing document. Tenant marks apply only to copies, not to new documents. */
+/** Whether a backup may have omitted a document. Tenant-wide marks apply to re-uploaded copies, not new documents. */
 export async function isLeftOut(store: Pick<Store, 'value'>, key: DocumentKey, isCopy: boolean): Promise<boolean> {
   return (await hasLostGrants(store, key)) || (isCopy && lacksUnnamed(store, key.tenant))
 }
 
-/** Removes all marks, and returns whether there were any. */
+/** Removes all tenant-wide lost-document marks, and returns whether there were any. */
 export async function forgetUnnamed(store: Store): Promise<boolean> {
   const marks = await store.values(ALL_TENANTS)
   for (const { name } of marks) await store.setValue(name, undefined)

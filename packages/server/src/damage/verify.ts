@@ -34,7 +34,7 @@ export interface Finding {
   readonly mayBeComplete?: boolean
   /** The readable part of the document's value. Set only with the `extracts` option. */
   readonly value?: unknown
-  /** Identifies the damaged kept version, if its head is intact. A checkpoint has no name. */
+  /** Identifies the damaged saved version, if its head is intact. A checkpoint has no name. */
   readonly kept?: { readonly version: number; readonly name?: string }
   readonly isRepaired?: boolean
 }
@@ -66,7 +66,7 @@ export interface VerifyOptions {
 /** How long to wait for servers on a shared store to repair a document from memory before accepting the loss. */
 const SERVERS_WAIT_MS = 5_000
 const POLL_MS = 100
-/** The maximum repairs per document. One can expose more damage, such as an entry mistaken for a tombstone. */
+/** Maximum repairs per document. A repair can expose more damage, such as an entry mistaken for a tombstone. */
 const REPAIRS_MAX = 3
 
 /** Checks a store and reports damaged records to `onFinding`. Throws any other store or `readStore` error. */
