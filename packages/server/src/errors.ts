@@ -1,7 +1,7 @@
 /** The server's errors, each with a stable code, an HTTP status and advice for the caller. */
 import { type ErrorEntry, type HttpErrorCode, httpErrors, type RefusalClass, refusalClass } from '@joinery/http'
 
-/** Server-specific errors, and overrides of generic HTTP errors that are reworded for tenants and keys. */
+/** Server-specific errors, plus generic HTTP errors reworded to mention tenants and API keys. */
 const ownErrors = {
   HEADER_MISSING: {
     status: 400,

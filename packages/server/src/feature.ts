@@ -10,7 +10,7 @@ export interface Attached<Api> extends DocumentHooks {
 
 /**
  * A service can exist without HTTP, and applications may wrap it before they serve it. So a feature attaches in two
- * steps, which share only its members of the service. Each returns undefined if the feature is turned off.
+ * steps, linked only by the members it adds to the service. Each step returns undefined if the feature is disabled.
  */
 export interface Feature<Options = unknown, Api = object> {
   readonly attach: (parts: ServiceParts, options: Options) => Attached<Api> | undefined

@@ -1,11 +1,11 @@
-/** Keeps the keys of a server up to date with changes that other servers make. */
+/** Keeps a server's API keys up to date with changes that other servers make. */
 import { shownFailure } from '@joinery/http'
 import type { Logger } from 'pino'
 import type { KeyRing } from './keys.ts'
 
 export interface KeysRefreshOptions {
   readonly keys: KeyRing
-  /** Time between two reads. */
+  /** The interval between reloads. */
   readonly everyMs: number
   readonly logger: Logger
 }

@@ -26,7 +26,7 @@ export interface RevokeOptions {
 }
 
 interface StoredKey extends KeyRecord {
-  /** The key's SHA-256 in hex. `NO_HASH` for a restricted key, so that releases without restrictions reject it. */
+  /** The key's SHA-256 in hex. `NO_HASH` for a restricted key, so that releases unaware of restrictions reject it. */
   readonly hash: string
   /** The SHA-256 of a restricted key, in hex. */
   readonly limitedHash?: string | undefined
@@ -42,9 +42,9 @@ export type KeyVerdict =
   /** No keys exist, so none is required. */
   | { readonly verdict: 'open' }
   | { readonly verdict: 'granted'; readonly id: string; readonly scope?: KeyScope }
-  /** No key, an unknown one, or one that was revoked or has expired. */
+  /** The key is missing, unknown, revoked or expired. */
   | { readonly verdict: 'unknown' }
-  /** A key of another tenant. */
+  /** The key belongs to another tenant. */
   | { readonly verdict: 'foreign' }
 
 export interface KeyRing {
@@ -65,9 +65,9 @@ export interface KeyRing {
   revoke(id: string, options?: RevokeOptions): Promise<KeyRecord | undefined>
   /** Whether other servers may change the keys, so that `refresh` has to be called regularly. */
   readonly isShared: boolean
-  /** Loads changes made by other servers. Reads only one small value if there are none. */
+  /** Loads changes made by other servers. Reads only one small value if nothing has changed. */
   refresh(): Promise<void>
-  /** Calls back on every change of the keys, until the returned function is called. */
+  /** Calls `onChange` whenever a key changes, until the returned function is called. */
   watch(onChange: () => void): () => void
 }
 
@@ -88,7 +88,7 @@ const TIMER_MS_MAX = 2 ** 31 - 1
 const ID_BYTES = 8
 const SECRET_BYTES = 32
 const shape = /^jk_([0-9a-f]{16})_[A-Za-z0-9_-]{43}$/
-/** Compared if there is no record, so that a miss takes as long as a hit. */
+/** A dummy hash to compare unknown keys against, so that a miss takes as long as a hit. */
 const NO_HASH = '0'.repeat(64)
 
 class Ring implements KeyRing {
@@ -204,7 +204,7 @@ class Ring implements KeyRing {
     if (key === undefined) return undefined
     const { revokedAt = new Date(this.#options.now()).toISOString() } = key
     const revoked = { ...key, revokedAt, ...(isErased && { name: '', node: undefined }) }
-    // Written again even if it was revoked before: that attempt may have failed before it notified other servers.
+    // Rewrite an already revoked key, because the earlier attempt may have failed before notifying other servers.
     await this.#change('key revoked', revoked, by)
     return recordOf(revoked)
   }

@@ -10,24 +10,24 @@ const ownServerLimits = {
   documentIdBytesMax: 256,
   /** Length of an idempotency key. Fits `NODE:SEQ` with the longest node id, and any common opaque key. */
   idempotencyKeyBytesMax: 256,
-  /** Operations per request. They are applied synchronously, so this limits blocking to milliseconds. */
+  /** Maximum number of operations per request. They run synchronously, so this limits blocking to milliseconds. */
   opsPerRequestMax: 1000,
   /** Page size when the request does not specify one. */
   pageSizeDefault: 100,
   /** Largest page size that a request may specify. Pages are built in memory. */
   pageSizeMax: 1000,
   /**
-   * Long-polling sessions, which have no dedicated socket to count. Higher than the per-tenant limit. Each session's
-   * pending poll counts toward `connectionsMax`, but not as a stream.
+   * Maximum number of long-polling sessions, which have no dedicated socket to count. Higher than the per-tenant limit.
+   * Each session's pending poll counts toward `connectionsMax`, but not as a stream.
    */
   linksMax: 10_000,
-  /** WebSocket connections per tenant, counted from the handshake. */
+  /** Maximum number of sync sessions (WebSocket or long-polling) per tenant, counted from the handshake. */
   sessionsTenantMax: 7_500,
   /** Maximum duration of a long poll. Some load balancers drop a request after 30 s without a response. */
   waitMsMax: 25_000,
   /** On shutdown, clients spread their reconnections over this time, so that the next server is not overloaded. */
   reconnectWindowMs: 5_000,
-  /** How often servers that share a store check for keys that another has created or revoked. */
+  /** How often servers that share a store check for keys that another server has created or revoked. */
   keysRefreshMs: 2_000,
 } as const
 

@@ -29,7 +29,7 @@ interface Resource {
   close(): unknown
 }
 
-/** Leaves nothing open if it throws. */
+/** Opens the store, file storage, backend and control socket. Leaves nothing open if it throws. */
 export async function openServer(options: OpenServerOptions): Promise<OpenServer> {
   const { logger, nowMs, variables } = options
   const { url } = options.store
@@ -57,7 +57,7 @@ export async function openServer(options: OpenServerOptions): Promise<OpenServer
   }
 }
 
-/** Closes in reverse order, even after a failure, so that the store's lock is always released. */
+/** Closes resources in reverse order, even after a failure, so that the store's lock is always released. */
 async function closeAll(resources: (Resource | undefined)[]): Promise<void> {
   const errors: unknown[] = []
   for (const resource of resources.splice(0).reverse()) {

@@ -62,12 +62,12 @@ export interface AdmitOptions {
   /** The refusal to return if the tenant's storage quota is exhausted; otherwise undefined. */
   readonly full: SessionRefusal | undefined
   readonly recovery: Pick<RecoveryTurn, 'lostAuthors' | 'isGuest'>
-  /** Returns whether versions or files may survive from an incarnation whose document and grants were lost. */
+  /** Returns whether an incarnation may still have saved versions or files, although its document is lost. */
   readonly hasRemains?: ((incarnation: string) => boolean) | undefined
 }
 
 interface Admitted {
-  /** The data to commit. Its `answer` returns the version after the commit. */
+  /** The data to commit. `outcome.answer` returns the document's version after the commit. */
   readonly outcome: Outcome<number>
   /** One decision per batch, in order. */
   readonly decisions: readonly Decision[]
@@ -130,7 +130,7 @@ export function admitAll(
   const isWhole = decisions.every(({ refusal }) => refusal === undefined)
   const answer: Outcome<number>['answer'] = ({ version }) => version
   const made = { doc: doc ?? newDocument(''), type, entries, access: rights.created, sources, headers, lossAt }
-  // Closing the document depends on the stored grants, so this commit must not be retried unchanged.
+  // Suspending access depends on the stored grants, so after a conflict this commit must be recomputed.
   const closed = rights.closed && { ...rights.closed, audit: closing, isWhole: false }
   return { outcome: { answer, isWhole, ...made, ...closed }, decisions }
 }
@@ -262,14 +262,14 @@ function refuse(reason: string | undefined): void {
   if (reason !== undefined) throw new SessionRefusal('permission_denied', reason)
 }
 
-/** Detects a fork at an actor's latest change by its chain check. This works even for changes not in the log. */
+/** Compares chain checksums to detect a fork at an actor's latest change, even if it is no longer in the log. */
 function checkSame(doc: Doc, bytes: Uint8Array, { actor, first, length }: ChangeHeader): void {
   if (first + length - 1 === doc.known(actor) && readChange(bytes).check !== doc.checkOf(actor)) {
     throw new SessionRefusal('forked', 'this actor has already made a different change with the same counter')
   }
 }
 
-/** Rejects a change with missing dependencies. The server never buffers one, because clients send in order. */
+/** Rejects a change with missing dependencies. Clients send changes in order, so the server never buffers any. */
 function checkDependencies(doc: Doc, header: ChangeHeader): void {
   const gap = header.first > doc.known(header.actor) + 1
   if (gap || header.deps.some(({ actor, counter }) => doc.known(actor) < counter)) {

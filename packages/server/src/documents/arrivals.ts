@@ -31,7 +31,7 @@ export class Arrivals {
     this.#owners = new Map(owners)
   }
 
-  /** Whether a server has made any of the changes. */
+  /** Whether any of the document's changes was made by a server. */
   get hasServerChanges(): boolean {
     return this.#hasServerChanges
   }
@@ -91,7 +91,7 @@ export class Arrivals {
     return size
   }
 
-  /** The arrivals of these dots, to be stored with a snapshot. */
+  /** Serializes the version at which each given dot arrived, for storage with a snapshot. */
   toJSON(tags: readonly Dot[]): ArrivalsJson {
     const byActor = new Map<ActorId, [number, number][]>()
     for (const tag of tags) {

@@ -5,7 +5,7 @@ import type { Invitation } from '../permissions/grant.ts'
 import type { Grants } from '../permissions/permissions.ts'
 import type { DocumentState, DocumentType, LoggedOperation, Operation } from '../types.ts'
 
-/** Root fields of a document with plain values, by name. */
+/** The plain values of a document's root fields, keyed by field name. */
 export type ListedFields = Readonly<Record<string, PlainValue>>
 
 /** The field values that document lists display, cached in the document's attributes. */
@@ -24,7 +24,7 @@ export interface DocumentAttributes {
   readonly base: number
   /** All earlier incarnations, if they are known. */
   readonly predecessors?: readonly string[] | undefined
-  /** The last version before the latest repair. Positions up to it no longer identify a client's state. */
+  /** The last version before the latest repair. Clients cannot resume from this version or an earlier one. */
   readonly repairedAt?: number
   /** Identifies the latest data loss: the version before the repair, or the time of recovery. See `successor.ts`. */
   readonly lossAt?: number | undefined
@@ -74,7 +74,7 @@ export function isSameButListing(
   return withoutListing(one.attributes) === withoutListing(other.attributes)
 }
 
-/** Caches parsed attributes by JSON text. Most documents share one text, and each edit reads it several times. */
+/** Caches parsed attributes by JSON string. Most documents share one string, and each edit reads it repeatedly. */
 const known = new Map<string, DocumentAttributes>()
 const KNOWN_MAX = 256
 
@@ -110,7 +110,7 @@ export function stateOf(head: DocumentHead, storeId: string): DocumentState {
   return { id: head.key.id, type, version: head.version, incarnation: head.incarnation, storeId }
 }
 
-/** Dots of an actor that arrived with an entry. */
+/** The range of one actor's dots that a log entry added. */
 export type Arrived = readonly [actor: ActorId, first: number, last: number]
 
 interface EntryAttributes {

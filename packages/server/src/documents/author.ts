@@ -40,7 +40,7 @@ export function bindAuthor({ header: { actor } }: Change, { subject }: Principal
   if (subject !== undefined && !isReservedActor(actor)) arrivals.bind(actor, subject)
 }
 
-/** Rejects a migration if the document has a different result of it, since applying both would duplicate data. */
+/** Rejects a migration that has already run with a different result, since applying both would duplicate data. */
 export function checkMigration({ header: { actor } }: Change, doc: Doc): void {
   if (hasRivalMigration(doc, [actor])) throw new SessionRefusal('forked', 'the document has already been migrated')
 }

@@ -38,7 +38,7 @@ export class CatchUps {
   readonly #store: Pick<Store, 'identity' | 'log' | 'snapshot'>
   readonly #transfers: Transfers
   readonly #limits: Pick<SessionLimits, 'updateChangesMax'>
-  /** Called with the log entries that are read to send a client individual changes. */
+  /** Called with the log entries read for a catch-up that consists of individual changes. */
   readonly #onRead: ((entries: readonly LogEntry[]) => void) | undefined
   /** The transfer id of the last snapshot created or read. */
   #base: string | undefined
@@ -79,7 +79,7 @@ export class CatchUps {
     return (await this.#sincePosition(from.version, head)) ?? this.#snapshot(found, from.version)
   }
 
-  /** Returns an actor's last stored counter and its chain check. */
+  /** Returns an actor's last stored counter and the checksum of its chain of changes. */
   async known(author: ActorId, found: FoundDocument): Promise<Known> {
     if (found.head.deleted) return UNKNOWN
     if (found.opened !== undefined) {
@@ -121,7 +121,7 @@ export class CatchUps {
     return [...stored].every(([actor, counter]) => actor === own || (has.get(actor) ?? 0) >= counter)
   }
 
-  /** The last stored dot of each actor. */
+  /** Returns each actor's last stored counter. */
   async #counters(found: FoundDocument): Promise<Map<string, number>> {
     const { head, opened } = found
     const isServed = opened === undefined && (this.#isServed(head) || (await this.#serve(head)) !== undefined)
@@ -164,7 +164,7 @@ export class CatchUps {
     return payload && payload.length <= vectorCatchUpBytesMax ? { payload, version, transfer: '' } : undefined
   }
 
-  /** Returns a snapshot newer than version `after`. It may not include the latest changes. */
+  /** Returns a snapshot newer than version `after`. It might lack the latest changes. */
   async #snapshot(found: FoundDocument, after: number): Promise<CatchUp> {
     const { head, opened } = found
     const kept = this.#base === undefined ? undefined : this.#transfers.get(this.#base)

@@ -6,7 +6,7 @@ const PACED_ROUNDS = 4
 
 export class CommitPace {
   #pacedRounds = 0
-  /** Batches that are not stored yet. */
+  /** The number of batches that are not stored yet. */
   #waiting = 0
   /** The client that wrote last. */
   #source: object | undefined

@@ -54,7 +54,7 @@ export interface WriteRequest<A> {
 
 /** A request with an idempotency key. */
 interface Repeatable<A> {
-  /** Requests with the same key run one after the other. */
+  /** The name of the lock that serializes requests with the same idempotency key. */
   readonly lock: string
   readonly before: () => Promise<Before<A> | undefined>
   readonly again: Again<A>

@@ -157,7 +157,7 @@ export class Compactor {
     }
   }
 
-  /** Compacts postponed documents that are due, because there may be no further write to trigger it. */
+  /** Compacts postponed documents that are due, since an idle document has no writes to trigger compaction. */
   sweep(): void {
     for (const head of [...this.#putOff.values()]) this.consider(head)
   }
@@ -182,7 +182,7 @@ export class Compactor {
     const { key } = head
     const version = head.version - (kept === 'all' ? SNAPSHOT_BEHIND : kept)
     const isDone = version <= Math.max(beginOf(head), kept === 'all' ? head.snapshotVersion : 0)
-    // An erasure must rewrite the snapshot even if there is nothing to compact, because it may contain the name.
+    // The snapshot may contain an erased user's name, so an erasure rewrites it even if there is nothing to compact.
     if (isDone && erased === undefined) return false
     const stored = await store.snapshot(key)
     const log = rememberedLog(store, version)

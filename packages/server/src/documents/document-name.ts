@@ -12,6 +12,6 @@ export function labelOf({ tenant, id }: DocumentKey): string {
 
 /** Returns the prefix that identifies a tenant in the keys from `nameOf`. */
 export function prefixOf(tenant: string): string {
-  // The length marks the end of the tenant.
+  // The length prefix shows where the tenant name ends.
   return `${tenant.length} ${tenant}`
 }

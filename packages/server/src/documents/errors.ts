@@ -1,7 +1,7 @@
-/** The refusal of a write that exceeds a limit of its tenant. */
+/** The error for a write that would exceed a tenant's quota. */
 import { type RefusalClass, refusalClass } from '@joinery/http'
 
-/** A separate table, because released programs list all codes of `ServerErrorCode`. */
+/** Kept separate from `ServerErrorCode`, because extending that type would break code that handles it exhaustively. */
 export const quotaErrors = {
   QUOTA_EXCEEDED: {
     status: 429,

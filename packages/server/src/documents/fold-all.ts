@@ -13,7 +13,7 @@ interface FoldParts {
   readonly hooks: Pick<Hooks, 'keptVersions' | 'followedLogs'>
 }
 
-/** Compacts documents one at a time, yielding between them. Skips damaged ones, then throws the first such error. */
+/** Compacts documents one at a time, yielding between them. If any is damaged, throws after finishing the rest. */
 export async function foldAll({ store, compactor, hooks }: FoldParts, options: FoldOptions): Promise<Folded> {
   const { scope, keepVersions, onProgress, signal } = options
   const followed = await hooks.followedLogs()
@@ -27,7 +27,7 @@ export async function foldAll({ store, compactor, hooks }: FoldParts, options: F
     if (signal?.aborted) break
     if (deleted || isCompanionTenant(key.tenant)) continue
     documents += 1
-    // Followers of the log need at least the last change of each document.
+    // Log consumers need at least the last change of each document.
     const kept = followed.has(key.tenant) ? Math.max(1, keepVersions) : keepVersions
     if (await compactor.fold(key, kept).catch(onDamaged)) folded += 1
     // Keeping zero versions is a request to remove old content, so discard unnamed versions too.

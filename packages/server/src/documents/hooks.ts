@@ -1,4 +1,4 @@
-/** The points at which features take part in reading and writing documents. */
+/** Hooks that let optional server features take part in reading and writing documents. */
 import type { DocumentHead, DocumentKey, LogEntry, SessionRefusal, StoredUse, Verdict } from '@joinery/sync'
 import type { Excess } from './excess.ts'
 import type { KeptVersions } from './kept-versions.ts'
@@ -8,35 +8,35 @@ type MaybePromise<T> = T | Promise<T>
 /** Events that follow a durable write. A hook that throws is reported as a warning, and cannot fail the write. */
 interface Notifications {
   afterCommit: [head: DocumentHead, entries: readonly LogEntry[], door: 'http' | 'session']
-  /** A batch of a session was acknowledged. Its first `verdict.accepted` changes are stored. */
+  /** A batch of changes from a session was acknowledged. Its first `verdict.accepted` changes are stored. */
   afterBatch: [key: DocumentKey, changes: readonly Uint8Array[], verdict: Verdict, receivedMs: number]
-  /** Clients were sent what other servers stored after a version. `entries` is absent if they were not read. */
+  /** Other servers' changes since version `after` were relayed to clients. `entries` is set if the log was read. */
   afterRelay: [key: DocumentKey, after: number, entries?: readonly LogEntry[]]
-  /** The data of a tenant grew, or shrank if the numbers are negative. */
+  /** A tenant's stored data grew, or shrank if the numbers are negative. */
   afterResize: [tenant: string, change: StoredUse]
   afterCompaction: [tenant: string]
   afterRepair: [head: DocumentHead]
-  /** A request to this server deleted a document, whichever server committed it. */
+  /** A request to this server deleted a document, regardless of which server committed the deletion. */
   afterRemove: [key: DocumentKey]
 }
 
 type Listeners = { readonly [Name in keyof Notifications]?: (...args: Notifications[Name]) => void }
 
 export interface DocumentHooks extends Listeners {
-  /** May refuse a number of changes from a session before they are queued. */
+  /** May refuse a session's changes before they are queued. `changes` is the number of changes. */
   beforeQueue?(key: DocumentKey, changes: number): SessionRefusal | undefined
   /** Returns the limit that storing more data would exceed. */
   beforeCommit?(tenant: string, more: StoredUse): MaybePromise<Excess | undefined>
   /** Returns the root fields whose values are stored with the head of a document. */
   listedFields?(key: DocumentKey): readonly string[]
-  /** Whether the feature follows the log of a tenant. Compaction then keeps the last entry of each document. */
+  /** Whether the feature consumes a tenant's log. If so, compaction keeps the last entry of each document. */
   followsLog?(tenant: string): boolean
-  /** Reads all such tenants from the store, including those that other servers have just added. */
+  /** Queries the store for all tenants whose logs the feature consumes, including any just added by other servers. */
   followedLogs?(): Promise<ReadonlySet<string>>
   readonly keptVersions?: KeptVersions
   /** Cancels timers when the service begins to drain. */
   stop?(): void
-  /** Finishes background work after the last commit. May be called again. */
+  /** Finishes background work after the last commit. May be called more than once. */
   close?(): Promise<unknown>
 }
 

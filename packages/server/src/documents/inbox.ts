@@ -53,7 +53,7 @@ export interface InboxOptions {
   readonly isDraining: () => boolean
 }
 
-/** The document that an inbox belongs to. It is retained until all pending changes have a verdict. */
+/** The document that an inbox belongs to. It is retained until all pending changes are stored or refused. */
 interface InboxDocument {
   readonly key: DocumentKey
   readonly recovery: RecoveryTurn
@@ -72,14 +72,14 @@ export class Inbox {
   readonly #options: InboxOptions
   readonly #batches: WaitingBatch[] = []
   readonly #pace: CommitPace
-  /** Known after the first commit. */
+  /** The document's type, which is unknown until the first commit. */
   #type: DocumentType | undefined
   #changes = 0
   #bytes = 0
   #isStoring = false
   /** Each client's latest batch awaiting the policy. Later batches wait for it, which preserves their order. */
   readonly #judging = new Map<object, Promise<void>>()
-  /** Changes that have no verdict yet, in arrival order. */
+  /** Changes that have not been accepted or refused yet, in arrival order. */
   readonly #unanswered = new Map<Submission, readonly Uint8Array[]>()
 
   constructor(document: InboxDocument, options: InboxOptions) {
@@ -93,7 +93,7 @@ export class Inbox {
     return this.#changes
   }
 
-  /** Resolves when all currently queued batches have their verdicts. */
+  /** Resolves when all currently queued batches have been stored or refused. */
   settled(): Promise<void> {
     return new Promise((done) => {
       const last = this.#batches.pop()
@@ -114,7 +114,7 @@ export class Inbox {
     if (room === 0 && changes.length > 0) return Promise.resolve(refused(this.#full()))
     // Accept as many changes as fit. Otherwise a batch larger than the inbox could never be stored.
     const taken = changes.slice(0, room)
-    // Charge only for the accepted changes. The rest are charged when the client resends them.
+    // Only the accepted changes count against quotas. The rest count when the client resends them.
     const refusal = this.#options.hooks.beforeQueue(this.#document.key, taken.length)
     if (refusal !== undefined) return Promise.resolve(refused(refusal))
     const entered = this.#enter(submission, taken)
@@ -315,7 +315,7 @@ const refused = (refusal: unknown): Verdict => ({ accepted: 0, version: 0, refus
 function decode({ payload, mayRecover }: Submission): readonly Uint8Array[] | SessionRefusal {
   try {
     if (isSnapshot(payload)) {
-      return mayRecover ? [payload] : new SessionRefusal('malformed', 'this server did not ask for a snapshot')
+      return mayRecover ? [payload] : new SessionRefusal('malformed', 'expected changes, got an unrequested snapshot')
     }
     const changes = readBundle(payload)
     return changes.some(isSnapshot)

@@ -49,7 +49,7 @@ function spliced(whole: JsonValue, operation: JsonPatchOperation): JsonPatchOper
   return { op: 'splice', path, index, count: before.length - index - tail, value }
 }
 
-/** Returns the original value at a path. The path is valid there because the patch never moves a replaced string. */
+/** Looks up a patch's path in the original value. This is safe because a patch never moves a string it replaces. */
 function valueAt(whole: JsonValue, path: string): JsonValue | undefined {
   let at: JsonValue | undefined = whole
   for (const step of path.split('/').slice(1)) {

@@ -25,9 +25,9 @@ export interface KeptVersions {
   all(head: DocumentHead): AsyncIterable<Doc>
   /** Returns a string that changes whenever a version of the document is added or removed. */
   revision(key: DocumentKey): Promise<string>
-  /** Returns a predicate for whether an incarnation may have kept versions, even if its document is missing. */
+  /** Returns a predicate that is true if versions may be stored for an incarnation, even of a missing document. */
   heldFor(key: DocumentKey): Promise<(incarnation: string) => boolean>
-  /** Called before a compaction cuts the log up to `keepAfter`. Reports its failures, and never rejects. */
+  /** Called before a compaction truncates the log up to `keepAfter`. Reports failures instead of rejecting. */
   beforeCut(cut: Cut): Promise<void>
   /** Removes the versions that have no name. */
   discardUnnamed(key: DocumentKey): Promise<void>
@@ -37,7 +37,7 @@ export interface KeptVersions {
   forget(key: DocumentKey, subject: string): Promise<void>
   /** Applies `forget` to a tenant's missing or unreadable documents whose kept versions mention the subject. */
   forgetInMissing(tenant: string, subject: string, onDamaged: OnDamaged): Promise<void>
-  /** Called after a document was deleted. Reports its failures, and never rejects. */
+  /** Called after a document was deleted. Reports failures instead of rejecting. */
   removed(key: DocumentKey): Promise<void>
   /** Stops background work and waits for running tasks. */
   close(): Promise<void>

@@ -1,6 +1,6 @@
 /** The document service's limits and their defaults. */
 export const serviceLimits = {
-  /** Documents cached in memory. The least recently used are evicted first. */
+  /** Maximum number of documents cached in memory. The least recently used are evicted first. */
   residentDocumentsMax: 10_000,
   /** Total encoded size of the cached documents. Their actual memory use is a few times larger. */
   residentBytesMax: 67_108_864,
@@ -9,17 +9,17 @@ export const serviceLimits = {
   /** An idle document is evicted from memory after this time. */
   residentIdleMsMax: 30_000,
   /**
-   * Versions of each document kept in the log, which is how far back positions and `since` are valid. The log grows to
-   * twice this length before the older half is compacted into the snapshot.
+   * Number of versions kept in each document's log, which is how far back positions and `since` are valid. The log
+   * grows to twice this length before the older half is compacted into the snapshot.
    */
   historyVersionsMin: 1000,
-  /** Minimum interval between a document's compactions, unless its log is very long. Slow compactions extend it. */
+  /** Minimum interval between a document's compactions. Extended after a slow one, and ignored for a very long log. */
   compactionMsMin: 5_000,
-  /** Time for postponed compactions when the server stops, so that the next start has less to read. */
+  /** Time allowed for running postponed compactions at shutdown, so that the next start has less to read. */
   lastFoldsMsMax: 2_000,
-  /** Operations in one request. Each becomes a change, and all are stored in one commit. */
+  /** Maximum number of operations in one request. Each becomes a change, and all are stored in one commit. */
   requestOpsMax: 1000,
-  /** Log entries read to report other nodes' operations in a write response. Callers page the log for the rest. */
+  /** Maximum number of log entries read to list other nodes' operations in a response. The rest must be paginated. */
   answerOpsMax: 100,
   /** How long an opaque idempotency key is remembered, in milliseconds. */
   receiptMsMax: 86_400_000,
@@ -31,19 +31,19 @@ export const serviceLimits = {
   /** Timeout for a policy call. When it expires, the request is refused and can be retried. */
   policyMsMax: 5_000,
   /**
-   * Documents hidden by the policy that one page of a list may skip. Beyond that the request is refused, because a
-   * cursor would reveal the id of a hidden document.
+   * Maximum number of documents that the policy may hide from one page of a list. Beyond that the request is refused,
+   * because a cursor would reveal the id of a hidden document.
    */
   hiddenDocumentsMax: 100_000,
-  /** Documents per tenant up to which live document lists work. Larger tenants must list over HTTP. */
+  /** Maximum number of documents in a tenant that uses live lists. Larger tenants must list over HTTP. */
   directoryDocumentsMax: 50_000,
-  /** Documents in one client's live list. */
+  /** Maximum number of documents in one client's live list. */
   listedDocumentsMax: 10_000,
-  /** Distinct prefixes with open lists per tenant. Every commit scans them. */
+  /** Maximum number of distinct id prefixes among a tenant's open lists. Every commit scans them. */
   collectionsTenantMax: 64,
-  /** Distinct fields across the lists of one prefix. Each field is duplicated in the documents' attributes. */
+  /** Maximum number of distinct fields across the lists of one prefix. Each is copied into document attributes. */
   collectionFieldsMax: 32,
-  /** Total results of a tenant's distinct queries, each using 300 bytes of memory. Further lists are refused. */
+  /** Maximum number of results (300 bytes each) across a tenant's distinct queries. Further lists are refused. */
   collectionMatchesMax: 1_000_000,
   /** How far ahead of the server a timestamp may be, in milliseconds. */
   clockDriftMsMax: 60_000,
@@ -57,7 +57,7 @@ export const commitGatherMsMax = 5
 export const vectorCatchUpBytesMax = 4_194_304
 /** Compaction runs in a worker thread if the snapshot and later changes total at least this size. */
 export const compactionThreadBytesMin = 16_384
-/** Log entries that a compaction reads at a time. Edits wait for one such page, about half a millisecond. */
+/** Number of log entries that a compaction reads at a time. Each read delays edits by about half a millisecond. */
 export const compactionPageEntriesMax = 64
 /** Size of the log entries that a compaction caches for its checkpoints. Entries beyond it are read twice. */
 export const compactionLogBytesMax = 8_388_608

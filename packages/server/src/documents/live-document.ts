@@ -47,7 +47,7 @@ export interface LiveDocumentOptions extends InboxOptions {
 
 const NOTHING = new Uint8Array(0)
 
-/** Refuses changes while the access lease is invalid. The client resends them if its session is still open. */
+/** Refuses changes while the cached permissions are too old to trust. A client that stays connected resends them. */
 async function withoutLease({ retryAfterMs }: InboxOptions['limits']): ReturnType<HostedDocument['submit']> {
   const refusal = new SessionRefusal('unavailable', 'the permissions could not be read', { retryAfterMs })
   return { accepted: 0, version: 0, refusal }
@@ -64,7 +64,7 @@ export class LiveDocument implements HostedDocument {
   readonly recovery: RecoveryTurn = new RecoveryTurn()
   readonly migrations: ClaimedMigrations = new ClaimedMigrations()
   incarnation: string
-  /** Created for the first client that follows the document over HTTP. */
+  /** The stream of the document's values, created when the first client subscribes over HTTP. */
   values: ValueStream | undefined
   /** Submits a session's changes to the local inbox, or forwards them to another server. */
   readonly submit: HostedDocument['submit']
@@ -97,7 +97,7 @@ export class LiveDocument implements HostedDocument {
     return this.#inbox.waiting
   }
 
-  /** Resolves when all currently queued batches have their verdicts. */
+  /** Resolves when all currently queued batches have been stored or refused. */
   settled(): Promise<void> {
     return this.#inbox.settled()
   }
@@ -152,7 +152,7 @@ export class LiveDocument implements HostedDocument {
     else this.feed.add(stored.map(({ change }, i) => ({ change, source: sources?.[i] })))
   }
 
-  /** Advances the feed. If a client holds a migration the server lost, all must resubscribe to detect a conflict. */
+  /** Advances the feed. If any client holds a lost migration, all clients must resubscribe to check for conflicts. */
   #skipTo(version: number): void {
     if (!this.migrations.isEmpty) {
       this.migrations.clear()
@@ -191,7 +191,7 @@ export class LiveDocument implements HostedDocument {
     this.incarnation = deleted ? '' : incarnation
   }
 
-  /** Calls `jump` only if another server has recreated the document. Otherwise the missing changes will arrive. */
+  /** Calls `jump` only if another server has recreated the document. Ordinary changes are relayed separately. */
   jumpToNext(head: DocumentHead): void {
     if (this.incarnation !== '' && head.incarnation !== this.incarnation && head.version > this.feed.head)
       this.jump(head)

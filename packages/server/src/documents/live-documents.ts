@@ -146,8 +146,8 @@ export class LiveDocuments implements SessionDocuments {
   }
 
   /**
-   * Finds a document, checking whether another server has recreated it. The check is skipped for a client that already
-   * has the cached incarnation, which can be notified later.
+   * Finds a document, checking whether another server has recreated it. The check is skipped if the client already has
+   * the cached incarnation, since such a client can be notified later.
    */
   async #find(key: DocumentKey, from: Wanted['from']): Promise<FoundDocument | undefined> {
     const { registry } = this.#options
@@ -182,7 +182,7 @@ export class LiveDocuments implements SessionDocuments {
     }
   }
 
-  /** Throws `refusal`, unless the client may hold the only copy of a lost incarnation, which it must set aside. */
+  /** Tells a client that may hold the only copy of a lost incarnation to set it aside. Otherwise throws `refusal`. */
   #followOther(head: DocumentHead, { from, principal }: Permitted, refusal: SessionRefusal): Opened {
     const { registry, storeId } = this.#options
     if (!outlivesDeletion(from, head, storeId)) throw refusal
@@ -225,7 +225,7 @@ export class LiveDocuments implements SessionDocuments {
   }
 }
 
-/** Returns whether the client may have created the document concurrently with another, with nothing stored yet. */
+/** Returns whether the client may have just lost a race to create the document, so its copy was never stored. */
 function mayHaveJustBegun({ from, actor }: Wanted): boolean {
   if (!hasReceived(from)) return true
   // Older clients, which do not send `owns`, may include their unsent changes in the vector.

@@ -1,4 +1,4 @@
-/** Loads documents from the store, from the latest snapshot and the changes after it. */
+/** Loads documents from the store by reading the latest snapshot and the changes after it. */
 import {
   type Actor,
   type ActorId,
@@ -48,9 +48,9 @@ export interface FoundDocument {
   isBehind(): Promise<boolean>
 }
 
-/** Changes read at a time. */
+/** The number of changes read at a time. */
 const PAGE = 250
-/** Changes applied before yielding to the event loop. They take a few milliseconds, even before JIT compilation. */
+/** The number of changes applied between yields to the event loop: a few milliseconds' work, even with a cold JIT. */
 const TURN = 50
 
 /** Size of an empty document in memory. */

@@ -23,13 +23,13 @@ export function hasRivalMigration(doc: Doc, authors: readonly ActorId[]): boolea
   return lacking.some((actor) => taken.has(replicaOf(actor)))
 }
 
-/** Returns the migration actors in a client's version vector. A client at a valid position has no lost ones. */
+/** Returns the migration actors in a client's version vector. Clients that send a position have no lost migrations. */
 function migrationsOf(from: From): ActorId[] {
   if (from.by !== 'vector') return []
   return from.entries.flatMap(([actor, counter]) => (counter > 0 ? [actorOf(actor)] : [])).filter(isMigrationActor)
 }
 
-/** Whether a client's copy of the same incarnation cannot be merged with the document. */
+/** Returns whether the client and the server ran the same migration with different results, which prevents merging. */
 export async function isMigratedAgain(from: From, { head, opened, load }: FoundDocument): Promise<boolean> {
   const migrations = migrationsOf(from)
   if (migrations.length === 0 || from.by === 'nothing' || from.incarnation !== head.incarnation) return false
@@ -37,7 +37,7 @@ export async function isMigratedAgain(from: From, { head, opened, load }: FoundD
   return doc !== undefined && hasRivalMigration(doc, migrations)
 }
 
-/** Tracks the migrations of subscribers that hold lost changes, so that no conflicting one is sent to them. */
+/** Tracks the migrations of subscribers that hold lost changes, to avoid sending them a conflicting migration. */
 export class ClaimedMigrations {
   readonly #actors = new Set<ActorId>()
 

@@ -31,7 +31,7 @@ export function followOtherServers(options: OtherServersOptions): () => void {
     const keys = event.type === 'commit' ? [event.key] : registry.keys()
     const version = event.type === 'commit' ? event.version : Number.POSITIVE_INFINITY
     for (const key of keys) {
-      // Connected servers forward writes to the document's home, so they need no write turns.
+      // Connected servers forward a document's writes to a single server, so they do not need to take turns.
       if (event.type === 'commit' && peers?.expects(key, version, seat)) continue
       if (event.type === 'commit') turns.heard(key)
       reach(key, version, options).catch((error: unknown) =>
@@ -42,7 +42,7 @@ export function followOtherServers(options: OtherServersOptions): () => void {
   return () => unwatch?.()
 }
 
-/** Brings a document up to date if it has not reached a version. */
+/** Brings a document up to date if it has not reached the given version. */
 export function reach(key: DocumentKey, version: number, options: TakeInOptions): Promise<unknown> {
   const { registry } = options
   return registry.locked(key, async () => hasReached(registry, key, version) || (await takeIn(key, options)))

@@ -33,7 +33,7 @@ export interface Outcome<A> {
   readonly invitations?: DocumentAttributes['invitations']
   /** The document's new suspended grants. Absent if unchanged; null removes them. */
   readonly suspended?: Grants | null | undefined
-  /** Set when a lost document is recovered. See `DocumentAttributes`. */
+  /** The time of recovery, if this write recovers a lost document. See `DocumentAttributes`. */
   readonly lossAt?: number | undefined
   /** The audit entry to record before the commit. */
   readonly audit?: AuditEntry | undefined

@@ -11,7 +11,7 @@ import type { RecentlyUsed } from './recently-used.ts'
 export class PastStates {
   readonly #loader: DocumentLoader
   readonly #kept: RecentlyUsed<LoadedDocument>
-  /** The run in which each state was read. A new run follows a possible rollback, which can reuse versions. */
+  /** The value of `actors.run` when each state was read. It changes whenever the store may have been rolled back. */
   readonly #runs = new WeakMap<LoadedDocument, unknown>()
 
   constructor(loader: DocumentLoader, kept: RecentlyUsed<LoadedDocument>) {

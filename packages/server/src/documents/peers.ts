@@ -1,7 +1,7 @@
 /** The interface to other servers on the store, implemented in `peers/`. Without it, servers work independently. */
 import type { DocumentHead, DocumentKey, HostedDocument, LogEntry, PresenceBoard } from '@joinery/sync'
 
-/** A document that clients follow. */
+/** A document that has subscribers. */
 export interface FollowedDocument {
   readonly key: DocumentKey
   readonly presence: PresenceBoard
@@ -14,7 +14,7 @@ export interface FollowedDocument {
 export type Submit = HostedDocument['submit']
 
 export interface Peers {
-  /** Returns a submit function that forwards changes to the document's home server, or calls `store` locally. */
+  /** Returns a submit function that forwards changes to the server assigned to the document, or calls `store`. */
   routed(document: FollowedDocument, store: Submit): Submit
   /** Reports that the document has local subscribers, until `idle` is called. */
   followed(document: FollowedDocument): void
@@ -22,7 +22,7 @@ export interface Peers {
   /** Reports changes that this server has committed. */
   stored(head: DocumentHead, entries: readonly LogEntry[], sources: readonly object[] | undefined): void
   /**
-   * Called when the store reports a commit by the server in owner slot `seat`. Returns true if that server is expected
+   * Called when the store reports a commit by the server identified by `seat`. Returns true if that server is expected
    * to send the changes directly. The store is then read only if they do not arrive.
    */
   expects(key: DocumentKey, version: number, seat: string | undefined): boolean

@@ -34,7 +34,7 @@ export function isLostIncarnation(from: From, head: DocumentHead, storeId: strin
   return from.by === 'position' && from.storeId === storeId && from.version > documentAttributes(head).base
 }
 
-/** Returns whether a client holds a different, once stored incarnation that this store may never have deleted. */
+/** Returns whether a client holds another incarnation that was once stored and is not known to have been deleted. */
 export function outlivesDeletion(from: From, head: DocumentHead, storeId: string): boolean {
   if (from.by === 'nothing' || from.incarnation === head.incarnation || wasDeleted(from.incarnation, head)) return false
   if (!hasReceived(from)) return false

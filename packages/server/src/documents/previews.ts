@@ -61,7 +61,7 @@ export class Previews {
   async #copy(key: DocumentKey, type: DocumentType, incarnation?: string): Promise<ExistingDocument> {
     const loaded = await this.#options.registry.load(key)
     if (loaded?.doc !== undefined) {
-      // Use the stored actor, because the write may need this server's rights in a bounded counter.
+      // Use the server's persistent actor, because the write may need that actor's share of a bounded counter.
       const actor = storedActorOf(loaded.doc)
       return { ...loaded, doc: Doc.load(loaded.doc.snapshot(), { actor }) }
     }

@@ -17,18 +17,18 @@ const TURN_MS = 5_000
 
 /** Lets one client at a time resend lost changes, which can be large and are the same for most clients. */
 export class RecoveryTurn {
-  /** If the document is missing from the store, the authors of the changes that a client had received from it. */
+  /** The authors listed in a client's copy of the document. Set only if the document is missing from the store. */
   lostAuthors: readonly ActorId[] | undefined
-  /** Whether a client has a copy of the missing document that a server had stored. */
+  /** Whether a client's copy proves that the missing document was once stored on a server. */
   hasCopy = false
   /** Senders that have a copy of the missing document, and did not own it. */
   readonly #guests = new Set<string>()
-  /** The end of the current recovery turn; undefined if there is none. */
+  /** The deadline for the client that is currently resending; undefined if no client is. */
   #endsMs: number | undefined
-  /** Set after a turn times out. All clients may then try at once. */
+  /** Set after a client misses its deadline. All clients may then try at once. */
   #isFree = false
 
-  /** Tries to start a recovery turn. Returns false while another client holds it. */
+  /** Tries to give a client its turn to resend lost changes. Returns false during another client's turn. */
   begin(nowMs: number): boolean {
     if (this.#endsMs !== undefined && nowMs >= this.#endsMs) this.#isFree = true
     if (this.#isFree) return true

@@ -64,12 +64,12 @@ export class DocumentRegistry {
     return [...this.#live.values()].reduce((sum, { waiting }) => sum + waiting, 0)
   }
 
-  /** Resolves when all inboxes have stored their batches. Locks do not show this, as they are free between commits. */
+  /** Resolves when all queued batches are stored. Awaiting the locks is not enough: they are free between commits. */
   async inboxesSettled(): Promise<void> {
     await Promise.all([...this.#live.values()].map((document) => document.settled()))
   }
 
-  /** All documents in use, in memory or followed by clients. */
+  /** Returns the keys of all documents that are in memory or have subscribers. */
   keys(): DocumentKey[] {
     const loaded = this.#loaded.values().map(({ head }) => head.key)
     const others = [...this.#live.values()].filter(({ key }) => this.peek(key) === undefined)
@@ -162,7 +162,7 @@ export class DocumentRegistry {
     return live
   }
 
-  /** Keeps the new state of a document in memory, and drops the least recently used documents until all fit. */
+  /** Caches a document's new state, and evicts the least recently used documents if the cache is over its limits. */
   keep(loaded: LoadedDocument): void {
     this.#loaded.set(nameOf(loaded.head.key), loaded, loaded.bytes)
   }
@@ -218,7 +218,7 @@ export class DocumentRegistry {
     this.#options.loader.actors.renew()
   }
 
-  /** Forces the document to be reloaded with the actor that holds this server's bounded counter rights. */
+  /** Forces the document to be reloaded with the actor that holds this server's share of bounded counters. */
   useStoredActor(key: DocumentKey): void {
     this.#options.loader.actors.useStored(key)
     this.drop(key)

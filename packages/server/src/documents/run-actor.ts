@@ -5,25 +5,25 @@ import { nameOf } from './document-name.ts'
 import { successorOf } from './successor.ts'
 
 const EPOCH_BYTES = 12
-/** The maximum number of documents marked as needing the stored actor. Losing a mark costs one extra load. */
+/** The maximum number of documents remembered as needing the persistent actor. Forgetting one costs an extra load. */
 const STORED_MAX = 10_000
 
-/** Maps each per-run actor to the stored actor. Per-run actors are temporary, so must not hold counter rights. */
+/** Maps each temporary actor to the persistent one, which alone may hold the server's share of a bounded counter. */
 const storedActors = new WeakMap<Actor, Actor>()
 
 export function storedActorOf({ actor }: Doc): Actor {
   return storedActors.get(actor) ?? actor
 }
 
-/** Signals that the write must be retried with the stored actor. */
+/** Signals that the write must be retried with the server's persistent actor. */
 export class StoredActorNeeded extends Error {}
 
-/** Throws `StoredActorNeeded`. */
+/** Throws `StoredActorNeeded` if the document was loaded with a temporary actor. */
 export function requireStoredActor({ actor }: Doc): void {
   if (storedActors.has(actor)) throw new StoredActorNeeded('bounded counter rights require the persistent actor id')
 }
 
-/** Returns an epoch that sorts after earlier ones. Sets order elements by actor, so new elements come last. */
+/** Returns an epoch that sorts after earlier ones. A set orders its elements by actor, so new ones come last. */
 function runEpoch(): Uint8Array {
   const epoch = crypto.getRandomValues(Buffer.alloc(EPOCH_BYTES)).fill(0xff, 0, 2)
   epoch.writeUIntBE(Date.now(), 2, 6)
@@ -42,12 +42,12 @@ export class RunActors {
     this.renew()
   }
 
-  /** Identifies the current run. It changes whenever the store may have been rolled back. */
+  /** The current temporary actor. It changes whenever the store may have been rolled back. */
   get run(): Actor | undefined {
     return this.#current
   }
 
-  /** Starts a new run, whose actor applies to documents loaded from now on. */
+  /** On a shared store, creates a new temporary actor for documents loaded from now on. */
   renew(): void {
     const { id, clock } = this.#stored
     if (this.#isShared) this.#current = { id: actorId(replicaOf(id), runEpoch()), clock }

@@ -14,7 +14,7 @@ import {
 
 const VALUE = `${ownValuePrefix}server/actor`
 
-/** Returns the storage key for this server's actor. On a shared store, each owner slot has its own. */
+/** Returns the storage key for this server's actor. On a shared store, each server (`seat`) has its own key. */
 function valueName({ seat }: StoreIdentity): string {
   return seat === undefined ? VALUE : `${VALUE}/${seat}`
 }
@@ -28,7 +28,7 @@ export interface ServerActorOptions {
   readonly name?: string
 }
 
-/** Throws `STORE_UNFINISHED` if a migration into the store was interrupted. */
+/** Loads or creates the actor. Throws `STORE_UNFINISHED` if a migration into the store was interrupted. */
 export async function serverActor({ store, clock, epoch, name = 'server' }: ServerActorOptions): Promise<Actor> {
   await requireFinished(store)
   const value = valueName(store.identity)

@@ -34,7 +34,7 @@ export function checkSince(existing: ExistingDocument, since: Since, storeId: st
   if (since.version > head.version) refuseSince('SINCE_UNKNOWN', existing, storeId)
 }
 
-/** Throws `TYPE_MISMATCH`. */
+/** Throws `TYPE_MISMATCH` if the document has a different type. */
 export function checkType({ head }: LoadedDocument, type: DocumentType): void {
   const { type: actual } = documentAttributes(head)
   if (actual !== type) {
@@ -42,7 +42,7 @@ export function checkType({ head }: LoadedDocument, type: DocumentType): void {
   }
 }
 
-/** The document, if it exists now. Throws `NOT_FOUND`, `GONE`. */
+/** Returns the document. Throws `NOT_FOUND` if it never existed, or `GONE` if it was deleted. */
 export function requireExisting(opened: LoadedDocument | undefined, id: string, storeId: string): ExistingDocument {
   if (opened === undefined) throw new ServerError('NOT_FOUND', `there is no document "${id}"`)
   const { head, doc } = opened

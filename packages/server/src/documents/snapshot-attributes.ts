@@ -11,7 +11,7 @@ interface SnapshotAttributes {
 
 interface Written {
   readonly arrivals: ArrivalsJson
-  /** For each actor: its last counter, the chain check of that change, and its owner, if any. */
+  /** For each actor: its last counter, the checksum of its chain of changes, and its owner, if any. */
   readonly chain: Readonly<Record<ActorId, readonly [known: number, knownCheck: number, owner?: string]>>
 }
 

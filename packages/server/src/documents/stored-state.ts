@@ -28,7 +28,7 @@ export interface StoredState {
 
 /** Up to this many changes are always sent as they are, without creating a new snapshot. */
 const TAIL_CHANGES_MIN = 256
-/** The typical size of a change, used to keep the changes after a snapshot about as small as the snapshot. */
+/** The typical size of a change, used to estimate whether the changes after a snapshot outweigh the snapshot. */
 const CHANGE_BYTES = 250
 
 /** Whether a snapshot of this size can be sent with this many changes after it, instead of making a new one. */
@@ -36,7 +36,7 @@ export function isShortTail(changes: number, snapshotBytes: number): boolean {
   return changes <= Math.max(TAIL_CHANGES_MIN, snapshotBytes / CHANGE_BYTES)
 }
 
-/** Returns undefined if the document must be loaded: its log is long, has a snapshot or was just compacted. */
+/** Returns undefined if the document must be loaded: its log is long, contains a snapshot or was just compacted. */
 export async function readStoredState(
   store: Pick<Store, 'snapshot' | 'log'>,
   head: DocumentHead,
@@ -64,7 +64,7 @@ export interface ReadBundleOptions {
   readonly onRead?: ((entries: readonly LogEntry[]) => void) | undefined
 }
 
-/** Bundles the changes from `after` to the head. Returns undefined if they are too many or no longer available. */
+/** Bundles the changes from `after` to the head. Returns undefined if there are too many or some are unavailable. */
 export async function readBundle(
   store: Pick<Store, 'log'>,
   head: DocumentHead,

@@ -5,9 +5,9 @@
 import type { DocumentKey, Store } from '@joinery/sync'
 import { nameOf } from './document-name.ts'
 
-/** Another server that wrote this recently is expected to write again. */
+/** If another server wrote within this period, it is expected to write again. */
 const SHARED_MS = 1_000
-/** After this many conflicts a turn is always taken, because other servers may be unaware of this one. */
+/** After this many conflicts, always request a write turn, because other servers may be unaware of this server. */
 const LOSSES_MAX = 2
 
 export interface TurnsOptions {

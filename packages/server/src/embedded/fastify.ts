@@ -51,7 +51,7 @@ export function fastifyPlugin({ mountPath, handler, upgrade, close }: FastifyPlu
     if (!mountPath.startsWith(prefix)) {
       throw new Error(`the path must start with the plugin's prefix: use createSyncServer({ path: '${prefix}' })`)
     }
-    // The sync server reads bodies itself. Parsers are scoped to the plugin, so other routes keep theirs.
+    // The sync server reads bodies itself. Parsers are scoped to the plugin, so other routes are unaffected.
     instance.removeAllContentTypeParsers()
     instance.addContentTypeParser('*', (_request, _payload, done) => done(null))
     const upgrades = new WeakSet<IncomingMessage>()

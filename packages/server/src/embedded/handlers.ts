@@ -78,7 +78,7 @@ function problemWith(
 const READ_BEFORE =
   'another middleware has read the body: mount the sync server before express.json() and other body parsers'
 
-/** Reports a mount path that differs from `path`. Plain requests could be answered there, but WebSockets would fail. */
+/** Returns an error if Express's mount path differs from the `path` option, which would break WebSockets. */
 function misplaced({ url = '', baseUrl = '' }: RoutedRequest, mountPath: string): Error | undefined {
   if (baseUrl === '' || !url.startsWith('/v1/')) return undefined
   const message = `the sync server is mounted at ${baseUrl}, but its path is ${JSON.stringify(mountPath)}`

@@ -37,19 +37,19 @@ export interface SyncServerOptions {
   readonly traces?: TraceOptions
   /** Records writes in the application's own traces. Pass `trace.getTracer('joinery')` from `@opentelemetry/api`. */
   readonly tracer?: ApplicationTracer | undefined
-  /** Allows webhooks to call this machine and private networks. By default, only public addresses. */
+  /** Allows webhooks to call this machine and private networks. By default, only public addresses are allowed. */
   readonly privateWebhooks?: boolean
   readonly webhookLimits?: Partial<WebhookLimits>
   /**
-   * Connects to other servers on the same PostgreSQL store. `listen` is `tcp://HOST:PORT`, at which they reach this
-   * one. `secret` is the same on all servers, and has at least 32 bytes.
+   * Connects to other servers on the same PostgreSQL store. `listen` is the `tcp://HOST:PORT` address at which they can
+   * reach this server. `secret` must be the same on all servers and at least 32 bytes long.
    */
   readonly peers?: { readonly listen: string; readonly secret: string | Uint8Array }
-  /** Authenticates clients. By default they need an API key; until one exists, only local clients have access. */
+  /** Authenticates clients. By default they need an API key; until a key exists, only local clients have access. */
   readonly authenticate?: Authenticate
   /** Accepts user tokens in addition to API keys. Cannot be combined with `authenticate`. */
   readonly tokens?: TokenOptions
-  /** Decides what a client may do. By default, everything within its tenant. */
+  /** Decides what a client may do. By default, it may do anything within its tenant. */
   readonly policy?: PreviewingPolicy
   /** Records permission changes. `openAuditFile` provides an implementation. */
   readonly audit?: AuditLog
@@ -58,7 +58,7 @@ export interface SyncServerOptions {
    * framework mounts the handler there, because upgrade requests bypass the framework.
    */
   readonly path?: string
-  /** Additional origins that may connect, such as `https://app.example`. The server's own is always allowed. */
+  /** Additional origins that may connect, such as `https://app.example`. The same origin is always allowed. */
   readonly allowOrigins?: readonly string[]
   /** Accepts remote clients without `authenticate` and without API keys. */
   readonly insecure?: boolean
@@ -79,7 +79,7 @@ export interface SyncServer {
   readonly fetch: FetchHandler
   /** A Fastify plugin. Includes `upgrade`, and calls `close` when Fastify closes. */
   readonly fastify: FastifyPlugin
-  /** Reads, writes and follows documents from the application itself, subject to the policy. */
+  /** Lets the application itself read, write and subscribe to documents, subject to the policy. */
   readonly service: DocumentService
   /** Reads and sets tenant limits. */
   readonly tenantLimits: LimitAdmin
@@ -90,8 +90,8 @@ export interface SyncServer {
   /** Re-evaluates the policy for every subscription, and ends those that are no longer allowed. */
   readonly review: () => Promise<void>
   /**
-   * Finishes pending requests, asks clients to reconnect, and closes the store if it opened it. Resolves to `true` if
-   * nothing was aborted. Idempotent. Call it before closing the HTTP server, which waits for open connections.
+   * Finishes pending requests, asks clients to reconnect, and closes any store that the server opened. Resolves to
+   * `true` if nothing was aborted. Idempotent. Call before closing the HTTP server, which waits for open connections.
    */
   readonly close: () => Promise<boolean>
 }

@@ -1,4 +1,4 @@
-/** The HTTP application: a fetch handler over the document service, for `createServer` or to be embedded elsewhere. */
+/** The HTTP application: a fetch handler over the document service, for use in `createServer` or another server. */
 import type { OpenAPIHono } from '@hono/zod-openapi'
 import {
   addDescription,
@@ -125,5 +125,5 @@ function httpLinks(
   })
 }
 
-/** The name of a connection authenticates its requests, so it must not be guessable. */
+/** A connection's id authenticates its requests, so it must not be guessable. */
 const LINK_NAME_BYTES = 24

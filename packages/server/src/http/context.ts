@@ -22,7 +22,7 @@ export interface HttpOptions {
   readonly metrics?: ServerMetrics | undefined
   /** An application's static pages, served alongside the API. */
   readonly site?: Site | undefined
-  /** Authenticates clients. The default uses API keys, and requires none until the first is created. */
+  /** Authenticates clients. Defaults to API keys, which are required only once the first key has been created. */
   readonly access?: Access
   /** The mount path when embedded in an application, or empty for the root. Disables pages and `/metrics`. */
   readonly mountPath?: string | undefined

@@ -81,16 +81,16 @@ export interface Endpoint<Query, Body, Code extends string = string> extends End
   readonly handle: (input: Input<Query, Body>) => Promise<Answer>
 }
 
-/** The points at which a feature takes part in the HTTP application. */
+/** Hooks through which a feature adds routes and takes part in request handling. */
 export interface HttpHooks extends SessionHooks {
   routes?(to: Endpoints): void
-  /** Paths outside `/v1` that are refused like the API while the server is overloaded or stopping. */
+  /** Paths outside `/v1` that, like the API, reject requests while the server is overloaded or stopping. */
   readonly gated?: readonly string[]
   /** Runs after authentication, except for operators. Throws to refuse the request. */
   beforeRequest?(c: HttpContext, caller: Caller): void
   /** Runs once the body is read and validated. */
   afterBody?(caller: Caller, body: unknown): void
-  /** Converts an error that the centre does not know. */
+  /** Converts a feature-specific error into an HTTP error. Returns undefined for any other error. */
   asRefusal?(error: unknown): Refusal | undefined
 }
 
@@ -126,7 +126,7 @@ export function addEndpoint<Query, Body = undefined, Code extends string = never
         : endpoint.handle(input))
       if (status === 304 || body === undefined) return c.body(null, status, headers)
       if (body instanceof ReadableStream) return c.body(body, status, headers)
-      // Recheck access before returning a read. Not for writes, which are done and may have revoked their own key.
+      // Recheck access only for reads. A write is already stored, and may itself have revoked the caller's key.
       if (endpoint.method === 'get') requireAdmitted(caller)
       const shown = input.accepted.idRuns ? body : withEachId(body)
       return shown instanceof ReadableStream
@@ -208,7 +208,7 @@ function checkBody<Body>(bytes: Uint8Array, schema: z.ZodType<Body>, { limits }:
   }
 }
 
-/** Matches `ops[i].ts_unix_ns`. It exceeds double precision but may be rounded, as only microseconds are stored. */
+/** Matches `ops[i].ts_unix_ns`. Rounding it to double precision is harmless, as only microseconds are stored. */
 function isTimeOfWrite(path: readonly PropertyKey[]): boolean {
   return path.length === 3 && path[0] === 'ops' && path[2] === 'ts_unix_ns'
 }

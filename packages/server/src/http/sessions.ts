@@ -44,7 +44,7 @@ export interface OpenSession {
 }
 
 export interface Sessions {
-  /** Shared by all sessions. */
+  /** The resource budgets shared by all sessions. */
   readonly budgets: SessionBudgets
   /** Starts a session on a connection. `name` identifies it in the log. */
   accept(link: Link, name: string): SessionEvents
@@ -57,7 +57,7 @@ export interface Sessions {
 }
 
 export interface SessionHooks {
-  /** Runs after authentication, and returns a function that is called when the session ends. Throws to refuse it. */
+  /** Runs after authentication, and may throw to refuse the session. Returns a callback for when the session ends. */
   beforeSession?(tenant: string): Promise<() => void>
 }
 
@@ -169,7 +169,7 @@ async function reviewSessions(sessions: Iterable<ServerSession>, { live }: BaseS
   })
 }
 
-/** Holds one of the tenant's connection slots and watches the credential, from handshake to close. */
+/** Counts a session against its tenant's connection limit and watches its credential, from handshake to close. */
 interface Slot {
   readonly host: SessionHost
   readonly leave: () => void
@@ -242,7 +242,7 @@ function requireSame(before: Principal, { tenant, key, subject }: Principal): vo
   throw new SessionRefusal('unauthenticated', 'the new credential belongs to another identity: reconnect to use it')
 }
 
-/** The retry delay when all connection slots are in use. */
+/** The retry delay when the connection limit has been reached. */
 const FULL_MS = 5_000
 
 const UNKNOWN: Sender = { remoteAddress: undefined, request: () => new Request('http://localhost') }

@@ -1,4 +1,4 @@
-/** Ends sessions and streams a grace period after their token expires, unless it was renewed. */
+/** Ends sessions and streams whose token has expired and was not renewed within the grace period. */
 import type { Principal, Scheduler } from '@joinery/sync'
 import { defaultServerLimits, type ServerLimits } from '../limits.ts'
 
@@ -7,7 +7,7 @@ export interface TokenEndOptions {
   readonly limits: Pick<ServerLimits, 'tokenGraceMs'>
 }
 
-/** Calls `onEnd` after a token's expiry and grace period. Returns a cancel function. `Grants` handles API keys. */
+/** Calls `onEnd` when a token's grace period ends. Returns a cancel function. `CredentialWatch` handles API keys. */
 export function afterToken(
   { expiresAtMs }: Pick<Principal, 'expiresAtMs'>,
   onEnd: () => void,

@@ -1,4 +1,4 @@
-/** Positions each line added by a late (concurrent) change after the line it followed, even if that has moved. */
+/** Keeps each line added by a concurrent change after its original predecessor, even if the predecessor has moved. */
 import type { ActorId, PlacedBlock } from '@joinery/core'
 import { sharedDepth } from '../rich-text/block-kinds.ts'
 import type { Line } from '../rich-text/flat-text.ts'
@@ -42,14 +42,14 @@ export function withAddedLines(moments: Moments): Placed[] {
 }
 
 interface Target {
-  /** The innermost container of the line that has other lines; undefined for the text itself. */
+  /** The line's innermost container that also holds other lines; undefined for the top level. */
   readonly parent: unknown
   /** The nesting depth of `parent`; 0 for the top level. */
   readonly depth: number
   readonly order: readonly Placed[]
 }
 
-/** Returns the index after the nearest surviving earlier sibling and any lines that replaced those in between. */
+/** Returns where to insert a line: after its last surviving earlier sibling, and after replacements of deleted ones. */
 function indexFor(line: Line, target: Target, { base, author, merged }: Moments): number {
   const { parent, order } = target
   const within = isIn(line, parent) ? parent : undefined
@@ -68,7 +68,7 @@ function indexFor(line: Line, target: Target, { base, author, merged }: Moments)
   return Math.max(0, at)
 }
 
-/** Returns the index just after the parent's child that contains `line`. */
+/** Returns the index just after the block or container that holds `line` at the target depth. */
 function indexBehind(line: Placed, { depth, order }: Target): number {
   let at = order.lastIndexOf(line) + 1
   while (sharedDepth(line.block.inside, order[at]?.block.inside ?? []) > depth) at += 1

@@ -1,15 +1,15 @@
-/** Detects changes after which a restored list element may be missing edits. Only a log replay can confirm it. */
+/** Detects changes after which a restored list element may be missing edits. Only a log replay can tell for sure. */
 import type { ChangeHeader, Doc, Head, Rga } from '@joinery/core'
 import { type Forwarded, isDropped, isReplaced, listName, watchLists } from '@joinery/core/internal'
 import { revisionOf } from '../documents/revision.ts'
 
 export class CopyWatch {
   readonly #doc: Doc
-  /** The heads of the document before the first restoration since `reset`. */
+  /** The document's heads just before a list element was first restored after `reset`. */
   #heads: readonly Head[] | undefined
-  /** The lists in which a change since `reset` has edited or assigned an element that a copy replaces. */
+  /** The lists in which an element superseded by a copy has been edited or assigned since `reset`. */
   readonly #lists = new Set<Rga>()
-  /** The lists with restored elements, per the last replay. Concurrent assignments elsewhere need no replay. */
+  /** The lists in which the last log replay found restored elements. Assignments in other lists need no replay. */
   #restored: { readonly lists: ReadonlySet<string>; readonly revision: string | undefined } | undefined
   #isWaiting = false
 
@@ -33,7 +33,7 @@ export class CopyWatch {
     if (this.#lists.size > 0) this.#lists.clear()
   }
 
-  /** Whether a restoration, or a change to a replaced element, was detected since `reset`. */
+  /** Whether a list element has been restored, or a superseded element changed, since `reset`. */
   get isAlerted(): boolean {
     return this.#heads !== undefined || this.#lists.size > 0
   }

@@ -1,4 +1,4 @@
-/** Repeats edits of a deleted list element in its concurrently restored copy, by adding a repair to the commit. */
+/** Reapplies a deleted list element's edits to its concurrently restored copy, by adding a repair to the commit. */
 import { Doc, isSnapshot } from '@joinery/core'
 import { forwardEdits } from '@joinery/core/internal'
 import { type DocumentHead, type LogEntry, type NewEntry, readLog, type Store } from '@joinery/sync'
@@ -12,7 +12,7 @@ import { commonRanges } from '../records/write-text.ts'
 import { CopyWatch } from './copy-watch.ts'
 import { isRepair, withRepairs } from './entries.ts'
 
-/** The maximum attempts to read the log, since a compaction may replace the snapshot during a read. */
+/** The maximum number of attempts to read the log, since a compaction may replace the snapshot during a read. */
 const READS_MAX = 3
 /** How long a replay runs before it yields to the event loop. */
 const TURN_MS = 10
@@ -99,7 +99,7 @@ async function inTurns<T>(work: Generator<void, T>, nowMs: () => number): Promis
 
 const hasSnapshot = ({ change }: Pick<NewEntry, 'change'>): boolean => isSnapshot(change)
 
-/** Reads a document's data up to its last snapshot, which may be a log entry, and the entries after that. */
+/** Reads a document's stored data, split at its last snapshot. That snapshot may itself be a log entry. */
 async function storedLog(
   store: ForwardedEditsOptions['store'],
   head: DocumentHead,

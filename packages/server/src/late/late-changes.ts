@@ -16,7 +16,7 @@ import { tailBefore } from './log-tail.ts'
 import { applyLate } from './repair.ts'
 import { RichTextWatch } from './watch.ts'
 
-/** The maximum runs repaired per commit. Each loads an earlier document version while other writes wait. */
+/** The maximum number of repairs per commit. Each loads an earlier document version while other writes wait. */
 const RUNS_MAX = 16
 
 export interface LateChangesOptions {
@@ -26,7 +26,7 @@ export interface LateChangesOptions {
   readonly onWarning: ((message: string, cause: unknown) => void) | undefined
 }
 
-/** Consecutive entries of a commit by one author, who received nothing in between. */
+/** A sequence of changes that one author made without receiving anyone else's changes in between. */
 interface Run {
   readonly header: ChangeHeader
   readonly start: number
@@ -62,7 +62,7 @@ export class LateChanges implements Repairs {
     return withRepairs(outcome, repairs, this.#options.nowMs())
   }
 
-  /** Returns the repair changes, found by replaying the commit on a copy and repairing it after each late run. */
+  /** Computes the repair changes by replaying the commit on a copy of the document, one `Run` of changes at a time. */
   async #repairs(
     { head, doc, arrivals }: ExistingDocument,
     changes: readonly Uint8Array[],
@@ -95,7 +95,7 @@ export class LateChanges implements Repairs {
   }
 }
 
-/** Groups changes into runs, and returns the runs that rearranged rich text blocks. */
+/** Groups each author's consecutive changes, and returns the groups that rearranged rich text blocks. */
 function runsOf(headers: readonly (ChangeHeader | undefined)[], watch: RichTextWatch): Run[] {
   const runs: Run[] = []
   for (const [index, header] of headers.entries()) {

@@ -1,9 +1,9 @@
-/** Finds out which entries of the log the author of a change had seen. */
+/** Determines which log entries a change's author had seen. */
 import { type ActorId, type ChangeHeader, isReservedActor, isSnapshot, openChange, replicaOf } from '@joinery/core'
 import { type DocumentHead, readLog, type Store } from '@joinery/sync'
 import { documentAttributes } from '../documents/attributes.ts'
 
-/** Log entries per read. Small, because most authors are only a few versions behind. */
+/** The number of log entries per read. Small, because most authors are only a few versions behind. */
 const PAGE = 50
 
 export interface TailEntry {
@@ -22,7 +22,7 @@ export interface Tail {
 /**
  * Returns the end of the log, marking which entries a change's author had seen. Clients receive other devices' changes
  * in log order, so the backward scan stops at the last such change seen, or at the start of the history.
- * @param pending the changes that follow the stored ones and precede this one.
+ * @param pending the changes that precede the author's change but are not stored yet.
  */
 export async function tailBefore(
   store: Pick<Store, 'log'>,

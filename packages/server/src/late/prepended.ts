@@ -1,6 +1,6 @@
 /**
  * The first block has no marker, so blocks that an HTTP request prepends share the start of the text with it. Text that
- * a late author typed there can end up before them, and the author's block type can apply to them too.
+ * a client typed there concurrently can end up before those blocks, and the client's block type can spread to them.
  */
 import type { Block, PlacedBlock, RichText } from '@joinery/core'
 import { unitsOf } from '@joinery/core/internal'
@@ -12,8 +12,8 @@ import type { Moments } from './added-lines.ts'
 type Placed = Line<PlacedBlock>
 
 /**
- * Moves the blocks that a request prepended in front of the late author's text. Rewrites the request's text rather than
- * the author's, whose character ids must stay valid for further typing.
+ * Puts an HTTP request's prepended blocks back in front of a concurrent author's text. Rewrites the request's text
+ * rather than the author's, whose character ids must stay valid for further typing.
  * @returns the number of blocks that now precede the author's first one; undefined if nothing was changed.
  */
 export function restorePrepended(target: RichText, moments: Moments): number | undefined {
@@ -46,7 +46,7 @@ export function restorePrepended(target: RichText, moments: Moments): number | u
   return prepended.length
 }
 
-/** Returns an author's block with the type, attributes and containers that either side gave the first block. */
+/** Gives a block the first block's type, attributes and containers, merging the author's and the request's changes. */
 function withOwnHead(block: Block, index: number, sent: Block, { base, author }: Moments): Block {
   const [first, written] = [(base.lines[0] as Placed).block, (author.lines[index] as Placed).block]
   const { type, attrs = {} } = mergeHead(first, written, sent)

@@ -55,7 +55,7 @@ function repair(target: RichText, moments: Moments, prepended: number | undefine
   else write(target, moments.merged, withFewMoves(blocks))
 }
 
-/** Writes the new block order. Throws if text was recreated, not moved, which would misdirect later edits. */
+/** Writes the new block order. Throws if text was recreated instead of moved, because later edits would miss it. */
 function write(target: RichText, merged: Identified, blocks: readonly MergedBlock[]): void {
   rewrite(target, merged.lines, blocks)
   const after = new Identified(target)
@@ -65,8 +65,8 @@ function write(target: RichText, merged: Identified, blocks: readonly MergedBloc
 }
 
 /**
- * Returns the marker positions, descending, of unwanted empty blocks that were added after a deleted block. Deleting
- * them as blocks would overwrite the format that keeps text typed in the deleted block out of other blocks.
+ * Finds unwanted empty blocks added after a deleted block, and returns their marker positions in descending order.
+ * Deleting the whole blocks would overwrite the format that stops text typed in the deleted block from leaking out.
  */
 function deletedAmongDeleted({ author, merged }: Moments, blocks: readonly MergedBlock[]): number[] {
   const kept = new Set(blocks.flatMap(({ sources }) => sources))
@@ -91,7 +91,7 @@ function tablesIn({ base, server, author }: Moments): TableGrids {
   return tables
 }
 
-/** Returns the tables with a non-contiguous row. The author sees several rows, which a grid cannot express. */
+/** Returns the tables with a non-contiguous row. Such a row appears as several rows, which a grid cannot express. */
 function tornTables({ lines }: Identified): Set<unknown> {
   const [torn, rows] = [new Set<unknown>(), new Set<unknown>()]
   let last: unknown
@@ -112,7 +112,7 @@ function blocksInOrder(moments: Moments): MergedBlock[] {
     const block = { ...line.block, inside, runs: runs ?? line.block.runs, sources: [line], unchanged }
     const own = runs?.length === 0 && moments.merged.isLoose(line) ? [] : [block]
     if (homeless === undefined) return own
-    // Use a new cell without a column, which is then placed after its table.
+    // Put the orphaned text in a new cell that has no column. Such cells are later moved to follow the table.
     const place = placeOf(inside)
     const apart = place ? [...inside.slice(0, place.depth + 2), { ...place.cell, ref: {} }] : inside
     return [...own, { ...block, inside: apart, runs: homeless, sources: [] }]

@@ -1,6 +1,6 @@
 /**
- * Finds text from an HTTP request that late changes moved into the wrong block: one inserted at the same position, or a
- * cell that changed columns. Nobody is still typing that text, so it can safely be rewritten where it belongs.
+ * Finds text from an HTTP request that concurrent edits left in the wrong place: a block inserted at the same position,
+ * or a cell that changed columns. Nobody is still typing that text, so it is safe to rewrite it where it belongs.
  */
 import type { Run } from '@joinery/core'
 import { emptyCells } from '../rich-text/empty-cells.ts'

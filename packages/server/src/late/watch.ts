@@ -29,7 +29,7 @@ export class RichTextWatch {
     }
   }
 
-  /** Returns the rich texts whose blocks a change rearranged, if it was concurrent with another change. */
+  /** Returns the rich texts whose blocks a change rearranged, or none if no other change was concurrent. */
   textsOf(header: ChangeHeader): Struct[] {
     return [...(this.#texts.get(nameOf(header)) ?? [])]
   }
@@ -62,6 +62,6 @@ function isTyping(rich: RichText, position: number, units: string): boolean {
   const index = rich.blockAt(Math.min(position + 1, rich.length))
   const blocks = rich.slice(Math.max(0, index - 1), index + 1)
   const [block, before] = blocks.reverse()
-  // The first block has no marker, so typing revives a deleted one inside its container.
+  // The first block has no marker, so if it was deleted, typing revives it inside its container.
   return block?.from === 0 ? block.inside.length === 0 : block?.from !== before?.to
 }

@@ -30,7 +30,7 @@ export async function measure<A>(
 /** Session refusal codes that indicate a server-side failure. */
 const ours: ReadonlySet<string> = new Set(['unavailable', 'internal', 'shutting_down'])
 
-/** The outcome of an operation that threw this error; `done` for undefined. */
+/** Classifies an operation by the error it threw. Returns `done` if there was no error. */
 export function outcomeOfFailure(error: unknown): OperationOutcome {
   if (error === undefined) return 'done'
   if (error instanceof SessionRefusal) return ours.has(error.code) ? 'failed' : 'refused'

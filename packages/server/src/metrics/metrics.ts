@@ -43,7 +43,7 @@ export interface ServerMetrics extends ServiceObserver {
   refused(door: 'http' | 'session', code: string): void
   /** Counts a log line that was dropped by rate limiting. */
   logLineLeftOut(): void
-  /** Adds the gauges. */
+  /** Registers the gauges, which read `figures` on each scrape. */
   watch(figures: CurrentFigures): void
   text(): Promise<string>
 }

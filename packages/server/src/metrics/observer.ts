@@ -37,7 +37,7 @@ export interface ServiceObserver {
   damaged?(record: DamagedRecord['type']): void
   /** A damaged document was repaired. */
   repaired?(): void
-  /** A write was forwarded to its document's home server. If `isStored` is false, this server stores it instead. */
+  /** A write was forwarded to another server. If `isStored` is false, this server must store it instead. */
   forwarded?(door: 'http' | 'session', isStored: boolean): void
   /** Reports how many other servers are running on the store, and how many of them are unreachable. */
   servers?(running: number, unreachable: number): void

@@ -1,4 +1,4 @@
-/** Coordinates documents between servers: routes writes to each document's home, and distributes its changes. */
+/** Coordinates documents between servers: routes each document's writes to one "home" server and relays its changes. */
 
 import { isSnapshot } from '@joinery/core'
 import type { DocumentHead, DocumentKey, LogEntry, Store, Submission, Verdict } from '@joinery/sync'
@@ -70,8 +70,8 @@ export class DocumentPeers implements Peers, PeerEvents {
   }
 
   /**
-   * Returns the server that should store a write, or undefined for this server. If any servers have clients that follow
-   * the document, only those are candidates, so a document used through one server has its home there.
+   * Returns the server that should store a write, or undefined for this server. If the document has subscribers, only
+   * their servers are candidates, so a document used through a single server is also written there.
    */
   #homeOf(key: DocumentKey): string | undefined {
     const { network, isDraining } = this.#options
@@ -91,7 +91,7 @@ export class DocumentPeers implements Peers, PeerEvents {
     const { registry } = this.#options
     const route = new EditRoute({
       store,
-      // Store recoveries locally: this server holds the recovery turn and decides whether to close the document.
+      // Store recovered data locally, because this server coordinates the recovery and may have to suspend grants.
       homeFor: ({ payload }) =>
         payload.length > messageBytesMax / 2 || isSnapshot(payload) || document.isLost ? undefined : this.#homeOf(key),
       forward: (server, submission) => this.#forward(server, key, submission),
@@ -137,7 +137,7 @@ export class DocumentPeers implements Peers, PeerEvents {
     }
   }
 
-  /** The options for forwarding HTTP writes to a document's home. */
+  /** The options for forwarding HTTP writes to the server responsible for a document. */
   get forwarding(): ForwardedWritesOptions {
     return {
       newKey: this.#options.newKey,
@@ -236,7 +236,7 @@ export class DocumentPeers implements Peers, PeerEvents {
     }
   }
 
-  /** Sends the heads of newly followed documents, because changes stored before now were not sent to that peer. */
+  /** Sends a peer the heads of documents it has just subscribed to, because it was not sent their earlier changes. */
   #tellHeads(server: string, { documents }: Extract<Note, { readonly kind: 'follows' }>): void {
     const { network, registry } = this.#options
     for (const [tenant, id, isFollowed] of documents) {
@@ -259,7 +259,7 @@ export class DocumentPeers implements Peers, PeerEvents {
     )
     const news: StoredNews = { head, entries: stored, sources }
     const into = { store, registry: registry(), hooks }
-    // If the access lease has expired, read the changes from the store, which renews the lease.
+    // If the lease on cached permissions has expired, read the changes from the store, which renews the lease.
     const taken = this.#options.lease?.isValid === false ? reach(head.key, head.version, into) : takeNews(news, into)
     taken.catch((error: unknown) => onWarning?.(`a peer update to ${labelOf(head.key)} could not be applied`, error))
   }

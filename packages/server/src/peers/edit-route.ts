@@ -1,7 +1,7 @@
 /**
- * Routes one document's changes either to its home server or to the store directly. Changes depend on earlier ones, so
- * the route switches only when none are in flight. If the home fails, its unacknowledged changes are stored locally in
- * order, and duplicates are ignored.
+ * Routes one document's changes either to the server responsible for it or directly to the store. Changes depend on
+ * earlier ones, so the route switches only when none are in flight. If that server fails, its unacknowledged changes
+ * are stored locally in order, and duplicates are ignored.
  */
 import type { Submission, Verdict } from '@joinery/sync'
 import type { Submit } from '../documents/peers.ts'
@@ -19,7 +19,7 @@ export interface EditRouteOptions {
   readonly homeFor: (submission: Submission) => string | undefined
   /** Sends a submission to another server. Rejects if that server fails to process it. */
   readonly forward: (server: string, submission: Submission) => Promise<Verdict>
-  /** Called when another server becomes the document's home. */
+  /** Called when another server takes over the document's writes. */
   readonly onMoved?: () => void
 }
 
@@ -57,7 +57,7 @@ export class EditRoute {
   #forward(home: string, next: Waiting): void {
     this.#options.forward(home, next.submission).then(
       (verdict) => {
-        // Ignore a late response after a fallback to local storage, whose result is used instead.
+        // Ignore a late response if this server has already fallen back to storing the changes itself.
         if (this.#home === home) this.#settle(next, () => next.resolve(verdict))
       },
       () => {

@@ -1,4 +1,4 @@
-/** Tracks which documents clients follow on each server, so that updates go only to servers that need them. */
+/** Tracks which documents have subscribers on each server, so that updates go only to servers that need them. */
 import type { DocumentKey } from '@joinery/sync'
 import { nameOf } from '../documents/document-name.ts'
 import type { FollowedDocument } from '../documents/peers.ts'
@@ -13,19 +13,19 @@ export class FollowedDocuments {
   readonly #network: PeerNetwork
   readonly #own = new Map<string, FollowedDocument>()
   readonly #servers = new Map<string, Set<string>>()
-  /** Local follows and unfollows of this event loop turn, not yet sent to the peers. */
+  /** Local subscription changes from this event loop turn that have not been sent to the peers yet. */
   #changed: FollowsNote['documents'][number][] = []
 
   constructor(network: PeerNetwork) {
     this.#network = network
   }
 
-  /** The document, if clients follow it through this server. */
+  /** Returns the document if it has subscribers on this server. */
   own(key: DocumentKey): FollowedDocument | undefined {
     return this.#own.get(nameOf(key))
   }
 
-  /** Other servers through which clients follow a document. */
+  /** Returns the other servers on which a document has subscribers. */
   serversOf(key: DocumentKey): ReadonlySet<string> {
     return this.#servers.get(nameOf(key)) ?? NOBODY
   }

@@ -1,7 +1,7 @@
 /**
- * Forwards HTTP writes to the document's home server. Unlike changes, they cannot be deduplicated by content, so each
- * has an idempotency key. If the home does not respond, the receiving server performs the write with the same key, and
- * the stored receipt prevents a duplicate.
+ * Forwards HTTP writes to the server responsible for the document. Unlike changes, they cannot be deduplicated by
+ * content, so each has an idempotency key. If that server does not respond, this server performs the write with the
+ * same key, and the stored receipt prevents a duplicate.
  */
 import type { JsonValue } from '@joinery/core'
 import type { DocumentKey } from '@joinery/sync'
@@ -25,13 +25,13 @@ export interface ForwardedWritesOptions {
   readonly homeOf: (tenant: string, id: string) => string | undefined
   /** Sends a write to another server. Rejects if that server fails to process it. */
   readonly ask: (server: string, call: WriteCall) => Promise<unknown>
-  /** Resolves when this server has this version of the document, if it is in use here. */
+  /** Brings this server's copy of the document, if it has one, up to the given version. */
   readonly reach: (key: DocumentKey, version: number) => Promise<void>
   /** Returns a new random idempotency key. */
   readonly newKey: () => string
 }
 
-/** Wraps a write function so that it runs on the document's home, if that is another server. */
+/** Wraps a write function so that it runs on whichever server is responsible for the document. */
 export function forwarded<Request extends AnyRequest, Answer extends DocumentState>(
   kind: WriteName,
   write: Write<Request, Answer>,

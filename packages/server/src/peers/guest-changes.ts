@@ -1,4 +1,4 @@
-/** Stores the changes that other servers forward because this server is their document's home. */
+/** Stores the changes that other servers forward because this server is responsible for the document. */
 import { type DocumentKey, SessionRefusal, type Verdict } from '@joinery/sync'
 import { nameOf } from '../documents/document-name.ts'
 import type { LiveDocument } from '../documents/live-document.ts'

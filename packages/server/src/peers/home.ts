@@ -1,6 +1,6 @@
 /**
- * Chooses a document's home by rendezvous hashing: the server with the highest combined hash of its name and the
- * document's. Servers with the same member list agree without coordination, and if one stops, only its documents move.
+ * Chooses a document's home (the server that stores its writes) by rendezvous hashing of server and document names.
+ * Servers with the same member list agree without coordination, and if one stops, only its documents move.
  */
 
 /** Returns the 32-bit FNV-1a hash of a string. */
@@ -17,7 +17,7 @@ function mixed(hash: number): number {
   return (mix ^ (mix >>> 16)) >>> 0
 }
 
-/** Returns the home server of a document. Throws if `servers` is empty. */
+/** Returns the server responsible for a document's writes. Throws if `servers` is empty. */
 export function homeOf(document: string, servers: Iterable<string>): string {
   const own = mixed(hashOf(document))
   let [home, highest]: [string | undefined, number] = [undefined, -1]

@@ -13,7 +13,7 @@ interface Expected {
 export interface LateNewsOptions {
   readonly scheduler: Scheduler
   readonly newsMsMax: number
-  /** Reads the document if it has not reached the version. */
+  /** Catches up from the store if the local copy of the document is older than `version`. */
   readonly reach: (key: DocumentKey, version: number) => void
 }
 

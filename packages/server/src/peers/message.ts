@@ -44,7 +44,7 @@ export type Presence = readonly [session: string, node: string, state: string]
 
 /** One-way messages, which get no response. */
 export type Note =
-  /** The sender has just connected, so the receiver must reset and resend their shared state. */
+  /** The sender has just connected, so the receiver must discard the sender's old state and resend its own. */
   | { readonly kind: 'begin' }
   /** The sender's clients have started or stopped following these documents. */
   | {

@@ -61,7 +61,7 @@ export class PeerNetwork {
   #events: PeerEvents | undefined
   #list: ServerList | undefined
 
-  /** Throws `TransportError`: `TRANSPORT_ADDRESS`, or `TRANSPORT_IDENTITY` for a secret that is too short. */
+  /** Throws `TransportError`: `TRANSPORT_ADDRESS` for a bad address, or `TRANSPORT_IDENTITY` for a short secret. */
   constructor({ listen, secret, random, scheduler, limits }: PeerNetworkOptions) {
     this.self = Buffer.from(random(NAME_BYTES)).toString('base64url')
     this.limits = { ...peerLimits, ...limits }
@@ -148,7 +148,7 @@ export class PeerNetwork {
     return this.#list?.running.has(server) === true && this.#transport.reaches(server)
   }
 
-  /** Whether there is a connection to the server that occupies the given owner slot. */
+  /** Whether there is a connection to the server that the store identifies as `seat`. */
   isConnectedAt(seat: string): boolean {
     const server = this.#list?.at(seat)
     return server !== undefined && this.isConnected(server)
@@ -174,7 +174,7 @@ export class PeerNetwork {
     return this.#calls.begin(server, (call) => this.#send([server], { call, ask }, body))
   }
 
-  /** Sends a one-way message, skipping peers whose send queue is full. Returns false if it is too long. */
+  /** Sends a one-way message, skipping peers whose send queue is full. Returns false if the message is too long. */
   tell(servers: Iterable<string>, note: Note, body?: Uint8Array): boolean {
     return this.#send(servers, { note }, body)
   }

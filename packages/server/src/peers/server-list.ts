@@ -56,12 +56,12 @@ export class ServerList {
     return new Map(running.map(([, { name, address }]) => [name, address]))
   }
 
-  /** Returns the name of the server that occupies the given owner slot. */
+  /** Returns the name of the server that the store identifies as `seat`. */
   at(seat: string): string | undefined {
     return this.#bySeat.get(seat)
   }
 
-  /** Publishes this server's heartbeat and refreshes the list, periodically until `close`. */
+  /** Periodically publishes this server's heartbeat and refreshes the list, until `close`. */
   start(): Promise<void> {
     this.#beating = this.#beat()
     return this.#beating

@@ -16,7 +16,7 @@ type EventNote = Extract<Note, { readonly kind: 'event' }>
 
 const GONE = new Uint8Array(0)
 
-/** The session id with which this class watches a presence board. It matches no real session. */
+/** The session id with which this class watches a document's presence. It matches no real session. */
 const NO_SESSION = ''
 
 export class SharedPresence {
@@ -73,7 +73,7 @@ export class SharedPresence {
     }
   }
 
-  /** Delivers a peer's event to local clients only. It is dropped if they are receiving too many. */
+  /** Delivers a peer's event to local clients only. The event is dropped if it exceeds the rate limit. */
   event({ tenant, id, session, node, who }: EventNote, payload: Uint8Array): void {
     const board = this.#documents.own({ tenant, id })?.presence
     if (board !== undefined) PresenceBoard.broadcast(board, { session, node, who, payload }, NO_SESSION)

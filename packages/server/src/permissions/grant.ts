@@ -14,7 +14,7 @@ export interface Invitation {
   readonly role: Role
   /** The number of remaining uses. */
   readonly uses: number
-  /** An RFC 3339 timestamp. */
+  /** When the invitation expires, as an RFC 3339 timestamp. */
   readonly expiresAt: string
   /** SHA-256 of the token, hexadecimal. */
   readonly hash: string

@@ -17,7 +17,7 @@ export interface Setting {
   readonly grants: Grants | undefined
 }
 
-/** Returns the grants that invitation creators are checked against. Suspended roles still count for this. */
+/** Returns the grants that invitation creators are checked against. Suspended grants are included. */
 export function withSuspended(grants: Grants | undefined, suspended: Grants | undefined): Grants | undefined {
   if (suspended === undefined) return grants
   const { [RULES]: _, ...all } = { ...suspended, ...grants }

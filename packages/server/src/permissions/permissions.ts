@@ -34,7 +34,7 @@ const KNOWN_MAX = 1_000
 
 export class Permissions {
   readonly rules: TenantRules
-  /** Caches results, since every change is checked. Grants and rules are immutable, so identity is compared. */
+  /** Caches results, since every change is checked. Grants and rules are immutable, so are compared by identity. */
   readonly #known = new WeakMap<Principal, Map<string, Known>>()
 
   constructor(rules: TenantRules = noRules) {
@@ -54,7 +54,7 @@ export class Permissions {
     return permission
   }
 
-  /** Returns the set of documents that a principal might be able to read, or undefined if it could be any. */
+  /** Returns the set of documents that a principal might be able to read, or undefined if none can be ruled out. */
   reachOf(principal: Principal): Reach | undefined {
     const { role = 'none', tenant } = principal
     const rules = this.rules.of(tenant)
@@ -88,7 +88,7 @@ export class Permissions {
     return grants === undefined ? permission : this.of(principal, document, grants)
   }
 
-  /** Returns a new document's owner grant; undefined if the tenant has no rules or the author acts for it. */
+  /** Returns a new document's owner grant; undefined if there are no rules or the author acts for the whole tenant. */
   grantsOfCreator(principal: Principal): Grants | undefined {
     const owner = ownNameOf(principal)
     return owner === undefined || this.rules.of(principal.tenant) === undefined ? undefined : { [owner]: 'owner' }

@@ -66,13 +66,13 @@ export class Rights {
   }
 
   /**
-   * Records that the principal resent lost content. If a revocation may have been lost as well, closes the document and
-   * returns its remaining grants. Must be called before `applied`.
+   * Records that the principal resent lost content. If a revocation may have been lost as well, suspends the doubtful
+   * grants and returns the result. Must be called before `applied`.
    */
   recovered(principal: Principal, { mayLackGrants, hasWritten }: Recovered): Closed | undefined {
     const { permissions, document, grants, suspended } = this.#options
     const sender = { ...this.of(principal), principal, hasWritten }
-    // Close a document restored by a non-owner, so that it appears in the list of closed documents.
+    // If a non-owner restores the document, suspend its grants, so that it is listed for administrators to review.
     const lacksOwner = !this.#exists && sender.role !== permissions.ofCreator(principal, document).role
     // Devices keep no record of rule changes, so any rule for other users may be outdated.
     const doubts = { grants: mayLackGrants || lacksOwner, rules: permissions.hasRulesForOthers(principal, document) }
@@ -82,19 +82,19 @@ export class Rights {
     return this.#closed
   }
 
-  /** Closes the document to everybody, including the client restoring it. Must be called before `applied`. */
+  /** Suspends access for everybody, including the client restoring the document. Must be called before `applied`. */
   closeToAll(): Closed {
     const nothing: Grants = { [RULES]: 'none' }
     this.#closed = { access: nothing, suspended: nothing }
     return this.#closed
   }
 
-  /** What remains of the grants, if this commit closes the document. */
+  /** The remaining and suspended grants, if this commit suspends access to the document. */
   get closed(): Closed | undefined {
     return this.#closed
   }
 
-  /** The grants of the document, if this commit creates it with any. */
+  /** The document's initial grants, if this commit creates it and gives it an owner. */
   get created(): Grants | undefined {
     return this.#created
   }

@@ -8,7 +8,7 @@ export interface RuleBook extends TenantRules {
   set(tenant: string, rule: TenantRule): Promise<void>
   /** Removes a rule. Returns false if it does not exist. */
   remove(tenant: string, rule: RuleKey): Promise<boolean>
-  /** Loads changes made by other servers. Reads only one small value if there are none. */
+  /** Loads changes made by other servers. Reads only one small value if nothing has changed. */
   refresh(): Promise<void>
 }
 
@@ -46,7 +46,7 @@ class StoredRules implements RuleBook {
   set(tenant: string, rule: TenantRule): Promise<void> {
     return this.#values.change(tenant, (before) => {
       const others = parse(before).filter((other) => !isSame(other, rule))
-      if (others.length >= RULES_MAX) throw new ServerError('LIMIT_EXCEEDED', `the limit is ${RULES_MAX} tenant rules`)
+      if (others.length >= RULES_MAX) throw new ServerError('LIMIT_EXCEEDED', `at most ${RULES_MAX} rules are allowed`)
       return JSON.stringify([...others, rule])
     })
   }

@@ -16,7 +16,7 @@ export interface TenantRule extends RuleKey {
 
 /** The server's in-memory view of all tenants' rules. */
 export interface TenantRules {
-  /** Returns the same array until the rules change, or undefined (unrestricted) if the tenant never had any. */
+  /** Returns the same array until the rules change, or undefined (unrestricted) if the tenant never had rules. */
   of(tenant: string): readonly TenantRule[] | undefined
   /** Calls `onChange` when a tenant's rules change. Returns a function that unsubscribes. */
   watch(onChange: (tenant: string) => void): () => void

@@ -4,7 +4,7 @@ import type { Principal } from '@joinery/sync'
 
 export const EVERYBODY = '*'
 
-/** A reserved grantee name. A closed document grants it `none` to stop tenant rules from giving roles in it. */
+/** A reserved grantee name. Granting it `none` suspends the roles that tenant rules give in that document. */
 export const RULES = 'rules'
 
 /** The maximum length of an id, which matches the limit for user ids in tokens. */

@@ -53,7 +53,7 @@ export class Gate {
     return denial === undefined
   }
 
-  /** Returns the refusal to send to a session, or undefined if allowed. Synchronous if the policy is. */
+  /** Returns the refusal to send to a session, or undefined if allowed. Returns a promise only if the policy does. */
   refusal(request: PolicyRequest, preview?: Preview): SessionRefusal | undefined | Promise<SessionRefusal | undefined> {
     const denial = this.ask(request, preview)
     return denial instanceof Promise ? denial.then((late) => this.#asRefusal(late)) : this.#asRefusal(denial)

@@ -5,7 +5,7 @@ import { askAll } from './ask-all.ts'
 import type { Gate, Preview } from './gate.ts'
 import { changing } from './requests.ts'
 
-/** The refusals of a batch, each at the index of its change. */
+/** The policy's result for each change in a batch: a refusal, or undefined if the change is allowed. */
 export type Judgement = readonly (SessionRefusal | undefined)[]
 
 type Answer = ReturnType<Gate['refusal']>

@@ -57,7 +57,7 @@ export function fieldsOf(type: DocumentType, ops: OpsRequest['ops']): readonly s
   return [...fields]
 }
 
-/** Builds the policy request for a session's change; undefined if it is malformed, which is rejected later. */
+/** Builds the policy request for a session's change. A malformed change yields undefined and is rejected later. */
 export function changing(
   principal: Principal,
   document: string,

@@ -4,7 +4,7 @@ import { unmoved } from '@joinery/core/internal'
 /**
  * Rearranges a list into the target order with as few moves as possible, and deletes all other elements.
  * @param origins the current index of each target element, or undefined for a new one.
- * @param create inserts the new target element number `wanted` at `index`.
+ * @param create inserts a new element at `index`. `wanted` is that element's position in the target order.
  */
 export function arrange(
   list: Rga,

@@ -4,12 +4,12 @@ import type { Converters } from '../rich-text/load.ts'
 import type { Examples } from './examples.ts'
 
 export interface WriteContext extends OperationContext {
-  /** Loaded if the request may contain rich text. */
+  /** The format converters, loaded only if the request may contain rich text. */
   readonly converters: Converters | undefined
   readonly examples: Examples
-  /** The document at `since`, if the operation is applied to a later one. */
+  /** The document as of the request's `since` version. Set only if the operation is applied to a later version. */
   readonly past: Past | undefined
-  /** Whether a number, string or boolean under a new key of a map is a plain value, whatever the other keys hold. */
+  /** Whether a scalar under a new map key is stored as a plain value instead of taking the type of its siblings. */
   readonly addsPlain?: boolean
   /** Set if the value results from a JSON Patch, where equal content does not imply the same list element. */
   readonly lineage?: Lineage
@@ -20,7 +20,7 @@ export interface Past {
   readonly find: (container: Container) => Container | undefined
 }
 
-/** The containers that the patch traversed and left under the same parent. Only lists have `Origins`. */
+/** The containers that a JSON Patch traversed without moving them to another parent. Only lists have `Origins`. */
 export type Lineage = ReadonlyMap<Container | undefined, Origins | undefined>
 
 /** The current index of each element of the target list, or undefined for a new element. */

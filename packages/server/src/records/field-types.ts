@@ -5,7 +5,7 @@ import { placeName } from './places.ts'
 import { type ContentType, typeOf } from './types.ts'
 
 export class FieldTypes {
-  /** Maps field path and inferred type to the containers at which those searches started. */
+  /** The containers from which each type was inferred, keyed by field path and then by type. */
   readonly #origins = new Map<string, Map<ContentType, Set<Container>>>()
 
   get(place: string, origin: Container, infer: () => ContentType): ContentType {

@@ -1,4 +1,4 @@
-/** Tracks the identity of list elements through the steps of a JSON Patch, which the result does not reveal. */
+/** Tracks the identity of list elements through a JSON Patch, because the patched JSON alone does not reveal it. */
 
 import { type Container, type JsonValue, OrMap, Rga, Struct, Tree } from '@joinery/core'
 import { childOf, isArray, isObject, type JsonObject, matchElements, placeOf } from '@joinery/core/internal'
@@ -15,7 +15,7 @@ export interface Trace {
   parts?: Trace[] | Map<string, Trace> | undefined
 }
 
-/** Returns the lineage of `root`. Call it after passing all steps of a valid patch to `follow`. */
+/** Returns where the list elements under `root` came from. First pass every step of a valid patch to `follow`. */
 export const lineageOf = (root: Trace): Lineage => new Map(entered(root))
 
 export function follow(root: Trace, { op, path, from, value = null }: JsonObject): void {

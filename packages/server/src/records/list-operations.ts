@@ -6,7 +6,7 @@ import { refuse, type WriteContext } from './context.ts'
 import { Shape } from './shape.ts'
 import { insertElement } from './write.ts'
 
-/** Applies a list operation and returns its effective form, or undefined if it needs no type inference. */
+/** Applies a list operation and returns it with ids resolved. Returns undefined if `@joinery/sync` must apply it. */
 export function applyToList(list: Rga, op: Operation, context: WriteContext): Operation | undefined {
   if (op.type === 'create') return create(list, op, context)
   if (op.type === 'move') return move(list, op, context)

@@ -1,4 +1,4 @@
-/** Map operations that preserve typed values, which those in `@joinery/sync` would replace with plain JSON. */
+/** Map operations that preserve typed values. The operations in `@joinery/sync` would replace them with plain JSON. */
 import { Doc, type JsonValue, OrMap, type Stamp, Struct, specOf } from '@joinery/core'
 import {
   below,
@@ -42,7 +42,7 @@ export function applyToMap(map: OrMap, op: Operation, context: WriteContext): bo
   return set(map, op, shape, context)
 }
 
-/** Writes a `set` into the key's container, since a register would hide that only until its next edit. */
+/** Applies a `set` to the key's container. A new register would mask the container only until someone edits it. */
 function set(map: OrMap, op: Operation, shape: Shape, context: WriteContext): boolean {
   onlyMembers(op, 'key', 'value', 'ts_unix_ns')
   const [key, value] = [text(op, 'key'), member(op, 'value')]
@@ -143,7 +143,7 @@ function withPresentIndices(map: OrMap, steps: JsonValue[], shape: Shape, past: 
     return pointers.some((pointer) => /.\/\d+(?:\/|$)/.test(pointer)) ? undefined : steps
   }
   if (pointers.some((pointer) => /^\/[^/]*\/.*\/\d+(?:\/|$)/.test(pointer))) {
-    refuse('OP_INVALID', 'with an earlier "since", a patch cannot have an index within a record: use "path" instead')
+    refuse('OP_INVALID', 'a patch based on an earlier "since" cannot use list indices inside a record: use "path"')
   }
   return steps
 }

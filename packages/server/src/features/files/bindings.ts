@@ -47,7 +47,7 @@ export function lastBoundVersion(record: FileRecord, { incarnation }: { readonly
 
 const timeOf = ({ boundMs = 0 }: Binding): number => boundMs
 
-/** Sets `others` to the newest binding of each other incarnation. A missing version is stored as 0. */
+/** Sets `others` to the newest binding per incarnation, excluding the record's own. A missing version becomes 0. */
 function withOthers(record: FileRecord, bindings: readonly Binding[]): FileRecord {
   const others = new Map<string | undefined, Binding>()
   for (const binding of bindings.toSorted((a, b) => timeOf(b) - timeOf(a))) {
@@ -63,7 +63,7 @@ export function keepingBindings(next: FileRecord, previous: FileRecord): FileRec
 }
 
 /**
- * Merges two records of a file, so that it is served wherever either would be. The incarnation of `present` stays the
+ * Merges two records of a file, so that it is served if either allows it. The incarnation of `present` stays the
  * primary one, because older servers read only that.
  */
 export function mergeRecords(present: FileRecord, incoming: FileRecord): FileRecord {

@@ -131,7 +131,7 @@ export class Sweep {
     return ownedMs === undefined ? undefined : Math.max(ownedMs, await period.sinceMs())
   }
 
-  /** Rotates the history token once per sweep. If that detects a copy of the store, removals stop. */
+  /** Once per sweep, rotates the token that detects copies of the store. If a copy is detected, removals stop. */
   async #advanceOnce(): Promise<void> {
     if (!this.#hasAdvanced) await advanceToken(this.#options)
     this.#hasAdvanced = true
@@ -193,7 +193,7 @@ export class Sweep {
     return this.#last.referrer
   }
 
-  /** Reads a document's file references, and its kept versions only if it no longer refers to `hash`. */
+  /** Reads a document's file references. Falls back to its saved versions if it no longer refers to `hash`. */
   async #referrerOf(key: DocumentKey, hash: string): Promise<Referrer> {
     const referrer = await this.#referrer(key)
     const { head, text } = referrer

@@ -13,7 +13,7 @@ export type DocumentDeletion = DocumentKey & DocumentState
 /** The clocks of servers may differ by this much. */
 const SKEW_MS = 300_000
 
-/** Whether the store proves that the document was deleted after a binding was made. */
+/** Whether the store proves that the document was deleted after the file was attached to it. */
 export function isDeletedSince(
   { incarnation, version, boundMs }: Binding,
   { head, tombstone }: DocumentState,
@@ -23,7 +23,7 @@ export function isDeletedSince(
   if (version === undefined || incarnation === head?.incarnation) return false
   const isLower = version < tombstone.version
   if (boundMs === undefined || tombstone.storedMs === undefined) return isLower
-  // Compare times: after a restore, a binding may be from another history, whose versions are not comparable.
+  // Compare times: after a restore, the binding's version may belong to lost history and not be comparable.
   return boundMs <= tombstone.storedMs + (isLower ? SKEW_MS : 0)
 }
 
@@ -65,7 +65,7 @@ export async function* documentDeletions(store: Store, scope: FileScope): AsyncG
   }
 }
 
-/** Reads a document's tombstone, or derives it from the head if it is damaged. */
+/** Reads a document's tombstone. A damaged tombstone is reconstructed from the head. */
 async function lastDeletion(store: Store, head: DocumentHead): Promise<Tombstone | undefined> {
   try {
     return await readTombstone(store, head.key)

@@ -12,13 +12,13 @@ export interface FileSource {
   readonly folder: string
   readonly hash: string
   readonly record: FileRecord
-  /** Throws if too many transfers are in progress. */
+  /** Reserves capacity for one transfer. Throws if too many transfers are in progress. */
   readonly takeSlot: () => Slot
   /** Called on failure. Once the response has begun, the client sees only a broken connection. */
   readonly onFailure: (error: unknown) => void
 }
 
-/** Pieces are sent as copied chunks of this size, so that a download without a slot retains no whole piece. */
+/** Pieces are copied into chunks of this size, so that a stalled download does not keep a whole piece in memory. */
 const CHUNK_BYTES = 65_536
 
 export function openFile(source: FileSource): OpenFile {
@@ -77,7 +77,7 @@ class Download {
     this.#slot?.release()
   }
 
-  /** Marks the download as waiting for its client. If its slot is reclaimed, the next `pull` acquires another. */
+  /** Lets other transfers evict this download while its client is not reading. `pull` then reserves capacity again. */
   #wait(): void {
     this.#slot?.waiting(() => {
       this.#slot = undefined

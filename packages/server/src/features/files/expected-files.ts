@@ -19,26 +19,26 @@ import type { FileScope } from './types.ts'
 
 const PREFIX = `${ownValuePrefix}file-list/`
 
-/** The value that is set to the store id once the existing files have been listed. */
+/** Names the stored value that is set to the store id once the existing files have been listed. */
 const LISTED = `${ownValuePrefix}files-listed`
 
-/** The value that holds the time of the backup from which the store was restored. */
+/** Names the stored value that holds the time of the backup from which the store was restored. */
 const BACKUP_TIME = `${ownValuePrefix}files-backup-time`
 
 export interface ExpectedFile extends DamagedFile {
   /** The state of the file's document; absent if the document is damaged. */
   readonly state?: DocumentState
-  /** Set if the list entry does not bind the file to the current incarnation, so the file record must. */
+  /** Set if the list entry does not bind the file to the current incarnation, so the file record must do so. */
   readonly needsBinding?: true
 }
 
 export interface ListedFile extends DamagedFile, Binding {
-  /** The file was added to a later state of its document than this store has. */
+  /** The file was added at a document version that this store has lost or not yet received. */
   readonly isAwaited?: true
 }
 
 interface Entry extends ListedFile {
-  /** An import is about to write the file. It is expected, but not yet bound to an incarnation. */
+  /** An import is about to write the file. The file is expected, but not yet bound to an incarnation. */
   readonly isAnnounced?: true
 }
 
@@ -73,7 +73,7 @@ export async function isListed(store: Store, folder: string, state: DocumentStat
   return entry !== undefined && state.head?.deleted === false && !isDeletedSince(entry, state)
 }
 
-/** Whether a file was uploaded completely to the present incarnation of its document. */
+/** Whether a file was uploaded completely to the current incarnation of its document. */
 export async function hasHadFile(store: Store, folder: string, state: DocumentState): Promise<boolean> {
   const entry = await readEntry(store, folder)
   if (entry === undefined || state.head?.deleted !== false || isDeletedSince(entry, state)) return false
@@ -99,16 +99,16 @@ function belongsTo(entry: Entry | undefined, { incarnation }: Pick<DocumentHead,
   return (entry.incarnation ?? incarnation) === incarnation
 }
 
-/** Whether a file was bound after the restored backup. Uses time, since rule changes do not advance versions. */
+/** Whether a file is newer than the restored backup. Compares times, as access rule changes create no version. */
 async function isAfterBackup(store: Store, { boundMs = 0 }: FileRecord): Promise<boolean> {
   const time = await unlessDamaged(store.value(BACKUP_TIME))
   return time !== undefined && boundMs > Number(time)
 }
 
 /**
- * Whether a file was added during a part of its document's history that the store has lost, which may also have revoked
- * a role. Such a file is not served until the document refers to it or it is uploaded again. The list records this
- * state, because new writes reuse the lost version numbers.
+ * Whether a file was added during document history that the store has lost. A role may also have been revoked in that
+ * time, so the file is not served until the document refers to it or it is uploaded again. The list records this state,
+ * because new writes reuse the lost version numbers.
  */
 export async function isAwaited(
   store: Store,
@@ -134,7 +134,7 @@ interface Listing {
   readonly signal?: AbortSignal
 }
 
-/** Adds the files in `files` that belong to the store's documents to its list. Returns their number. */
+/** Scans `files` and records each file of the store's documents in its file list. Returns the number of files. */
 export async function listServedFiles(store: Store, files: FileStore, options: Listing): Promise<number> {
   const { scope = {}, nowMs, signal, brought, backupMs } = options
   if (backupMs !== undefined) await store.setValue(BACKUP_TIME, String(backupMs))
@@ -165,14 +165,14 @@ export async function listServedFiles(store: Store, files: FileStore, options: L
   return count
 }
 
-/** Runs `listServedFiles` once per store, which may predate the list or use copied files. */
+/** Builds the file list once per store, because the store may predate that list or its files may have been copied. */
 export async function listServedFilesOnce(store: Store, files: FileStore, options: Listing): Promise<void> {
   const { storeId } = store.identity
   if ((await unlessDamaged(store.value(LISTED))) === storeId) return
   if ((await listServedFiles(store, files, options)) > 0) await store.setValue(LISTED, storeId)
 }
 
-/** Lists files missing from the source of a restore, import or migration, so that they are still reported. */
+/** Records files missing from the source of a restore, import or migration, so that they are still reported. */
 export async function listLostFiles(store: Store, lost: Iterable<DamagedFile>, nowMs: number): Promise<void> {
   for (const { tenant, document, hash } of lost) {
     if ((await readAnyEntry(store, folderOf({ tenant, document, hash })))?.isAwaited) continue
@@ -204,14 +204,14 @@ export async function entriesToCarry(
   return listed.filter((file) => file.isAwaited || servedByList.has(folderOf(file)))
 }
 
-/** Adds the entries of another store, except for files that were uploaded to this one. */
+/** Copies another store's file list entries, except for files that were uploaded to this store. */
 export function adoptEntries(store: Store, entries: readonly ListedFile[]): Promise<void> {
   return forEachFile(entries, async (entry, folder) => {
     if ((await readEntry(store, folder)) === undefined) await store.setValue(PREFIX + folder, JSON.stringify(entry))
   })
 }
 
-/** Lists files before an import writes their documents. Listing a file later replaces its entry. */
+/** Adds provisional list entries for files before an import writes their documents. `listFile` replaces them. */
 export function announceFiles(store: Store, files: readonly DamagedFile[], nowMs: number): Promise<void> {
   return forEachFile(files, async ({ tenant, document, hash }, folder) => {
     if ((await readAnyEntry(store, folder)) !== undefined) return
@@ -220,7 +220,7 @@ export function announceFiles(store: Store, files: readonly DamagedFile[], nowMs
   })
 }
 
-/** After a complete import, removes the entries of announced files that the import did not list. */
+/** After a complete import, removes any provisional entries left by `announceFiles`. */
 export function withdrawAnnouncedFiles(store: Store, files: readonly DamagedFile[]): Promise<void> {
   return forEachFile(files, async (_, folder) => {
     if ((await readAnyEntry(store, folder))?.isAnnounced) await unlistFile(store, folder)
@@ -262,7 +262,7 @@ export async function* expectedFiles(store: Store, scope: FileScope): AsyncGener
   }
 }
 
-/** Returns the expected files that cannot be served, except those whose loss was accepted. */
+/** Returns the expected files that cannot be served, except those whose loss the operator has accepted. */
 export async function missingFiles(files: FileStore, expected: Iterable<ExpectedFile>): Promise<ExpectedFile[]> {
   const givenUp = new Set(
     Buffer.from((await files.read(GIVEN_UP)) ?? '')
@@ -272,7 +272,7 @@ export async function missingFiles(files: FileStore, expected: Iterable<Expected
   return (await absent(files, expected)).filter((file) => !givenUp.has(folderOf(file)))
 }
 
-/** Accepts the loss of all missing files, so that they are no longer reported. Returns their number. */
+/** Marks all missing files as permanently lost, so that they are no longer reported. Returns the number of files. */
 export async function giveUpMissingFiles(files: FileStore, expected: Iterable<ExpectedFile>): Promise<number> {
   const folders = (await absent(files, expected)).map(folderOf)
   if (folders.length === 0) await files.remove([GIVEN_UP])

@@ -63,7 +63,7 @@ export class FileLocks {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
       await this.#store.setValue(entry, String(this.#nowMs()))
       const others = (await this.#store.values(prefix)).filter(({ name }) => name !== entry)
-      // Any other entry of this server's slot is left over from a failure, as the mutex allows one task at a time.
+      // Any other entry written by this server is left over from a failure, as the mutex allows one task at a time.
       const stale = others.filter(
         ({ name, value }) => name.startsWith(own) || this.#nowMs() - Number(value) > EXPIRY_MS,
       )

@@ -18,7 +18,7 @@ interface Parts {
   readonly locks: FileLocks
 }
 
-/** Rotates the token if the store owns the file store. A newly marked or claimed one has no token yet. */
+/** Rotates the token if this document store owns the file store. A newly claimed file store has no token yet. */
 export function advanceToken({ files, store, locks }: Parts): Promise<void> {
   const { storeId } = store.identity
   return locks.run(MARKS, async (renew) => {

@@ -136,7 +136,7 @@ export class FileMaintenance {
     })
   }
 
-  /** Like `#isOwned`, but after a negative result repeats the full check and warning once per `filesSearchMs`. */
+  /** Like `#isOwned`, but while ownership is in doubt, runs the full check and warns only once per `filesSearchMs`. */
   async #isOwnedAgain(): Promise<boolean> {
     const { files, store, nowMs, filesSearchMs } = this.#options
     const isRecent = nowMs() - this.#doubtedMs < filesSearchMs

@@ -57,7 +57,7 @@ export async function isOnlyUser(files: FileStore, storeId: string): Promise<boo
 
 const tokenOf = (storeId: string): string => `${MARKS}token-${digest(storeId)}`
 
-/** Reads a store's history token. See `history-token.ts`. */
+/** Reads the token that detects copies of a store. See `history-token.ts`. */
 export async function readToken(files: FileStore, storeId: string): Promise<string | undefined> {
   const bytes = await files.read(tokenOf(storeId))
   return bytes && Buffer.from(bytes).toString()
@@ -78,7 +78,7 @@ export async function claimFiles(files: FileStore, storeId: string): Promise<num
   return await replaceMarks(files, storeId)
 }
 
-/** Like `claimFiles`, but keeps the previous owner's token, so that it can detect the automatic takeover. */
+/** Like `claimFiles`, but keeps the token with which the previous owner can detect the automatic takeover. */
 export async function replaceMarks(files: FileStore, storeId: string): Promise<number> {
   const others = (await readMarks(files)).filter((mark) => mark.role === 'fork' || !isMarkOf(mark, storeId))
   // Remove any stale token: a store that is moved back to its old location regains its earlier id.

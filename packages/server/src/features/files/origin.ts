@@ -1,7 +1,7 @@
 /**
  * Checks the preconditions of an upload: the incarnation that the file was added to, and the changes that the device
- * has seen, which include grant changes. Changes lost in a restore are recovered in the same commit that closes the
- * document, so a file is never accepted under permissions that its sender knows to be outdated.
+ * has seen, which include grant changes. Changes lost in a restore are recovered in the same commit that suspends the
+ * grants, so a file is never accepted under permissions that its sender knows to be outdated.
  */
 import type { ActorId } from '@joinery/core'
 import type { DocumentHead } from '@joinery/sync'

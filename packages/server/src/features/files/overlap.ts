@@ -10,7 +10,7 @@ export interface Part {
 }
 
 /**
- * Skips the bytes of a part that are already stored. The result starts after `pieces`, or at the first that differs.
+ * Skips uploaded bytes that are already stored. The result starts at the first piece that differs, or after `pieces`.
  * @param pieces the stored prefix of the file. The part must not start beyond its end.
  */
 export async function withoutKnown(

@@ -8,7 +8,7 @@ import { folderOfDocument, type Piece } from './pieces.ts'
 export interface Binding {
   /** The incarnation of the document that the file belongs to; absent if the document did not exist at the time. */
   readonly incarnation?: string | undefined
-  /** The document version when bound, or 0. Only a later deletion affects the file. Earlier releases omit it. */
+  /** The document's version at binding time, or 0. Only later deletions affect the file. Absent in older records. */
   readonly version?: number | undefined
   /** When the binding was made, in milliseconds since the epoch. Unlike a file's mtime, it survives copying. */
   readonly boundMs?: number | undefined
@@ -26,7 +26,7 @@ export interface FileRecord extends Binding {
   readonly others?: readonly Binding[] | undefined
   /** When the file was first found unreferenced, in milliseconds since the epoch; absent while referenced. */
   readonly unusedSinceMs?: number | undefined
-  /** The document version at `unusedSinceMs`. If absent, that is only the upload time and starts no countdown. */
+  /** The document version at `unusedSinceMs`. If absent, `unusedSinceMs` is the upload time and causes no expiry. */
   readonly unusedVersion?: number | undefined
   /** When the document was first found deleted. Affects how long the content is retained, not access to it. */
   readonly deletedMs?: number | undefined

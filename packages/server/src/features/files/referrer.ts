@@ -12,12 +12,12 @@ import type { Referrer } from './verdict.ts'
 /** The number of log entries per read. */
 const PAGE = 250
 
-/** Reads a document's file references. Throws if it is unreadable, which must not count as having none. */
+/** Reads a document's file references. Throws if the document is unreadable, so that its files do not look unused. */
 export async function readReferrer(
   { store, loader }: { readonly store: Store; readonly loader: Pick<DocumentLoader, 'load'> },
   key: DocumentKey,
 ): Promise<Referrer> {
-  // Read first, so that a deletion is never combined with an older value.
+  // Read the tombstone first, so that it is never combined with an older state of the document.
   const tombstone = await readTombstone(store, key)
   const loaded = await loader.load(key)
   if (loaded === undefined) return { head: undefined, tombstone: undefined, text: '' }

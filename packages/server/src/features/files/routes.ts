@@ -12,8 +12,8 @@ import type { DocumentFiles, FileUpload, OpenFile } from './types.ts'
 const FILE = '/v1/docs/{docID}/files/{hash}'
 
 /**
- * A part up to this size is read before the response begins, so that damage is reported instead of breaking the
- * connection. Clients shrink their parts to this size (`partBytesMin`) while requests fail.
+ * A range up to this size is read before the response begins, so that damage is reported instead of breaking the
+ * connection. Clients shrink their ranges to this size (`partBytesMin`) while requests fail.
  */
 const READ_AHEAD_BYTES = 65_536
 

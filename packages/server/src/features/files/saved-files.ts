@@ -34,7 +34,7 @@ export interface DamagedFile {
 export interface ReadFilesOptions {
   readonly scope?: FileScope
   readonly wants?: (file: StoredFile) => boolean | Promise<boolean>
-  /** Files affected by these deletions are skipped. Read the deletions before the documents being saved. */
+  /** Files affected by these deletions are skipped. Read the deletions before reading the documents to be saved. */
   readonly deletions?: readonly DocumentDeletion[]
   readonly onDamaged: (file: DamagedFile) => void
 }
@@ -53,7 +53,7 @@ export async function hasFiles(store: FileStore, scope: FileScope): Promise<bool
   return false
 }
 
-/** Yields the pieces of all complete files. Verifies each first, so that damage never overwrites a good copy. */
+/** Yields the pieces of all complete files. Verifies each file first, so that damage never overwrites a good copy. */
 export async function* readFiles(
   store: FileStore,
   { scope = {}, wants = () => true, deletions = [], onDamaged }: ReadFilesOptions,
@@ -132,7 +132,7 @@ export async function writePiece(files: FileStore, piece: FilePiece): Promise<bo
     return true
   }
   const incoming = parseRecord(piece.bytes) ?? present
-  // Prefer the existing pieces: a server may be reading them, and removing all others as leftovers.
+  // Prefer the existing pieces: a server may be reading them, and may remove any other pieces as leftovers.
   const keepsPieces = isSame(present.pieces, incoming.pieces) || (await isIntact(files, folder, present))
   const { size, pieces } = keepsPieces ? present : incoming
   // Reread the record, which may have changed while a large file was being verified.

@@ -1,11 +1,11 @@
 /**
  * Tracks how long a store has been served without a long pause. Only this time counts towards removing an unused file:
- * while no server runs, no device can restore a reference, and a restored or copied store may have lost some.
+ * while no server runs, no device can restore a reference, and a restored or copied store may have lost references.
  */
 import { ownValuePrefix, type Store } from '@joinery/sync'
 import { unlessDamaged } from '../../damage/watched-store.ts'
 
-/** The value that holds the `Period`. Backups and migrations omit it; a physical copy has the original's id. */
+/** Names the stored `Period`. Backups and migrations omit it; in a physical copy it has the original's store id. */
 const PERIOD = `${ownValuePrefix}files-served`
 
 interface Period {

@@ -1,13 +1,13 @@
 /**
- * Limits concurrent uploads and downloads. When no slot is free, a stalled transfer loses its slot, so that one
- * unresponsive client cannot lock out a tenant.
+ * Limits concurrent uploads and downloads. Each transfer holds a slot. When none is free, a stalled transfer loses its
+ * slot, so that one unresponsive client cannot lock out a tenant.
  */
 import { Budget } from '@joinery/sync'
 import { ServerError } from '../../errors.ts'
 import type { FileLimits } from './limits.ts'
 
 export interface Slot {
-  /** Marks the transfer as waiting for its client. `onEvicted` is called if it loses the slot meanwhile. */
+  /** Marks the transfer as waiting for its client. `onEvicted` is called if another transfer displaces it. */
   waiting(onEvicted: () => void): void
   /** Marks the transfer as active again. */
   working(): void
@@ -36,7 +36,7 @@ export class Transfers {
     this.#nowMs = nowMs
   }
 
-  /** Acquires a slot. Throws `OVERLOADED` at the server's limit, or `RATE_LIMITED` at the tenant's. */
+  /** Reserves capacity for a transfer. Throws `OVERLOADED` at the server's limit, or `RATE_LIMITED` at the tenant's. */
   take(tenant: string): Slot {
     const giveBack = this.#budget.take(tenant, 1) ?? this.#takeFromStalled(tenant)
     if (giveBack === undefined) {
@@ -67,7 +67,7 @@ export class Transfers {
   }
 }
 
-/** Yields the chunks of a request body. Throws `OVERLOADED` if the slot is lost while the client is idle. */
+/** Yields the chunks of a request body. Throws `OVERLOADED` if the upload is evicted while the client is idle. */
 export async function* whileMoving(content: AsyncIterable<Uint8Array>, slot: Slot): AsyncIterable<Uint8Array> {
   const chunks = content[Symbol.asyncIterator]()
   let isEvicted = false
@@ -76,7 +76,7 @@ export async function* whileMoving(content: AsyncIterable<Uint8Array>, slot: Slo
       const next = await new Promise<IteratorResult<Uint8Array>>((resolve, reject) => {
         slot.waiting(() => {
           isEvicted = true
-          reject(new ServerError('OVERLOADED', 'the upload stalled while others were waiting: resume it later'))
+          reject(new ServerError('OVERLOADED', 'the upload stalled and was blocking others: resume it later'))
         })
         chunks.next().then(resolve, reject)
       }).finally(slot.working)

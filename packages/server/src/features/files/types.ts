@@ -10,7 +10,7 @@ export interface FileUpload {
   readonly from: number | undefined
   /** If set, the upload is accepted only for this incarnation of the document. */
   readonly incarnation?: string | undefined
-  /** Each actor's last counter that the sender knows is stored. The upload is refused if the document is behind. */
+  /** The version vector that the sender knows was stored. The upload is refused if the document is behind it. */
   readonly seen?: Readonly<Record<string, number>> | undefined
   readonly content: AsyncIterable<Uint8Array>
 }
@@ -53,7 +53,7 @@ export interface DocumentFiles {
   collectWhenDue(): Promise<Collected | undefined>
 }
 
-/** All files, those of a tenant, or those of one document. */
+/** Selects all files, one tenant's files, or one document's files. */
 export interface FileScope {
   readonly tenant?: string
   readonly id?: string

@@ -75,7 +75,7 @@ export class Upload {
 
   /**
    * Stores the uploaded part and returns the progress. Throws `UPLOAD_ELSEWHERE`, `FILE_DIFFERS`, `FILES_FULL`,
-   * `LIMIT_EXCEEDED`, `BODY_INVALID`, `OVERLOADED`, `GONE`, `INCARNATION_MISMATCH`, or an error of `requirePermission`.
+   * `LIMIT_EXCEEDED`, `BODY_INVALID`, `OVERLOADED`, `GONE`, `INCARNATION_MISMATCH`, or errors from `requirePermission`.
    */
   async receive(): Promise<Progress> {
     const { from, content } = this.#file
@@ -177,7 +177,7 @@ export class Upload {
     })
   }
 
-  /** Whether stored pieces may be reused: they were sent for this recipient, or the document once had the file. */
+  /** Whether stored pieces may be reused: they were sent to this incarnation, or the document once had the file. */
   async #mayUseTarget(): Promise<boolean> {
     const { files, store } = this.#context
     const { recipient } = this.#file
@@ -189,7 +189,7 @@ export class Upload {
     return await hasHadFile(store, this.#folder, await readState(store, this.#key))
   }
 
-  /** Records this upload's recipient for the target folder. Returns false if it has another recipient's pieces. */
+  /** Claims the target folder for this upload's `Recipient`. Returns false if it holds pieces for a different one. */
   async #claimTarget(): Promise<boolean> {
     const { files, store } = this.#context
     const { recipient } = this.#file
@@ -200,7 +200,7 @@ export class Upload {
     return true
   }
 
-  /** Lists the target folder. Returns undefined if its pieces belong to another recipient. */
+  /** Lists the target folder. Returns undefined if its pieces were uploaded for a different `Recipient`. */
   async #listTarget(): Promise<StoredFile | undefined> {
     const listed = await storedFile(this.#context.files, this.#target)
     this.#hasForeignPieces = listed !== undefined && !(await this.#mayUseTarget())
@@ -281,7 +281,7 @@ export class Upload {
     const found = await examine(files, this.#target, pieces, renew)
     if (found?.hash !== hash) {
       await this.#discard(listed, renew)
-      // A sweep may remove old staged pieces at any time, because it uses the staging folder's lock.
+      // A sweep may remove old staged pieces at any time, because it locks the staging folder, not the file's.
       if (found === undefined) throw elsewhere(0, 'the uploaded parts have since been removed')
       throw new FileError('FILE_DIFFERS', `the ${size} bytes received do not match the expected SHA-256 hash`)
     }

@@ -22,7 +22,7 @@ export interface Times {
   readonly filesKeptMs: number
   /** How long the files of a deleted document are retained. */
   readonly heldMs: number
-  /** The earliest start of any retention period. Before it, the store did not own its files or was not served. */
+  /** The earliest start of any retention period. Before then, the store did not own its files or had no server. */
   readonly countsSinceMs: number
 }
 
@@ -75,7 +75,7 @@ export function judgeComplete(
   const isUnbound = record.incarnation === undefined && head?.deleted === false
   // Only a sweep starts the countdown: a reference may predate the upload, and its removal leaves no hash in the log.
   const isCounting = unusedSinceMs !== undefined && unusedVersion !== undefined
-  // Also restart it after a rollback, because `unusedVersion` then belongs to another history.
+  // Also restart the countdown after a rollback, because `unusedVersion` then refers to lost history.
   if (!isCounting || wasUsed || unusedSinceMs < times.countsSinceMs || unusedVersion > version) {
     const unused = { ...rest, unusedSinceMs: times.nowMs, unusedVersion: version }
     return { action: 'update', record: isUnbound ? rebound(unused) : unused }

@@ -20,7 +20,7 @@ export interface CheckpointOptions {
   readonly hasRoom: (tenant: string, bytes: number) => Promise<boolean>
 }
 
-/** Returns false if no new checkpoint was needed. Throws `STORE_CONFLICT` if another server is also storing any. */
+/** Returns false if no new checkpoint was needed. Throws `STORE_CONFLICT` if it races with another server. */
 export async function takeCheckpoints(options: CheckpointOptions, cut: Cut): Promise<boolean> {
   const { slots, limits, nowMs, hasRoom } = options
   const { head } = cut
@@ -84,7 +84,7 @@ export async function thinStored(
   stored: readonly Slot<Checkpoint>[],
 ): Promise<void> {
   const all = stored.map((slot) => ({ ...slot.kept, slot }))
-  // Thin lost and current checkpoints separately, because one cannot replace the other.
+  // Thin the checkpoints of lost history separately, because current checkpoints cannot replace them.
   const wanted = [all.filter(isLost), all.filter((kept) => !isLost(kept))].flatMap((some) =>
     thin(some, nowMs(), limits),
   )

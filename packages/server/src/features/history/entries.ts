@@ -21,7 +21,7 @@ interface OpenGroup {
 }
 
 const TOGETHER_MS = 60_000
-/** Two edits by one device within this time count as overlapping with other devices' edits between them. */
+/** If a device edits twice within this time, other devices' edits in between count as simultaneous. */
 const OVERLAP_MS = 5_000
 /** The maximum number of groups searched for an earlier edit by the same device. */
 const OVERLAPPING_MAX = 50

@@ -1,4 +1,4 @@
-/** Shows who changed a document and, with `openHistory`, keeps versions beyond its log. */
+/** Shows who changed a document and, with `openHistory`, keeps past versions after its log is compacted. */
 
 import type { ServiceParts } from '../../api/assemble.ts'
 import type { Feature } from '../../feature.ts'

@@ -23,7 +23,7 @@ export interface KeeperOptions extends CheckpointOptions {
 const ATTEMPTS_MAX = 30
 const TENANTS_PAGE = 100
 
-/** Retries a task that conflicts with another server's writes to the same slots. */
+/** Retries a task that conflicts with another server's writes to the same saved versions. */
 async function retrying<A>(task: () => Promise<A>): Promise<A> {
   for (let attempt = 1; ; attempt += 1) {
     try {
@@ -34,7 +34,7 @@ async function retrying<A>(task: () => Promise<A>): Promise<A> {
   }
 }
 
-/** Throws `STORE_CONFLICT`. */
+/** Throws `STORE_CONFLICT` if another server changes the checkpoints concurrently. */
 async function clearCheckpoints(slots: Slots, key: DocumentKey): Promise<void> {
   const { used, free } = await slots.read(key)
   const heads = [...used.filter(isCheckpoint).map(({ head }) => head), ...free.filter((head) => !isClear(head))]
@@ -51,7 +51,7 @@ export class Keeper implements KeptVersions {
     this.#options = options
   }
 
-  /** Runs a task that writes to a document's version slots, retrying on conflicts with other servers. */
+  /** Runs a task that writes to a document's saved versions, retrying on conflicts with other servers. */
   writing<A>(key: DocumentKey, task: () => Promise<A>): Promise<A> {
     return this.#mutex.run(nameOf(key), () => retrying(task))
   }
@@ -69,7 +69,7 @@ export class Keeper implements KeptVersions {
     const shelf = await readNumbered(this.#options, head)
     if (shelf.damage.length > 0) throw shelf.damage[0]
     for (const slot of slotsOf(shelf, head)) {
-      // Concurrent thinning may have removed this version, or kept it only in another slot.
+      // Concurrent thinning may have removed this version, or kept only another copy of it.
       const doc = await slots.load(slot).catch((error: unknown) => {
         if (!isConflict(error)) throw error
         return this.at(head, slot.kept.version)
@@ -139,8 +139,8 @@ export class Keeper implements KeptVersions {
   }
 
   /**
-   * Removes unwanted checkpoints and the slots of ended incarnations. The head is read after the slots, so a different
-   * incarnation in it is newer. If the document is missing, nothing is removed, as an import may be about to add it.
+   * Removes unwanted checkpoints and all versions of deleted incarnations. The head is read last, so if its incarnation
+   * differs, it is newer. If the document is missing, nothing is removed, as an import may be about to add it.
    */
   async prune(key: DocumentKey): Promise<void> {
     const { store, slots } = this.#options
@@ -165,7 +165,7 @@ export class Keeper implements KeptVersions {
     }
   }
 
-  /** Prunes every document that has slots, including those deleted by older releases or just before a crash. */
+  /** Prunes every document with saved versions, including those deleted by older releases or just before a crash. */
   sweep(): Promise<void> {
     this.#sweeping ??= this.#sweep()
       .catch((cause: unknown) => this.#options.onWarning?.('the search for old versions failed', cause))
@@ -195,7 +195,7 @@ export class Keeper implements KeptVersions {
 
 const authorsOf = ({ kept }: Slot) => ('name' in kept ? [kept.namedBy] : kept.authors)
 
-/** Yields the documents that have version slots in a companion tenant, the hidden tenant that stores them. */
+/** Yields the documents whose saved versions are stored in the given hidden companion tenant. */
 async function* ownersIn(store: Store, tenant: string, onDamaged?: OnDamaged): AsyncGenerator<DocumentKey> {
   let last: string | undefined
   for await (const head of readHeads(store, { tenant }, undefined, onDamaged)) {
@@ -206,7 +206,7 @@ async function* ownersIn(store: Store, tenant: string, onDamaged?: OnDamaged): A
   }
 }
 
-/** Yields the companion tenants. They sort before ordinary tenants, so the scan can stop early. */
+/** Yields the hidden tenants that store saved versions. They sort before all others, so the scan can stop early. */
 async function* companionTenants(store: Store): AsyncGenerator<string> {
   let cursor: string | undefined
   do {

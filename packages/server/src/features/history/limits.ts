@@ -5,13 +5,13 @@ export const historyLimits = {
    * named versions outlive the log.
    */
   checkpointKeptMs: 2_592_000_000,
-  /** Checkpoints per document. Beyond this they are thinned further. About 100 cover 30 days. */
+  /** Maximum number of checkpoints per document. Any excess is thinned out. About 100 checkpoints cover 30 days. */
   checkpointsMax: 200,
   /** Total size of a document's checkpoints. Each is a snapshot of the whole document. */
   checkpointBytesMax: 33_554_432,
-  /** Authors listed per checkpoint. Additional authors are omitted. */
+  /** Maximum number of authors listed per checkpoint. Additional authors are omitted. */
   checkpointAuthorsMax: 20,
-  /** Named versions per document. Requests for more are refused. */
+  /** Maximum number of named versions per document. Requests for more are refused. */
   namedVersionsMax: 200,
   /** Total size of a document's named versions. */
   namedBytesMax: 268_435_456,

@@ -18,7 +18,7 @@ const LOST_STEP = 1e12
 
 export const isLost = ({ version }: Kept): boolean => version > LOST_STEP
 
-/** Reads a document's version slots with lost versions renumbered, without storing the new numbers. */
+/** Reads a document's saved versions and renumbers those that the log has lost, without storing the new numbers. */
 export async function readNumbered(sources: Sources, head: DocumentHead): Promise<Shelf> {
   const shelf = await sources.slots.read(head.key)
   return withNumbers(shelf, await newNumbers(sources.store, shelf, head))
@@ -43,7 +43,7 @@ function withNumbers(shelf: Shelf, numbers: ReadonlyMap<Slot, number>): Shelf {
   return { ...shelf, used: shelf.used.map(numbered) }
 }
 
-/** Assigns new numbers deterministically. A named version and a checkpoint of the same state get the same one. */
+/** Assigns new numbers deterministically. A named version and a checkpoint of the same state share a number. */
 async function newNumbers(
   store: Store,
   { used }: Shelf,
@@ -51,7 +51,7 @@ async function newNumbers(
 ): Promise<Map<Slot, number>> {
   const own = used.filter(({ head }) => head.incarnation === incarnation).sort((a, b) => a.kept.atMs - b.kept.atMs)
   const numbers = new Map<Slot, number>()
-  // Read after the slots, so that a version which another server has just kept does not look lost.
+  // Read the head last, so that a version just saved by another server does not look lost.
   const head = own.length === 0 ? undefined : await store.head(key)
   if (head?.incarnation !== incarnation || head.deleted) return numbers
   const times = new Map(own.map(({ kept }) => [kept.version, kept.atMs]))

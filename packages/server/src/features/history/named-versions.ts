@@ -68,7 +68,7 @@ export class NamedVersions implements DocumentVersions {
         throw new ServerError('GONE', `the document "${id}" was deleted`)
       }
       const named = await this.#store(now, { version, name, namedAtMs: nowMs(), namedBy }, request.replace === true)
-      // If the document was deleted concurrently, that deletion may have missed the new slot.
+      // If the document was deleted concurrently, that deletion may have missed the version just saved.
       await keeper.prune(head.key)
       return { ...stateOf(now, store.identity.storeId), ...shown(named) }
     })
@@ -106,7 +106,7 @@ export class NamedVersions implements DocumentVersions {
     return head
   }
 
-  /** Stores a named version in its own slot, even if it is also a checkpoint, so that thinning never removes it. */
+  /** Stores a named version separately, even if it is also a checkpoint, so that thinning never removes it. */
   async #store(head: DocumentHead, naming: Naming, mayReplace: boolean): Promise<Named> {
     const { slots } = this.#options
     const shelf = await renumber(this.#options, head)
@@ -127,7 +127,7 @@ export class NamedVersions implements DocumentVersions {
     return named
   }
 
-  /** Reads a version's snapshot and time. The time is unknown if it has neither a log entry nor a checkpoint. */
+  /** Reads a version's snapshot and time. The time is unknown for a version without a log entry or a checkpoint. */
   async #content(
     head: DocumentHead,
     version: number,
@@ -160,13 +160,13 @@ function isSameNamer({ namedBy: one }: Naming, { namedBy: other }: Naming): bool
   return one?.who === other?.who && (one?.who !== undefined || one?.node === other?.node)
 }
 
-/** Sorts by version, or by time if any version is lost, because its new number does not reflect its age. */
+/** Sorts by version number, or by time if any version was renumbered after a data loss and so is out of sequence. */
 function newestFirst(all: readonly Kept[]): Kept[] {
   const byNumber = all.toSorted((a, b) => b.version - a.version)
   return all.some(isLost) ? byNumber.sort((a, b) => b.atMs - a.atMs) : byNumber
 }
 
-/** Converts a kept version to its API form, merged with `other`, the same version from another slot. */
+/** Converts a kept version to its API form, merged with `other`, a second record of the same version. */
 function shown(kept: Kept, other?: KeptVersion): KeptVersion {
   const common = { version: kept.version, time: new Date(kept.atMs).toISOString(), authors: [], ...other }
   if (!('name' in kept)) return { ...common, authors: kept.authors }

@@ -7,7 +7,7 @@ import { yieldToEventLoop } from '../../documents/yield-to-event-loop.ts'
 import { type EntryGroup, groupEntries, idsOf, joinPatches } from './entries.ts'
 import type { DocumentHistory, HistoryAnswer, HistoryEntry, HistoryQuery } from './types.ts'
 
-/** The initial and maximum number of versions read per page. Only entries larger than the maximum are split. */
+/** The initial and maximum number of versions read per page. An entry is split only if it exceeds the maximum. */
 const [VERSIONS_STEP, VERSIONS_MAX] = [1_000, 10_000]
 /** The maximum size of the changes on a page. A page with a single entry may exceed it. */
 const BYTES_MAX = 1_048_576

@@ -1,4 +1,4 @@
-/** Determines a slot's content after a repair. A slot holds one snapshot, so it survives entirely or not at all. */
+/** Recovers a saved version after a repair. It is a single snapshot, so it survives entirely or not at all. */
 import { openSnapshot } from '@joinery/core'
 import type { DocumentHead, Store } from '@joinery/sync'
 import { originOf } from './origin.ts'
@@ -6,12 +6,12 @@ import type { Kept } from './thinning.ts'
 
 const RECOVERED_NAME = 'Recovered after damage'
 
-/** A recovered version's number is this plus its slot number, beyond any log or `lost-versions.ts` number. */
+/** Recovered versions are numbered from here, above any number used by a log or by `lost-versions.ts`. */
 const RECOVERED_VERSION = 9e14
 
 /**
- * Returns the version in a repaired slot, if any. If its metadata was lost, it gets a name in case it had one.
- * @param described the slot's metadata, or undefined if the head was damaged.
+ * Returns the saved version that survived a repair, if any. Without metadata, it is assumed to be a named version.
+ * @param described the version's metadata, or undefined if the head was damaged.
  */
 export async function keptAfterRepair(
   store: Store,

@@ -27,7 +27,7 @@ export interface Slot<K extends Kept = Kept> {
   readonly kept: K
 }
 
-/** All version slots of a document, across incarnations. */
+/** All of a document's slots (hidden documents that each hold one saved version), across incarnations. */
 export interface Shelf {
   readonly key: DocumentKey
   readonly used: readonly Slot[]
@@ -133,7 +133,7 @@ export class Slots {
     this.#options.onResized?.(owner.key.tenant, snapshot.length)
   }
 
-  /** Replaces the description of a version. Throws `STORE_CONFLICT`. */
+  /** Replaces a saved version's metadata. Throws `STORE_CONFLICT` after a concurrent write. */
   async describe({ head }: Slot, kept: Kept): Promise<void> {
     const { key, version, incarnation } = head
     const attributes = attributesOf(head, { at: version, kept })
@@ -147,7 +147,7 @@ export class Slots {
     })
   }
 
-  /** Removes the description and then the content of a slot. Returns its new head. Throws `STORE_CONFLICT`. */
+  /** Removes a saved version's metadata, then its content. Returns the slot's new head. Throws `STORE_CONFLICT`. */
   async clear({ tenant }: DocumentKey, head: DocumentHead): Promise<DocumentHead> {
     const { store, onResized } = this.#options
     const { key, incarnation } = head

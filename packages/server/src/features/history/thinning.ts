@@ -25,7 +25,7 @@ export interface Named extends Pick<Checkpoint, 'version' | 'atMs' | 'bytes'> {
 
 export type Kept = Checkpoint | Named
 
-/** Returns the period for which one checkpoint is kept. Each divides the next, so repeated thinning is consistent. */
+/** Returns the checkpoint spacing for an age. Each spacing divides the next, so repeated thinning is consistent. */
 function periodAt(ageMs: number): number {
   if (ageMs < 15 * MINUTE_MS) return MINUTE_MS
   if (ageMs < 3 * HOUR_MS) return 10 * MINUTE_MS

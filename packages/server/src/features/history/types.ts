@@ -20,7 +20,7 @@ export interface IdRange {
   readonly last: number
 }
 
-/** One change, or a series of changes without a message that one device made less than a minute apart. */
+/** One change, or a series of changes from one device that have no message and are less than a minute apart. */
 export interface HistoryEntry {
   /** The document's version after this entry. */
   readonly version: number
@@ -38,7 +38,7 @@ export interface HistoryEntry {
   readonly time: string
   readonly message?: string
   readonly patches: readonly Patch[]
-  /** The ids that this entry used. Match text or list element ids against them to find their author and time. */
+  /** The ids that this entry used. Use them to find out who inserted a character or list element, and when. */
   readonly ids?: readonly IdRange[]
 }
 

@@ -10,7 +10,7 @@ export interface VersionAuthor {
 
 export interface KeptVersion {
   readonly version: number
-  /** When the version was stored. RFC 3339. */
+  /** When the version was stored, as an RFC 3339 timestamp. */
   readonly time: string
   /** For a checkpoint, the authors who edited the document since the previous checkpoint. */
   readonly authors: readonly VersionAuthor[]

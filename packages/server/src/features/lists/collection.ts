@@ -51,7 +51,7 @@ export class Collection {
   /** For each query, a promise that resolves once all documents have been evaluated. */
   readonly #filled = new WeakMap<SharedQuery, Promise<void>>()
   #rows = new Map<string, Read>()
-  /** Whether loading failed, because the documents were unreadable or too many. */
+  /** Whether loading failed because the documents could not be read or exceeded the limit. */
   #hasFailed = false
   #unwatch: () => void = () => {}
   #cancelRest: () => void = () => {}

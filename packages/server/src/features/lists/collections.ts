@@ -59,7 +59,7 @@ export class Collections implements DocumentCollections {
     return new LiveList(shared, { ...options, directory, principal, query, door, release, handle: newHandle() })
   }
 
-  /** Throws `SessionRefusal`. */
+  /** Throws `SessionRefusal` if the tenant's open lists already match too many documents. */
   #requireRoom(tenant: string): void {
     const { collectionMatchesMax } = this.#options.limits
     const all = [...(this.#tenants.get(tenant)?.values() ?? [])]
@@ -78,7 +78,7 @@ export class Collections implements DocumentCollections {
     const unused = [...all.values()].find((each) => !each.isUsed && each !== collection)
     all.delete(unused?.prefix ?? prefix)
     if (unused !== undefined) return collection
-    const message = `clients of this tenant have lists of ${collectionsTenantMax} prefixes open: close one first`
+    const message = `a tenant can only have lists of ${collectionsTenantMax} prefixes open at once: close one first`
     throw new SessionRefusal('payload_too_large', message)
   }
 

@@ -1,4 +1,4 @@
-/** Manages the live document lists sent to clients, and the per-tenant directories behind them. */
+/** Manages the live document lists sent to clients, and the per-tenant document indexes behind them. */
 import {
   type DocumentHead,
   type DocumentKey,

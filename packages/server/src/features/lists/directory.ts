@@ -1,6 +1,6 @@
 /**
- * An in-memory index of a tenant's documents, or those with a prefix, with their grants and list fields. It exists
- * while clients have lists open. Commits update it incrementally, so a change needs no rescan.
+ * An in-memory index of the grants and list fields of a tenant's documents, optionally limited to an id prefix. It
+ * exists while clients have lists open. Commits update it incrementally, so a change needs no rescan.
  */
 import { truncate } from '@joinery/core/internal'
 import { type DocumentHead, SessionRefusal, type Store } from '@joinery/sync'
@@ -19,7 +19,7 @@ const PAGE = 1_000
 export interface DirectoryOptions {
   readonly store: Store
   readonly tenant: string
-  /** Only documents whose ids begin with this; empty for all. */
+  /** The id prefix of the documents to index. An empty string matches all documents. */
   readonly prefix: string
   readonly documentsMax: number
 }
@@ -29,7 +29,7 @@ export interface Known extends Pick<DocumentHead, 'version' | 'deleted' | 'attri
   readonly described: DocumentAttributes
 }
 
-/** @param isListing true if at most the document's list fields changed. */
+/** @param isListing true if nothing other than the document's list fields changed. */
 type DirectoryWatcher = (id: string, isListing: boolean) => void
 
 export class Directory {

@@ -85,7 +85,7 @@ export class LiveList implements HostedDocument, QueryListener {
     this.feed.jump(this.feed.version + 1)
   }
 
-  /** Whether a document does not match, or comes after the last one of the list. */
+  /** Whether a document fails to match the query, or sorts after the last document in the list. */
   #isBehind(id: string, last: string): boolean {
     return this.#shared.get(id) === undefined || this.#shared.isBefore(last, id)
   }
@@ -143,7 +143,7 @@ export class LiveList implements HostedDocument, QueryListener {
         await new Promise<void>((resolve) => void scheduler.after(0, resolve))
         rested = at
       }
-      // A policy is called per document, so check no more than needed. Without one, larger batches are cheaper.
+      // A policy is called per document, so check as few as possible. Without a policy, larger batches are cheaper.
       const lacking = Math.min(AT_ONCE, count - found.size)
       const next = items.slice(at, at + (gate.isOpen ? Math.max(TOGETHER, lacking) : lacking))
       const ids = next.map(({ id }) => id)

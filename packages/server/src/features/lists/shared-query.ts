@@ -27,7 +27,7 @@ export class SharedQuery {
   /** The serialized filter and sort order. A cursor is valid only for the query that created it. */
   readonly #request: string
 
-  /** Throws `SessionRefusal`. */
+  /** Throws `SessionRefusal` if the query is invalid. */
   constructor({ fields, where, sort, locale }: ListQuery) {
     this.#asked = fields
     this.#request = JSON.stringify(locale === undefined ? [where, sort] : [where, sort, locale])
@@ -43,7 +43,7 @@ export class SharedQuery {
     return this.#live.items
   }
 
-  /** The fields of a document that matches. */
+  /** Returns a document's fields, or undefined if it does not match the query. */
   get(id: string): ListedFields | undefined {
     return this.#live.get(id)
   }

@@ -21,7 +21,7 @@ export class Connections {
     return this.#open.get(tenant) ?? 0
   }
 
-  /** Counts a connection until the returned function is called. Throws `SessionRefusal`. */
+  /** Counts a connection until the returned function is called. Throws `SessionRefusal` at the tenant's limit. */
   async open(tenant: string, { connections: max }: TenantLimits): Promise<() => void> {
     this.#add(tenant, 1)
     let isOpen = true
@@ -38,7 +38,7 @@ export class Connections {
     try {
       if (await this.#isExceeded(tenant, max)) throw sessionRefusalOf({ limit: 'connections', max })
     } catch (error) {
-      // Release the slot, whether the limit was exceeded or the other servers' counts could not be read.
+      // Stop counting the connection, whether the limit was exceeded or the other servers' counts could not be read.
       close()
       throw error
     }
@@ -48,7 +48,7 @@ export class Connections {
   async #isExceeded(tenant: string, max: number): Promise<boolean> {
     if (this.of(tenant) > max) return true
     if (!this.#shares.isNeeded) return false
-    // Publish before reading, so that two servers racing for the last slot cannot both miss each other.
+    // Publish before reading, so that two servers cannot both accept the last allowed connection.
     await this.#shares.publish()
     await this.#shares.read()
     return this.of(tenant) + this.#shares.othersOf(tenant).connections > max

@@ -80,7 +80,7 @@ export class LimitBook {
 
 const parse = (text = '{}'): Stored => JSON.parse(text) as Stored
 
-/** Serializes settings, or returns undefined if empty. Raising either zeroed limit unblocks the tenant. */
+/** Serializes settings, or returns undefined if empty. Allowing connections or operations unblocks the tenant. */
 function textOf({ beforeBlock, ...settings }: Stored): string | undefined {
   const isBlocked = settings.connections === 0 && settings.operationsPerSecond === 0
   const text = JSON.stringify({ ...settings, ...(isBlocked && { beforeBlock }) })

@@ -5,7 +5,7 @@ import { unlessDamaged } from '../../damage/watched-store.ts'
 
 const PAGE = 100
 
-/** Measures a tenant's storage. Companion documents, such as named versions, count toward bytes only. */
+/** Measures a tenant's storage. Internal documents, such as named versions, count toward bytes only. */
 export async function measureUse(store: Store, tenant: string): Promise<StoredUse> {
   const useOf = (name: string): Promise<StoredUse> => store.usage?.(name) ?? readUse(store, name)
   const [own, companions] = await Promise.all([useOf(tenant), useOf(companionTenant(tenant))])

@@ -15,7 +15,7 @@ export interface QuotasOptions {
   readonly store: Store
   readonly random: (bytes: number) => Uint8Array
   readonly nowMs: () => number
-  /** Receives failures to exchange counts with other servers. */
+  /** Called when usage counts cannot be exchanged with other servers. */
   readonly onWarning: (message: string, cause: unknown) => void
 }
 
@@ -64,7 +64,7 @@ export async function openQuotas({ store, random, nowMs, onWarning }: QuotasOpti
   const unwatch = store.watch?.((event) =>
     use.changedElsewhere(event.type === 'commit' ? ownerOf(event.key).tenant : undefined),
   )
-  /** Returns this server's share of a tenant's rate: whatever the others leave unused, but at least an equal share. */
+  /** Returns this server's share of a tenant's rate: what other servers leave unused, but at least an equal share. */
   const rateOf = (tenant: string, max: number): number => {
     const others = shares.othersOf(tenant)
     return others.servers === 0 ? max : Math.max(max / (others.servers + 1), max - others.operations)
@@ -75,7 +75,7 @@ export async function openQuotas({ store, random, nowMs, onWarning }: QuotasOpti
     unwatch?.()
     if (shares.isNeeded)
       await shares.end().catch(() => {
-        // This server's share expires by itself, as after a crash.
+        // This server's published usage expires by itself, as it would after a crash.
       })
   }
   return {
@@ -112,7 +112,7 @@ export async function openQuotas({ store, random, nowMs, onWarning }: QuotasOpti
 const isShared = ({ connections, operationsPerSecond }: TenantLimits): boolean =>
   connections !== undefined || operationsPerSecond !== undefined
 
-/** Manages the limits in a store that no server has open, or that servers share. */
+/** Manages limits directly in a store, which must either be shareable or have no running server. */
 export async function openLimitAdmin(options: Pick<QuotasOptions, 'store' | 'random' | 'nowMs'>): Promise<LimitAdmin> {
   const { store } = options
   const book = new LimitBook(options)

@@ -5,7 +5,7 @@ interface Rate {
   /** The number of operations currently allowed. Can be negative after a large request. */
   credit: number
   atMs: number
-  /** Operations since the last call to `look`. */
+  /** The number of operations since the last call to `look`. */
   count: number
 }
 

@@ -31,7 +31,7 @@ export function addLimitsRoutes(to: Endpoints, quotas: TenantQuotas): void {
     refusals: [],
     async handle({ caller, body, once }) {
       const changed = await once(() => quotas.set(caller.tenant, body))
-      // A retry reads the limits with an empty `set`, as `show` calls the policy, which is unaware of operators.
+      // On a retry, read the limits with an empty `set`. `show` would call the policy, which is unaware of operators.
       return { status: 200, body: changed ?? (await quotas.set(caller.tenant, {})) }
     },
   })

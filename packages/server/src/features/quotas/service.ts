@@ -1,4 +1,4 @@
-/** The limits of tenants, for requests and sessions. */
+/** Exposes tenant limits to HTTP requests and sync sessions. */
 import type { Permissions } from '../../permissions/permissions.ts'
 import { requireNone } from '../../permissions/require.ts'
 import { EVERYBODY } from '../../permissions/who.ts'

@@ -87,7 +87,7 @@ export class StorageUse {
     for (const use of this.#usesOf(tenant)) use.mayBeLess = true
   }
 
-  /** Records a commit by another server, for one tenant or, if `tenant` is omitted, for all. */
+  /** Records a commit by another server, for one tenant or, if `tenant` is omitted, for all tenants. */
   changedElsewhere(tenant?: string): void {
     const tenants = tenant === undefined ? new Set([...this.#known.keys(), ...this.#measuring.keys()]) : [tenant]
     for (const each of tenants) for (const use of this.#usesOf(each)) use.others += 1

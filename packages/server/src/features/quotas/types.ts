@@ -39,14 +39,14 @@ export interface TenantChange {
 export interface LimitAdmin {
   /** Returns the defaults first, then per-tenant settings sorted by name. */
   list(): Promise<readonly TenantSettings[]>
-  /** Changes limits, with immediate effect on all servers that share the store. Throws `RangeError`. */
+  /** Changes limits immediately on all servers that share the store. Throws `RangeError` for an invalid limit. */
   set(change: TenantChange): Promise<TenantSettings>
   show(tenant: string): Promise<TenantQuota>
 }
 
 /** The current state of a tenant's rate limit. */
 export interface Allowance {
-  /** Operations per second. */
+  /** The maximum number of operations per second. */
   readonly max: number
   readonly available: number
   /** Milliseconds until the next operation is allowed. If nonzero, the operations were refused and not counted. */
@@ -63,6 +63,6 @@ export interface TenantQuotas {
   block(tenant: string, isBlocked: boolean): Promise<TenantQuota>
   /** Counts operations, even beyond the limit if `isAllowed`. Returns undefined if the tenant has no rate limit. */
   spend(tenant: string, operations: number, isAllowed?: boolean): Allowance | undefined
-  /** Counts a connection until the returned function is called. Throws `SessionRefusal`. */
+  /** Counts a connection until the returned function is called. Throws `SessionRefusal` at the tenant's limit. */
   connect(tenant: string): Promise<() => void>
 }

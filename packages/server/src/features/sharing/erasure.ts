@@ -56,12 +56,12 @@ const REMAINS = [
   'the disk may keep the blocks of deleted files, as may snapshots of its file system',
 ]
 const STALLED_SERVERS =
-  'another server that was stalled or cut off from the database may have stored later changes of theirs: look them up, and repeat the erasure if it has'
+  'a server that was stalled or cut off from the database may have stored later changes by this person: look the person up, and repeat the erasure if any are found'
 const NOT_SCRUBBED =
   'the database keeps deleted rows in its files: in PostgreSQL until VACUUM FULL, and in its WAL, archives and replicas'
 
 const EVERYTHING = '*'
-/** Time for other servers to read a revocation, and to store what they had accepted before. */
+/** Time allowed for other servers to see a revocation and finish storing the changes they had already accepted. */
 const OTHER_SERVERS_SETTLE_MS = 1_000
 const PAGE = 1_000
 const LISTED_MAX = 1_000
@@ -117,7 +117,7 @@ async function scrub({ store, onWarning }: ErasureOptions): Promise<string | und
   }
 }
 
-/** The documents of a tenant, page by page. Deleted ones cannot be changed. */
+/** Yields a tenant's documents page by page, skipping deleted documents because they cannot be changed. */
 async function* pagesOf(
   { store }: ErasureOptions,
   tenant: string,
@@ -134,7 +134,7 @@ async function* pagesOf(
 
 async function requireOtherOwners(options: ErasureOptions, tenant: string, who: string): Promise<void> {
   const owned: string[] = []
-  // A damaged head has lost its grants.
+  // Skip damaged heads, because their grants are lost.
   for await (const { heads } of pagesOf(options, tenant, () => {})) {
     owned.push(...heads.filter((head) => isOnlyOwner(head, who)).map(({ key }) => key.id))
   }
@@ -163,14 +163,14 @@ async function eraseFromTenant(
   for (const rule of rulesNaming(options, tenant, who)) {
     const isRemoved = await options.rules?.removeRule(caller, rule).catch((error: unknown) => {
       if (!(error instanceof DamagedRecordError) || error.record.type === 'value') throw error
-      // The rule is removed before the invitations that depend on it.
+      // The rule itself is already gone. Only the cleanup of the invitations that depend on it failed.
       damage.note(error)
       return true
     })
     if (isRemoved) erased.rules += 1
   }
   for (const { id, name, node, revokedAt } of keysNaming(options, tenant, who)) {
-    // An erased key keeps its id.
+    // Skip keys that are already erased. They still match, because they keep their ids.
     if (revokedAt !== undefined && name === '' && node === undefined) continue
     await options.keys?.revoke(id, { isErased: true, by: callerOfEntry(caller) })
     erased.keys += 1
@@ -231,10 +231,10 @@ async function eraseFromDocument(
   }
   const isInVersions = await hooks.keptVersions?.mentions(key, who, damage.note)
   if (!isNamed && !traces.isInHistory && !isInVersions) return false
-  // Do this before compacting, which removes the traces that a retried erasure needs to find the document.
+  // Erase from saved versions first: compaction removes the traces that a retried erasure needs to find the document.
   await hooks.keptVersions?.forget(key, who)
   if (await compactor.forget(key, who)) erased.histories += 1
-  // A background compaction may have taken checkpoints in between.
+  // A background compaction may have taken checkpoints in the meantime.
   await hooks.keptVersions?.discardUnnamed(key)
   registry.live(key)?.authors.forget(who)
   // Evict the cached document, which still contains the name.

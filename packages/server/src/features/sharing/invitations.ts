@@ -26,7 +26,7 @@ import { type GrantEditorOptions, withGrant, withoutSuspended } from './grants.t
 import type { DocumentInvitations, GrantAnswer, InvitationRequest, InvitationsAnswer, NewInvitation } from './types.ts'
 
 export interface InvitationEditorOptions extends GrantEditorOptions {
-  /** 128 random bits as text. */
+  /** Returns 128 random bits as a string. */
   readonly newSecret: () => string
 }
 
@@ -75,7 +75,7 @@ export class InvitationEditor implements DocumentInvitations {
         throw new ServerError('LIMIT_EXCEEDED', `a document can have at most ${INVITATIONS_MAX} open invitations`)
       }
       const before = grantsOf(existing.head)
-      // The first grant locks everyone else out of an open document, so record its owner now.
+      // The first grant locks everyone else out of an unrestricted document, so record its owner now.
       const isOpen = before === undefined && permissions.rules.of(caller.tenant) === undefined
       const owner = isOpen ? by : undefined
       const access: Grants | undefined = owner === undefined ? before : { [owner]: 'owner' }
@@ -92,7 +92,7 @@ export class InvitationEditor implements DocumentInvitations {
     await this.#options.gate.require(granting(caller, id, { type, who: EVERYBODY, role: 'none' }))
     return this.#change(caller, id, (existing) => {
       this.#requireOwner(caller, existing)
-      // A token begins with its id. The rest of it must not reach the history or the audit log.
+      // If given a whole token, keep only the leading id. The secret must not reach the history or the audit log.
       return this.#without(caller, existing, invitation.replace(/\..*/s, ''))
     })
   }
@@ -116,7 +116,7 @@ export class InvitationEditor implements DocumentInvitations {
     }
   }
 
-  /** Grants the invitation's role. A caller already granted at least that role keeps it, and no use is consumed. */
+  /** Grants the invitation's role. A caller already granted at least that role keeps it without consuming a use. */
   async accept(caller: Caller, id: string, token: string): Promise<GrantAnswer> {
     const who = ownNameOf(caller)
     if (who === undefined) throw new ServerError('PERMISSION_DENIED', 'sign in first: an invitation is for a person')

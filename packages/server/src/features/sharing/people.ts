@@ -4,13 +4,13 @@ import type { KeyRecord } from '../../access/key-record.ts'
 import type { Erased } from '../../audit/audit.ts'
 import type { TenantRule } from '../../permissions/tenant-rules.ts'
 
-/** A document in which somebody has a role, or wrote something. */
+/** A document in which the person has a role or has made changes. */
 export interface PersonDocument {
   readonly id: string
   readonly type: DocumentType
   /** The role that the document grants the person directly. */
   readonly role: Role
-  /** If the document was closed after a restore, the role that applies again once it is reopened. */
+  /** A role that was suspended after a restore. It applies again once the document is reopened. */
   readonly suspendedRole?: Role
   /** The number of open invitations that the person created. */
   readonly invitations: number
@@ -38,7 +38,7 @@ export interface PersonAnswer {
 
 export interface ErasureReceipt {
   readonly who: string
-  /** An RFC 3339 timestamp. */
+  /** When the erasure was performed, as an RFC 3339 timestamp. */
   readonly time: string
   readonly erased: Erased
   /** Human-readable descriptions of the data that the server cannot erase. */

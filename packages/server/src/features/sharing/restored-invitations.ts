@@ -5,14 +5,14 @@ import { documentAttributes, invitationsOf, listingOf, writeDocumentAttributes }
 import { describe } from '../../documents/describe.ts'
 import { labelOf } from '../../documents/document-name.ts'
 
-/** Counts unexpired invitations, and optionally withdraws all. The store must not be open in any server. */
+/** Counts unexpired invitations, and optionally withdraws every invitation. No server may have the store open. */
 export async function restoredInvitations(
   store: Store,
   { nowMs, withdraw }: { readonly nowMs: number; readonly withdraw: boolean },
 ): Promise<number> {
   let count = 0
   for await (const head of readHeads(store, {})) {
-    // Test the text before parsing it, because node and catalog stores use other attribute formats.
+    // Search the string before parsing it, because node and catalog stores use other attribute formats.
     if (head.deleted || !head.attributes.includes('"invitations":[{')) continue
     count += invitationsOf(head).filter(({ expiresAt }) => Date.parse(expiresAt) > nowMs).length
     if (!withdraw) continue

@@ -32,7 +32,7 @@ export interface RuleEditorOptions {
   readonly audit: AuditLog | undefined
 }
 
-/** The role that an action needs; writes depend on the field. */
+/** The role required for each action other than `write`, where the role depends on the field. */
 const needed = { read: 'reader', delete: 'owner', grant: 'owner', recover: 'owner' } as const satisfies Record<
   string,
   Role
@@ -129,7 +129,7 @@ export class RuleEditor implements TenantAccess {
   }
 }
 
-/** Returns whether a change only reduces access: it removes a granting rule, or only lowers a rule's role. */
+/** Returns whether a change only reduces access: it removes a rule that grants a role, or just lowers a rule's role. */
 function takesAway(before: TenantRule | undefined, event: PermissionEvent): boolean {
   if (event.event !== 'rule') return before?.role !== 'none'
   const { role, fields = {} } = event.rule

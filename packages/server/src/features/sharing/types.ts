@@ -13,12 +13,12 @@ export interface GrantAnswer extends DocumentState, Grant {}
 
 export interface GrantsAnswer extends DocumentState {
   readonly grants: readonly Grant[]
-  /** If the document was closed after a restore, the roles that are suspended until an owner grants them again. */
+  /** Roles that were suspended after a restore. They have no effect until an owner grants them again. */
   readonly suspended?: readonly Grant[]
 }
 
 export interface ClosedQuery {
-  /** A pattern of document ids; absent for all. */
+  /** A document id pattern. Defaults to all documents. */
   readonly documents?: string | undefined
   readonly cursor?: string | undefined
 }
@@ -30,7 +30,7 @@ export interface ClosedAnswer {
   readonly cursor?: string
 }
 
-/** The roles that documents grant. */
+/** Lists and changes the roles that documents grant. */
 export interface DocumentAccess {
   list(caller: Caller, id: string): Promise<GrantsAnswer>
   /** Sets a role. The role `none` revokes the grant. */
@@ -58,7 +58,7 @@ export interface NewInvitation extends DocumentState {
   readonly token: string
 }
 
-/** Invitations to documents. */
+/** Lists, creates, revokes and accepts document invitations. */
 export interface DocumentInvitations {
   list(caller: Caller, id: string): Promise<InvitationsAnswer>
   create(caller: Caller, id: string, request: InvitationRequest): Promise<NewInvitation>
@@ -85,7 +85,7 @@ export interface Explanation {
   readonly source: PermissionSource
 }
 
-/** The rules of a tenant. */
+/** Manages a tenant's access rules, and explains access decisions. */
 export interface TenantAccess {
   rules(caller: Caller): Promise<readonly TenantRule[]>
   setRule(caller: Caller, rule: TenantRule): Promise<void>

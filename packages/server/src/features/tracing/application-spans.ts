@@ -23,14 +23,14 @@ export const applicationSpansFeature: Feature<{ applicationTracer?: ApplicationT
       },
       afterBatch(key, changes, { accepted, version }, receivedMs) {
         if (accepted === 0) return
-        // Batches of many clients share a commit, so the active span may be that of an unrelated request.
+        // Batches from many clients share a commit, so the active span may be that of an unrelated request.
         const options = { root: true, kind: SPAN_KIND_SERVER, startTime: new Date(receivedMs) }
         tracer.startSpan('store', { ...describe(key, version, changes.slice(0, accepted)), ...options }).end()
       },
     },
 }
 
-/** Links a span to the trace of each change, in which clients record their spans. */
+/** Returns a span's attributes, and links to the per-change traces in which clients record their own spans. */
 function describe(key: DocumentKey, version: number, changes: readonly Uint8Array[]): object {
   const traces = changes.flatMap((change) => headerOf(change) ?? []).map((header) => traceOf(header))
   return {

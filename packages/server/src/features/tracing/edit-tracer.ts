@@ -11,11 +11,11 @@ type ExportSetting = 'appendPath' | 'resourceAttributes' | 'timeoutMs' | 'delayM
 export interface TraceOptions extends CollectorOptions, Pick<SpanExporterOptions, ExportSetting> {
   /** The URL of an OpenTelemetry collector, such as `http://localhost:4318`. */
   readonly endpoint: string
-  /** Default `joinery`. */
+  /** The service name shown in traces. Default `joinery`. */
   readonly serviceName?: string | undefined
   /** The fraction of edits to trace, from 0 to 1. Default 1. Use the same value in clients. */
   readonly ratio?: number | undefined
-  /** Headers for the collector. */
+  /** HTTP headers to send to the collector. */
   readonly headers?: Readonly<Record<string, string>> | undefined
 }
 

@@ -30,7 +30,7 @@ export function encodeRequest(json: string): Buffer {
   return encodeMessage(JSON.parse(json), request)
 }
 
-/** Returns JSON. Throws `RangeError` if the bytes are not Protobuf. */
+/** Converts a collector's response to a JSON string. Throws `RangeError` if the bytes are not valid Protobuf. */
 export function decodeResponse(bytes: Buffer, isSuccess: boolean): string {
   return JSON.stringify(decodeMessage(bytes, isSuccess ? success : failure))
 }

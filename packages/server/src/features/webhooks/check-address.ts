@@ -4,11 +4,11 @@ import { addressIn, isPublicAddress, PrivateAddress } from './public-address.ts'
 
 export interface AddressRules {
   readonly unitsMax: number
-  /** Allows this machine and private networks. */
+  /** Allows URLs that point to this machine or to private networks. */
   readonly mayBePrivate: boolean | undefined
 }
 
-/** Returns the address to store. Throws `WEBHOOK_URL`. */
+/** Returns the URL to store. Throws `WEBHOOK_URL` if it is invalid or not allowed. */
 export function checkAddress(text: string, { unitsMax, mayBePrivate }: AddressRules): string {
   const refuse = (reason: string): never => {
     throw new WebhookError('WEBHOOK_URL', reason)

@@ -110,7 +110,7 @@ async function beginningOf(answer: http.IncomingMessage, unitsMax: number): Prom
       if (text.length > unitsMax) break
     }
   } catch {
-    // The status decides the outcome. The text only explains it, so the part that has arrived is enough.
+    // The status decides the outcome. The body is only for diagnostics, so a partial body is enough.
   }
   // Strip control characters, because the text is displayed in terminals.
   return truncate(text.replace(/[\p{C}\s]+/gu, ' ').trim(), unitsMax)

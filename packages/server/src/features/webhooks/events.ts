@@ -11,7 +11,7 @@ export interface DocumentEvent {
   readonly incarnation: string
   /** The change's position in the tenant's log. */
   readonly position: number
-  /** When the change was stored. RFC 3339. */
+  /** When the change was stored, as an RFC 3339 timestamp. */
   readonly time: string
 }
 

@@ -71,10 +71,10 @@ class ServerWebhooks implements Webhooks {
   readonly #limits: WebhookLimits
   readonly #book: WebhookBook
   readonly #courier: ReturnType<typeof openCourier>
-  /** Heartbeats of the servers that can deliver webhooks. The one with the lowest owner slot is elected. */
+  /** Heartbeats of the servers that can deliver webhooks. The server with the lowest `seat` number is elected. */
   readonly #beats: ServerBeats<true>
   readonly #senders = new Map<string, WebhookSender>()
-  /** The time since which this server has had the lowest owner slot. */
+  /** When this server was elected to deliver webhooks; undefined while it is not elected. */
   #firstSinceMs: number | undefined
   #ends: (() => void)[] = []
   #closing: Promise<void> | undefined
@@ -254,7 +254,7 @@ class ServerWebhooks implements Webhooks {
     this.#courier.close()
     if (!this.#beats.isNeeded) return
     await this.#beats.end().catch(() => {
-      // The other servers take over anyway when the heartbeat of this one expires.
+      // The other servers take over anyway when this server's heartbeat expires.
     })
   }
 }

@@ -31,7 +31,7 @@ export class PendingEvents {
     this.#queues.set(event.document, [...queue.slice(0, -1), ...withoutCovered([...queue.slice(-1), event])])
   }
 
-  /** Removes an accepted event. Its document goes to the back, so that a busy one does not starve the others. */
+  /** Removes an accepted event. Its document moves to the back of the queue, so that it cannot starve the others. */
   remove({ document, position }: DocumentEvent): void {
     const rest = this.take(document).filter((event) => event.position !== position)
     if (rest.length > 0) this.#queues.set(document, rest)

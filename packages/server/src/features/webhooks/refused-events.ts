@@ -12,7 +12,7 @@ import type { RefusedDelivery, WebhookFailure } from './types.ts'
 /** The persisted retry state of one document. */
 export interface RefusedDocument {
   readonly events: readonly DocumentEvent[]
-  /** When the first queued event was first refused, or when a replay was requested. */
+  /** When the oldest queued event was first refused, or when a replay was requested. */
   readonly sinceMs: number
   readonly attempts: number
   /** The time of the next retry. Absent if the server has given up. */
@@ -71,7 +71,7 @@ export class RefusedEvents {
       .flatMap(({ events }) => events.slice(0, 1))
   }
 
-  /** Queues an event behind its document's refused ones, resuming abandoned retries. Returns false if it has none. */
+  /** If the document has refused events, queues this one behind them, resumes abandoned retries and returns true. */
   queue(event: DocumentEvent, nowMs: number): boolean {
     const refused = this.#documents.get(event.document)
     if (refused === undefined) return false
@@ -101,7 +101,7 @@ export class RefusedEvents {
     return isGivenUp
   }
 
-  /** Trims the list of abandoned documents to its limit. Returns the first event of each one removed. */
+  /** Trims the list of abandoned documents to its limit. Returns the first event of each removed document. */
   dropExcess(): readonly DocumentEvent[] {
     const excess = this.all.filter(({ nextMs }) => nextMs === undefined).slice(0, -this.#limits.refusedDocumentsMax)
     for (const refused of excess) this.#documents.delete(documentOf(refused))

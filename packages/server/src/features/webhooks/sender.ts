@@ -41,7 +41,7 @@ export class WebhookSender {
   readonly #throttle: Throttle
   /** Requests in flight, by document id. */
   readonly #requests = new Map<string, { readonly isRetry: boolean; readonly done: Promise<void> }>()
-  /** The sender's progress. `position` is the read position, ahead of the saved one while events are pending. */
+  /** The sender's progress. `position` is the read position; the saved position lags while events are pending. */
   #place: WebhookPlace = { position: 0 }
   #refused: RefusedEvents
   #isSaved = true
@@ -146,7 +146,7 @@ export class WebhookSender {
     const hasMore = isActive && this.#wantsPage
     const isIdle = !hasMore && this.#requests.size === 0
     if (!this.#isSaved && (isIdle || startedMs - this.#savedMs >= limits.webhookPlaceMs)) await this.#save()
-    // Yield between pages, because many in a row may contain no events for this webhook.
+    // Yield between pages, because many consecutive pages may contain no events for this webhook.
     await (hasMore ? yieldToEventLoop() : this.#sleep(startedMs))
   }
 
@@ -226,7 +226,7 @@ export class WebhookSender {
     if (this.#isStopped || this.isDisabled || nowMs < pausedUntilMs) return
     const isFree = ({ document }: DocumentEvent): boolean => !this.#requests.has(document)
     const room = (): number => Math.max(0, requestsMax - this.#requests.size)
-    // Retries may hang again, so they get at most half of the concurrent request slots.
+    // Retries may hang again, so they may use at most half of the allowed concurrent requests.
     const retries = [...this.#requests.values()].filter(({ isRetry }) => isRetry).length
     const retryRoom = Math.min(room(), Math.max(0, Math.ceil(requestsMax / 2) - retries))
     for (const event of this.#refused.due(nowMs).filter(isFree).slice(0, retryRoom)) this.#start(event, true)

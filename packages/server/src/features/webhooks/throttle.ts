@@ -10,7 +10,7 @@ const REQUESTS_MIN = 2
 
 export class Throttle {
   readonly #limits: WebhookLimits
-  /** Pauses since an event was last accepted. */
+  /** The number of pauses since an event was last accepted. */
   #pauses = 0
   /** How many requests may be in flight. */
   requestsMax: number
@@ -32,7 +32,7 @@ export class Throttle {
     this.requestsMax = Math.min(this.requestsMax, Math.max(REQUESTS_MIN, Math.floor(this.requestsMax / 2)))
     // Without Retry-After, a gateway's error may concern only this document.
     if (status !== 429 && retryAfterMs === undefined) return
-    // Requests that were in flight together count as one pause.
+    // Refusals of concurrent requests count as a single pause.
     if (nowMs >= this.pausedUntilMs) this.#pauses += 1
     // An explicit Retry-After takes precedence over exponential backoff.
     const failures = retryAfterMs === undefined ? Math.max(0, this.#pauses - 1) : 0

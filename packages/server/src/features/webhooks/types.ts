@@ -3,7 +3,7 @@ import type { Caller } from '../../types.ts'
 
 export interface WebhookOptions {
   readonly url: string
-  /** A pattern of document ids, such as `plans/*`; by default all. */
+  /** A document id pattern, such as `plans/*`. Defaults to all documents. */
   readonly documents?: string | undefined
 }
 
@@ -69,11 +69,11 @@ export interface TenantWebhooks {
   list(caller: Caller): Promise<readonly Webhook[]>
   /** Adds a webhook, which receives events from the next change on. Throws `WEBHOOK_URL` or `LIMIT_EXCEEDED`. */
   add(caller: Caller, options: WebhookOptions): Promise<NewWebhook>
-  /** Throws `WEBHOOK_UNKNOWN`. */
+  /** Removes a webhook. Throws `WEBHOOK_UNKNOWN`. */
   remove(caller: Caller, id: string): Promise<void>
   /** Sends a test event. Throws `WEBHOOK_UNKNOWN`. */
   try(caller: Caller, id: string): Promise<WebhookTrial>
-  /** Throws `WEBHOOK_UNKNOWN`. */
+  /** Lists the oldest refused event of each document. Throws `WEBHOOK_UNKNOWN`. */
   refused(caller: Caller, id: string): Promise<readonly RefusedDelivery[]>
   /** Retries refused events immediately, and re-enables a disabled webhook. Throws `WEBHOOK_UNKNOWN`. */
   replay(caller: Caller, id: string, options?: ReplayOptions): Promise<void>

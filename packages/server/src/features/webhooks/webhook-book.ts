@@ -132,7 +132,7 @@ export async function countWebhooks(store: Pick<Store, 'values'>): Promise<Reado
   return counts
 }
 
-/** Returns the tenants that have webhooks, which may still need to read their logs. */
+/** Returns the tenants that have webhooks, and whose logs may therefore hold undelivered events. */
 export async function tenantsWithWebhooks(store: Pick<Store, 'values'>): Promise<ReadonlySet<string>> {
   return new Set((await countWebhooks(store)).keys())
 }

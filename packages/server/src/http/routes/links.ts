@@ -1,6 +1,6 @@
 /**
  * `/v1/sync/frames` carries a sync session over plain HTTP when WebSockets are blocked. POST sends frames, and opens a
- * connection if it names none; GET long-polls for frames; DELETE closes the connection. The connection name goes in a
+ * connection if none is given; GET long-polls for frames; DELETE closes the connection. The connection name goes in a
  * header, never in a URL. This is documented in docs/protocol/sync.md, not in the OpenAPI description.
  */
 import { type HttpEnv, mayConnect, originRefusal } from '@joinery/http'
@@ -67,7 +67,7 @@ function linkOf(c: Context<HttpEnv>, links: HttpLinks<SessionEvents>): SessionLi
   return link ?? refuse('LINK_UNKNOWN', `${LINK_HEADER} does not identify an open connection`)
 }
 
-/** Like `linkOf`, but also checks that the request is the next in its direction's sequence. */
+/** Like `linkOf`, but also checks that the request has the next sequence number for its direction. */
 function nextOf(c: Context<HttpEnv>, links: HttpLinks<SessionEvents>, kind: 'asked' | 'brought'): SessionLink {
   const link = linkOf(c, links)
   if (link.isNext(kind, Number(c.req.header(TURN_HEADER)))) return link

@@ -11,7 +11,7 @@ const migration = z.strictObject({
     .openapi({ format: 'byte', description: 'The base64-encoded result of `migration.change(snapshot)` in core.' }),
 })
 
-/** Fits the largest change in base64, plus the surrounding JSON. */
+/** Large enough for the largest change in base64, plus the surrounding JSON. */
 const bodyBytesMax = Math.ceil(limits.changeBytesMax / 3) * 4 + 1_024
 
 const answer = z.object({

@@ -58,8 +58,8 @@ const jsonObject = z
   .openapi({ type: 'object', additionalProperties: {} })
 
 /**
- * An array schema that stops at the first invalid element. `z.array` reports an issue for each one, and a body can hold
- * a million.
+ * An array schema that stops at the first invalid element. `z.array` reports every invalid element, and a body can hold
+ * a million of them.
  */
 function listOf<T>(item: z.ZodType<T>, { min = 0, max = Number.MAX_SAFE_INTEGER } = {}): z.ZodType<readonly T[]> {
   const any = (item as unknown) === jsonValue
