@@ -1,4 +1,4 @@
-/** All refusals of the centre, by code. Features have their own tables. */
+/** The error codes of the server core. Optional features have their own tables. */
 import { ConditionError, conditionErrors, type ErrorEntry, type Refusal, type RefusalOptions } from '@joinery/http'
 import { DamageError, damageErrors } from './damage/errors.ts'
 import { QuotaError, quotaErrors } from './documents/errors.ts'
@@ -22,7 +22,7 @@ export const refusalTable: Readonly<Record<RefusalCode, ErrorEntry>> = Object.as
   ...classes.map(([table]) => table),
 )
 
-/** Rebuilds a refusal that another server sent. An unknown code, as from a later release, becomes `INTERNAL`. */
+/** Rebuilds an error sent by another server. An unknown code, such as one from a newer release, becomes `INTERNAL`. */
 export function refusalOf(code: string, message: string, options: RefusalOptions): Refusal {
   const [, Class] = classes.find(([table]) => Object.hasOwn(table, code)) ?? []
   return Class

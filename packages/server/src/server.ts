@@ -21,7 +21,7 @@ export interface ServerOptions extends Omit<ServeApiOptions, 'keys' | 'limits' |
   /** Accepts user tokens in addition to API keys. With neither configured, clients need no credentials. */
   readonly tokens?: TokenOptions | undefined
   readonly limits?: Partial<ServerLimits>
-  /** The metrics that the service reports to. If omitted, `/metrics` is not served. */
+  /** The service's metrics registry. If omitted, `/metrics` is not served. */
   readonly metrics?: ServerMetrics
   /** If set, the console is served at `/console`. */
   readonly console?: ServerConsole | undefined

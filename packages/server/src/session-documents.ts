@@ -20,7 +20,7 @@ export interface SessionDocuments {
   readonly size: number
   /** The number of changes waiting to be stored. */
   readonly waiting: number
-  /** The size of the snapshots and updates cached for catch-up. */
+  /** The size in bytes of the snapshots and updates cached for catch-up. */
   readonly transferBytes: number
   /** The total size of presence data across all documents. */
   readonly presenceBytes: number
@@ -37,7 +37,7 @@ export interface DocumentLists {
   review(): void
 }
 
-/** A list of the documents whose ids begin with a prefix. */
+/** A request to list the documents whose ids begin with a prefix. */
 export interface ListRequest {
   readonly prefix: string
   readonly query: ListQuery

@@ -1,6 +1,6 @@
 import { sha256 as portable } from '@joinery/core/internal'
 
-/** Looked up instead of imported, so that the centre also loads in runtimes without this module. */
+/** Looked up instead of imported, so that the server core also loads in runtimes without this module. */
 const native = globalThis.process?.getBuiltinModule?.('node:crypto')
 
 /** Returns the SHA-256 digest of the concatenated parts. Strings are encoded as UTF-8. */

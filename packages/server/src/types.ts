@@ -10,7 +10,7 @@ export type Caller = Principal
 /** The interface through which a request arrived: plain HTTP, an HTTP event stream or a live session. */
 export type PolicyDoor = 'http' | 'stream' | 'session'
 
-/** Makes a retry safe: the key of the request and a hash of its body. */
+/** A request's idempotency key and a hash of its body, which make retries safe. */
 export interface Idempotency {
   readonly key: string
   readonly bodyHash: string
@@ -69,7 +69,7 @@ export interface LoggedOperation {
 export interface TenantOperation extends LoggedOperation {
   readonly id: string
   readonly incarnation: string
-  /** Position in the tenant's log: the `since` of the next page. */
+  /** The position in the tenant's log. Pass it as `since` to read the operations after this one. */
   readonly position: number
 }
 
@@ -115,7 +115,7 @@ export interface OpsAnswer extends DocumentState {
   readonly ids?: readonly string[]
   /** The ids of the records and nodes created by `create` operations, in request order. */
   readonly createdIds?: readonly string[]
-  /** The steps from the value at a version to the current value. */
+  /** The steps that turn the value at version `from` into the current value. */
   readonly changes?: { readonly from: number; readonly steps: readonly ValueChange[] }
   /** Other nodes' operations after `since`, oldest first. At most one page. */
   readonly ops: readonly LoggedOperation[]
@@ -125,7 +125,7 @@ export interface OpsAnswer extends DocumentState {
 
 export interface LogAnswer extends DocumentState {
   readonly ops: readonly LoggedOperation[]
-  /** The `since` of the next page; absent on the last. */
+  /** Pass this as `since` to get the next page. Absent on the last page. */
   readonly next?: number
 }
 
@@ -172,7 +172,7 @@ export interface TenantLogOptions {
 export interface TenantLogAnswer {
   readonly storeId: string
   readonly ops: readonly TenantOperation[]
-  /** The `since` of the next page; absent on the last. */
+  /** Pass this as `since` to get the next page. Absent on the last page. */
   readonly next?: number
 }
 
@@ -184,16 +184,16 @@ export type ValueEvent =
       readonly value: DocumentValue
       readonly patch: readonly JsonPatchOperation[]
     }
-  /** The document was deleted, or can no longer be followed. */
+  /** The document was deleted, or can no longer be watched. */
   | { readonly kind: 'end'; readonly code: RefusalCode }
 
 export interface WatchOptions {
-  /** The version that the caller has already. */
+  /** The version that the caller already has. */
   readonly since?: Since | undefined
   readonly onEvent: (event: ValueEvent) => void
 }
 
-/** The value as the caller wrote it, and whether that created the document. */
+/** The value as the caller wrote it, and whether the write created the document. */
 export interface PutAnswer extends DocumentValue {
   readonly created: boolean
 }

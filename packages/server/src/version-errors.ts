@@ -1,4 +1,4 @@
-/** Errors for earlier versions, in their own table because existing programs enumerate `ServerErrorCode`. */
+/** Errors from reading old document versions. Kept separate because existing programs enumerate `ServerErrorCode`. */
 import { type RefusalClass, refusalClass } from '@joinery/http'
 
 export const versionErrors = {

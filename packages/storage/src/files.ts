@@ -19,7 +19,6 @@ export type FilesUrl =
 const ADVICE =
   'Use folder:PATH for a directory, postgres://USER@HOST/DATABASE for a database, s3://BUCKET/PREFIX for a bucket, or memory: for temporary storage.'
 
-/** Throws `StoreUrlError`. */
 function refuse(message: string): never {
   throw Object.assign(new StoreUrlError(message), { advice: ADVICE })
 }

@@ -1,4 +1,4 @@
-/** Unpublished store functions used by the command-line tool. */
+/** Internal store functions used by the command-line tool. */
 import { realpath, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Store } from '@joinery/sync'
@@ -12,7 +12,7 @@ export { structureOf } from './common/structure.ts'
 
 type EmbeddedUrl = Extract<StoreUrl, { readonly path: string }>
 
-/** Opens an embedded store after a check of all its files, whatever their size. */
+/** Opens an embedded store after checking all its files, whatever their size. */
 export async function openCheckedStore({ kind, path }: EmbeddedUrl): Promise<Store> {
   const options = { path, limits: { checkedBytesMax: Number.POSITIVE_INFINITY } }
   if (kind === 'sqlite') return (await import('./sqlite.ts')).sqliteStore(options)

@@ -44,7 +44,7 @@ export async function keyValueStore(values: KeyValues, options: KeyValueStoreOpt
     const medium = new Medium()
     const journal = new Journal({ values, name, limits })
     for (const change of await journal.read()) applyChange(medium, change)
-    // An acknowledged write may be lost, so assign a new id, as after a restore from backup.
+    // An acknowledged write may have been lost, so assign a new id, as after a restore from backup.
     if (journal.hasLostLast) medium.storeId = undefined
     const continuous = medium.storeId !== undefined
     medium.storeId ??= newStoreId(options.randomBytes ?? platformRandom)

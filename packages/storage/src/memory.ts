@@ -28,7 +28,7 @@ export interface MemoryStoreOptions {
   readonly random?: RandomBytes
 }
 
-/** Creates an empty medium. */
+/** Creates empty in-memory storage that successive stores can open. */
 export function memoryMedium(): MemoryMedium {
   const handle: MemoryMedium = { brand: 'MemoryMedium' }
   media.set(handle, new Medium())

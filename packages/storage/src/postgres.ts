@@ -40,14 +40,14 @@ export interface PostgresStoreOptions {
   /** Whether to create a missing store instead of rejecting with `STORE_ARGUMENT`. Default true. */
   readonly mayCreate?: boolean
   /**
-   * Permanently upgrades the store to use compressed snapshots, which 0.2.0 and earlier cannot open. Fails with
+   * Permanently upgrades the store to compress snapshots, so Joinery 0.2.0 and earlier cannot open it. Fails with
    * `STORE_LOCKED` while such a release has the store open. Default false.
    */
   readonly compress?: boolean
   readonly limits?: Partial<PostgresLimits>
   /** The source of randomness for the store id. Default: `crypto.getRandomValues`. */
   readonly random?: RandomBytes
-  /** Defers a flush until the current event loop turn's input has been handled. Default: `setImmediate`. */
+  /** Defers a flush until the current event loop turn's I/O has been handled. Default: `setImmediate`. */
   readonly schedule?: (run: () => void) => void
   /** The sleep function used between reconnection attempts and health checks. Default: a standard timer. */
   readonly wait?: Wait
@@ -60,8 +60,8 @@ const platformWait: Wait = async (ms, signal) => {
 }
 
 /**
- * Opens the store, claims an owner slot and listens for other owners' commits. Rejects with `STORE_LOCKED` if all slots
- * are taken, `STORE_FORMAT` if the schema is not a store or is too new, `STORE_ARGUMENT` or `STORE_IO`.
+ * Opens the store, claims a per-process slot and listens for other processes' commits. Rejects with `STORE_LOCKED` if
+ * all slots are taken, `STORE_FORMAT` if the schema is not a store or is too new, `STORE_ARGUMENT` or `STORE_IO`.
  */
 export async function postgresStore(options: PostgresStoreOptions): Promise<Store> {
   const {
@@ -104,7 +104,7 @@ export async function postgresStore(options: PostgresStoreOptions): Promise<Stor
     }
     const shared = {
       ...limits,
-      /** Scales with the number of active writers, as each commit loads the database and every other owner. */
+      /** Scales with the number of active writers, as each commit adds load on the database and all servers. */
       get gatherMsMax() {
         return limits.gatherMsMax * session.writers()
       },

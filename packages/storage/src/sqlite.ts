@@ -41,7 +41,7 @@ export interface SqliteStoreOptions {
   readonly driver?: SqliteDriver
   /** Returns the disk space for a directory. Default: queries the file system. */
   readonly space?: (directory: string) => DiskSpace
-  /** Defers a flush until the current event loop turn's input has been handled. Default: `setImmediate`. */
+  /** Defers a flush until the current event loop turn's I/O has been handled. Default: `setImmediate`. */
   readonly schedule?: (run: () => void) => void
   /** Opens the write-ahead log for flushing. The default uses asynchronous `fdatasync`. */
   readonly openLog?: (path: string) => LogFile

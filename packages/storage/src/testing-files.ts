@@ -15,7 +15,7 @@ export interface TestFileStoreOptions {
   readonly runner: TestRunner
   /** Opens the file store named `place` (letters, digits and hyphens). A new name must give an empty store. */
   readonly open: (place: string) => Promise<FileStore>
-  /** Whether the same place can be opened several times, with all instances sharing its data. */
+  /** Whether the same store can be opened several times, with all instances sharing its data. */
   readonly isShared: boolean
 }
 

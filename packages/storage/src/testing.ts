@@ -49,7 +49,7 @@ export interface TestStoreOptions {
    */
   readonly open: (place: string) => Promise<Store>
   readonly supports: StoreCapabilities
-  /** Random runs against the model. Default: 40 runs of 150 steps from seed 1. */
+  /** Randomized tests that compare the store with a reference model. Default: 40 runs of 150 steps from seed 1. */
   readonly random?: { readonly seed: number; readonly runs: number; readonly steps: number }
 }
 

@@ -31,7 +31,7 @@ export class StoreUrlError extends Error {
   readonly advice: string = ADVICE
 }
 
-/** Throws `StoreUrlError`. */
+/** Parses a store URL. Throws `StoreUrlError` if it is invalid. */
 export function parseStoreUrl(text: string): StoreUrl {
   if (text === 'memory:' || text === 'memory') return { kind: 'memory' }
   const [, scheme, rest = ''] = /^([a-z][a-z0-9+.-]*):(.*)$/is.exec(text) ?? []

@@ -1,4 +1,4 @@
-/** Stable error codes of stores. Storage adapters throw no other errors. */
+/** Stable error codes for store operations. Storage adapters throw no other errors. */
 export type StoreErrorCode =
   /** The commit was based on an outdated version or another incarnation. Read again, then retry. */
   | 'STORE_CONFLICT'
@@ -8,7 +8,7 @@ export type StoreErrorCode =
   | 'STORE_BUSY'
   /** The store was closed. */
   | 'STORE_CLOSED'
-  /** Another process holds the store or has taken over this process's owner slot. The commit was not stored. */
+  /** Another process holds the store or has taken over this process's right to write. The commit was not stored. */
   | 'STORE_LOCKED'
   /** An I/O error. Do not assume that the commit was stored. `cause` holds the driver's error. */
   | 'STORE_IO'
@@ -26,7 +26,7 @@ export type StoreErrorCode =
   /** An import from another store or a file was interrupted. Run the same command again, or remove the store. */
   | 'STORE_UNFINISHED'
 
-/** A refusal or failure of a storage adapter. */
+/** Thrown when a storage adapter rejects an operation or fails to complete it. */
 export class StoreError extends Error {
   override readonly name = 'StoreError'
   readonly code: StoreErrorCode

@@ -59,7 +59,7 @@ function seemsInexact(text: string): boolean {
 
 export interface JsonFault {
   readonly what: string
-  /** Offset in the text. */
+  /** The offset of the error in the JSON string. */
   readonly at: number
 }
 

@@ -17,7 +17,7 @@ export function patchRecord(record: Struct, values: JsonObject, shape: Shape, co
   }
 }
 
-/** Strips the `id` and `children` that GET adds to tree nodes. They are not fields; the path selects the node. */
+/** Strips the `id` and `children` that GET adds to tree nodes. They are not fields of the node. */
 function withoutNodeMembers(record: Struct, values: JsonObject): JsonObject {
   const { parent: tree } = placeOf(record)
   if (!(tree instanceof Tree)) return values
@@ -27,7 +27,7 @@ function withoutNodeMembers(record: Struct, values: JsonObject): JsonObject {
   if (isSameJson(children, shown) || isSameJson(children, withRecordIds(tree, shown))) return fields
   return refuse(
     'OP_INVALID',
-    `"children" differs from the children of the node "${record.id}": leave it out, and use the operations of the tree`,
+    `"children" differs from the children of the node "${record.id}": omit it and use tree operations instead`,
   )
 }
 

@@ -10,7 +10,7 @@ export const innerPlace = (collection: string): string => `${collection}*`
 export const fieldNamesOf = (place: string): string[] =>
   (place.match(/"(?:[^"\\]|\\.)*"/gs) ?? []).map((name) => JSON.parse(name) as string)
 
-/** The path of a container without its keys and ids, so that it is the same in all records of a collection. */
+/** Returns a container's path with `*` for keys and ids, so that all records of a collection share that path. */
 export function placeName(container: Container): string {
   const { parent, step } = placeOf(container)
   if (parent === undefined) return ''

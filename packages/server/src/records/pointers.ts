@@ -8,7 +8,7 @@ export function tokensOf(pointer: JsonValue | undefined): string[] {
   return tokens.map((token) => token.replaceAll('~1', '/').replaceAll('~0', '~'))
 }
 
-/** The container at a step of a `path`: a name, a key, an index or an id. */
+/** Returns the child container selected by one path segment: a field name, key, index or id. */
 export function childAt(parent: Found, step: JsonValue): Container | undefined {
   if (!(parent instanceof Container)) return undefined
   if (!(parent instanceof Rga)) return typeof step === 'string' ? childOf(parent, step) : undefined
@@ -22,7 +22,7 @@ export function childAtToken(parent: Found, token: string): Container | undefine
   return parent instanceof Tree ? undefined : childAt(parent, parent instanceof Rga ? Number(token) : token)
 }
 
-/** Maps a pointer's list indices from `since` to now. Throws `PRECONDITION_FAILED` for a deleted element. */
+/** Maps a pointer's list indices to the current version. Throws `PRECONDITION_FAILED` for a deleted element. */
 export function presentPointer(root: Container, pointer: string, past: Past): string {
   const parts = pointer.split('/')
   let at: Container | undefined = root

@@ -10,7 +10,7 @@ import { type ContentType, typeOf } from './types.ts'
 
 /**
  * Throws `OP_INVALID` if the target or an ancestor would duplicate an existing field with a different type.
- * @param makesRecords whether the operation creates records. No existing client changes a type that way.
+ * @param makesRecords whether the operation creates records. If so, a type change is always rejected.
  */
 export function requireShown(target: Container, type: ContentType, makesRecords = false): void {
   const { parent, step } = placeOf(target)

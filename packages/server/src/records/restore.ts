@@ -51,7 +51,7 @@ import { specFor, typeOf } from './types.ts'
 import { clear, holds } from './write.ts'
 
 interface RestoreContext extends WriteContext {
-  /** Whether the source is an earlier version, so that deleted content is restored in the same way as by undo. */
+  /** Whether to restore deleted content the way undo does. Set when the source is an earlier version. */
   readonly reinstates?: boolean
   /** Returns true for source containers that must not be restored. */
   readonly skips?: (source: Container) => boolean
@@ -62,7 +62,7 @@ interface RestoreContext extends WriteContext {
 /** Restores `earlier`; call inside `doc.change`. Throws `PRECONDITION_FAILED` if the migrations differ. */
 export function restoreDocument(doc: Doc, earlier: Doc, context: RestoreContext): void {
   if (hasMigrationBeyond(earlier, doc)) {
-    refuse('PRECONDITION_FAILED', 'this version has a migration that the document has lost: migrate the document first')
+    refuse('PRECONDITION_FAILED', 'this version has a migration that the document lacks: migrate the document first')
   }
   if (hasMigrationBeyond(doc, earlier)) {
     refuse('PRECONDITION_FAILED', 'the document was migrated after this version: a restore would undo that permanently')
@@ -70,7 +70,7 @@ export function restoreDocument(doc: Doc, earlier: Doc, context: RestoreContext)
   mapErrors(() => restoreFields(doc.find([]) as Struct, earlier.find([]) as Struct, { ...context, reinstates: true }))
 }
 
-/** Whether `doc` has a migration that `other` does not. Compares names, since one may be rerun after a restore. */
+/** Whether `doc` has a migration that `other` lacks. Compares names, as migrations can rerun after a restore. */
 export function hasMigrationBeyond(doc: Doc, other: Doc): boolean {
   const authors = new Set(other.chain().map(({ actor }) => replicaOf(actor)))
   return doc.chain().some(({ actor }) => isMigrationActor(actor) && !authors.has(replicaOf(actor)))
@@ -204,7 +204,7 @@ function restoreList(target: Rga, source: Rga, context: RestoreContext): void {
 /** Returns the context without `skips`, for a new container that must be copied in full. */
 const whole = ({ skips: _, ...context }: RestoreContext): RestoreContext => context
 
-/** Reinserts a list's missing elements, leaving containers empty, and returns the updated origins. */
+/** Reinserts missing list elements, leaving containers empty. Returns each source element's index in `target`. */
 function bringBack(target: Rga, source: Rga, known: Origins): Origins {
   if (isUnwritten(target)) {
     reinstateList(target, source)
@@ -237,7 +237,7 @@ function reinstateMissing(target: Rga, source: Rga, origins: Origins): Origins {
   })
 }
 
-/** Fills in unknown origins by matching equal content, such as copies created by an earlier restore. */
+/** Matches the remaining list elements by content, which finds the copies created by an earlier restore. */
 function originsOf(target: Rga, source: Rga, origins: Origins): Origins {
   if (!origins.includes(undefined)) return origins
   const taken = new Set(origins)
@@ -250,7 +250,7 @@ function originsOf(target: Rga, source: Rga, origins: Origins): Origins {
   return free.size === 0 ? origins : origins.map((from, wanted) => from ?? free.get(keyOf(source, wanted))?.pop())
 }
 
-/** Matches list elements by id. Looks up both ways, since undo gives a record a new id that aliases the old. */
+/** Matches list elements by id. Searches both lists, since undo gives a record a new id that aliases its old one. */
 export function originsById(target: Rga, source: Rga): (number | undefined)[] {
   const [now, then] = [target.ids(), source.ids()]
   const indices = new Map(now.map((id, index) => [id, index]))

@@ -19,7 +19,7 @@ const SEARCHED_MAX = 1000
 
 interface Search {
   readonly examples: Examples
-  /** The container where the search starts. For a record, this is its collection, so siblings share results. */
+  /** The container where the search starts. Records start from their collection, so siblings share results. */
   readonly origin: Container
   /** Whether the search stopped at `SEARCHED_MAX` and skipped elements. */
   isPartial: boolean
@@ -155,7 +155,7 @@ export class Shape {
     return migratedType(this.#search.origin, fieldNamesOf(this.#place))
   }
 
-  /** The type of all elements; undefined if they are plain or mixed. Plain objects among records do not count. */
+  /** The type of all elements; undefined if they are plain or mixed. Ignores plain objects among records. */
   get elementType(): ContentType | undefined {
     if (this.#declared !== undefined) return this.declaredType
     const [type, other] = new Set(this.#types)
@@ -187,7 +187,7 @@ export class Shape {
     return types.length === 0 || (types.every((type) => JSON_TYPES.includes(type)) && this.inner.isJson)
   }
 
-  /** How the innermost lists or maps store values. Only `json()` mixes container types, or these with scalars. */
+  /** How the innermost lists or maps store values. A mix of containers and other types implies `json()`. */
   get storage(): Storage {
     this.#storage ??= this.#inferStorage()
     return this.#storage
@@ -202,7 +202,7 @@ export class Shape {
     const values = [...take(this.#examples(false), SAMPLE_SIZE)].flatMap((each) => [
       ...take(valuesIn(each), SAMPLE_SIZE),
     ])
-    // Untyped requests may have stored some values the other way, so the majority decides.
+    // Untyped requests may have left a mix of plain values and containers, so follow the majority.
     const plain = values.filter((value) => !isContainer(value) && (isArray(value) || isObject(value))).length
     if (plain > 0) return values.filter(isContainer).length > plain ? 'json' : 'plain'
     return inner.#types.length > 0 ? 'json' : 'unknown'

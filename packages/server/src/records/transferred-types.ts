@@ -1,4 +1,4 @@
-/** Preserves the text, list and map types of JSON values that a patch moves or copies, which cannot be inferred. */
+/** Preserves the type (text, list or map) of each value that a patch moves or copies, since it cannot be inferred. */
 import { type Container, type JsonValue, type OrMap, Rga, Struct, Text } from '@joinery/core'
 import { below, isArray, type JsonObject, keepPresent, placeOf } from '@joinery/core/internal'
 import { isRichText } from '../rich-text/stored.ts'
@@ -55,7 +55,7 @@ function positionOf(container: Container, depth = 0): Position {
 }
 
 /**
- * Converts moved or copied values that were written as plain values to the types of their sources.
+ * Gives moved or copied values their original types back, after they have been written as plain JSON.
  * @param json the value that was written to `target`.
  */
 export function keepTypes(

@@ -18,7 +18,7 @@ export function holdsTyped(found: Found): boolean {
   return false
 }
 
-/** Whether an operation is a `set` of a key that holds a container, not just a register. */
+/** Whether the operation is a `set` on a key that holds a container other than a register. */
 export function setsContainer(map: Found, { type, key }: Operation): boolean {
   if (!(map instanceof OrMap) || type !== 'set' || typeof key !== 'string') return false
   return isContainer(below(map, key)) || map.conflicts(key).length > 0

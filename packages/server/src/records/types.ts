@@ -13,7 +13,7 @@ const NAMES = new Map(Object.entries(tags).map(([name, tag]) => [tag, name === '
 
 export const typeOf = (container: Container): ContentType => NAMES.get(tagOf(container)) as ContentType
 
-/** Returns the type that a migration assigned to a field. It hides any value of the former type. */
+/** Returns the type that a migration assigned to a field. Values of the field's former type are hidden. */
 export const migratedType = (anywhere: Container, names: readonly string[]): ContentType | undefined =>
   NAMES.get(migratedTag(anywhere, names) ?? 0) as ContentType | undefined
 

@@ -1,4 +1,4 @@
-/** Writes a value as `json()` does, but matches list elements by the patch's lineage, if there is one. */
+/** Writes a value as `json()` does, but keeps the identity of the list elements tracked in `context.lineage`. */
 import { type Container, Json, type JsonValue, OrMap, type Path, Rga } from '@joinery/core'
 import { isArray, isObject } from '@joinery/core/internal'
 import { arrange } from './arrange.ts'

@@ -15,7 +15,7 @@ interface Match {
 
 /** Limits the number of edits. Beyond this, the shortest matches are dropped and their text is rewritten. */
 const MATCHES_MAX = 5000
-/** The maximum total length of changed lines, in both texts, to diff word by word. Bounds time and memory. */
+/** The maximum number of characters to diff word by word, counting both texts. Bounds time and memory. */
 const ALIGNED_MAX = 200_000
 
 /** Replaces the content of a text. Throws `VALUE_INVALID` for a lone surrogate. */

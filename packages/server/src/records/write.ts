@@ -1,4 +1,4 @@
-/** Writes whole values so that records stay records, and new ones get the types of their siblings. */
+/** Replaces whole values. Existing records stay records, and new values get the types of their siblings. */
 import {
   type Container,
   isSameJson,
@@ -42,7 +42,7 @@ import { type ContentType, JSON_TYPES, shows, specFor, storedType, takes, typeOf
 import { writeJson } from './write-json.ts'
 import { writeText } from './write-text.ts'
 
-/** Writes a value in the form that GET shows. Throws `VALUE_INVALID`, `VALUE_UNREACHABLE`. */
+/** Writes a value given in the format that GET returns. Throws `VALUE_INVALID` or `VALUE_UNREACHABLE`. */
 export function write(target: Container, value: JsonValue, shape: Shape, context: WriteContext): void {
   const type = typeOf(target)
   if (!takes(type, value)) misfit(target, valuesOf(type))
@@ -120,7 +120,7 @@ export function writeRecord(
   }
 }
 
-/** Writes a field. A null value clears the field, unless it is a register. */
+/** Writes a field. A null value clears any field except a register. */
 export function writeField(field: Container, value: JsonValue, shape: Shape, context: WriteContext): void {
   context.examples.add(field)
   if (value !== null || takes(typeOf(field), value)) write(field, value, shape, context)
@@ -160,7 +160,7 @@ function writeList(list: Rga, values: readonly JsonValue[], shape: Shape, contex
   })
 }
 
-/** Returns each value's current index in the list, matched by patch lineage, by `$id`, or else by content. */
+/** Returns each value's current index in the list, taken from `traced` or else matched by `$id` or by content. */
 function originsOf(list: Rga, values: readonly JsonValue[], traced: Origins | undefined): Origins {
   const taken = new Set(traced)
   const origins = values.map((value, wanted) => {
@@ -229,7 +229,7 @@ function writeByType(map: OrMap, key: string, value: JsonValue, shape: Shape, co
   writeKey(map, key, { type: memberType(found, value, shape), value, shape: shapeOf(found, shape) }, context)
 }
 
-/** Returns a map value's shape. In a map of mixed types, a list or map is inferred from its own content. */
+/** Returns a map value's shape. If the map mixes types, a nested collection's shape comes from its own content. */
 function shapeOf(member: Found, all: Shape): Shape {
   return isCollection(member) && !all.declaredType && !all.isTyped && holdsTyped(member) ? all.at(member) : all
 }
@@ -250,7 +250,7 @@ export function removeKey(map: OrMap, key: string, { examples }: WriteContext): 
   map.remove(key)
 }
 
-/** Writes a typed map value. A mismatch is written as plain JSON, or rejected if records were declared. */
+/** Writes a typed map value. A mismatched value is written as plain JSON, or rejected if declared as a record. */
 export function writeKey(map: OrMap, key: string, { type, value, shape }: Element, context: WriteContext): void {
   const present = childOf(map, key)
   if (type === 'lww' || !takes(type, value)) {
@@ -264,7 +264,7 @@ export function writeKey(map: OrMap, key: string, { type, value, shape }: Elemen
   // Compare types, not identity: each lookup of a flag or an `mvreg` returns a new handle.
   const isPresent = present !== undefined && typeOf(present) === typeOf(target)
   if (isPresent && isUnchanged(target, value, context)) return
-  // A grow-only counter must be recreated to decrease it.
+  // The only way to decrease a grow-only counter is to recreate it.
   if (!isPresent || (type === 'gcounter' && (value as number) < (target.toJSON() as number))) {
     map.remove(key)
     keepPresent(target)

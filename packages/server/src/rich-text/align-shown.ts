@@ -1,5 +1,5 @@
 /**
- * Aligns a stored text with its rendering in a format. Nothing has moved, so table cells are matched by position.
+ * Aligns a stored text with its rendered form. Nothing has moved, so table cells are matched by position.
  * Matching by text would fail: cells can be identical, and the blocks of a cell are rendered on one line.
  */
 import { Aligner } from './align.ts'

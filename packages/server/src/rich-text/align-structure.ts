@@ -24,14 +24,14 @@ export function alignStructure(before: FlatText, after: FlatText, keepsSpace: (u
 const isContainer = ({ kind }: Part): boolean => kind !== LINE
 const linesOf = (parts: readonly Part[]): Line[] => parts.flatMap(({ lines }) => lines)
 
-/** Returns a part and its descendants, except table contents: moves into or out of cells are not matched. */
+/** Returns an outline node and its descendants, except table contents: moves to or from cells are not matched. */
 const openParts = (part: Part): Part[] => [part, ...(part.kind === TABLE ? [] : part.children.flatMap(openParts))]
 
 class Matcher {
   readonly #before: FlatText
   readonly #after: FlatText
   readonly #aligner: Aligner
-  /** The matched parts, mapped in both directions. */
+  /** Maps each matched outline node to its counterpart in the other text. */
   readonly #partners = new Map<Part, Part>()
   /** Lines of both texts that need no further comparison. */
   readonly #done = new Set<Line>()

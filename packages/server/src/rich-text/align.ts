@@ -77,7 +77,7 @@ function kindOf(block: Block): unknown {
 /** Whether two blocks may be matched. A leaf block, such as an image, matches only a block of its own type. */
 const canBecome = (from: Block, to: Block): boolean => from.type === to.type || !(isLeaf(from) || isLeaf(to))
 
-/** Returns a key from a line's first and last word, which splits and joins change but most edits do not. */
+/** Returns a key made of a line's first and last words. The key survives most edits, but not splits or joins. */
 function endsOf({ line, tokens }: Tokenized): string {
   return JSON.stringify([tokens.find(isWord)?.key, tokens.findLast(isWord)?.key, kindOf(line.block)])
 }
@@ -105,7 +105,7 @@ function commonWords(a: readonly Token[], b: readonly Token[]): Pair[] {
 /** The maximum number of lines searched for a block's counterpart. */
 const CANDIDATES_MAX = 50
 
-/** Returns the first line in a range that may match `block`, preferring equal blankness, or `NONE`. */
+/** Finds the first line in a range that may match `block`, or `NONE`. Prefers to pair blank lines with each other. */
 function placeFor(block: Block, lines: readonly Tokenized[], start: number, end: number): number {
   const blockAt = (place: number): Block => (lines[place] as Tokenized).line.block
   const places = range(start, Math.min(end, start + CANDIDATES_MAX)).filter((place) => canBecome(blockAt(place), block))
@@ -211,7 +211,7 @@ export class Aligner {
     const sources = to.map(({ line }) => [
       ...new Set(contentOf(line).flatMap((unit) => places.get(this.#sourceOf(unit) as Line) ?? [])),
     ])
-    // The search limit for each line: the first source index of the next line that has surviving text.
+    // Stop each line's search at the old position of the next line that has surviving text.
     const bounds = sources.map(([first]) => first)
     for (let k = to.length - 1; k >= 0; k -= 1) bounds[k] ??= bounds[k + 1] ?? from.length
     let next = 0

@@ -1,8 +1,8 @@
-/** Three-way merges of formatting: what the author has changed is applied, and everything else stays as it is. */
+/** Three-way merging of formatting: applies the changes made by the request's author and keeps everything else. */
 import { type Attributes, isSameJson, type JsonValue, type NodeHead, type RichNode, type RichText } from '@joinery/core'
 import { documentAttributeKey, isObject } from '@joinery/core/internal'
 
-/** Three-way merges attributes or marks. Returns `current` itself if the author changed nothing. */
+/** Applies the changes between `shown` and `sent` to `current`. Returns `current` itself if there are none. */
 export function mergeAttributes(shown: Attributes, sent: Attributes, current: Attributes): Attributes {
   if (isSameJson(shown, sent)) return current
   const merged = new Map(Object.entries(current))
@@ -15,7 +15,7 @@ export function mergeAttributes(shown: Attributes, sent: Attributes, current: At
   return Object.fromEntries(merged)
 }
 
-/** Three-way merges a node's type and attributes. Returns `current` itself if the author changed nothing. */
+/** Performs a three-way merge of a node's type and attributes. Returns `current` itself if nothing changed. */
 export function mergeHead<H extends NodeHead>(shown: NodeHead, sent: NodeHead, current: H): H {
   const { attrs: present = {} } = current
   const attrs = mergeAttributes(shown.attrs ?? {}, sent.attrs ?? {}, present)
@@ -23,14 +23,14 @@ export function mergeHead<H extends NodeHead>(shown: NodeHead, sent: NodeHead, c
   return attrs === present ? current : { ...current, attrs }
 }
 
-/** Three-way merges an inline node. Its content is treated as a single value. */
+/** Performs a three-way merge of an inline node. Its content is treated as a single value. */
 export function mergeEmbed(shown: RichNode, sent: RichNode, current: RichNode): RichNode {
   const merged = mergeHead(shown, sent, current)
   const { content = [] } = sent
   return isSameJson((shown.content ?? []) as JsonValue, content as JsonValue) ? merged : { ...merged, content }
 }
 
-/** Writes the root node attributes that the author has changed. */
+/** Writes the root node attributes that differ between `shown` and `sent`. */
 export function mergeDocumentAttributes({ parts }: RichText, shown: Attributes = {}, sent: Attributes = {}): void {
   for (const name of Object.keys({ ...shown, ...sent })) {
     const value = sent[name]

@@ -4,7 +4,7 @@ import { addressOf } from './block-kinds.ts'
 
 const FILES = ['file', 'video', 'audio']
 
-/** Turns each paragraph that is only a link to a stored file back into a block of that type. */
+/** Turns each paragraph that is only a link to a stored file back into a file, video or audio block. */
 export function withBlockFiles(nodes: readonly RichNode[], stored: readonly Block[]): RichNode[] {
   const files = new Map(stored.filter(({ type }) => FILES.includes(type)).map((file) => [addressOf(file), file]))
   const links = new Set(stored.flatMap(({ runs }) => (runs.length === 1 && runs[0]?.marks.link ? runs[0].text : [])))

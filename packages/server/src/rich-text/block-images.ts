@@ -7,7 +7,7 @@ const CELL = /^table(?:Cell|Header|_cell|_header)$/
 const ITEM = /^(?:list|task)(?:Item|_item)$/
 
 /**
- * Converts standalone images to blocks. A stored image stays a block or inline; a new one follows the stored ones.
+ * Converts standalone images to blocks. Stored images keep their form (block or inline); new images copy it.
  * @param byDefault whether images are blocks if the stored text has none.
  */
 export function withBlockImages(nodes: readonly RichNode[], stored: readonly Block[], byDefault: boolean): RichNode[] {

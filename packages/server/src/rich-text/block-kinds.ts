@@ -43,7 +43,7 @@ const WRAPPER_KINDS: readonly (readonly [RegExp, string])[] = [
 export const kindOfWrapper = ({ type }: Wrapper): string =>
   WRAPPER_KINDS.find(([names]) => names.test(type))?.[1] ?? type
 
-/** How many containers two blocks have in common. */
+/** Returns the number of enclosing containers that two blocks share. */
 export function sharedDepth(one: readonly Wrapper[], other: readonly Wrapper[]): number {
   const depth = one.findIndex(({ ref }, i) => ref !== other[i]?.ref)
   return depth < 0 ? one.length : depth

@@ -1,9 +1,9 @@
-/** A diff of two sequences of keys that is exact for short ones and takes about linear time for long ones. */
+/** Diffs two sequences of keys. Short sequences are diffed exactly, and long ones in roughly linear time. */
 import { unmoved } from '@joinery/core/internal'
 
 export type Pair = readonly [a: number, b: number]
 
-/** Sequences with at most this product of lengths are compared exactly. Longer ones are first split at unique keys. */
+/** The maximum `a.length * b.length` for an exact diff. Longer sequences are first split at unique keys. */
 const CELLS_MAX = 40_000
 const SPLITS_MAX = 8
 

@@ -6,7 +6,7 @@ import { isStoredForm } from './stored.ts'
 export const FORMATS = ['markdown', 'html', 'prosemirror'] as const
 export type Format = (typeof FORMATS)[number]
 
-/** Whether a value is `{ markdown }`, `{ html }` or `{ prosemirror }`, perhaps with `names`. */
+/** Whether a value is `{ markdown }`, `{ html }` or `{ prosemirror }`, optionally with `names`. */
 export function isContent(value: JsonValue | undefined): boolean {
   if (!isObject(value) || !FORMATS.some((format) => Object.hasOwn(value, format))) return false
   return Object.keys(value).length === (Object.hasOwn(value, 'names') ? 2 : 1)

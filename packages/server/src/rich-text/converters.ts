@@ -23,8 +23,8 @@ export function readRichText(stored: Struct | undefined, format: Format): JsonVa
 }
 
 /**
- * Writes the difference between the text that the author read and what the author sent. Throws `VALUE_INVALID`.
- * @param seen the same text at the author's version; undefined if it did not exist.
+ * Applies the difference between the text that the client read and the text it sent. Throws `VALUE_INVALID`.
+ * @param seen the same text at the version that the client read; undefined if it did not exist.
  */
 export function writeRichText(stored: Struct, seen: Struct | undefined, content: JsonObject): void {
   const format = FORMATS.find((name) => Object.hasOwn(content, name)) as Format

@@ -23,13 +23,13 @@ interface Edited {
   readonly sent: readonly Block[]
 }
 
-/** Removes padding cells, except those that the author wrote in. `filled` is `shown` with filled cells. */
+/** Removes padding cells, unless the request adds text to them. `filled` is `shown` with text in all real cells. */
 export function withoutCoveredCells({ shown, sent }: Edited, filled: readonly Block[]): Edited {
   const isCovered = filled.map(({ runs, inside }) => runs.length === 0 && isCell(inside.at(-1)?.type))
   const [before, after] = [new FlatText(shown), new FlatText(sent)]
   const covered = new Set(before.lines.filter((_, i) => isCovered[i]).map(({ start }) => start))
   const { origins } = alignStructure(before, after, () => false)
-  // A row whose only text was replaced has no origin. If the cell count is unchanged, match it by position.
+  // A row whose only text was replaced cannot be aligned. If the cell count is unchanged, match by position.
   const [old, next] = [cellsIn(shown), cellsIn(sent)]
   const byPlace = new Set(old.length === next.length ? next.filter((_, cell) => isCovered[old[cell] as number]) : [])
   const wasCovered = after.lines.map(({ start }, i) =>

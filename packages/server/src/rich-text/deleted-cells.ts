@@ -11,7 +11,7 @@ type Path = readonly Wrapper[]
 const depthOf = (path: Path, kind: string): number => path.findIndex((wrapper) => kindOfWrapper(wrapper) === kind)
 const refOf = (path: Path, kind: string): unknown => path[depthOf(path, kind)]?.ref
 
-/** Moves leftover content of deleted cells to after their table, unless `isArranged` says that is done. */
+/** Moves any content left in deleted cells below their table. Skips tables for which `isArranged` is true. */
 export function withoutDeletedCells(
   blocks: readonly MergedBlock[],
   versions: Versions,
@@ -40,7 +40,7 @@ export function outOfTable(block: MergedBlock): MergedBlock[] {
   return [{ ...block, inside: block.inside.slice(0, depthOf(block.inside, TABLE)), unchanged: undefined }]
 }
 
-/** Returns the cells that the author saw and deleted entirely. */
+/** Returns the cells that the request's author saw and deleted entirely. */
 function deletedCells(versions: Versions, { kept }: Edits): Set<unknown> {
   const { base, shown, current } = versions
   const seen = shown.lines.map(({ start }) => versions.shownInBase(start)).filter((unit) => unit !== NONE)

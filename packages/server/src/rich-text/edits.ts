@@ -1,4 +1,4 @@
-/** Computes an author's insertions, deletions and moves, as positions in the current text. */
+/** Computes a request's insertions, deletions and moves, as positions in the current text. */
 import type { Block } from '@joinery/core'
 import { isBlank, isCode, sharedDepth } from './block-kinds.ts'
 import { contentOf, type Line, NONE, range } from './flat-text.ts'
@@ -14,7 +14,7 @@ export interface Edits {
   /** Insertions, keyed by the index of the preceding character; `NONE` for the start of the text. */
   readonly inserted: ReadonlyMap<number, readonly Insertion[]>
   readonly moved: ReadonlySet<Line>
-  /** Maps each index in the current text to its index in the sent text if the author kept it, else `NONE`. */
+  /** Maps each character of the current text to its index in the sent text, or to `NONE` if it is absent there. */
   readonly kept: Int32Array
 }
 
@@ -82,8 +82,8 @@ function deleteIn(versions: Versions, line: Line, isKept: (unit: number) => bool
 }
 
 /**
- * Returns the characters of `current` that the format hid and that must be deleted: collapsed spaces whose visible
- * space was deleted, and anything hidden in a block that became code, which allows no nodes and shows every space.
+ * Returns the unrendered characters of `current` that must be deleted: the rest of a collapsed run of spaces that was
+ * deleted, and anything hidden in a block converted to code (code blocks allow no nodes and show every space).
  */
 function leftovers(versions: Versions, kept: Int32Array): number[] {
   const { base, shown, sent } = versions
@@ -99,7 +99,7 @@ function leftovers(versions: Versions, kept: Int32Array): number[] {
   })
 }
 
-/** Whether joining two blocks skips over this line, such as a video that the author did not see. */
+/** Whether to skip this line when joining the blocks around it, for example a video that was not rendered. */
 export const isPassed = (line: Line, kept: Int32Array): boolean => kept[line.start] === NONE && isBlank(line.block)
 
 /** Keeps a deleted block marker if its remaining text would otherwise be joined to a block without text. */
@@ -127,7 +127,7 @@ function insertions(
   for (let unit = 0; unit < sent.length; unit += 1) {
     if (anchorOf(unit) !== NONE) lastKept.set(current.lineAt(anchorOf(unit)), anchorOf(unit))
   }
-  // Insert replacement text where the replaced text was, after any content that the format hid.
+  // Insert replacement text where the replaced text was, after any content that was not rendered.
   const placeAfter = (unit: number): number => {
     const next = versions.sentInShown(unit) + 1
     const now = versions.shownInCurrent(next)
@@ -172,7 +172,7 @@ function insertions(
     }
     // Do not move a line that was concurrently joined to another block.
     const isJoined = !isNew(line.start) && anchorOf(line.start) === NONE
-    // A concurrently added item moves along if this line ends the preceding item and stays in the same list.
+    // When an item's last line moves within its list, also move the items added concurrently after it.
     const open = sharedDepth(line.block.inside, sent.lines[line.index + 1]?.block.inside ?? [])
     const takes = (added: Block['inside'], depth: number): boolean => open <= depth && sharedDepth(path, added) >= depth
     for (const source of isJoined ? [] : sources) {
@@ -186,7 +186,7 @@ function insertions(
   return { inserted, moved }
 }
 
-/** Maps each index in `shown` to the index in `current` after which text inserted there belongs. */
+/** Maps each index in `shown` to its insertion anchor: the index in `current` that new text should follow. */
 function anchorsOf(versions: Versions): Int32Array {
   const anchors = Int32Array.from({ length: versions.shown.length }, (_, unit) => versions.shownInCurrent(unit))
   for (const stretch of versions.shown.lines.flatMap((line) => standIns(versions, line))) {

@@ -1,4 +1,4 @@
-/** Finds the lines that the author did not see but that should stay attached to the preceding line. */
+/** Finds the lines that the request's author did not see but that should stay attached to the preceding line. */
 import type { Wrapper } from '@joinery/core'
 import { sharedDepth } from './block-kinds.ts'
 import { type Line, NONE, range } from './flat-text.ts'
@@ -7,7 +7,7 @@ import type { Versions } from './versions.ts'
 type Path = readonly Wrapper[]
 
 /**
- * Returns the unseen lines that follow a line in its container or, at the top level, were added concurrently.
+ * Returns the unseen lines after a line in the same container. At the top level, only concurrent additions count.
  * @param takes whether to include a line added in an outer container, such as the next list item. It receives that
  *   line's wrappers and the number of wrappers that both lines share.
  */

@@ -1,4 +1,4 @@
-/** Three-way merges the rows and columns of a table. Rows and cells are identified by their wrappers' `ref`. */
+/** Three-way merging of table rows and columns. Rows and cells are identified by their wrappers' `ref`. */
 import type { Wrapper } from '@joinery/core'
 import { CELL, kindOfWrapper, ROW, TABLE } from './block-kinds.ts'
 import type { FlatText } from './flat-text.ts'
@@ -8,13 +8,13 @@ type Path = readonly Wrapper[]
 /** The cells of each row. */
 export type Grid = Map<unknown, Map<unknown, Wrapper>>
 
-/** What the author read, what the author sent, and what the document has now. */
+/** The three sides of a merge: what the client read, what it sent, and what the document has now. */
 export type Sides<T> = readonly [base: T, sent: T, current: T]
 
 export interface Layout {
   readonly rows: readonly unknown[]
   columnsIn(row: unknown): readonly unknown[]
-  /** Returns a cell's column. With `isSent`, the author's version wins if the two sides disagree. */
+  /** Returns a cell's column. With `isSent`, the sent table wins if it disagrees with the current one. */
   columnOf(cell: unknown, isSent: boolean): unknown
 }
 
@@ -34,7 +34,7 @@ export function placeOf(path: Path): Place | undefined {
   return { depth, table: table.ref, row: row.ref, cell }
 }
 
-/** The grid of each table, from the wrappers of all blocks. */
+/** Builds the grid of each table from the wrapper paths of all blocks. */
 export function gridsOf(paths: readonly Path[]): Map<unknown, Grid> {
   const grids = new Map<unknown, Grid>()
   for (const { table, row, cell } of paths.flatMap((path) => placeOf(path) ?? [])) {
@@ -109,7 +109,7 @@ function columnsOf(grid: Grid, base: Grid, before: ReadonlyMap<unknown, unknown>
   return names.map((name, x) => (names.indexOf(name) === x ? name : {}))
 }
 
-/** Three-way merges a sequence. The author's order wins if it changed. Added items follow their predecessors. */
+/** Merges three versions of a sequence. A reordering in `sent` wins. Added items follow their predecessors. */
 function mergeOrder([base, sent, current]: Sides<readonly unknown[]>): unknown[] {
   const [was, wanted, now] = [new Set(base), new Set(sent), new Set(current)]
   const isReordered = !isSame(

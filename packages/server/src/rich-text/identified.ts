@@ -2,7 +2,7 @@
 import type { ActorId, PlacedBlock, RichText } from '@joinery/core'
 import { FlatText, type Line, range } from './flat-text.ts'
 
-/** The id prefix of the virtual marker for text typed in a deleted block, which has no stored marker. */
+/** Text typed in a deleted block has no stored block marker, so it gets a virtual one with this id prefix. */
 const LOOSE = 'before '
 /** The id of the virtual marker for an empty cell that is not stored. */
 const UNSTORED = 'unstored'

@@ -1,5 +1,5 @@
 /**
- * Applies the difference between the rich text that an author read and the one sent back. Concurrent edits are
+ * Applies the difference between the rich text that a client (the author) read and sent back. Concurrent edits are
  * preserved, as is everything that the format omitted: comments, suggestions, attributes and unknown nodes.
  */
 import type { Block, RichText } from '@joinery/core'

@@ -1,4 +1,4 @@
-/** Builds the blocks that result from applying an author's edits to the current text. */
+/** Builds the blocks that result from applying a request's edits to the current text. */
 
 import { type Block, isSameJson, type Marks, type Run } from '@joinery/core'
 import { extendsMark, mergeAttributes, mergeEmbed, mergeHead } from './attributes.ts'
@@ -25,13 +25,13 @@ class Builder {
   readonly #versions: Versions
   readonly #edits: Edits
   readonly #wrappers: Wrappers
-  /** The names of the marks that the author has seen or sent. */
+  /** The names of the marks that the client has read or sent. */
   readonly #known: ReadonlySet<string>
   readonly #drafts: Draft[] = []
   readonly #leaders = new Map<Line, number>()
   /** The block to which text is currently appended. */
   #open: Draft | undefined
-  /** The last leaf block, such as a horizontal rule, that the author added. */
+  /** The last leaf block, such as a horizontal rule, that the request added. */
   #leaf: Draft | undefined
   #last: { readonly key: readonly unknown[]; readonly marks: Marks } | undefined
 
@@ -121,7 +121,7 @@ class Builder {
     return { type: head.type, attrs: head.attrs ?? {}, inside, runs: [], unchanged, isNew: false }
   }
 
-  /** Returns an index in `sent` within this line's block, or the block it was concurrently split from. */
+  /** Locates this line's block in `sent`. For a line split off concurrently, locates the original block. */
   #originOf(line: Line): number {
     const { kept } = this.#edits
     const text = this.#versions.isAdded(line) ? contentOf(line).find((unit) => kept[unit] !== NONE) : undefined
@@ -129,8 +129,8 @@ class Builder {
   }
 
   /**
-   * Returns an index in `sent` within the block whose wrappers this line inherits. A line added concurrently to the
-   * previous line's container follows its surviving text or, if it has none, a preceding line of the same type.
+   * Locates the block in `sent` whose wrappers this line inherits. For a line added concurrently to the previous line's
+   * container, that is the block holding its text, or else the previous line's block if the types match.
    */
   #leaderOf(line: Line): number {
     const versions = this.#versions
@@ -150,7 +150,7 @@ class Builder {
     return unit === NONE ? [] : [shown.lineAt(this.#versions.sentInShown(unit)).block, sent.lineAt(unit).block]
   }
 
-  /** Creates a block for a sent line. If split from another, it inherits the hidden attributes and wrappers. */
+  /** Creates a block for a sent line. A split-off line inherits its original's hidden attributes and wrappers. */
   #newBlock(line: Line): Omit<Draft, 'sources'> {
     const versions = this.#versions
     const storedAt = (unit: number): number => versions.shownInCurrent(versions.sentInShown(unit))
@@ -193,7 +193,7 @@ class Builder {
     if (!isSame || this.#open?.unchanged !== current.lineAt(unit)) this.#touch()
   }
 
-  /** Starts a new block after an inserted leaf, which must not receive text whose marker others have deleted. */
+  /** Starts a new block after an inserted leaf, so that text from concurrently joined blocks stays out of it. */
   #leaveLeaf(unit: number): void {
     if (this.#leaf === undefined || this.#open !== this.#leaf) return
     this.#begin({ ...this.#storedBlock(this.#versions.current.lineAt(Math.max(0, unit))), unchanged: undefined })
@@ -205,7 +205,7 @@ class Builder {
     return this.#last.marks
   }
 
-  /** Returns a current character's marks in the author's format, which may encode a URL differently. */
+  /** Returns a character's marks as written in the request's format, which may encode URLs differently. */
   #writtenMarks(unit: number): Marks {
     const run = this.#runsFor(unit)[1] ?? this.#versions.shown.runAt(this.#versions.currentInShown(unit))
     return run?.marks ?? {}

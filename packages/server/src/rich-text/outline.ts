@@ -1,4 +1,4 @@
-/** Arranges the lines of a text as a tree of containers and of sections, each a heading with its content. */
+/** Arranges the lines of a text as a tree of containers and sections. A section is a heading plus its content. */
 import type { Wrapper } from '@joinery/core'
 import { keyOf } from './align.ts'
 import { addressOf, isBlank, kindOfWrapper } from './block-kinds.ts'
@@ -6,7 +6,7 @@ import type { FlatText, Line } from './flat-text.ts'
 import type { Sibling } from './siblings.ts'
 
 export interface Part extends Sibling {
-  /** Empty for a line. */
+  /** Empty if this node is a single line. */
   readonly children: readonly Part[]
   readonly lines: readonly Line[]
 }

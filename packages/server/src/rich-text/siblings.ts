@@ -64,7 +64,7 @@ export class Pairs<T extends Sibling> {
     })).filter(({ a, b }) => a.length > 0 && b.length > 0)
   }
 
-  /** Adds the pairs that are found within each gap. */
+  /** Runs a matching strategy on each range of unmatched items, and adds the pairs it finds. */
   inGaps(pairing: Pairing<T>): this {
     for (const { a, b } of this.gaps()) {
       const found = pairing(
@@ -107,7 +107,7 @@ function equalOnes(a: readonly Sibling[], b: readonly Sibling[]): Pair[] {
 
 type Clues = ReadonlySet<string> | undefined
 
-/** Whether two siblings have anything in common, or one was filled in or cleared. */
+/** Whether two siblings have anything in common, or either is empty and so may have been filled in or cleared. */
 function mayBe(one: Clues, other: Clues): boolean {
   if (one === undefined || other === undefined) return false
   return one.size === 0 || other.size === 0 || [...one].some((clue) => other.has(clue))

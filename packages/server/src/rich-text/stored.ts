@@ -43,7 +43,7 @@ function formatsOf(record: Struct): OrMap | undefined {
   return formats instanceof OrMap && formats.size > 0 ? formats : undefined
 }
 
-/** Detects a format, `[name, value, begin, end]`, to tell rich text from records with the same field names. */
+/** Detects a `[name, value, begin, end]` formatting entry, which distinguishes rich text from similar records. */
 function isFormat(value: JsonValue | undefined): boolean {
   return isArray(value) && typeof value[0] === 'string' && typeof value[2] === 'string' && /^(?:$|[<>])/.test(value[2])
 }
@@ -77,7 +77,7 @@ function repeatedIn({ marks = [], content = [] }: RichNode): string[] {
 }
 
 const INLINE = ['hard_break', 'hardBreak', 'image', 'mention', 'emoji']
-/** Node types that contain blocks, so an image directly inside one is a block. */
+/** Node types that contain blocks. An image directly inside such a node is a block, not inline. */
 const WRAPPER = /^(?:blockquote|blockContainer|(?:list|task)_?item|table_?(?:cell|header))$/i
 
 /**

@@ -85,7 +85,7 @@ function pairRows(a: Grid, b: Grid): Pair[] {
   return pairGroups(old, rows).add([[0, 0]]).all
 }
 
-/** Returns the duplicate-free column with the most unchanged values, to identify rows by; -1 if there is none. */
+/** Picks the column that best identifies rows: no duplicates, most values unchanged. Returns -1 if none does. */
 function namingColumn(a: Grid, b: Grid): number {
   if (!isRegular([...a, ...b])) return -1
   const [old, columns] = [columnsOf(a.slice(1)), columnsOf(b.slice(1))]

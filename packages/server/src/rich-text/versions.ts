@@ -10,11 +10,11 @@ import { FlatText, type Line, NONE } from './flat-text.ts'
 import { idsOf } from './identified.ts'
 
 export class Versions {
-  /** The stored text at the time the author read it. */
+  /** The stored text at the time the request's author read it. */
   readonly base: FlatText<PlacedBlock>
-  /** The text that the author received: the part of `base` that the format can express. */
+  /** The text that the client received: the part of `base` that the requested format can express. */
   readonly shown: FlatText
-  /** The text that the author sent. */
+  /** The text sent in the request. */
   readonly sent: FlatText
   /** The stored text now, including concurrent edits. */
   readonly current: FlatText<PlacedBlock>
@@ -49,12 +49,12 @@ export class Versions {
     }
   }
 
-  /** Whether the format omitted content of `base` just before this index of `shown`. */
+  /** Whether rendering omitted content of `base` just before this index of `shown`. */
   isAfterHidden(unit: number): boolean {
     return this.shownInBase(unit) > this.shownInBase(unit - 1) + 1
   }
 
-  /** Whether the author has moved a line of `sent`. */
+  /** Whether the request has moved a line of `sent`. */
   isMoved(line: Line): boolean {
     return this.#edit.moved.has(line)
   }
@@ -96,7 +96,7 @@ function matchIds(before: readonly string[], after: readonly string[]): Int32Arr
   return Int32Array.from(before, (id) => units.get(id) ?? NONE)
 }
 
-/** Rematches the markers of emptied cells to the cells now in their positions, dropping competing matches. */
+/** Matches each empty table cell with the cell now in its position, replacing any conflicting match. */
 function keepPlaces(matched: Int32Array, successors: ReadonlyMap<Line, Line | undefined>): void {
   const taken = new Set(Array.from(successors.values(), (line) => line?.start))
   for (const [unit, match] of matched.entries()) if (taken.has(match)) matched[unit] = NONE

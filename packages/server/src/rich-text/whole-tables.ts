@@ -1,4 +1,4 @@
-/** Puts each block into its row and column in tables where others have added, deleted or moved cells. */
+/** Puts each block into the right row and column after table cells were concurrently added, deleted or moved. */
 import type { Wrapper } from '@joinery/core'
 import { outOfTable } from './deleted-cells.ts'
 import type { MergedBlock } from './flat-text.ts'
@@ -45,7 +45,7 @@ export function withWholeTables(blocks: readonly MergedBlock[], tables: TableGri
     const grids = tables.get(table)
     if (grids === undefined) continue
     const [, sent] = grids
-    // Place the table where the author put it.
+    // Place the table where the request put it.
     const first = own.find(({ row, cell }) => sent.get(row)?.has(cell.ref)) ?? (own[0] as Member)
     for (const { block } of own) replaced.set(block, [])
     const moved = own.map((member) => inTableOf(first, member))
@@ -80,7 +80,7 @@ function arrange(members: readonly Member[], layout: Layout): MergedBlock[] {
   return [...blocks, ...members.flatMap(({ block }) => (placed.has(block) ? [] : outOfTable(block)))]
 }
 
-/** Combines blocks into one cell, because the two sides may have different cells at the same position. */
+/** Combines blocks into one cell, because the sent and current tables may have different cells at the same position. */
 function asOneCell(members: readonly Member[]): MergedBlock[] {
   const { cell } = members[0] as Member
   return members.map(({ block, depth, cell: own }) =>

@@ -1,4 +1,4 @@
-/** Merges wrappers: the lists, quotes and tables around blocks. Wrappers hidden from the author are preserved. */
+/** Merges wrappers: the lists, quotes and tables around blocks. Wrappers that were not rendered are preserved. */
 import type { Wrapper } from '@joinery/core'
 import { mergeHead } from './attributes.ts'
 import { type FlatText, type Line, NONE } from './flat-text.ts'
@@ -11,15 +11,15 @@ export class Wrappers {
   /** Maps the `ref` of each wrapper in `sent` to its counterpart in `shown`. */
   readonly #shown: Map<unknown, Wrapper>
   /**
-   * Stored wrappers with the author's changes applied, keyed by the `ref` in `sent` and, if changed, the stored `ref`.
+   * Stored wrappers with the request's changes, keyed by their `ref` in `sent` and, if changed, their stored `ref`.
    * A new table, row or cell maps to a copy of the wrapper that it replaces.
    */
   readonly #merged = new Map<unknown, Wrapper>()
-  /** The ids of stored wrappers that the author saw. */
+  /** The ids of the stored wrappers that were rendered for the client. */
   readonly #visible: Set<unknown>
   /** Maps the `ref` of each stored wrapper to its path from the root. */
   readonly #paths = new Map<unknown, Path>()
-  /** Maps a wrapper's `ref`, then a parent's `ref`, to the `ref` to use under that parent. */
+  /** The `ref` that each wrapper has under each of its parents, keyed by wrapper and then by parent. */
   readonly #places = new Map<unknown, Map<unknown, unknown>>()
 
   constructor(versions: Versions) {
@@ -44,12 +44,12 @@ export class Wrappers {
     }
   }
 
-  /** Applies the author's wrapper changes to an unmoved block's path. Returns `current` if there are none. */
+  /** Applies the request's wrapper changes to an unmoved block's path. Returns `current` if there are none. */
   kept(current: Path): Path {
     return current.some(({ ref }) => this.#merged.has(ref)) ? this.stored(current) : current
   }
 
-  /** Returns the merged wrappers of a stored block that the author saw. */
+  /** Returns the merged wrappers of a stored block that was rendered for the client. */
   edited(shown: Path, sent: Path, current: Path): Path {
     const isSame =
       sent.length === shown.length && sent.every(({ ref }, i) => this.#shown.get(ref)?.ref === shown[i]?.ref)
@@ -84,7 +84,7 @@ export class Wrappers {
     return path.map((wrapper) => this.#merged.get(wrapper.ref) ?? wrapper)
   }
 
-  /** Adds the wrappers that were hidden from the author, taken from the best-matching stored path. */
+  /** Adds the wrappers that were omitted by rendering, taken from the best-matching stored path. */
   #withHidden(path: Path, models: readonly Path[]): Path {
     const known = path.flatMap(({ ref }) => (this.#paths.has(ref) ? [this.#paths.get(ref) as Path] : []))
     return [...models, ...known]

@@ -9,7 +9,7 @@ import type { Line, MergedBlock } from './flat-text.ts'
 
 type Lines = readonly Line<PlacedBlock>[]
 
-/** The maximum lines moved per write. Each move is stored as a format, and makes later moves slower. */
+/** The maximum number of lines moved per write. Each move is stored as a formatting entry and slows later moves. */
 const MOVES_MAX = 1_000
 const PASSES_MAX = 8
 const ATTEMPTS_MAX = 3
@@ -72,7 +72,7 @@ function outlineOf(blocks: readonly Block[]): string {
 function moveLines(target: RichText, lines: Lines, blocks: readonly MergedBlock[]): Lines {
   const { all, staying } = sourcesOf(blocks)
   let [order, placed] = [lines, staying]
-  // Any write gives text typed in a deleted block a marker, which can reorder it. So do an empty write first.
+  // Do an empty write first: any write turns text typed in a deleted block into a block, which can reorder lines.
   if (lines.some(({ block }, i) => block.from === lines[i - 1]?.block.to)) {
     order = move(target, order, [], placed)
     if (order.some((line, i) => line !== lines[i])) placed = inPlace(order, all)
@@ -97,7 +97,7 @@ function inPlace(lines: Lines, wanted: readonly Line[]): Set<Line | undefined> {
   )
 }
 
-/** Moves each line that is not in `staying` after its predecessor in `wanted`. Returns the resulting order. */
+/** Reorders the lines to match `wanted`, without moving those in `staying`. Returns the resulting order. */
 function move(target: RichText, lines: Lines, wanted: readonly Line[], staying: ReadonlySet<Line | undefined>): Lines {
   const places = new Map<Line, number>(lines.map((line, place) => [line, place]))
   const behind = new Map<number, number[]>()
@@ -117,7 +117,7 @@ function move(target: RichText, lines: Lines, wanted: readonly Line[], staying: 
 
 /**
  * Inserts, deletes, splits, joins and formats blocks. Text typed concurrently at the end of a cell can end up after
- * blocks inserted there, so a deleted line is appended to them to keep that text out of their last cell.
+ * blocks inserted there. To keep it out of the last inserted cell, an extra line is appended and then deleted.
  * @param lines the target's lines, in their current order.
  */
 function writeBlocks(target: RichText, lines: Lines, blocks: readonly MergedBlock[]): void {

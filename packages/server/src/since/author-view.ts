@@ -20,7 +20,7 @@ export interface AuthorView {
   readonly observed: Observed | undefined
   readonly seenIds: ((sequence: Rga | Text) => SeenIds) | undefined
   readonly past: Past | undefined
-  /** Returns the planned parts of the next operation. Call it once per operation. */
+  /** Returns the next operation, split into the groups of edits to apply. Call it once per operation. */
   readonly nextParts?: () => readonly Part[] | undefined
   /** A copy of the document at `since`, if an edit needs one. The other properties then refer to the copy. */
   readonly copy?: OfflineCopy
@@ -64,7 +64,7 @@ export async function authorView(
   }
 }
 
-/** Plans the edits. After a migration, no copy of the old version is used, as it would write obsolete fields. */
+/** Decides which edits run on a copy of `past`. After a migration none do, as they would write obsolete fields. */
 function planFor({ type, ops }: Request, present: Doc, past: Doc | undefined): Part[][] {
   const needsCopy = ops.some((op) => setsRecord(op) || overwritesRecord(present, type, op))
   if (needsCopy && hasMigrationBeyond(present, pastDocument(past))) {
@@ -103,7 +103,7 @@ function isSequence(container: Container | undefined): container is Rga | Text {
   return container !== undefined && 'idAt' in container
 }
 
-/** Whether the document at `since` must be loaded. Other operations need only the arrival versions of dots. */
+/** Whether the document at `since` must be loaded. Otherwise, knowing when each change arrived is enough. */
 function needsPast({ type, ops }: Request): boolean {
   if (ops.some(setsRecord)) return true
   if (!['rga', 'text', 'ormap', 'tree', 'doc'].includes(type)) return false

@@ -44,7 +44,7 @@ export interface Versions {
 }
 
 export interface Parts {
-  /** The part that overwrites values added after `since`. Applied to an old copy, it would duplicate them. */
+  /** The edits that overwrite values added after `since`. On an old copy, they would duplicate those values. */
   readonly newer?: Operation
   readonly rest?: Operation
 }

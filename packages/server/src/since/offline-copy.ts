@@ -1,6 +1,6 @@
 /**
  * A copy of a document as it was at `since`. A request edits it like a device that went offline at that version, and
- * the document merges the changes. So what a request leaves unchanged keeps the edits of others, at any depth.
+ * the document merges the changes. Concurrent edits therefore survive in every value that the request does not change.
  */
 import { type ChangeNote, Doc } from '@joinery/core'
 import { OperationError } from '@joinery/sync'

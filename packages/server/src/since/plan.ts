@@ -1,6 +1,6 @@
 /**
  * Decides for each edit of a request whether it is applied to the present document or to a copy of the version at
- * `since`. That depends only on the edit itself, and on those whose scopes overlap with its own.
+ * `since`. That depends only on the edit itself, and on other edits to overlapping parts of the document.
  */
 import type { Container, Doc } from '@joinery/core'
 import type { DocumentType, Operation } from '@joinery/sync'
@@ -27,7 +27,7 @@ interface Edit extends Part {
   readonly scopes: readonly Scope[]
 }
 
-/** Returns the parts of each operation, in the order in which they are applied. */
+/** Splits each operation into groups of edits, in the order in which they are applied. */
 export function plan(present: Doc, past: Doc, type: DocumentType, ops: readonly Operation[]): Part[][] {
   const planner = new Planner(present, past, type)
   const edits = ops.map((op) => editsOf(op).map((edit) => planner.next(edit)))
@@ -71,7 +71,7 @@ class Planner {
     return { op, scopes, isOnCopy, isTransfer }
   }
 
-  /** Whether an edit needs the copy to see earlier edits. Without it, only edits of one container are tracked. */
+  /** Whether an edit must run on the copy to see earlier edits, which are otherwise tracked only per container. */
   #buildsOnRequest(op: Operation, scopes: readonly Scope[], depth: number): boolean {
     if (this.#onCopy.overlaps(scopes)) return true
     return [...this.#byDepth].some(
@@ -96,7 +96,7 @@ class Planner {
   }
 }
 
-/** Also assigns to the copy any earlier edits that its edits depend on, since changes flow only out of it. */
+/** If an edit runs on the copy, runs its prerequisites there too: the copy receives no changes from the document. */
 function addPrerequisites(edits: readonly Edit[]): void {
   const [written, counted] = [new ScopeSet(), new ScopeSet()]
   for (const edit of edits.toReversed()) {

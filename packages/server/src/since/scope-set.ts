@@ -7,7 +7,7 @@ interface Branch {
 
 const branch = (): Branch => ({ isEnd: false, below: new Map() })
 
-/** A set of scopes, stored as a trie because a patch can have too many steps for pairwise comparison. */
+/** A set of document paths, stored as a trie because a patch can have too many steps for pairwise comparison. */
 export class ScopeSet {
   readonly #root = branch()
 

@@ -15,13 +15,13 @@ export interface Scope {
   readonly path: readonly (string | null)[]
   /** The container at this path in the version at `since`. */
   readonly found?: Container | undefined
-  /** The order scopes of the lists that the path enters by index. */
+  /** One scope for the element order of each list that the path indexes into. */
   readonly counted: readonly Scope[]
   /** Whether the edit affects some descendant of this path that cannot be determined in advance. */
   readonly isVague?: boolean
 }
 
-/** The scopes of an operation that is about to be applied to a document. */
+/** Returns the parts of a document that an operation will affect. Call it before applying the operation. */
 export function scopesIn(doc: Doc, type: DocumentType, op: Operation): Scope[] {
   const scopes = new Scopes(doc, type)
   return editsOf(op).flatMap((edit) => scopes.of(edit))
@@ -38,7 +38,7 @@ export class Scopes {
     this.#type = type
   }
 
-  /** Returns the scopes of an edit. Must be called in edit order. */
+  /** Returns the parts of the document that an edit affects. Must be called in edit order. */
   of(edit: Operation): Scope[] {
     const target = stepsOf(this.#type, edit).reduce<Scope>((at, step) => this.#below(at, step), this.#root)
     const [op, step] = [innermost(edit), stepOf(edit)]

@@ -8,7 +8,7 @@ import type { Origins } from '../records/context.ts'
 import { childAt } from '../records/pointers.ts'
 import { originsById } from '../records/restore.ts'
 
-/** Yields each list in `saved` (a copy of `now`) with the indices at which the author saw its elements. */
+/** Yields each list in `saved` (a copy of `now`) with the indices that its elements had in `seen`. */
 export function* seenIndices(saved?: Container, now?: Container, seen?: Container): Iterable<[Container, Origins]> {
   if (saved === undefined) return
   if (now instanceof Rga && seen instanceof Rga) {
@@ -27,7 +27,7 @@ function namesIn(container: Container): string[] {
   return container instanceof OrMap ? container.keys() : []
 }
 
-/** Pairs the elements of a saved list with those that the copy has written to the destination. */
+/** Pairs the elements of a saved list with those that the offline copy wrote to the step's destination. */
 export function pairsOf(
   indices: ReadonlyMap<Container, Origins>,
   copy: Doc,

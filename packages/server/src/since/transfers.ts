@@ -29,7 +29,7 @@ export function isOutdated(source: Container, present: Doc): boolean {
   return now !== undefined && !isSameJson(now.toJSON(), source.toJSON())
 }
 
-/** Call before applying the step to the copy. The returned function then carries over the concurrent edits. */
+/** Call before a `move` or `copy` step runs. The returned function applies concurrent edits at the destination. */
 export function followTransfer(
   present: Doc,
   copy: OfflineCopy,
@@ -69,7 +69,7 @@ function destinationIn(map: Container | undefined, tokens: readonly string[]): C
   return parent instanceof Rga && tokens.at(-1) === '-' ? childOf(parent, parent.length - 1) : containerAt(map, tokens)
 }
 
-/** Removes what is left at the source of a move, since the copy removed only what the author saw. */
+/** Removes what is left at the source of a move, since the move removed only content that existed at `since`. */
 function removeRest(source: Container, context: WriteContext): void {
   const { parent, step } = placeOf(source)
   if (parent instanceof OrMap) parent.remove(`${step}`)

@@ -1,7 +1,7 @@
 /**
- * Undo restores a deleted list record as a new element, which changes made in the offline copy do not affect. So those
- * changes are merged in a second copy (the twin), whose record is first updated to the current content, and the result
- * is written to the new element. The same applies to texts and lists under a restored map key.
+ * Undo restores a deleted list record as a new element, so edits to the old element in the offline copy miss it.
+ * Instead, the old element is brought up to date in a second copy (the twin), the edits are merged there, and the
+ * result is written to the new element. The same applies to texts and lists under a restored map key.
  */
 import { type Container, counterpart, type Doc, isSameJson, Rga, Struct, Text } from '@joinery/core'
 import { below, childOf, type Found, fieldsOf, hasCopy, jsonOf, placeOf, presentIndices } from '@joinery/core/internal'
@@ -34,7 +34,7 @@ function isCopiedWhole(found: Found, present: Doc): boolean {
 /** For each request, the containers in its scratch copy (`twin`) for which `isCopiedWhole` was true. */
 const copiedWhole = new WeakMap<OfflineCopy, Set<Container | undefined>>()
 
-/** Like `isCopiedWhole`, but caches positive results, which the request's own insertions would change. */
+/** Like `isCopiedWhole`, but remembers a true result, because the request's own insertions would make it false. */
 function wasCopiedWhole(found: Found, present: Doc, copy: OfflineCopy): boolean {
   if (!isContainer(found)) return false
   const known = copiedWhole.get(copy)
@@ -96,7 +96,7 @@ function depthOf(container: Container): number {
   return parent === undefined ? 0 : depthOf(parent) + 1
 }
 
-/** Call before applying an edit to the copy. The returned function then repeats it in the restored elements. */
+/** Call before applying an edit to the copy. The returned function repeats the edit in undeleted elements. */
 export function followUndeleted(
   present: Doc,
   copy: OfflineCopy,

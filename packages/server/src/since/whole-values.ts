@@ -1,6 +1,6 @@
 /**
  * Detects operations that send a whole value, which is diffed against the stored one. With `since`, the diff must be
- * against the author's version. All other operations state explicitly what they change.
+ * against the version that the client read. All other operations state explicitly what they change.
  */
 import { type Container, type Doc, type JsonValue, OrMap, Rga, Struct, Text } from '@joinery/core'
 import { below, type Found, isArray, isObject, type JsonObject, placeOf } from '@joinery/core/internal'
@@ -69,7 +69,7 @@ export function overwritesRecord(doc: Doc, type: DocumentType, outer: Operation)
   return writtenKeys(op).some((key) => childAt(target, key) instanceof Struct)
 }
 
-/** The keys of a map at which an operation writes an object, or writes inside the value. */
+/** Returns the map keys whose values an operation replaces with an object or modifies in place. */
 function writtenKeys({ type, key, value, patch }: Operation): JsonValue[] {
   if (type === 'set') return isObject(value) ? [key ?? null] : []
   if (type === 'merge') return isObject(value) ? Object.keys(value).filter((name) => isObject(value[name])) : []

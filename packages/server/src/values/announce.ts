@@ -1,5 +1,5 @@
 /**
- * Notifies the other servers on a store immediately that a shared value has changed. Stores only report document
+ * Immediately notifies the other servers sharing a store that a shared value has changed. Stores only report document
  * commits, so a reserved document key is used. Servers that miss the notification see the change at their next poll.
  */
 import type { DocumentKey, Store } from '@joinery/sync'

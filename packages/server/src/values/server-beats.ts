@@ -1,5 +1,5 @@
 /**
- * Heartbeats between the servers on a store. Each server periodically rewrites its own value and reads the others. A
+ * Heartbeats between servers that share a store. Each periodically rewrites its own value and reads the others'. A
  * server whose value stops changing is considered dead. Each reader uses its own clock, so clocks need not agree.
  */
 import { ownValuePrefix, type Store } from '@joinery/sync'
@@ -28,7 +28,7 @@ export class ServerBeats<Told> {
   readonly #options: ServerBeatsOptions<Told>
   #others: ReadonlyMap<string, Seen<Told>> = new Map()
   #beats = 0
-  /** Whether a value may be stored for this slot. Initially true, as a previous server may have left one. */
+  /** Whether the store might hold a heartbeat under this server's id. Initially true: a crash can leave one. */
   #isWritten = true
   #writing: Promise<void> = Promise.resolve()
   #next: Promise<void> | undefined
@@ -86,7 +86,7 @@ export class ServerBeats<Told> {
     )
   }
 
-  /** The payloads of the other live servers as of the last read, by owner slot. */
+  /** The payloads of the other live servers as of the last read, each with its server's id (`seat`). */
   get others(): readonly (readonly [seat: string, told: Told])[] {
     const nowMs = this.#options.nowMs()
     return [...this.#others]

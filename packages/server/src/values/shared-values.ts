@@ -19,7 +19,7 @@ export class SharedValues {
   readonly #watchers = new Set<(name: string) => void>()
   readonly #mutex = new KeyedMutex()
   #texts: ReadonlyMap<string, string> = new Map()
-  /** Null until the first read: values may exist without a marker, if a server stopped between the two writes. */
+  /** The last marker read, initially null. That differs from no marker, as a crash can leave values without one. */
   #changed: string | undefined | null = null
 
   constructor(options: SharedValuesOptions) {

@@ -5,13 +5,13 @@ import { Digest } from './hash.ts'
 import { archiveLimits } from './limits.ts'
 import { type Line, opened, sealed } from './lines.ts'
 
-/** A piece of a `FileStore`. */
+/** One chunk of an attached file, as stored in a `FileStore`. */
 export interface ArchivedPiece {
   readonly name: string
   readonly bytes: Uint8Array
 }
 
-/** Receives a piece. The next piece is not read until the returned promise resolves. */
+/** Receives one piece of a file. The next piece is not read until the returned promise resolves. */
 export type PieceListener = (piece: ArchivedPiece) => Promise<void>
 
 /** Piece names become paths, so they must not allow path traversal. */
@@ -92,7 +92,7 @@ class PiecesHash {
     this.#pieces += 1
   }
 
-  /** Call once, at the end. */
+  /** Finalizes the hash. Call it once, after adding the last piece. */
   totals(): PieceTotals {
     return { pieces: this.#pieces, hash: this.#digest.number(this.#pieces).end() }
   }

@@ -42,7 +42,7 @@ export async function openArchive(
   return { header, items: () => itemsOf(lines, hasFiles ? onPiece : undefined) }
 }
 
-/** Estimated memory overhead of a piece or log entry, in addition to its content. */
+/** Estimated memory overhead of a `part` line or log entry, in addition to its content. */
 const PART_BYTES = 100
 
 /** Reads archive lines in order, each together with the `part` lines that precede it. */
@@ -131,7 +131,7 @@ async function* itemsOf(
       return totals
     }
     const item = await itemOf(fields, lines)
-    if (!order.take(item)) throw fields.damaged('the archive record is out of order')
+    if (!order.take(item)) throw fields.damaged('the record is out of order: records must be sorted and unique')
     hash.add(item)
     yield item
   }
@@ -175,7 +175,7 @@ function hostValueOf(fields: Fields): { readonly name: string; readonly value: s
 }
 
 async function documentOf(fields: Fields, lines: Lines): Promise<StoredDocument> {
-  // Skip the human-readable value first, because its pieces precede those of the other fields.
+  // Skip the human-readable value first, because its `part` lines precede those of the other fields.
   fields.skip('value')
   fields.skipPieces('valueParts')
   const key = { tenant: fields.text('tenant'), id: fields.text('id') }

@@ -1,4 +1,4 @@
-/** Writes items as the lines of an archive. */
+/** Writes a store's contents as the lines of an archive. */
 import type { LogEntry, StoredDocument } from '@joinery/sync'
 import { isCompanionTenant } from '@joinery/sync/internal'
 import { ContentHash, documentHash, type Totals } from './hash.ts'
@@ -17,7 +17,7 @@ export const archiveWithFilesFormat = 2
 
 /** The first line of an archive. */
 export interface ArchiveHeader {
-  /** Whether the archive contains only documents, or also receipts and values. */
+  /** Whether the archive contains only documents, or also idempotency receipts and key-value pairs. */
   readonly content: 'documents' | 'everything'
   /** The part of the store that was archived. */
   readonly scope: Scope
@@ -129,7 +129,7 @@ export function* inPieces(line: Line, pieceCharsMax: number): Iterable<Line> {
 function* split(text: string, pieceCharsMax: number): Iterable<string> {
   for (let from = 0; from < text.length; ) {
     let to = Math.min(text.length, from + pieceCharsMax)
-    // Surrogate pairs are not split.
+    // Do not split a surrogate pair.
     if (to < text.length && to - from > 1 && /[\ud800-\udbff]/.test(text[to - 1]!)) to -= 1
     yield text.slice(from, to)
     from = to

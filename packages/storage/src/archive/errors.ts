@@ -4,7 +4,7 @@ export type DataErrorCode =
   | 'DATA_TARGET_NOT_EMPTY'
   /** The source and target are the same store. Use a different target. */
   | 'DATA_TARGET_IS_SOURCE'
-  /** The target differs from the source because another program wrote to one of them. Stop it and retry. */
+  /** The source and target differ because another program wrote to one of them. Stop that program and retry. */
   | 'DATA_DIFFERS'
   /** The operation was interrupted. Run the same command again to resume it. */
   | 'DATA_INTERRUPTED'
@@ -14,9 +14,9 @@ export type DataErrorCode =
   | 'DATA_TRUNCATED'
   /** The file is not an archive, or has a newer format. Use the Joinery version that wrote it, or a later one. */
   | 'DATA_FORMAT'
-  /** The archive has only a part of a store. Use `joinery import`, which adds documents to a store. */
+  /** The archive contains only part of a store. Use `joinery import`, which adds documents to a store. */
   | 'DATA_NOT_BACKUP'
-  /** The document exists or was deleted in the store. Choose an action with `--existing`, or use another store. */
+  /** The store has the document or its tombstone. Choose an action with `--existing`, or use another store. */
   | 'DATA_EXISTS'
   /** There is no such document or tenant. */
   | 'DATA_NOT_FOUND'

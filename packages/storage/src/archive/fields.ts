@@ -59,17 +59,17 @@ export class Fields {
     return value
   }
 
-  /** Skips a member that is only for human readers. */
+  /** Skips a field that is only for human readers. */
   skip(name: string): void {
     this.#left.delete(name)
   }
 
-  /** Skips the pieces of a text that is only for human readers. */
+  /** Skips the `part` lines of a string that is only for human readers. */
   skipPieces(name: string): void {
     if (this.has(name)) this.#join(this.whole(name))
   }
 
-  /** Throws if the line has unknown fields or unused pieces. */
+  /** Throws if the line has unknown fields or unused `part` lines. */
   end(): void {
     const [name] = this.#left
     if (name !== undefined) throw this.damaged(`unexpected field ${JSON.stringify(name)}`)

@@ -71,7 +71,7 @@ export async function fillStore(
   await storeReceipts().work()
 }
 
-/** Returns whether the store has a document with exactly this head, in which case it need not be copied. */
+/** Whether the store already has the document with this exact version and metadata, so that it can be skipped. */
 export async function hasHead(store: Store, head: DocumentHead): Promise<boolean> {
   const there = await store.head(head.key)
   if (!there) return false
@@ -91,7 +91,7 @@ async function importOne(target: Store, document: StoredDocument, isResumed: boo
   await target.importDocument(document, { arrival: 'kept', replaces: isResumed })
 }
 
-/** Removes all copied values, because the source may have deleted some since the last attempt. */
+/** Removes all copied key-value pairs, because the source may have deleted some since the last attempt. */
 export async function dropValues(target: Store): Promise<void> {
   for (const { name } of await target.values('')) {
     if (!name.startsWith(ownValuePrefix)) await target.setValue(name, undefined)

@@ -6,7 +6,7 @@ export interface Work {
   readonly work: () => Promise<void>
 }
 
-/** Concurrent work, bounded in number and bytes. No new work begins after a failure. */
+/** Runs tasks concurrently, limiting their number and memory use. Starts no new task after a failure. */
 export class Flow {
   readonly #limits: Pick<ArchiveLimits, 'inFlightDocumentsMax' | 'inFlightBytesMax'>
   readonly #running = new Set<Promise<void>>()

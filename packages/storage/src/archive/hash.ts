@@ -1,7 +1,7 @@
 /**
  * Canonical hashes for comparing two stores, or a store and an archive.
  *
- * All use SHA-256 over the same encoding. A number is 8 bytes, big-endian. A string (as UTF-8) or byte array is
+ * Each uses SHA-256 over the same encoding. A number is 8 bytes, big-endian. A string (as UTF-8) or byte array is
  * prefixed with its byte length, encoded as a number. `docs/guides/data.md` lists the fields and their order.
  */
 import { createHash, type Hash } from 'node:crypto'
@@ -96,7 +96,7 @@ export class ContentHash {
     this.#digest.text(expiresAtMs === undefined ? '' : `${expiresAtMs}`)
   }
 
-  /** Call once, at the end. */
+  /** Finalizes the hash. Call it once, after adding the last item. */
   totals(): Totals {
     const { document, receipt, value } = this.#counts
     for (const count of [document, receipt, value]) this.#digest.number(count)

@@ -19,7 +19,7 @@ interface Guard {
   examine(document: StoredDocument, present: DocumentHead | undefined): Promise<void>
   /** Returns the document in the form in which it should be stored. */
   prepare(document: StoredDocument): StoredDocument
-  /** Returns whether a document's companion documents should be skipped. */
+  /** Returns whether to skip a document's companions (the internal documents attached to it). */
   withholds(key: DocumentKey): Promise<boolean>
 }
 
@@ -37,9 +37,9 @@ export interface ImportArchiveOptions {
   readonly onProgress?: (progress: { readonly phase: 'reading' | 'importing'; readonly done: number }) => void
   /** Called for each imported document. */
   readonly onHash?: HashListener
-  /** Called for each value in the archive. Values are not imported. */
+  /** Called for each key-value pair in the archive. These pairs are not imported. */
   readonly onValue?: (name: string, value: string) => void
-  /** Called, before any file piece, for each document that is deleted or has another incarnation in the store. */
+  /** Called for each document that the store has deleted or has in another incarnation. Precedes `onPieceFound`. */
   readonly onUnrelated?: (key: DocumentKey) => void
   /** Called for each file piece during the validation pass, after all documents. */
   readonly onPieceFound?: PieceListener
@@ -102,7 +102,7 @@ export async function importArchive(options: ImportArchiveOptions): Promise<Impo
     if (isNew) onHash?.(document.head.key, documentHash(document))
     onProgress({ phase: 'importing', done: counts.imported + counts.skipped })
   }
-  // Companions come first in an archive, so an interrupted import adds the rest when it is repeated.
+  // Companion documents precede their owners in an archive, so repeating an interrupted import misses none of them.
   const skipped = new Set(there.map(({ tenant, id }) => JSON.stringify([tenant, id])))
   const companion = async (document: StoredDocument): Promise<void> => {
     const { tenant, id } = ownerOf(document.head.key)
@@ -119,7 +119,7 @@ export async function importArchive(options: ImportArchiveOptions): Promise<Impo
   return { ...counts, totals }
 }
 
-/** Checks that an archive can be imported into an empty store, so that errors surface before one is created. */
+/** Checks that an archive can be imported into an empty store, so that errors surface before the store is created. */
 export async function requireImportable(
   open: OpenBytes,
   { scope = {}, signal }: Pick<ImportArchiveOptions, 'scope' | 'signal'>,
@@ -158,5 +158,5 @@ async function importNew(to: Store, document: StoredDocument): Promise<boolean> 
 function exists(keys: readonly DocumentKey[]): DataError {
   const names = keys.slice(0, NAMED_MAX).map(({ tenant, id }) => `${JSON.stringify(id)} in ${JSON.stringify(tenant)}`)
   const more = keys.length > NAMED_MAX ? ` and ${keys.length - NAMED_MAX} more` : ''
-  return new DataError('DATA_EXISTS', `the store already has or has deleted ${names.join(', ')}${more}`)
+  return new DataError('DATA_EXISTS', `the store already has, or once had, ${names.join(', ')}${more}`)
 }

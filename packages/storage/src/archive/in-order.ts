@@ -23,7 +23,7 @@ export async function* inOrder<T, R>(
     }
     while (waiting.length > 0) yield await waiting.shift()!
   } finally {
-    // biome-ignore lint/plugin: the reader has stopped or has the first failure, and needs no later results.
+    // biome-ignore lint/plugin: the consumer has stopped or received the first error, and needs no later results.
     await Promise.allSettled(waiting)
   }
 }

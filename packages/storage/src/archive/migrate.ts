@@ -1,4 +1,4 @@
-/** Copies a store into another one, and compares both. */
+/** Copies a store into another one, then verifies that the two are equal. */
 import { requireFinished, type Store } from '@joinery/sync'
 import { DataError } from './errors.ts'
 import {
@@ -39,7 +39,7 @@ export interface MigrateOptions {
 }
 
 export interface Migrated extends Totals {
-  /** An earlier copy was resumed. */
+  /** Whether this call resumed an interrupted copy. */
   readonly isResumed: boolean
 }
 

@@ -18,7 +18,7 @@ export async function readDocument(
 ): Promise<StoredDocument | undefined> {
   let misfitting: DocumentHead | undefined
   const read = async (head: DocumentHead) => {
-    // The parts were inconsistent although the head did not change, so the cause is damage, not a write.
+    // The last read was inconsistent, yet the head is unchanged, so the cause is damage, not a concurrent write.
     if (misfitting && JSON.stringify(misfitting) === JSON.stringify(head)) throw damaged('change', key)
     misfitting = head
     return readParts(store, head, pageEntriesMax)

@@ -22,13 +22,13 @@ import { readDocument } from './read-document.ts'
 import { ReceiptMarks } from './receipt-marks.ts'
 
 export interface ReadStoreOptions {
-  /** Default: the whole store. */
+  /** The tenant or document to read. Defaults to the whole store. */
   readonly scope?: Scope
   /** Whether to read only documents, or also receipts and values. Scoped reads omit values, which have no tenant. */
   readonly content: 'documents' | 'everything'
   /** Receipts that expire at or before this time are skipped. */
   readonly expiredMs?: number
-  /** Called with each head before the content is read. Return false to skip the document. */
+  /** Called with each document's head before its content is read. Return false to skip the document. */
   readonly wants?: (head: DocumentHead) => Promise<boolean>
   /** If set, damaged documents, receipts and values are skipped and reported once each instead of throwing. */
   readonly onDamaged?: OnDamaged | undefined
@@ -53,7 +53,7 @@ export async function* readStore(store: Store, options: ReadStoreOptions): Async
     reported.add(name)
   }
   const reading = { ...options, limits, onDamaged: options.onDamaged && onDamaged }
-  // Without a scope, companions are read like all other documents.
+  // Companion documents are stored under a separate tenant, so a scoped read must fetch them explicitly.
   if (scope.tenant !== undefined) yield* documentsIn(store, companionsIn(store, scope.tenant, reading), reading)
   for await (const tenant of tenantsIn(store, scope, limits)) {
     const hasReceipts = content === 'everything' && scope.id === undefined
@@ -72,11 +72,11 @@ export async function* readStore(store: Store, options: ReadStoreOptions): Async
   }
   if (scope.tenant === undefined && reading.onDamaged) await reportHeadless(store, reading.onDamaged)
   if (scope.tenant === undefined && content === 'everything') yield* valuesOf(store, reading.onDamaged)
-  // With `wants`, a document may exist and be left out; no caller combines that with a scope.
+  // `wants` can skip documents that exist, so finding none is not an error. No caller passes it with a scope.
   if (!found && scope.tenant !== undefined && options.wants === undefined) throw notFound(scope)
 }
 
-/** Reports documents whose head is missing, which do not appear in any listing. */
+/** Reports documents whose head record is missing. Such documents appear in no listing. */
 async function reportHeadless(store: Store, onDamaged: OnDamaged): Promise<void> {
   for (const key of (await structureOf(store)?.headless()) ?? [])
     onDamaged(new DamagedRecordError({ type: 'head', ...key }))

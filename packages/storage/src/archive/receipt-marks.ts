@@ -1,6 +1,6 @@
 /**
- * A compact set of receipts that stores 44 hash bits for each, because a day's requests leave millions. False positives
- * are rarer than one in a million, and cause a newer receipt to be copied too.
+ * A set of idempotency receipts that stores only a 44-bit hash of each, because one day can produce millions. False
+ * positives are rarer than one in a million, and cause a newer receipt to be copied too.
  */
 import { createHash } from 'node:crypto'
 import type { Receipt } from '@joinery/sync'

@@ -1,4 +1,4 @@
-/** Writes an archive of a whole store into an empty one. */
+/** Restores a full backup into an empty store. */
 import type { Store } from '@joinery/sync'
 import type { PieceListener } from './archived-files.ts'
 import { type Archive, openArchive } from './decode-archive.ts'
@@ -19,7 +19,7 @@ export type OpenBytes = () => AsyncIterable<Uint8Array>
 export interface RestoreProgress {
   readonly phase: 'reading' | 'writing' | 'checking'
   readonly done: number
-  /** Known after the file was checked. */
+  /** The total number of documents. Absent until the archive has been validated. */
   readonly total?: number
 }
 
@@ -29,11 +29,11 @@ export interface RestoreOptions {
   readonly onProgress?: (progress: RestoreProgress) => void
   /** Called with the hash of each document when the target is verified. */
   readonly onHash?: HashListener
-  /** Writes the files of the archive, piece by piece. Until the last one is written, the target is unfinished. */
+  /** Writes the archive's files, piece by piece. The target store stays marked as unfinished until all are written. */
   readonly onPiece?: PieceListener | undefined
   /**
-   * Called when the target equals the archive. Until it resolves, the target is unfinished. It may change values and
-   * the attributes of documents: a resumed restore puts those back first.
+   * Called when the target equals the archive. The target stays marked as unfinished until this resolves. The callback
+   * may change values and document attributes, because a resumed restore resets them first.
    */
   readonly onFilled?: () => Promise<void>
   /** Aborts the restore at the next document. Repeat the call to resume. */

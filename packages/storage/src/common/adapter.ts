@@ -74,9 +74,9 @@ export interface Reads<Source> extends BasicReads<Source> {
  * called for a document before any other method that affects it.
  */
 export interface Transaction {
-  /** Returns the head of the document named in `Write.document`. */
+  /** Returns a document's head. `key` must be the one declared in `Write.document`. */
   head(key: DocumentKey): Unchecked<DocumentHead> | undefined
-  /** Replaces the head. `before` is its previous value. */
+  /** Replaces a document's head. `before` is its previous value. */
   setHead(head: DocumentHead, before: DocumentHead | undefined): void
   /**
    * Optional fast path that combines `head` and `setHead` in one statement: advances the head to the last version of an
@@ -89,7 +89,7 @@ export interface Transaction {
   putSnapshot(key: DocumentKey, snapshot: StoredSnapshot): void
   /** Deletes the log up to and including a version. The tombstone stays. */
   cutLog(head: DocumentHead, upTo: number): void
-  /** Deletes log, snapshot and tombstone. */
+  /** Deletes a document's log, snapshot and tombstone. */
   dropContent(head: DocumentHead): void
   /** Throws `positionTaken` if another document uses one of these positions. Omit if the database enforces this. */
   requireFree?(key: DocumentKey, entries: readonly LogEntry[]): Answer<void>

@@ -26,7 +26,7 @@ function namesIn(text: string): ReceiptPlace | undefined {
     const [scope, key] = names as unknown[]
     return typeof scope === 'string' && typeof key === 'string' ? { scope, key } : undefined
   } catch {
-    // The caller refuses the cursor.
+    // Malformed JSON: the caller reports an invalid cursor.
     return undefined
   }
 }

@@ -1,4 +1,4 @@
-/** The store operations that clients need: documents and values. `adapter-store.ts` keeps the rest out of browsers. */
+/** The store operations that clients need: documents and values. The rest, in `adapter-store.ts`, is server-only. */
 import type {
   Commit,
   DocumentHead,

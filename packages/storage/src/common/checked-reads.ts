@@ -8,7 +8,7 @@ import type { Answer, BasicReads, Reads } from './adapter.ts'
 import { checkedEntry, checkedHead, checkedSnapshot, damaged } from './checked-records.ts'
 import type { Unchecked } from './checksums.ts'
 
-/** Runs one read of an adapter. */
+/** Runs one read operation against a database adapter. */
 export type Ask<Source, Queries = BasicReads<Source>> = <R>(
   read: (reads: Queries, source: Source) => Answer<R>,
 ) => Answer<R>
@@ -71,8 +71,8 @@ interface Part<T> {
 }
 
 /**
- * Returns a part of a document, or throws if the head shows that it is incomplete. A concurrent write can have the same
- * symptom, so an incomplete part is read again between two reads of the head.
+ * Returns a document's log, snapshot or tombstone, or throws if the head shows that data is missing. A concurrent write
+ * can have the same symptom, so the data is read again between two reads of the head.
  */
 async function requireComplete<Source, T>(
   ask: Ask<Source>,

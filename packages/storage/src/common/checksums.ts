@@ -1,12 +1,12 @@
 /**
  * The checksums of stored records. They are part of every stored format, so their definition never changes.
  *
- * Each covers the key of its record, so a record under another key fails as well. An adapter stores the checksum beside
+ * A checksum also covers the record's key, so a misplaced record is detected too. An adapter stores the checksum beside
  * the record and returns both; `checked-reads.ts` compares them.
  */
 import type { DocumentHead, DocumentKey, LogEntry, Receipt, StoredSnapshot } from '@joinery/sync'
 
-/** A record as an adapter returns it. It has no checksum if an earlier release wrote it, or if it is in memory. */
+/** An unverified record from an adapter. Records from earlier releases or the memory store have no checksum. */
 export type Unchecked<T> = T & { readonly checksum?: number | undefined }
 
 const OFFSET_BASIS = 0x811c9dc5
@@ -28,7 +28,7 @@ function checksum(numbers: readonly number[], texts: readonly string[], bytes?: 
   return hash >>> 0
 }
 
-/** The version is added, not hashed, so that one SQL statement can advance both without reading the head. */
+/** Adds the version after hashing, so that SQL can increment version and checksum without reading the head first. */
 export function headChecksum(head: DocumentHead): number {
   const { key, version, deleted, snapshotVersion, compactedVersion, incarnation, attributes } = head
   const numbers = [Number(deleted), snapshotVersion, compactedVersion]

@@ -26,7 +26,7 @@ export interface Compression {
   readonly isEnabled: boolean
 }
 
-/** Returns undefined for bytes that are not compressed. */
+/** Returns the uncompressed length from the header, or undefined if the bytes are not compressed. */
 export function plainLength(bytes: Uint8Array): number | undefined {
   if (bytes.length < HEADER_BYTES || MARKER.some((byte, i) => byte !== bytes[i])) return undefined
   return new DataView(bytes.buffer, bytes.byteOffset).getUint32(MARKER.length)
@@ -49,7 +49,7 @@ export async function compressed(codec: Codec, snapshot: StoredSnapshot): Promis
   return { ...snapshot, bytes }
 }
 
-/** Rejects with `DamagedRecordError`. */
+/** Decompresses a snapshot if necessary. Rejects with `DamagedRecordError` if the compressed data is invalid. */
 export async function decompressed(codec: Codec, key: DocumentKey, snapshot: StoredSnapshot): Promise<StoredSnapshot> {
   const length = plainLength(snapshot.bytes)
   if (length === undefined) return snapshot

@@ -8,7 +8,7 @@ import { entryChecksum, headChecksum, snapshotChecksum, type Unchecked } from '.
 
 const OUTDATED = -1
 
-/** Wraps reads that have `headAndSuspicion`. Each returns its first result, as a reread may not be durable yet. */
+/** Adds staleness checks; needs `headAndSuspicion`. Returns the record first read, as a reread may not be durable. */
 export function currentReads<Source>(reads: Reads<Source>): Reads<Source> {
   return {
     ...reads,
@@ -44,7 +44,7 @@ async function hasLaterRecord<Source>(reads: Reads<Source>, source: Source, head
   return snapshot !== undefined && snapshot.version > version && snapshot.checksum === snapshotChecksum(key, snapshot)
 }
 
-/** Whether an intact head names a later snapshot than the one that is stored. */
+/** Whether the document's head is intact and refers to a newer snapshot than the one that is stored. */
 async function isReplaced<Source>(
   reads: Reads<Source>,
   source: Source,

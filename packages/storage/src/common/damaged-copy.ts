@@ -7,7 +7,7 @@ import { DamagedStoreError, type Store } from '@joinery/sync'
 export interface DamagedCopy {
   /** The temporary copy, which is deleted when closed. */
   readonly store: Store
-  /** True if it is certain that no lost write replaced or deleted any record in the copy. */
+  /** Whether every copied record is known to be current, meaning that no lost write replaced or deleted it. */
   readonly isCurrent: boolean
 }
 

@@ -1,7 +1,7 @@
 /**
- * Flushes the drive's write cache on behalf of code that does not. On macOS, plain `fsync` leaves data in that cache,
- * where a power failure can lose it. Node's `fsync` uses F_FULLFSYNC, which flushes the whole cache whichever file it
- * is called on. Other systems do not need this.
+ * Flushes the drive's write cache for a database that does not do so. On macOS, plain `fsync` leaves data in that
+ * cache, where a power failure can lose it. Node's `fsync` uses F_FULLFSYNC, which flushes the whole cache whichever
+ * file it is called on. Other systems do not need this.
  */
 import { close, fsync, openSync } from 'node:fs'
 import { promisify } from 'node:util'

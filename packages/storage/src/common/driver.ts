@@ -1,6 +1,6 @@
 import { MissingDriverError } from '@joinery/sync'
 
-/** Loads a package that only one kind of store needs, and that therefore may not be installed. */
+/** Loads an optional database driver. Throws `MissingDriverError` if its package is not installed. */
 export async function loadDriver<Driver>(name: string, load: () => Promise<Driver>): Promise<Driver> {
   try {
     return await load()

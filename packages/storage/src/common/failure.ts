@@ -1,7 +1,7 @@
 import type { StoreErrorCode } from '@joinery/sync'
 import { StoreError } from '@joinery/sync/internal/store'
 
-/** Wraps a driver or file system error in a `StoreError`. Returns a `StoreError` unchanged. */
+/** Wraps a driver or file system error in a `StoreError`. An existing `StoreError` is returned unchanged. */
 export function toStoreError(
   error: unknown,
   doing: string,

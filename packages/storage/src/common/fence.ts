@@ -1,9 +1,9 @@
 /**
  * The fence: a small file beside the database that detects when the database has been restored or copied.
  *
- * Both hold the same random token and a transaction count. After each transaction, the count is written to the file
- * without a flush. The database is flushed, so after a crash the file may be behind it but never ahead. If the file is
- * ahead, different or missing, the database may not be in its last acknowledged state.
+ * File and database hold the same random token and a transaction count. After each transaction, the count is written to
+ * the file without a flush. The database is flushed, so after a crash the file may be behind it but never ahead. If the
+ * file is ahead, different or missing, the database may not be in its last acknowledged state.
  *
  * The file also stores its own inode number, which changes if the directory is copied or restored along with it.
  *
@@ -42,7 +42,7 @@ export interface Fence {
   close(): void
 }
 
-/** Opens the fence if it matches the database. Returns undefined if the store needs a new identity. */
+/** Opens the fence file if it matches the database. Returns undefined if the store needs a new identity. */
 export function continueFence(path: string, state: FenceState): Fence | undefined {
   let file: number
   try {
@@ -67,19 +67,19 @@ export function transactionsAhead(path: string, { token, transactions }: FenceSt
     if (!isRecord(record) || !record.subarray(8, 24).equals(token)) return 0
     return Math.max(0, Number(record.readBigUInt64BE(countOffset)) - transactions)
   } catch {
-    // The count only serves a warning. The store gets a new identity either way.
+    // The count is only used in a warning. The store gets a new identity either way.
     return 0
   }
 }
 
-/** Whether a fence proves that the data has every acknowledged transaction. */
+/** Whether the fence file proves that the database contains every acknowledged transaction. */
 export function isCaughtUp(path: string, { token, transactions }: FenceState): boolean {
   if (!existsSync(path)) return false
   const record = readFileSync(path)
   return isRecord(record) && record.subarray(8, 24).equals(token) && record.readBigUInt64BE(countOffset) <= transactions
 }
 
-/** Whether a fence may be created at this path without destroying another file. A crash may have left it empty. */
+/** Whether this path is unused or holds a fence file. An empty file counts, because a crash can leave one. */
 export function isFenceOrAbsent(path: string): boolean {
   const found = lstatSync(path, { throwIfNoEntry: false })
   if (found === undefined) return true
@@ -87,7 +87,7 @@ export function isFenceOrAbsent(path: string): boolean {
   return found.size === 0 || readFileSync(path).subarray(0, 8).equals(magic)
 }
 
-/** The count is written twice because a loss of power may tear the write. */
+/** Validates a fence file's content. The count is stored twice to detect a write torn by a power failure. */
 function isRecord(record: Buffer): boolean {
   if (record.length !== recordBytes || !record.subarray(0, 8).equals(magic)) return false
   return record.readBigUInt64BE(countOffset + 8) === BigInt.asUintN(64, ~record.readBigUInt64BE(countOffset))
@@ -137,7 +137,7 @@ function fenceOver(file: number, path: string): Fence {
       try {
         writeSync(file, count, 0, count.length, countOffset)
       } catch {
-        // The commit is durable. Without a fence, the next open takes a new identity, which is always safe.
+        // The commit is durable. Without a fence file, the store reopens with a new identity, which is always safe.
         broken = true
         removeQuietly(path)
       }

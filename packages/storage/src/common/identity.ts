@@ -19,10 +19,10 @@ export interface Established {
 export interface IdentityOptions {
   readonly mark: StoreMark
   readonly fencePath: string
-  /** The path of a second fence, which is considered only if it is ahead of the data. */
+  /** The path of a second fence file, used only if it records more transactions than the database has. */
   readonly outerFencePath?: string
   readonly random: RandomBytes
-  /** The content of `missingStepsValue`. */
+  /** The number of lost transactions recorded earlier, as stored under `missingStepsValue`. */
   readonly notedMissing: string | undefined
   /** Whether some data is older than the `StoreMark`, which means that at least one transaction is missing. */
   readonly isMixed?: boolean | undefined
@@ -39,7 +39,7 @@ export function continueIdentity(options: IdentityOptions): Established | undefi
 
 /**
  * Returns the number of acknowledged transactions missing from the data. The fence reveals a loss only until the
- * `StoreMark` is replaced, so this number must be stored in the same transaction as the new one.
+ * `StoreMark` is replaced, so this number must be stored in the same transaction as the new `StoreMark`.
  */
 export function missingSteps(options: IdentityOptions): number {
   return notedSteps(options.notedMissing) + stepsAhead(options)
@@ -59,7 +59,7 @@ function identityOf({ storeId }: StoreMark, continuous: boolean, missing: number
   return { storeId, continuous, ...(missing > 0 && { missingSteps: missing }) }
 }
 
-/** Creates a new identity record. Store it before creating the fence, so that a crash in between starts over. */
+/** Creates an identity record. Store it before creating the fence: a crash in between just yields another identity. */
 export function newMark({ mark, random }: IdentityOptions): StoreMark {
   return { storeId: newStoreId(random), token: random(tokenBytes), transactions: mark.transactions + 1 }
 }

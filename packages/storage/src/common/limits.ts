@@ -1,21 +1,21 @@
 /** Limits on the write queue and flush size, shared by all stores that queue writes. */
 export const defaultQueueLimits = {
   /**
-   * Queued writes. When the queue is full, writes fail with `STORE_BUSY` so that the caller can apply backpressure; a
-   * longer queue would only hide a slow disk. Default 10 000, a few seconds of work.
+   * Maximum number of queued writes. When the queue is full, writes fail with `STORE_BUSY` so that the caller can apply
+   * backpressure; a longer queue would only hide a slow disk. Default 10 000, a few seconds of work.
    */
   queueWritesMax: 10_000,
   /**
-   * Total bytes of queued writes, including changes, attributes and snapshots. A larger write is accepted if the queue
-   * is empty. Default 64 MiB, so that a burst of snapshots cannot exhaust memory.
+   * Maximum total size of queued writes, including changes, attributes and snapshots. A larger write is accepted if the
+   * queue is empty. Default 64 MiB, so that a burst of snapshots cannot exhaust memory.
    */
   queueBytesMax: 67_108_864,
   /**
-   * Writes per transaction. They are validated and encoded on the main thread, so this limits how long the event loop
-   * is blocked. Default 500, about 20 ms.
+   * Maximum number of writes per transaction. They are validated and encoded on the main thread, so this limits how
+   * long the event loop is blocked. Default 500, about 20 ms.
    */
   flushWritesMax: 500,
-  /** Bytes per transaction, to limit event loop blocking. A larger write is flushed alone. Default 4 MiB. */
+  /** Maximum transaction size, to limit event loop blocking. A larger write is flushed alone. Default 4 MiB. */
   flushBytesMax: 4_194_304,
   /**
    * Interval between the starts of flushes under concurrent load, so that more writes share a flush. It adds no delay
@@ -23,7 +23,7 @@ export const defaultQueueLimits = {
    * imperceptible and halves the cost at a few hundred writes per second.
    */
   gatherMsMax: 8,
-  /** Receipts deleted per transaction of a purge, to limit event loop blocking. Default 1 000. */
+  /** Maximum number of expired receipts deleted per transaction, to limit event loop blocking. Default 1 000. */
   purgeReceiptsMax: 1_000,
 } as const
 
@@ -37,8 +37,8 @@ export const ownFileLimits = {
    */
   freeBytesMin: 33_554_432,
   /**
-   * Bytes checked for corruption when a store opens. LevelDB checks its newest tables; SQLite checks the whole database
-   * if it is within this size. Default 256 MiB, which takes a second or two.
+   * Maximum number of bytes checked for corruption when a store opens. LevelDB checks its newest tables; SQLite checks
+   * the whole database if it is within this size. Default 256 MiB, which takes a second or two.
    */
   checkedBytesMax: 268_435_456,
 } as const

@@ -16,7 +16,7 @@ export interface Presence {
   close(): void
 }
 
-/** A store without writes checks its files at this interval. */
+/** How often an idle store checks that its files still exist. */
 const CHECK_MS = 1_000
 
 export function watchPresence(findGone: FindGone, lose: (reason: StoreError) => void): Presence {

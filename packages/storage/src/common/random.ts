@@ -1,7 +1,7 @@
 /** Returns unpredictable bytes for store ids and fencing tokens. No two stores may receive the same output. */
 export type RandomBytes = (count: number) => Uint8Array
 
-/** The platform's cryptographic source, the same in Node and in browsers. */
+/** The platform's secure random number generator, available both in Node and in browsers. */
 export const platformRandom: RandomBytes = (count) => crypto.getRandomValues(new Uint8Array(count))
 
 /** 128 bits: among 2^40 stores the chance that any two share an id stays below 2^-48. */

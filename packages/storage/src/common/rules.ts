@@ -18,7 +18,7 @@ export function checkCommit(head: HeadState | undefined, commit: Commit): void {
   const alive = head !== undefined && !head.deleted
   if (commit.kind === 'begin') {
     if (alive) throw conflict('the document already exists')
-    // Reusing an ended incarnation would resurrect the deleted content.
+    // Reusing a deleted document's incarnation id would resurrect its content.
     if (head?.incarnation === commit.incarnation) throw conflict('this incarnation was deleted')
     return
   }

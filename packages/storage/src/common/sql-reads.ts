@@ -47,7 +47,7 @@ interface AnswerRow extends Row {
 /** The row type of each query. See `sqlReads` for the parameters and their order. */
 interface Rows {
   readonly head: HeadRow
-  /** `is_suspect`: an entry or snapshot of the document has a later version. */
+  /** `is_suspect` is true if one of the document's log entries or its snapshot is newer than the head. */
   readonly suspectedHead: HeadRow & { readonly is_suspect: number | boolean }
   /** All rows share one incarnation, so only the first row needs to include it. */
   readonly log: EntryRow

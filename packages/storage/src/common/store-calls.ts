@@ -11,7 +11,7 @@ import { type WriteQueue, writeQueue } from './write-queue.ts'
 
 export interface AdapterStoreOptions {
   readonly limits: QueueLimits
-  /** Defers a flush until the input of the current event loop turn has been handled. */
+  /** Defers a flush until the I/O of the current event loop turn has been handled. */
   readonly schedule: (run: () => void) => void
 }
 

@@ -21,7 +21,7 @@ export function misfit(document: StoredDocument): string | undefined {
 /** Whether an invariant holds, and its description. */
 type Rule = readonly [boolean, string]
 
-/** Tombstone and log, in the order of their versions. */
+/** Returns a document's tombstone and log entries in version order. */
 export function entriesOf({ tombstone, log }: StoredDocument): readonly LogEntry[] {
   return tombstone ? [tombstone, ...log] : log
 }
@@ -82,7 +82,7 @@ function isOf(head: DocumentHead, { key }: LogEntry): Rule {
   return [key.tenant === head.key.tenant && key.id === head.key.id, 'all entries must belong to the document']
 }
 
-/** The highest position that can be imported. Leaves room for the positions of later writes. */
+/** The highest log position that can be imported. Leaves room for the positions of later writes. */
 const POSITION_MAX = 2 ** 52
 
 function* positionRules(document: StoredDocument): Iterable<Rule> {

@@ -4,9 +4,9 @@ import { type DocumentKey, ownValuePrefix, type Store, type StoreError } from '@
 export interface Structure {
   /** Verifies file checksums or throws `DamagedStoreError`. Absent if this is not possible while the store is open. */
   checkFiles?(onProgress: () => void): Promise<void>
-  /** Documents that have records and no head. Heads are never removed, so these are damaged. */
+  /** Lists the documents that have records but no head. Heads are never removed, so these documents are damaged. */
   headless(): Promise<readonly DocumentKey[]>
-  /** Whether a counter is behind the numbers that are in use, so that it would hand them out again. */
+  /** Whether any id or log position counter is too low and would allocate numbers that are already in use. */
   hasLowCounters(): Promise<boolean>
   raiseCounters(): Promise<void>
   /** The number of records without a checksum. */
@@ -33,7 +33,7 @@ export function withStructure(
   return Object.assign(store, { [STRUCTURE]: failing })
 }
 
-/** Undefined for a store in memory or in a browser. */
+/** Returns a store's integrity checks, or undefined for an in-memory or browser store. */
 export function structureOf(store: Store): Structure | undefined {
   return Reflect.get(store, STRUCTURE) as Structure | undefined
 }

@@ -4,11 +4,11 @@ export function toBytes(text: string): Uint8Array {
 }
 
 export function toText(bytes: Uint8Array): string {
-  // Not `TextDecoder`, which drops a leading U+FEFF.
+  // Avoid `TextDecoder`, which drops a leading U+FEFF.
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('utf8')
 }
 
-/** The range `[from, to)` of byte strings that begin with the text. */
+/** The range `[from, to)` of byte strings that begin with `prefix`. */
 export function prefixRange(prefix: string): { readonly from: Uint8Array; readonly to: Uint8Array } {
   const from = toBytes(prefix)
   // UTF-8 never contains 0xff, so that byte sorts after every string, and incrementing a byte cannot overflow.

@@ -5,7 +5,7 @@ import type { Outcome } from './outcome.ts'
 export interface WriteQueueOptions<W> {
   /** Runs writes in order in one transaction, and returns once it is durable. Must not throw or reject. */
   readonly flush: (writes: readonly W[]) => readonly Outcome[] | Promise<readonly Outcome[]>
-  /** Calls `run` in a later event loop turn, after the current turn's input has been handled. */
+  /** Calls `run` in a later event loop turn, after the current turn's I/O has been handled. */
   readonly schedule: (run: () => void) => void
   /** Calls `run` after `ms` milliseconds. */
   readonly after: (ms: number, run: () => void) => void
@@ -90,7 +90,7 @@ export function writeQueue<W>({ flush, schedule, after, limits }: WriteQueueOpti
     else tellDrained()
   }
 
-  /** Schedules a flush if the gathering interval is over or a full batch is queued. */
+  /** Schedules a flush if `gatherMsMax` has elapsed or a full batch is queued. */
   function beginIfDue(): void {
     if (!resting || waiting.length >= limits.flushWritesMax || waitingBytes >= limits.flushBytesMax) begin()
   }

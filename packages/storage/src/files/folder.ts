@@ -43,7 +43,7 @@ async function write(place: string, bytes: Uint8Array): Promise<void> {
     await rename(temporary, place)
   } catch (error) {
     await rm(temporary, { force: true }).catch(() => {
-      // The first error is reported, and a temporary file is never listed.
+      // Report the original error instead. A leftover temporary file never appears in listings.
     })
     throw error
   }
@@ -67,7 +67,7 @@ async function removeEmpty(root: string, folder: string): Promise<void> {
     try {
       await rmdir(join(root, each))
     } catch {
-      // Usually the folder is not empty. An empty one that stays does no harm.
+      // Usually the folder is not empty. Leaving an empty folder behind is harmless.
       return
     }
   }

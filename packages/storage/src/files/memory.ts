@@ -5,7 +5,7 @@ export function memoryFiles(nowMs: () => number = Date.now): FileStore {
   const pieces = new Map<string, { readonly bytes: Uint8Array; readonly writtenMs: number }>()
   return {
     async write(name, bytes) {
-      // `slice` of a buffer would share its memory.
+      // Copy with the constructor, because `slice` on a `Buffer` would share its memory.
       pieces.set(name, { bytes: new Uint8Array(bytes), writtenMs: nowMs() })
     },
     read: async (name) => pieces.get(name)?.bytes,

@@ -11,15 +11,15 @@ import { defaultPostgresLimits } from '../postgres/limits.ts'
 export interface PostgresFilesOptions {
   /** The connection URL, as for `postgresStore`. */
   readonly url: string
-  /** The schema, which is created for writing but not for reading. Default `joinery`. */
+  /** The database schema. Writes create it if it is missing; reads do not. Default `joinery`. */
   readonly schema?: string
 }
 
-/** Pieces that are listed or removed at a time. */
+/** The number of file pieces listed or removed per query. */
 const PAGE = 1_000
 
 /**
- * Images and videos are compressed already, so the database need not try. `ALTER TABLE` takes an exclusive lock, which
+ * Disables compression, as images and videos are already compressed. `ALTER TABLE` takes an exclusive lock, which
  * would wait for `pg_dump`, so it runs only in the transaction that creates the table.
  */
 const CREATE = `
@@ -115,7 +115,7 @@ export async function postgresFiles({ url, schema = 'joinery' }: PostgresFilesOp
   }
 }
 
-/** Throws `STORE_IO` if the schema does not exist, which must not look like a schema without files. */
+/** Throws `STORE_IO` if the schema is missing, so that this is not mistaken for an empty file store. */
 async function hasTable(run: Query, schema: string): Promise<boolean> {
   const [found] = await run<{ hasSchema: boolean; hasTable: boolean }>(FIND, [])
   if (found?.hasSchema) return found.hasTable
@@ -128,7 +128,7 @@ async function createSchema(run: Query, schema: string): Promise<void> {
   try {
     await run(`CREATE SCHEMA "${schema}"`, [])
   } catch (error) {
-    // Another server may have created it at the same moment.
+    // Another server may have created the schema concurrently.
     if (!(await exists())) throw error
   }
 }
@@ -138,7 +138,7 @@ async function createTable(run: Query, schema: string): Promise<void> {
   try {
     await run(CREATE, [])
   } catch (error) {
-    // Another server may have created it at the same moment.
+    // Another server may have created the table concurrently.
     if (!(await hasTable(run, schema))) throw error
   }
 }

@@ -19,7 +19,7 @@ export interface BucketAccess {
   readonly sessionToken?: string
 }
 
-/** Returns the body of the response, or undefined if the bucket exists and the object does not. Throws `STORE_IO`. */
+/** Returns the body of the response, or undefined if the bucket exists but the object does not. Throws `STORE_IO`. */
 export type BucketRequest = (method: string, target: string, body?: Uint8Array) => Promise<Buffer | undefined>
 
 interface Reply {
@@ -30,7 +30,7 @@ interface Reply {
 
 const ATTEMPT_MS_MAX = 30_000
 const ATTEMPTS_MAX = 5
-/** No attempt starts later than this after the first. */
+/** The time after a request's first attempt at which retrying stops. */
 const RETRY_MS_MAX = 60_000
 const BACKOFF = { minMs: 100, maxMs: 5_000 }
 const TEMPORARY_STATUSES = new Set([408, 429, 500, 502, 503, 504])
@@ -41,7 +41,7 @@ const ADVICE = 'Check the name, endpoint and region of the bucket, and AWS_ACCES
 
 export class BucketError extends StoreError {
   readonly advice: string = ADVICE
-  /** The error code of S3, if it sent one. */
+  /** The error code in the S3 response, if any. */
   readonly s3Code: string | undefined
 
   constructor(bucket: string, problem: string, options: ErrorOptions & { readonly s3Code?: string | undefined } = {}) {
@@ -70,7 +70,7 @@ export function bucketRequests({ endpoint, bucket, ...access }: BucketAccess, cl
       throw new BucketError(bucket, `cannot be reached: ${reasonOf(cause as Error)}`, { cause })
     })
     if (reply.status < 300) return reply.body
-    // A missing bucket and a wrong endpoint are reported as 404 too.
+    // Check the error code, because a missing bucket or a wrong endpoint also returns 404.
     if (method !== 'PUT' && reply.status === 404 && codeOf(reply) === 'NoSuchKey') return undefined
     throw new BucketError(bucket, `returned ${describe(reply)}`, { s3Code: codeOf(reply) })
   }

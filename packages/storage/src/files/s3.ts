@@ -1,4 +1,4 @@
-/** The content of files in an S3-compatible bucket, which several servers can share. Each piece is an object. */
+/** Stores file content in an S3-compatible bucket, which several servers can share. Each piece is an object. */
 import type { FileStore } from '@joinery/sync'
 import { type BucketAccess, BucketError, bucketRequests } from './s3-requests.ts'
 import { type Listing, parseListing } from './s3-xml.ts'
@@ -43,7 +43,7 @@ export function s3Files({ prefix, ...access }: S3FilesOptions): FileStore {
     read: (name) => send('GET', at(name)),
     async remove(names) {
       for (let i = 0; i < names.length; i += REMOVALS) {
-        // No removal may still be in progress when the caller learns of a failure.
+        // Wait for all requests, so that no deletion is still running when the caller sees an error.
         const results = await Promise.allSettled(names.slice(i, i + REMOVALS).map((name) => send('DELETE', at(name))))
         for (const result of results) if (result.status === 'rejected') throw result.reason
       }

@@ -26,7 +26,7 @@ export class Connection {
   readonly database: IDBDatabase
   /** Resolves when this connection loses ownership of the database. */
   readonly whenLost: Promise<StoreError>
-  /** Once ownership is lost, the error with which all calls fail. */
+  /** The error that all calls throw once this page no longer owns the store. */
   lost: StoreError | undefined
   readonly #owner: string
   readonly #random: RandomBytes
@@ -44,7 +44,7 @@ export class Connection {
       this.#tellLost = resolve
     })
     this.#stopWatchingExit = abortOnPageExit(() => this.#running)
-    // A page that deletes the database, or upgrades its format, must not wait for this one.
+    // Close the connection, so that it does not block another page from deleting or upgrading the database.
     database.onversionchange = () => this.lose('STORE_GONE', 'the database was deleted or replaced by another page')
     database.onclose = () => this.lose('STORE_GONE', 'the browser closed the database')
   }

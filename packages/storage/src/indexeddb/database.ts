@@ -33,7 +33,7 @@ export interface DatabaseOptions {
 export function openDatabase(options: DatabaseOptions): Promise<IDBDatabase> {
   return openVersion(options).catch((error: Error | null) => {
     if (error?.name !== 'VersionError') throw error
-    // Another page may have enabled compression.
+    // Retry with the higher version, because another page may have upgraded the database to enable compression.
     return openVersion({ ...options, version: compressedFormat })
   })
 }

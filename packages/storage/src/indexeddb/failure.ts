@@ -4,7 +4,7 @@ import { toStoreError } from '../common/failure.ts'
 /** Maps `DOMException` names to store error codes. All other exceptions become `STORE_IO`. */
 const codes: Readonly<Record<string, StoreErrorCode>> = {
   QuotaExceededError: 'STORE_FULL',
-  // The database has a higher version than this format.
+  // The database has a newer format than this release supports.
   VersionError: 'STORE_FORMAT',
 }
 

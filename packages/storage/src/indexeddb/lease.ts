@@ -3,7 +3,7 @@ import { StoreError } from '@joinery/sync/internal/store'
 import type { Connection } from './connection.ts'
 import type { IndexedDbPlatform } from './platform.ts'
 
-/** Renewals per lease period. A page that is waiting for the lease retries at the same rate. */
+/** The number of renewals per lease period. A page that is waiting for the lease retries at the same rate. */
 const renewals = 5
 
 export interface LeaseOptions {
@@ -30,7 +30,7 @@ export async function takeLease(options: LeaseOptions): Promise<Lease> {
   let stop = () => {}
   const renew = () => {
     const renewed = connection.renew(platform.nowMs() + leaseMs).catch(() => {
-      // The lease may still be valid (if the disk is full, say). Renewal is retried, and every write checks it.
+      // Ignore the error (a full disk, say): renewal is retried, and every write checks ownership anyway.
     })
     void renewed.then(schedule)
   }
@@ -46,7 +46,7 @@ export async function takeLease(options: LeaseOptions): Promise<Lease> {
       stop()
       if (!connection.lost)
         await connection.renew(0).catch(() => {
-          // The lease then expires by itself.
+          // A lease that cannot be released simply expires.
         })
     },
   }

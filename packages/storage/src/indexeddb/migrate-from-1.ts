@@ -9,7 +9,7 @@ import { layOut } from './layout.ts'
 import type { HeadRecord } from './records.ts'
 import { answered } from './request.ts'
 
-/** Log entries migrated at a time, to limit memory use. */
+/** The number of log entries migrated at a time, to limit memory use. */
 const ENTRIES = 500
 
 const moved = ['heads', 'log', 'snapshots', 'receipts', 'values'] as const

@@ -29,13 +29,13 @@ export interface IndexedDbStoreOptions {
   /** Aborts the wait for the lock. Opening then rejects with `STORE_LOCKED`. */
   readonly signal?: AbortSignal
   /**
-   * Asks the browser not to evict the data when space is low. Default `true`. Firefox prompts the user; to control
-   * when, pass `false` and call `navigator.storage.persist()` yourself.
+   * Asks the browser not to evict the data when space is low. Default `true`. Firefox prompts the user; to time the
+   * prompt, pass `false` and call `navigator.storage.persist()` yourself.
    */
   readonly persist?: boolean
   /**
-   * Permanently upgrades the database to use compressed snapshots, which 0.2.0 and earlier cannot open. Ignored in
-   * browsers without `CompressionStream`. Default `false`.
+   * Permanently upgrades the database to compress snapshots, so Joinery 0.2.0 and earlier cannot open it. Ignored
+   * in browsers without `CompressionStream`. Default `false`.
    */
   readonly compress?: boolean
   /** The source of randomness for the store id and fencing token. Default: `crypto.getRandomValues`. */
@@ -59,7 +59,7 @@ export interface IndexedDbStore extends Store {
 
 type IndexedDbAdapter = BasicAdapter<Connection, IndexedDbTransaction>
 
-/** Rejects as `openIndexedDbStore` does. */
+/** Opens the database and wraps it using `storeOver`. Rejects with the same errors as `openIndexedDbStore`. */
 export async function openWith<S extends object>(
   options: IndexedDbStoreOptions,
   storeOver: (adapter: IndexedDbAdapter, options: AdapterStoreOptions) => S,

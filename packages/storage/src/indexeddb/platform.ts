@@ -5,7 +5,7 @@ export interface IndexedDbPlatform {
   readonly locks: LockManager | undefined
   /** Used to request persistent storage. Unavailable in insecure contexts. */
   readonly storage: StorageManager | undefined
-  /** Wall clock, milliseconds since 1970. Read only where a lease is needed. */
+  /** Returns the current Unix time in milliseconds. Used only for leases. */
   readonly nowMs: () => number
   /** Schedules a one-time callback and returns a function that cancels it. Used only for leases. */
   readonly later: (run: () => void, delayMs: number) => () => void

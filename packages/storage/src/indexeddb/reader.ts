@@ -18,7 +18,7 @@ export interface ReaderOptions {
   readonly answerMsMax: number
 }
 
-/** Returns the result of `read`, or undefined if there is no database of the present format. */
+/** Returns the result of `read`, or undefined if the database is missing, compressed or in another format. */
 export async function readIndexedDb<R>(
   { indexedDB, name, answerMsMax }: ReaderOptions,
   read: (store: StoreReader) => Promise<R>,
@@ -68,7 +68,7 @@ async function readerOf(database: IDBDatabase, answerMsMax: number): Promise<Sto
   }
 }
 
-/** The values whose names have a prefix, from all stores of the origin. */
+/** Returns the values whose names start with `prefix`, from every store in this origin. */
 export async function valuesInOrigin(indexedDB: IDBFactory, prefix: string): Promise<unknown[]> {
   const read = async ({ name = '' }: IDBDatabaseInfo): Promise<unknown[]> => {
     const database = await openExisting(indexedDB, name)

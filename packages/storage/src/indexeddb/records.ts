@@ -1,7 +1,7 @@
 /**
  * The record types in the object stores. Names in keys are encoded as `KeyText`; other fields match the `Store` API.
  *
- * Records have a `checksum` since format 3. Format 2 releases ignore it, and omit it when they rewrite a record.
+ * Records have had a `checksum` since format 3. Format 2 releases ignore it, and omit it when they rewrite a record.
  */
 import type { DocumentHead, LogEntry, Receipt, StoredSnapshot } from '@joinery/sync'
 import { StoreError } from '@joinery/sync/internal/store'

@@ -1,7 +1,7 @@
-/** Compression in browsers. */
+/** Snapshot compression using the browser's Compression Streams API. */
 import type { Codec } from '../common/compression.ts'
 
-/** Input chunk size. Browsers process a whole chunk before yielding output, and it can inflate a thousandfold. */
+/** Input chunk size. Browsers process a whole chunk before yielding output, which can be 1000 times larger. */
 const PIECE_BYTES = 16_384
 
 function piped(bytes: Uint8Array, through: GenericTransformStream): ReadableStream<Uint8Array> {

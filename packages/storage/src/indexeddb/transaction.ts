@@ -32,7 +32,7 @@ export class IndexedDbTransaction implements Transaction {
     if (record) Object.assign(document, { head: headOf(record), tombstoneVersion: record.tombstoneVersion })
   }
 
-  /** Heads are stored once, however many writes have changed them. */
+  /** Stores each modified document head once, regardless of how many writes changed it. */
   storeHeads(): void {
     for (const { head, tombstoneVersion, isChanged } of this.#documents.values()) {
       if (isChanged) this.store('heads').put(headRecord(head!, tombstoneVersion))

@@ -36,18 +36,18 @@ type Answer<T> = T | Promise<T>
 
 /** The storage backend that the application provides. Keys and values are ASCII, and keys never contain `/`. */
 export interface KeyValues {
-  /** Called only with keys that `list` has returned. */
+  /** Reads a value. Called only with keys that `list` has returned. */
   get(key: string): Answer<string | null | undefined>
-  /** Must resolve only once the value is durable. Need not be atomic. */
+  /** Writes a value. Must resolve only once the value is durable. Need not be atomic. */
   put(key: string, value: string): Answer<unknown>
-  /** All keys, or those that begin with the name of the store. */
+  /** Lists the keys. May omit those that do not start with the store's name. */
   list(): Answer<Iterable<string>>
   remove(key: string): Answer<unknown>
 }
 
 export class Journal {
   readonly #options: JournalOptions
-  /** The newest record was damaged. It may have been acknowledged, unlike an incomplete one. */
+  /** Whether the newest record was damaged. Unlike an incomplete record, it may have been acknowledged. */
   hasLostLast = false
   #next = 1
   /** The count and total length of the records since the last `whole` record, and that record's length. */
@@ -83,7 +83,7 @@ export class Journal {
     return needed.reverse().flatMap(({ text }) => decodeChanges(text))
   }
 
-  /** Resolves when the changes are stored. After a failure the next record takes the place of this one. */
+  /** Resolves when the changes are stored. If the write fails, the next record overwrites the partial one. */
   async append(changes: Iterable<Change>): Promise<void> {
     this.#length += await this.#write('part', encodeChanges(changes))
     this.#records += 1
@@ -150,7 +150,7 @@ export class Journal {
     )
     const text = start.slice(head.length) + rest.join('')
     if (checksum(text) === sum) return { sequence, isWhole: kind === 'whole', text }
-    // If the record has its ending, or only the ending is corrupt, it was fully written and is damaged.
+    // If the terminator is present, or is the only corrupt part, the record was fully written and damaged later.
     return text.endsWith(END) || checksum(text.slice(0, -END.length) + END) === sum ? DAMAGED : undefined
   }
 }

@@ -36,7 +36,7 @@ export function openDamagedCopy(path: string): Promise<DamagedCopy> {
           : { storeId: newStoreId(random), token: new Uint8Array(0), transactions: 0, lastPosition: 0 }
         isCurrent = isWhole && isCaughtUp(join(path, 'fence'), mark)
         const identity = { storeId: mark.storeId, continuous: false }
-        // Nothing opens the copy again, so it needs no fence.
+        // The copy is never reopened, so it needs no fence file to detect restores.
         const established = { identity, mark, fence: { advance() {}, close() {} } }
         const tables = new TableGuard(directory, limits)
         await markOutdatedHeads({ database, tables, limits })
@@ -87,7 +87,7 @@ async function wholeFiles(path: string, names: readonly string[]): Promise<strin
   )
 }
 
-/** Keeps the newest write of each key. Sequence numbers are tracked on disk, as they may not fit in memory. */
+/** Keeps the newest write to each key. Sequence numbers are tracked on disk, as they may not fit in memory. */
 async function keepNewest(copy: Database, writes: readonly LevelWrite[]): Promise<void> {
   const batch = copy.batch()
   for (const { key: bytes, sequence, value } of writes.toSorted((a, b) => a.sequence - b.sequence)) {

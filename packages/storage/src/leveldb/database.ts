@@ -1,7 +1,7 @@
 import type { ClassicLevel } from 'classic-level'
 import { loadDriver } from '../common/driver.ts'
 
-/** Keys are text in the order of their UTF-8 bytes, values are bytes. */
+/** A database with string keys, sorted by their UTF-8 bytes, and binary values. */
 export type Database = ClassicLevel<string, Uint8Array>
 
 const driver = () => loadDriver('classic-level', () => import('classic-level'))

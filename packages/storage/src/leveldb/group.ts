@@ -64,7 +64,7 @@ export function groupOver({
       lose(broken)
       return writes.map(() => refused(broken!))
     }
-    // Check before advancing the fence, whose file may now belong to another store.
+    // Check before updating the fence file, which may now belong to another store.
     broken = presence.check()
     if (broken) return writes.map(() => refused(broken!))
     fence.advance(transactions)

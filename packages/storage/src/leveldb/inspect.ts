@@ -21,7 +21,7 @@ export interface InspectOptions {
 export const LOG: RegExp = /^(\d+)\.log$/
 export const TABLE: RegExp = /^(\d+)\.(?:ldb|sst)$/
 
-/** Throws `DamagedStoreError`. */
+/** Checks the `CURRENT` file, manifest, logs and tables. Throws `DamagedStoreError`. */
 export async function inspect(options: InspectOptions): Promise<void> {
   const { path, names, wasStore } = options
   if (!names.includes('CURRENT')) {
@@ -41,7 +41,7 @@ export async function inspect(options: InspectOptions): Promise<void> {
 
 type Files = Omit<InspectOptions, 'wasStore'>
 
-/** Checks the logs and tables of a manifest. Throws `DamagedStoreError`. */
+/** Checks the logs and tables listed in a manifest. Throws `DamagedStoreError`. */
 export async function inspectFiles(manifest: Manifest, options: Files): Promise<void> {
   await inspectLogs(manifest, options)
   await inspectTables(manifest, options)

@@ -171,7 +171,7 @@ export function expiriesUntil(ms: number): KeyRange {
 /** Returns the exclusive upper bound of all keys with this prefix, by incrementing its last character. */
 function above(prefix: string): string {
   const characters = [...prefix]
-  // U+10FFFF cannot be incremented, so drop it. The key's leading letter always can be.
+  // U+10FFFF cannot be incremented, so drop it. The loop ends because every key starts with an ASCII letter.
   while (characters.at(-1) === '\u{10ffff}') characters.pop()
   const last = characters.pop()!.codePointAt(0)!
   // Skip the surrogate range, which UTF-8 cannot encode.

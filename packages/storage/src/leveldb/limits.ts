@@ -9,13 +9,13 @@ const ownLevelLimits = {
    * after a crash, so a larger size speeds up writes but slows recovery. Default 16 MiB, under a second of recovery.
    */
   writeBufferBytesMax: 16_777_216,
-  /** LevelDB's block cache. Default 32 MiB, enough for the heads and log tails of about 10 000 busy documents. */
+  /** Block cache size. Default 32 MiB, enough for the heads and log tails of about 10 000 busy documents. */
   cacheBytesMax: 33_554_432,
-  /** Tables that LevelDB keeps open. Must fit the file descriptor limit. Default 500, about 1 GB of data. */
+  /** Maximum number of open table files. Must fit the file descriptor limit. Default 500, about 1 GB of data. */
   openFilesMax: 500,
-  /** Entries that a scan fetches before yielding to other work. Default 1 000. */
+  /** The number of entries that a scan fetches before yielding to other work. Default 1 000. */
   scanItemsMax: 1_000,
-  /** Bytes that a scan fetches before yielding to other work. Default 1 MiB. */
+  /** The number of bytes that a scan fetches before yielding to other work. Default 1 MiB. */
   scanBytesMax: 1_048_576,
 } as const
 

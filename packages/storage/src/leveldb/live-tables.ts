@@ -1,4 +1,4 @@
-/** Follows the manifest of an open database, to know which tables LevelDB reads. */
+/** Tracks which tables an open LevelDB database uses by reading its manifest as it grows. */
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { BLOCK_BYTES, logRecords } from './files/log-file.ts'
@@ -26,7 +26,7 @@ export class LiveTables {
     return join(this.#directory, `${String(number).padStart(6, '0')}.ldb`)
   }
 
-  /** False once LevelDB has merged the table into others, and may remove its file. */
+  /** Whether the table is still in the manifest. Once it has been compacted away, LevelDB may delete its file. */
   isListed({ number }: TableFile): boolean {
     this.#follow()
     return this.#listed.has(number)

@@ -28,7 +28,7 @@ export interface OpenedStore {
   readonly database: Database
   readonly tables: TableGuard
   readonly established: Established
-  /** Stored with every batch. */
+  /** The last log position assigned. It is persisted with every batch. */
   readonly counters: { lastPosition: number }
   readonly driveCache: DriveCache | undefined
   readonly findGone: FindGone
@@ -142,7 +142,7 @@ function claimDirectory(path: string): string {
 
 const isKnown = (found: string): boolean => Number(found) <= format
 
-/** Makes earlier releases refuse the store, before the first record is written that they cannot read. */
+/** Marks the store so that earlier releases refuse it. Must run before writing any record that they cannot read. */
 function markFormat(directory: string): void {
   const path = join(directory, formatName(format))
   if (existsSync(path)) return

@@ -1,4 +1,4 @@
-/** If the newest write of a head is lost, an older one becomes visible, and may contain revoked grants. */
+/** If the latest write to a document's head is lost, an older head reappears and may contain revoked grants. */
 import type { DocumentHead } from '@joinery/sync'
 import type { Database } from './database.ts'
 import { headKey, withPrefix } from './keys.ts'
@@ -22,7 +22,7 @@ async function isBehind(context: ReadContext, { key, version }: DocumentHead): P
   return later.length > 0 || others.some((record) => record !== undefined && record.version > version)
 }
 
-/** Drops the older head of a document that has both a live and a deleted one, which a lost write can cause. */
+/** A lost write can leave a document with both a live and a deleted head. Removes the older of the two. */
 async function dropSecondHeads(database: Database): Promise<void> {
   const versionOf = (head: Uint8Array) => decodeHead({ tenant: '', id: '' }, false, head).version
   for await (const [deletedKey, deleted] of database.iterator(withPrefix('e'))) {

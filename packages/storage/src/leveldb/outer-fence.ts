@@ -9,14 +9,14 @@ import type { Established } from '../common/identity.ts'
 
 export const outerFencePath = (directory: string): string => `${directory}.joinery-fence`
 
-/** Detects a former store directory that is now empty, like an unmounted volume. Users delete it to start over. */
+/** Whether a former store directory is now empty, like an unmounted volume. A deleted directory does not count. */
 export function wasEmptied(path: string): boolean {
   if (!statSync(path, { throwIfNoEntry: false })?.isDirectory() || readdirSync(path).length > 0) return false
   const fence = outerFencePath(realpathSync(path))
   return existsSync(fence) && isFenceOrAbsent(fence)
 }
 
-/** Recreates the outer fence, and advances it together with the inner one. */
+/** Recreates the fence file outside the store's directory, and keeps it in step with the one inside. */
 export function withOuterFence(established: Established, directory: string): Established {
   const { fence: inner } = established
   const outer = dirname(directory) === directory ? undefined : tryCreate(outerFencePath(directory), established)

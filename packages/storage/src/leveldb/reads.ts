@@ -21,7 +21,7 @@ interface Scan extends keys.KeyRange {
   readonly snapshot?: Snapshot
 }
 
-/** Blocks verified before a scan, since damage can crash LevelDB. The rest is verified once the end is known. */
+/** How many blocks to verify before a scan, since damage can crash LevelDB. The rest are verified afterwards. */
 const BLOCKS_AHEAD_MAX = 64
 
 function get({ database, tables }: ReadContext, key: string, check: Check = tables.begin()): Uint8Array | undefined {

@@ -1,5 +1,5 @@
 /**
- * The bytes of a record: numbers as varints, text as UTF-8 with its length before it, bytes last and without a length.
+ * Record encoding: numbers as varints, then strings as length-prefixed UTF-8, then raw bytes with no length prefix.
  * A record with a checksum begins with the bytes 80 00, which are not a canonical varint, and then the checksum.
  */
 import { CoreError, Reader, Writer } from '@joinery/core'
@@ -37,7 +37,7 @@ function joined({ bytes: head, length }: Writer, bytes: Uint8Array): Uint8Array 
   return whole
 }
 
-/** The fields of a record, read in their order. */
+/** Reads a record's fields sequentially. */
 interface Fields {
   number(): number
   text(): string

@@ -1,4 +1,4 @@
-/** Assembles a store around an opened database: the one in its directory, or a copy of a damaged one. */
+/** Assembles a store around an open database, either the original or a salvaged copy. */
 import type { Store } from '@joinery/sync'
 import type { Adapter } from '../common/adapter.ts'
 import { adapterStore } from '../common/adapter-store.ts'
@@ -27,7 +27,7 @@ export interface LevelStoreOptions {
   readonly random?: RandomBytes
   /** Returns the disk space for a directory. Default: queries the file system. */
   readonly space?: (directory: string) => DiskSpace
-  /** Defers a flush until the current event loop turn's input has been handled. Default: `setImmediate`. */
+  /** Defers a flush until the current event loop turn's I/O has been handled. Default: `setImmediate`. */
   readonly schedule?: (run: () => void) => void
 }
 

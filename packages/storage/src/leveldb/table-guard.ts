@@ -17,7 +17,7 @@ import { LiveTables, type Run } from './live-tables.ts'
 /** Verifies blocks for one call or batch, each block at most once. Throws `DamagedStoreError`. */
 export interface Check {
   key(key: string): void
-  /** Verifies up to `blocksMax` blocks per run, including the block after the range, where an iterator stops. */
+  /** Verifies up to `blocksMax` blocks per sorted run, including the one after the range, where iteration stops. */
   range(range: KeyRange, blocksMax?: number): void
   /** Records that a key was written. LevelDB reads it from memory until it creates its next table. */
   stored(key: string): void
@@ -39,18 +39,18 @@ interface State {
   readonly inMemory: Set<string>
 }
 
-/** Most parts fit into this buffer, so that checking them allocates nothing. */
+/** The size of a reusable read buffer. Most blocks fit in it, so checking them allocates nothing. */
 const SCRATCH_BYTES = 1_048_576
 
 export class TableGuard {
   readonly #tables: LiveTables
   readonly #layoutsMax: number
-  /** An LRU cache of layouts by table number, with the most recently used last. */
+  /** An LRU cache of table layouts by table number, with the most recently used last. */
   readonly #layouts = new Map<number, KnownLayout>()
   #state: State | undefined
   readonly #scratch = new Uint8Array(SCRATCH_BYTES)
   readonly #loss = possibleLoss()
-  /** Once set, all reads and writes fail, because either could trigger a compaction that hides the damage. */
+  /** The first damage found. All later reads and writes fail, as they could trigger a compaction that hides it. */
   #damage: DamagedStoreError | undefined
   /** Resolves with the error when damage is first detected. */
   readonly damaged: Promise<StoreError> = this.#loss.lost
@@ -104,7 +104,7 @@ export class TableGuard {
   #checkKey(run: Run, key: string, checked: Set<Part>): void {
     const table = run[firstIndex(run, ({ last }) => last < key)]
     if (table === undefined || table.first > key) return
-    // The versions of a key may continue in the next block.
+    // Older versions of the same key may spill into the next block, so check that block too.
     for (const bound of this.#checkBlocks(run, key, checked)) if (bound > key) return
   }
 
@@ -172,5 +172,5 @@ export class TableGuard {
   }
 }
 
-/** One character per byte, as in `TableFile`, so that keys compare as they do in LevelDB. */
+/** Encodes a key with one character per byte, as in `TableFile`, so that string order matches LevelDB's order. */
 const inByteOrder = (key: string): string => Buffer.from(key).toString('latin1')

@@ -53,7 +53,7 @@ export class LevelTransaction implements Transaction {
   }
 
   dropContent(head: DocumentHead): void {
-    // A head with a valid checksum may still be older than its log.
+    // Look for entries beyond the head's version: even a head with a valid checksum can be stale.
     let last = head.version
     while (this.batch.get(keys.logKey(head.key, last + 1))) last += 1
     this.cutLog(head, last)
@@ -66,7 +66,7 @@ export class LevelTransaction implements Transaction {
     const bytes = this.batch.get(at)
     if (!bytes) return
     const entry = records.decodeEntry({ tenant, id }, bytes)
-    // The position in a damaged entry may be that of another document.
+    // Do not trust the position in a damaged entry: it may point to another document's index record.
     const isIntact = entry.checksum === undefined || entry.checksum === entryChecksum(entry)
     if (isIntact) this.batch.del(keys.arrivalKey(tenant, entry.position))
     this.batch.del(at)

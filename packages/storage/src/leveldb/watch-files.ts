@@ -9,7 +9,7 @@ const BEFORE_ALL = '000000.log'
 export function watchFiles(directory: string): FindGone {
   const findLock = watchFile(join(directory, 'LOCK'))
   let log = newestLog(directory, BEFORE_ALL) ?? BEFORE_ALL
-  // LevelDB removes a log only after it has begun one with a higher number.
+  // LevelDB removes a log only after it has created one with a higher number.
   const lacksLog = (): boolean => {
     if (existsSync(join(directory, log))) return false
     const newest = newestLog(directory, log)
@@ -19,7 +19,7 @@ export function watchFiles(directory: string): FindGone {
   return () => findLock() ?? (isGone(lacksLog) ? join(directory, log) : undefined)
 }
 
-/** The name of the newest log, unless that is older than `since`. */
+/** Returns the name of the newest log file, or undefined if all log files are older than `since`. */
 function newestLog(directory: string, since: string): string | undefined {
   const logs = readdirSync(directory).filter((name) => LOG.test(name) && numberOf(name) >= numberOf(since))
   return logs.toSorted((a, b) => numberOf(a) - numberOf(b)).at(-1)

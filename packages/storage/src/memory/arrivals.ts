@@ -8,7 +8,7 @@ export interface Arrival {
   gone: boolean
 }
 
-/** Entries of one tenant, ascending by position. */
+/** One tenant's log entries, sorted by position. */
 export class Arrivals {
   #entries: Arrival[] = []
   #gone = 0
@@ -23,7 +23,7 @@ export class Arrivals {
   drop(arrivals: readonly Arrival[]): void {
     for (const arrival of arrivals) arrival.gone = true
     this.#gone += arrivals.length
-    // Sweep once over half the entries are removed. This keeps removal amortized O(1) and limits what reads skip.
+    // Compact when more than half the entries are gone. This keeps removal amortized O(1) and limits what reads skip.
     if (this.#gone * 2 <= this.#entries.length) return
     this.#entries = this.#entries.filter((arrival) => !arrival.gone)
     this.#gone = 0

@@ -14,7 +14,7 @@ const IS_EARLIER_RELEASE = `current_setting('${CHECKSUMS_SETTING}', true) IS DIS
 
 export const compatibleMigrations: ReadonlyMap<number, string> = new Map([
   // Checksums (`common/checksums.ts`). An earlier release inserts rows without one. When it updates a row, a trigger
-  // removes the checksum that no longer fits. Each trigger names a column that all of those updates set.
+  // clears the stale checksum. Each trigger watches a column that every such update sets.
   [
     2,
     `
@@ -84,7 +84,7 @@ export const compatibleMigrations: ReadonlyMap<number, string> = new Map([
  */
 const LOCK_TABLES = 'LOCK TABLE seats IN EXCLUSIVE MODE'
 
-/** Applies the steps that are missing, in the caller's transaction. None of them rewrites a table. */
+/** Applies pending migrations in the caller's transaction. None of them rewrites a table. */
 export async function migrateCompatibly(client: Client): Promise<void> {
   const found = await client.query<{ exists: boolean }>(
     "SELECT to_regclass('compatible_migrations') IS NOT NULL AS exists",

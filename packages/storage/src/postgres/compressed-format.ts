@@ -1,6 +1,6 @@
 /**
- * Format 4 has compressed snapshots, which earlier releases cannot read. They refuse a store that has its number in
- * `migrations`, so a store is converted only on request, and only while none of them has it open.
+ * Format 4 has compressed snapshots, which earlier releases cannot read. They refuse a store whose `migrations` table
+ * lists version 4, so a store is upgraded only on request, and only while no such release has it open.
  */
 import { StoreError } from '@joinery/sync'
 import type { Client } from 'pg'
@@ -19,7 +19,7 @@ export async function enableCompression(client: Client, schema: string): Promise
   const { rows } = await client.query<{ seat: number }>('SELECT seat FROM seats ORDER BY seat')
   for (const { seat } of rows) {
     if (await isFree(client, seatLock(schema, seat))) {
-      // Fence off the slot's last owner, which may only be disconnected and must not resume writing.
+      // Fence off the last process to hold this slot: it may be merely disconnected, and must not resume writing.
       await client.query('UPDATE seats SET fence = fence + 1 WHERE seat = $1', [seat])
     } else if (await isFree(client, compressionLock(schema, seat))) {
       const message = 'cannot enable compression while a server running an earlier release has the store open'

@@ -4,7 +4,7 @@ import { CHECKSUMS_SETTING } from './compatible-migrations.ts'
 import type { PostgresLimits } from './limits.ts'
 import type { Encryption } from './tls.ts'
 
-/** The package `pg`. */
+/** The classes used from the `pg` package. */
 export type Driver = Pick<typeof import('pg'), 'Client' | 'Pool'>
 
 /** The connection settings of a store. */
@@ -76,7 +76,7 @@ export async function reach(address: Address, pipeline: boolean): Promise<Client
       if (!mayBeEncryption(error)) break
     }
   }
-  // Prefer an error that says more than that the server rejects one of the TLS modes.
+  // Report the most informative error. "TLS mode not supported" errors are only a last resort.
   throw failures.find((error) => !/does not support SSL|no encryption|SSL off/.test(String(error))) ?? failures[0]
 }
 
@@ -95,7 +95,7 @@ export async function prepare(client: Client, { schema, limits }: Address): Prom
     default_transaction_isolation: 'read committed',
     lock_timeout: `${limits.lockWaitMsMax}`,
     idle_in_transaction_session_timeout: `${limits.lockWaitMsMax}`,
-    // Have the server drop dead connections within seconds, so that a lost owner does not hold its slot for hours.
+    // Have the server drop dead connections within seconds, so that a crashed process does not hold locks for hours.
     tcp_keepalives_idle: '10',
     tcp_keepalives_interval: '5',
     tcp_keepalives_count: '3',

@@ -40,11 +40,11 @@ export function connectionPool(address: Address, max: number): Pool {
 function giveUp(pool: Pool, client: Client): void {
   pool.options.max = Math.max(1, pool.totalCount - 1)
   void client.end().catch(() => {
-    // The connection is being given up, and its pending query fails.
+    // The connection is being abandoned anyway, and its pending query reports the failure.
   })
 }
 
-/** Returns whether the error is `too_many_connections` on a non-empty pool, and if so caps it at its size. */
+/** Whether a non-empty pool hit `too_many_connections`. If so, also caps the pool at its current size. */
 export function isFull(pool: Pool, error: unknown): boolean {
   if (stateOf(error) !== '53300' || pool.totalCount === 0) return false
   pool.options.max = pool.totalCount

@@ -1,8 +1,8 @@
 /**
- * Per-document advisory locks, for fairness. Without them, owners that write to the same document would race, and the
+ * Per-document advisory locks, for fairness. Without them, servers writing to the same document would race, and the
  * slower one would starve. PostgreSQL grants the locks in request order.
  *
- * Correctness relies on commit versions, not on these locks. An owner therefore proceeds without the lock if the wait
+ * Correctness relies on commit versions, not on these locks. A server therefore proceeds without the lock if the wait
  * times out because the holder hangs, or if no connection is available.
  */
 import { createHash } from 'node:crypto'
@@ -41,7 +41,7 @@ export function openDocumentLocks({ address, sender, wait }: DocumentLocksOption
   const closing = new AbortController()
   let isPaused = false
 
-  /** Notifies the other owners about a document, so that they start using its lock too. */
+  /** Notifies the other servers about a document, so that they start using its lock too. */
   async function notify(client: PoolClient, key: DocumentKey): Promise<void> {
     const payloads = encodeNotifications(sender, [{ key, version: 0 }], newsBytesMax)
     await client.query('SELECT pg_notify($1, payload) FROM unnest($2::text[]) AS payload', [

@@ -3,7 +3,7 @@ import { toStoreError } from '../common/failure.ts'
 
 /** Maps SQLSTATE codes to store error codes. The default is `STORE_IO`. */
 const codes: ReadonlyMap<string, StoreErrorCode> = new Map([
-  // lock_not_available: another owner's transaction took too long.
+  // lock_not_available: another process's transaction took too long.
   ['55P03', 'STORE_BUSY'],
   // unique_violation: an import used another document's log position. No other write can cause this.
   ['23505', 'STORE_CONFLICT'],

@@ -1,8 +1,8 @@
 /**
  * Group commit: a batch of writes runs as one transaction with two round trips. The first verifies the owner slot,
- * locks the tenants and reads the heads. The writes are then validated locally, and the second stores the results.
+ * locks the tenants and reads the heads. The writes are then validated locally, and the second trip stores the results.
  *
- * A tenant's row stays locked until the commit is visible, so positions become visible in order across all owners.
+ * A tenant's row stays locked until the commit is visible, so positions become visible in order across all servers.
  * Heads are read in a separate statement after locking, so that it sees what the previous lock holder committed.
  */
 import { StoreError } from '@joinery/sync'
@@ -26,7 +26,7 @@ export interface GroupContext {
   readonly limits: { readonly newsBytesMax: number }
 }
 
-/** The second round trip failed. Unless PostgreSQL rejected a statement, the commit's outcome is unknown. */
+/** Thrown when sending the writes and COMMIT fails. The outcome is unknown unless PostgreSQL rejected a statement. */
 export class LostCommit extends Error {
   readonly commits: string
   readonly outcomes: readonly Outcome[]
@@ -58,7 +58,7 @@ export async function runGroup(client: Client, context: GroupContext, writes: Wr
 }
 
 interface Started {
-  /** The owner slot's commit count, including this commit. Used to determine the outcome after a disconnect. */
+  /** This server's commit counter, including this commit. Reveals after a disconnect whether the commit succeeded. */
   readonly commits: string
   readonly transaction: PostgresTransaction
 }
@@ -120,7 +120,7 @@ async function start(client: Client, slot: OwnerSlot, writes: Writes, names: Rea
   const [own] = owner!.rows
   if (!own) {
     await client.query('ROLLBACK')
-    throw new StoreError('STORE_LOCKED', 'another process took over the owner slot of this process; reopen the store')
+    throw new StoreError('STORE_LOCKED', 'another process took over write access from this process; reopen the store')
   }
   const found = (heads!.rows as FoundRow[]).map((row) => {
     return { number: Number(row.document), head: headOf(toText(row.name), row) }

@@ -2,26 +2,26 @@ import { defaultQueueLimits, type QueueLimits } from '../common/limits.ts'
 
 /** Limits specific to the PostgreSQL store: connection counts and timeouts. */
 const ownPostgresLimits = {
-  /** Read connections. Default 4, as reads are short. One more writes, and one holds the owner slot and listens. */
+  /** Size of the read pool. Default 4, as reads are short. Writing and LISTEN each use one more connection. */
   readConnectionsMax: 4,
-  /** Servers and commands that can have the store open at once. Default 64, far more than a database serves well. */
+  /** Maximum number of processes with the store open at once. Default 64, far more than one database serves well. */
   seatsMax: 64,
   /** Connection timeout. Default 5 s; anything longer indicates a network or server problem. */
   connectWaitMsMax: 5_000,
   /** Query timeout. Default 30 s: longer than any query needs, but faster than TCP detects a dead connection. */
   answerWaitMsMax: 30_000,
   /**
-   * How long a commit waits for another owner's commit in the same tenant before failing with `STORE_BUSY`. An owner
+   * How long a commit waits for another server's commit in the same tenant before failing with `STORE_BUSY`. A server
    * that stalls mid-transaction is disconnected after the same time, so that it cannot block others. Default 10 s.
    */
   lockWaitMsMax: 10_000,
-  /** Connections for document locks. Default 2. Further contended documents are written without a lock. */
+  /** Number of connections for document locks. Default 2. If none is available, a write proceeds without its lock. */
   turnConnectionsMax: 2,
-  /** How long to wait for a document lock before assuming its holder hangs. Default 5 s, ample even under load. */
+  /** How long to wait for a document lock before assuming its holder is stuck. Default 5 s, ample even under load. */
   turnWaitMsMax: 5_000,
   /** How long to skip document locks after failing to acquire one. Default 10 s. */
   turnRestMs: 10_000,
-  /** Delay between reconnection attempts. Default 200 ms, which detects a restart quickly without slowing it. */
+  /** Delay between reconnection attempts. Default 200 ms, to reconnect quickly without slowing a restart. */
   reconnectWaitMs: 200,
   /**
    * Interval between health checks of the LISTEN connection. Default 10 s. This plus `answerWaitMsMax` is how long a
@@ -29,13 +29,13 @@ const ownPostgresLimits = {
    */
   listenCheckMs: 10_000,
   /**
-   * Attempts to determine whether an unconfirmed commit was stored, before failing with `STORE_UNKNOWN`. Default 100,
-   * which takes 20 s and allows for a restart.
+   * Maximum number of attempts to determine whether an unconfirmed commit was stored, before failing with
+   * `STORE_UNKNOWN`. Default 100, which takes 20 s and allows for a restart.
    */
   outcomeAttemptsMax: 100,
   /**
-   * Bytes per notification, which PostgreSQL limits to under 8 000. A batch's commits are packed into as few
-   * notifications as fit. A commit whose key is too long is reported as a `gap`.
+   * Maximum notification size, which PostgreSQL limits to under 8 000 bytes. A batch's commits are packed into as few
+   * notifications as possible. A commit whose key is too long is reported as a `gap`.
    */
   newsBytesMax: 7_900,
 } as const

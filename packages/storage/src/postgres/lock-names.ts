@@ -3,5 +3,5 @@ export const lockNumber = "hashtextextended('joinery/' || $1, 0)"
 
 export const seatLock = (schema: string, slot: number): string => `${schema}/seat/${slot}`
 
-/** A lock that an owner holds in addition to its slot lock, to show that it can read compressed snapshots. */
+/** Names the lock that a server holds in addition to `seatLock`, to show that it can read compressed snapshots. */
 export const compressionLock = (schema: string, slot: number): string => `${seatLock(schema, slot)}/compression`

@@ -1,5 +1,5 @@
 /**
- * Notifies a store's other owners of new document versions. NOTIFY runs in the commit's transaction, so a notification
+ * Notifies the other servers of new document versions. NOTIFY runs in the commit's transaction, so a notification
  * arrives only once the commit is visible.
  */
 import type { DocumentKey, StoreEvent } from '@joinery/sync'
@@ -43,20 +43,20 @@ function ascii(text: string): string {
   )
 }
 
-/** The number of the owner slot that a notification comes from. */
+/** Returns the slot number that identifies the server that sent a notification. */
 export function slotOf(payload: string | undefined): string | undefined {
   return /^\["(\d+)\./.exec(payload ?? '')?.[1]
 }
 
-/** Decodes a notification. Returns no events for this owner's own, and a `gap` event for a malformed one. */
+/** Decodes a notification. Returns no events if this process sent it, and a `gap` event if it is malformed. */
 export function decodeNotification(sender: Sender, payload: string | undefined): readonly StoreEvent[] {
-  // Skip this owner's own notifications without parsing. They are often half or more of the total.
+  // Skip this process's own notifications without parsing. They are often half or more of the total.
   if (payload?.startsWith(`["${sender}"`)) return []
   let parts: unknown
   try {
     parts = JSON.parse(payload ?? '')
   } catch {
-    // A gap makes watchers read everything again.
+    // Report a malformed payload as a gap, which makes watchers reread everything.
     return [{ type: 'gap' }]
   }
   if (!Array.isArray(parts)) return [{ type: 'gap' }]

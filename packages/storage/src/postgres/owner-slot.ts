@@ -10,13 +10,13 @@ import { compressionLock, lockNumber, seatLock } from './lock-names.ts'
 import { migrate } from './migrations.ts'
 import { restoreWitnesses } from './value-witnesses.ts'
 
-/** A slot held by one of the processes that share a store. `fence` is incremented each time it is claimed. */
+/** A slot held by one of the processes that share a store. Each claim of the slot increments `fence`. */
 export interface OwnerSlot {
   readonly number: number
   readonly fence: string
   readonly place: string
   readonly identity: StoreIdentity
-  /** Whether the store had the format with compressed snapshots when the slot was claimed. */
+  /** Whether snapshot compression was enabled when this process opened the store. */
   readonly isCompressed: boolean
 }
 
@@ -91,10 +91,10 @@ function refusalOf(cause: unknown, schema: string): unknown {
 
 async function firstFreeSlot(client: Client, { schema, seatsMax }: OwnerSlotOptions): Promise<number> {
   for (let slot = 1; slot <= seatsMax; slot += 1) if (await tryLock(client, schema, slot)) return slot
-  throw new StoreError('STORE_LOCKED', `all ${seatsMax} owner slots of the store are taken`)
+  throw new StoreError('STORE_LOCKED', `at most ${seatsMax} processes can have the store open at once`)
 }
 
-/** Returns the store id. If the data was restored or copied, assigns a new id and revokes all owner slots. */
+/** Returns the store id. If the data was restored or copied, assigns a new id and fences off running servers. */
 async function establishStore(
   client: Client,
   place: string,

@@ -3,7 +3,7 @@ import { StoreError } from '@joinery/sync'
 import type { Client } from 'pg'
 import { stateOf } from './failure.ts'
 
-/** The probe is repeated, because a busy pooler may hide connection sharing once or twice. */
+/** The number of probes. A single probe can miss connection sharing if the pooler is busy. */
 const ROUNDS = 3
 
 const REFUSAL =

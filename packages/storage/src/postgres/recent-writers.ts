@@ -1,10 +1,10 @@
 /**
- * Counts the owners that wrote recently, based on their notifications. A tenant's commits are serialized, and each
- * costs about the same regardless of size, so owners batch for longer when more of them are writing.
+ * Counts the servers that wrote recently, based on their notifications. A tenant's commits are serialized, and each
+ * costs about the same regardless of size, so servers batch for longer when more of them are writing.
  */
 
 const RECENT_MS = 1_000
-/** Caps the count. Beyond this, the added latency would outweigh the savings. */
+/** The maximum number of writers counted. Beyond this, the added batching latency would outweigh the savings. */
 const COUNTED_MAX = 4
 
 export class RecentWriters {
@@ -15,7 +15,7 @@ export class RecentWriters {
     this.#nowMs = nowMs
   }
 
-  /** Records a write by an owner, which may be this process. */
+  /** Records a write by a server, which may be this process. */
   heard(owner: string | undefined): void {
     if (owner !== undefined) this.#heardMs.set(owner, this.#nowMs())
   }

@@ -81,9 +81,9 @@ export async function readUsage(pool: Pool, tenant: string): Promise<StoredUse> 
 }
 
 export async function purgeReceipts(pool: Pool, nowMs: number, limit: number): Promise<number> {
-  // `bigint` has neither fractions nor infinity; every expiry is a safe integer.
+  // Round and clamp the time to fit SQL's `bigint`. The result is unaffected, as every expiry is a safe integer.
   const last = Math.max(Number.MIN_SAFE_INTEGER - 1, Math.min(Math.floor(nowMs), Number.MAX_SAFE_INTEGER))
-  // Skip rows that another owner is purging, to avoid waiting for them and counting them twice.
+  // Skip rows that another server is purging, to avoid waiting for them and counting them twice.
   const text = `DELETE FROM receipts WHERE (tenant, scope, key) IN (SELECT tenant, scope, key FROM receipts
     WHERE expires_at_ms <= $1 LIMIT $2 FOR UPDATE SKIP LOCKED)`
   const { rowCount } = await pool.query({ name: 'purge', text, values: [last, limit] })

@@ -1,7 +1,7 @@
 /**
- * The connection that holds the owner slot's lock and listens for notifications. The lock only shows liveness; the
- * slot's fence, checked in every transaction, decides who may write. An owner that loses this connection therefore
- * keeps writing while it reconnects, and stops only if another owner claims its slot.
+ * The connection that locks this process's `OwnerSlot` and listens for notifications. The lock only shows liveness; a
+ * fencing token, checked in every transaction, decides who may write. A process that loses this connection therefore
+ * keeps writing while it reconnects, and stops only if another process claims its slot.
  */
 import type { Store, StoreEvent } from '@joinery/sync'
 import type { Client } from 'pg'
@@ -17,7 +17,7 @@ type Listener = Parameters<NonNullable<Store['watch']>>[0]
 export interface Session {
   readonly slot: OwnerSlot
   readonly sender: Sender
-  /** How many owners have written lately. */
+  /** Returns the number of servers that have written recently, clamped to between 1 and 4. */
   readonly writers: () => number
   watch(listener: Listener): () => void
   close(): Promise<void>
@@ -29,7 +29,7 @@ export interface SessionOptions {
   readonly wait: Wait
 }
 
-/** Connects, claims an owner slot and listens. */
+/** Connects, registers this process as a writer, and listens for commit notifications. */
 export async function openSession({ address, slot: slotOptions, wait }: SessionOptions): Promise<Session> {
   const { schema, limits } = address
   const listeners = new Set<Listener>()
@@ -81,10 +81,10 @@ export async function openSession({ address, slot: slotOptions, wait }: SessionO
         // Report the gap only after LISTEN, so that a watcher that rereads now cannot miss a commit.
         tell({ type: 'gap' })
       }
-      // The server may not have noticed yet that our connection is gone, and hold its lock for a while.
+      // The old connection keeps the lock until PostgreSQL notices that it is gone, so locking may need retries.
       return (await tryLock(joined, schema, slot.number)) || !(await isOurs(joined, slot))
     } catch {
-      // `restore` tries again, and the gap that follows makes watchers read what they have missed.
+      // `restore` retries. After reconnecting, a `gap` event makes watchers read what they missed.
       client = undefined
       if (joined) await closeQuietly(joined)
       return false
@@ -97,7 +97,7 @@ export async function openSession({ address, slot: slotOptions, wait }: SessionO
       await wait(limits.listenCheckMs, closing.signal)
       const checked = client
       await checked?.query('SELECT 1').catch(() => {
-        // Closing it calls `onEnd`, which connects again.
+        // Closing the connection triggers `onEnd`, which reconnects.
         return closeQuietly(checked)
       })
     }
@@ -131,7 +131,7 @@ export async function openSession({ address, slot: slotOptions, wait }: SessionO
       closing.abort()
       listeners.clear()
       await restoring
-      // Unlock explicitly, because the next owner may open the store before the server notices the disconnect.
+      // Unlock explicitly, because another process may open the store before PostgreSQL notices the disconnect.
       await client?.query('SELECT pg_advisory_unlock_all()').catch(() => {
         // Closing the connection releases the locks, too.
       })

@@ -143,7 +143,7 @@ function receiptAndValueStatements(state: PostgresTransaction): QueryConfig[] {
       columns(put, 3, ({ name, value }) => [toBytes(name), toBytes(value), valueChecksum(name, value)]),
     ),
     statement('drop_values', 'DELETE FROM host_values WHERE name = ANY($1::bytea[])', [dropped]),
-    // Delete these explicitly, because the trigger does not fire if the value's row was lost.
+    // Delete the checksum copies explicitly, because the trigger does not fire if the value's row was lost.
     statement('drop_witnesses', 'DELETE FROM host_value_witnesses WHERE name = ANY($1::bytea[])', [dropped]),
   ]
 }

@@ -68,7 +68,7 @@ function verification(mode: Mode, root: string | undefined): ConnectionOptions {
   return mode === 'verify-full' ? { ca } : { ca, checkServerIdentity: () => undefined }
 }
 
-/** The certificate and key by which the server may authenticate the client. */
+/** Returns the client certificate and key for mutual TLS, if configured. */
 function identity(given: Variables, variables: Variables, home: string): ConnectionOptions {
   const cert = given.sslcert || variables.PGSSLCERT || existing(home, 'postgresql.crt')
   const key = given.sslkey || variables.PGSSLKEY || existing(home, 'postgresql.key')

@@ -4,7 +4,7 @@ import type { Transaction } from '../common/adapter.ts'
 export interface TenantState {
   readonly number: number
   lastPosition: number
-  /** Documents are numbered within their tenant. */
+  /** The highest document number assigned in this tenant. */
   lastDocument: number
 }
 
@@ -15,7 +15,7 @@ interface DocumentState {
   isChanged: boolean
   /** Whether to delete the stored log and tombstone. */
   dropsLog: boolean
-  /** Stored changes up to this version are deleted. */
+  /** The version up to which stored log entries will be deleted. */
   cutsUpTo: number
   /** New log entries to insert. */
   entries: { readonly entry: LogEntry; readonly isTombstone: boolean }[]
@@ -39,7 +39,7 @@ export class PostgresTransaction implements Transaction {
   readonly #receipts = new Map<string, Receipt>()
   /** Values to set. `undefined` deletes a value. */
   readonly values: Map<string, string | undefined> = new Map()
-  /** The new document versions to announce to other owners. */
+  /** The new document versions to announce to other servers. */
   readonly commits: { readonly key: DocumentKey; readonly version: number }[] = []
   /** Tenants that the writes need but that were not found. If there are any, the transaction must be restarted. */
   readonly missingTenants: string[] = []

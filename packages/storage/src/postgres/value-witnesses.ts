@@ -5,7 +5,7 @@
 import type { Client } from 'pg'
 import { stateOf } from './failure.ts'
 
-/** The names are compared as expressions, so that no index is used. */
+/** Finds a row that only one of the two tables has. Appending '' to the names keeps the join from using an index. */
 const HAS_LOST_ROWS = `SELECT FROM host_values AS kept FULL JOIN host_value_witnesses AS witness
   ON kept.name || ''::bytea = witness.name || ''::bytea WHERE kept.name IS NULL OR witness.name IS NULL LIMIT 1`
 
@@ -19,7 +19,7 @@ const RESTORE = `LOCK TABLE host_values, host_value_witnesses;
 
 const INSUFFICIENT_PRIVILEGE = '42501'
 
-/** After a loss of rows, rebuilds the indexes and writes the witnesses that are missing. Lost values stay damaged. */
+/** If rows were lost, rebuilds the indexes and any missing checksum copies. Lost values still read as damaged. */
 export async function restoreWitnesses(client: Client): Promise<void> {
   if ((await client.query(HAS_LOST_ROWS)).rows.length === 0) return
   try {

@@ -84,8 +84,8 @@ export function openWriter(options: WriterOptions): Writer {
   }
 
   /**
-   * Returns this owner slot's commit count, or undefined if the query fails or another owner has the slot. `FOR UPDATE`
-   * waits for any unfinished transaction of the slot, so the count is final.
+   * Returns this process's commit count, or undefined if the query fails or the process was fenced off. `FOR UPDATE`
+   * waits for its unfinished transaction, if any, so the count is final.
    *
    * `pg_xact_status` would be unreliable, because a crash can cause an unlogged transaction id to be reused.
    */
@@ -107,7 +107,7 @@ export function openWriter(options: WriterOptions): Writer {
     } catch (error) {
       if (isRefusedStatement(error) && writes.length > 1) return await oneByOne(writes)
       const failure = storeFailure(error, 'the transaction failed')
-      // Another owner has the slot, or the database was replaced. Both conditions are permanent.
+      // Another process has fenced this one off, or the database was replaced. Both conditions are permanent.
       if (failure.code === 'STORE_LOCKED') lose(failure)
       return writes.map(() => refused(failure))
     }

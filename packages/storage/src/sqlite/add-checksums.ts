@@ -26,7 +26,7 @@ const STATEMENTS = `
 const bytesOf = (value: unknown): Uint8Array => (value as Uint8Array | null) ?? new Uint8Array(0)
 const text = (value: unknown): string => toText(bytesOf(value))
 
-/** Defines the functions that the statements call, and returns the statements. */
+/** Registers the SQL checksum functions and returns the statements that add checksums to all rows. */
 export function checksumStatements(database: SqliteDatabase): string {
   defineChecksums(database)
   return STATEMENTS

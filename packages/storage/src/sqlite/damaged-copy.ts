@@ -38,7 +38,7 @@ export function openDamagedCopy(path: string): Promise<DamagedCopy> {
     } catch (error) {
       throw storeFailure(error, `cannot read ${path}`)
     }
-    // A fence preserves the store id, which is needed to find the store's attached files.
+    // Create a fence file so that the copy keeps the store id, which is needed to find the store's attached files.
     if (mark.token.length > 0) createFence(`${rebuilt}.fence`, mark).close()
     const store = await sqliteStore({ path: rebuilt, limits: { checkedBytesMax: 0 } })
     return { store, isCurrent: !isMixed && isCaughtUp(`${original}.fence`, mark) }
@@ -107,7 +107,7 @@ function inserting(database: SqliteDatabase, table: string) {
   return { columns, onRow: running(database, `INSERT INTO ${table} VALUES (${columns.map(() => '?').join(', ')})`) }
 }
 
-/** Recovers names from indexes. Records with only a name left get a bad checksum, so they are reported by name. */
+/** Recovers names from indexes. Lost records get a stub with a bad checksum, so they are reported by name. */
 function copyNames(from: SqliteDatabase, to: SqliteDatabase, hasChecksums: boolean): void {
   scanRows(from, { ...inserting(to, 'tenants'), from: 'tenants INDEXED BY sqlite_autoindex_tenants_1' })
   const values = inserting(to, 'host_values')

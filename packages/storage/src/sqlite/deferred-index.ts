@@ -16,7 +16,7 @@ export interface Counters {
   lastEntry: number
   /** The row id of the newest indexed log entry. */
   indexedTo: number
-  /** Bytes of unindexed changes written since the store was opened. */
+  /** The total size of the unindexed changes written since the store was opened. */
   unindexedBytes: number
 }
 
@@ -33,7 +33,7 @@ export function countUnindexed(counters: Counters, entry: number, bytes: number)
   counters.indexedTo = Math.min(counters.indexedTo, entry - 1)
 }
 
-/** Indexes the newest entries when there are more than the limits allow. */
+/** Indexes all pending log entries once their number or total size exceeds its limit. */
 export function indexMany(context: LogContext): void {
   const { counters, limits } = context
   const isMany = counters.lastEntry - counters.indexedTo > limits.youngEntriesMax

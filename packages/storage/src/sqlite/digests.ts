@@ -9,7 +9,7 @@ import { COMPUTED, defineChecksums } from './add-checksums.ts'
 import { rollBack, type SqliteDatabase } from './driver.ts'
 import { scanRows } from './readable-rows.ts'
 
-/** Logs and snapshots need no sums, as heads reveal their gaps. `store` links the sums to the fence's count. */
+/** Tables with sums. `store` ties them to the fence file. Stale logs and snapshots are detected through their heads. */
 const TABLES = ['store', 'host_values', 'documents', 'receipts'] as const
 type Table = (typeof TABLES)[number]
 
@@ -70,7 +70,7 @@ export function compareDigests(database: SqliteDatabase, comparesAll: boolean): 
   if (!hasDigests(database)) return { isMixed: false, accept: () => createDigests(database) }
   const differing = (comparesAll ? TABLES : SMALL_TABLES).filter((table) => differs(database, table))
   const isMixed = differing.some((table) => !hasOnlyDamagedChecksums(database, table))
-  // Cached pages would hide later damage to the file from `verify`.
+  // Drop cached pages, or `verify` would read them and miss later damage to the file.
   database.exec('PRAGMA shrink_memory')
   const sums = differing.map((table) => `${table} = ${sumOf(table)}`).join(', ')
   return {

@@ -26,7 +26,7 @@ export function isWrongSchema(error: unknown): boolean {
   return (resultCode(error) & 0xff) === 1
 }
 
-/** SQLITE_NOTADB. */
+/** Matches SQLITE_NOTADB: the file is not a database. */
 export function isNoDatabase(error: unknown): boolean {
   return (resultCode(error) & 0xff) === 26
 }
@@ -36,7 +36,7 @@ export function isUnreadable(error: unknown): boolean {
   return [CORRUPT, 18, 26].includes(resultCode(error) & 0xff)
 }
 
-/** SQLITE_CONSTRAINT or SQLITE_MISMATCH. */
+/** Matches SQLITE_CONSTRAINT and SQLITE_MISMATCH: a row violates a constraint or has the wrong type. */
 export function isRefusedRow(error: unknown): boolean {
   return [19, 20].includes(resultCode(error) & 0xff)
 }

@@ -1,6 +1,6 @@
 /**
- * Recovers the incarnation for change and snapshot rows, which normally get it from the head. If the head is damaged,
- * it is read from a row's content instead and confirmed by the row's checksum, which covers it.
+ * Change and snapshot rows normally take their incarnation id from the document's head. If the head is damaged, the id
+ * is recovered from a row's content and confirmed against the row's checksum.
  */
 import { CoreError, isSnapshot, openChange, openSnapshot } from '@joinery/core'
 import type { DocumentKey } from '@joinery/sync'
@@ -39,7 +39,7 @@ function ofSnapshot(key: DocumentKey, { version, bytes, attributes, checksum }: 
   return Number(checksum) === snapshotChecksum(key, snapshot) ? incarnation : undefined
 }
 
-/** Undefined if the bytes are neither a change nor a snapshot. */
+/** Returns the incarnation id in an encoded change or snapshot, or undefined if the bytes are neither. */
 function namedIn(bytes: Uint8Array): string | undefined {
   try {
     return isSnapshot(bytes) ? openSnapshot(bytes).incarnation : openChange(bytes).header.incarnation

@@ -13,17 +13,17 @@ const ownSqliteLimits = {
    */
   checkpointPagesMax: 4_000,
   /**
-   * Log entries that may remain unindexed. Every log read scans them, at about 0.1 µs each. Indexing them in bulk
+   * Maximum number of unindexed log entries. Every log read scans them, at about 0.1 µs each. Indexing them in bulk
    * writes each index page once for many entries. Default 1 000.
    */
   youngEntriesMax: 1_000,
-  /** Bytes of changes that may remain unindexed. Indexing reads them all, blocking the event loop. Default 4 MiB. */
+  /** Maximum total size of unindexed changes. Indexing reads them all, blocking the event loop. Default 4 MiB. */
   youngBytesMax: 4_194_304,
   /** The size to which the write-ahead log is truncated after a large transaction. Default 64 MiB. */
   walBytesMax: 67_108_864,
-  /** SQLite's page cache. Default 32 MiB, enough for the heads and log tails of about 10 000 busy documents. */
+  /** Page cache size. Default 32 MiB, enough for the heads and log tails of about 10 000 busy documents. */
   cacheBytesMax: 33_554_432,
-  /** The most data that `scrub` rewrites. It needs that much memory and blocks the event loop. Default 256 MiB. */
+  /** Size limit for `scrub`, whose rewrite needs that much memory and blocks the event loop. Default 256 MiB. */
   scrubBytesMax: 268_435_456,
   /**
    * The largest store in which a format upgrade rewrites existing records to add checksums. In larger stores, only new

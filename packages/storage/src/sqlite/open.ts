@@ -171,7 +171,7 @@ function takeOwnership(database: SqliteDatabase, peek: Peek, isSmall: boolean): 
 /** The first format with checksums. */
 export const CHECKSUMS_FORMAT = 4
 
-/** Upgrades an older store, or throws if its tables do not match. The caller then closes it, which rolls back. */
+/** Upgrades an older store, or throws if its tables do not match. The caller rolls back by closing the database. */
 function upgrade(database: SqliteDatabase, version: number, addsChecksums: boolean): void {
   try {
     bringUpToDate(database, version, addsChecksums ? checksumStatements(database) : '')
@@ -243,7 +243,7 @@ interface StoreRow {
   readonly last_document: number
 }
 
-/** Checks all tables for the last document number. Reusing that of a lost head would adopt its log and snapshot. */
+/** Takes the last document number from all tables, or a new document could inherit a lost one's log and snapshot. */
 const STORE_ROW = `SELECT *, (SELECT coalesce(max(entry), 0) FROM log) AS last_entry, max(
     (SELECT coalesce(max(document), 0) FROM documents), (SELECT coalesce(max(document), 0) FROM snapshots),
     (SELECT coalesce(max(document), 0) FROM log WHERE young IS NULL),

@@ -25,7 +25,7 @@ export function scanRows(database: SqliteDatabase, { columns, from, onRow }: Sca
   }
   // Drivers read the arity from the function's `length`.
   database.function('joinery_row', Object.defineProperty(take, 'length', { value: columns.length }))
-  // A damaged number may be too large for JavaScript.
+  // Replace out-of-range integers with 0, because a corrupt value may be too large for a JavaScript number.
   const safe = columns.map(
     (name) => `iif(typeof(${name}) = 'integer' AND ${name} NOT BETWEEN -9e15 AND 9e15, 0, ${name})`,
   )

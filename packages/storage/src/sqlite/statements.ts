@@ -4,7 +4,7 @@ import type { SqliteDatabase, SqliteStatement } from './driver.ts'
 const ofDocument = 'tenant = (SELECT tenant FROM tenants WHERE name = ?) AND id = ?'
 const ofTenant = 'tenant = (SELECT tenant FROM tenants WHERE name = ?)'
 
-/** Rows of format 1 have their position in `entry` (`schema.ts`). */
+/** SQL for a log entry's position. Rows written in format 1 store it in the `entry` column (see `schema.ts`). */
 const position = 'coalesce(position, entry)'
 
 /** `CROSS JOIN` fixes the join order, so that SQLite looks up the single document row first. */
@@ -68,7 +68,7 @@ const others = {
   addTenant: 'INSERT OR IGNORE INTO tenants (name) VALUES (?)',
   tenant: 'SELECT tenant FROM tenants WHERE name = ?',
 
-  // Two statements, because `RETURNING` makes SQLite open a temporary table each time.
+  // Use a separate SELECT and UPDATE, because `RETURNING` makes SQLite open a temporary table each time.
   appendable: `SELECT document, tenant FROM documents
     WHERE tenant = (SELECT tenant FROM tenants WHERE name = ?) AND id = ?
     AND version = ? AND deleted = 0 AND incarnation = ?`,

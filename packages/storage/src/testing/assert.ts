@@ -2,7 +2,7 @@ import type { StoreError, StoreErrorCode } from '@joinery/sync'
 
 /** Minimal assertions without dependencies, so that the suite runs under any test runner and in browsers. */
 
-/** Throws unless the two are the same plain data; byte arrays are compared by content. */
+/** Throws unless the two values are deeply equal. Byte arrays are compared by content. */
 export function assertEqual<T>(actual: T, expected: T, what: string): void {
   if (isSame(actual, expected)) return
   throw new Error(`${what}\n  expected: ${show(expected)}\n  actual:   ${show(actual)}`)
@@ -12,18 +12,18 @@ export function assert(holds: boolean, what: string): void {
   if (!holds) throw new Error(what)
 }
 
-/** Throws unless the promise rejects with a `StoreError` of this code. */
+/** Throws unless the promise rejects with a `StoreError` that has this code. */
 export async function assertRefused(promise: Promise<unknown>, code: StoreErrorCode, what: string): Promise<void> {
   assertEqual(await outcomeOf(promise), code, what)
 }
 
-/** Returns `stored`, or the code of a `StoreError`. Any other error is an adapter bug and is rethrown. */
+/** Returns `'stored'` on success, or the code of a `StoreError`. Other errors are adapter bugs and are rethrown. */
 export async function outcomeOf(promise: Promise<unknown>): Promise<StoreErrorCode | 'stored'> {
   try {
     await promise
     return 'stored'
   } catch (error) {
-    // By name, not by class: the adapter may have another copy of the package.
+    // Check the name instead of using `instanceof`, because the adapter may use another copy of the package.
     if (error instanceof Error && error.name === 'StoreError') return (error as StoreError).code
     throw error
   }

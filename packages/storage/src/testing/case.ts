@@ -6,7 +6,7 @@ export interface StoreCapabilities {
   readonly persistence: true | string
   /** Opening a store fails while it is already open. */
   readonly singleOwner: true | string
-  /** Several owners can open a store at once. Each has its own slot and is notified of the others' commits. */
+  /** Several processes can open a store at once. Each gets its own `seat` id and is notified of the others' commits. */
   readonly manyOwners: true | string
 }
 

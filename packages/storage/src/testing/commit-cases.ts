@@ -16,7 +16,7 @@ import {
   test,
 } from './case.ts'
 
-/** Names that trip stores which compare text by locale, match with LIKE, stop at NUL, normalise, or trim. */
+/** Names that break stores which compare text by locale, match with LIKE, stop at NUL, normalise, or trim. */
 export const awkwardNames: readonly string[] = [
   'plain',
   'a%',

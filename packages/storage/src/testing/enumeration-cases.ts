@@ -61,7 +61,7 @@ export const enumerationCases: readonly StoreCase[] = [
     for (const receipt of receipts) {
       assertEqual(await store.receipt(receipt.tenant, 'scope', receipt.key), receipt, 'as given')
     }
-    assertEqual(await store.purgeReceipts(7), 1, 'expiries count')
+    assertEqual(await store.purgeReceipts(7), 1, 'number of purged receipts')
     assertEqual(await store.receipt('tenant', 'scope', 'two'), receipts[1], 'the replaced one has no expiry')
     const broken = [receiptOf('three'), receiptOf('four', { expiresAtMs: 0.5 })]
     await assertRefused(store.importReceipts(broken), 'STORE_ARGUMENT', 'a fractional expiry')

@@ -13,7 +13,7 @@ export interface FileStoreContext {
   readonly other: (() => Promise<FileStore>) | undefined
 }
 
-/** Exceeds the page size of the adapters' listings. */
+/** A piece count that exceeds every adapter's page size, so that listings must paginate. */
 const MANY = 1_050
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text)

@@ -88,7 +88,7 @@ export const importCases: readonly StoreCase[] = [
         await assertRefused(store.commit(begin(key, { on: version, incarnation })), 'STORE_CONFLICT', 'ended')
       const [stored] = await store.commit(next)
       assertEqual(stored!.version, version + 1, 'version')
-      assert(stored!.position > position, 'positions rise')
+      assert(stored!.position > position, 'positions must rise')
       position = stored!.position
     }
     await store.compact(keys[0]!, snapshotOf(5), 5)
@@ -124,7 +124,7 @@ export const importCases: readonly StoreCase[] = [
     assertEqual(
       arrived.slice(before.length).map(({ key, version }) => [key.id, version]),
       expected.flat(),
-      'then each',
+      'imported entries, in order',
     )
     for (const key of keys) {
       const [mine, theirs] = [await taken(store, key), await taken(other, key)]

@@ -54,7 +54,7 @@ export const incarnationCases: readonly StoreCase[] = [
       for (const step of steps) {
         for (const entry of await store.commit(step)) {
           assertEqual(entry.version, version + 1, 'version')
-          assert(entry.position > position, 'positions rise')
+          assert(entry.position > position, 'positions must rise')
           version = entry.version
           position = entry.position
         }

@@ -73,7 +73,7 @@ export const listingCases: readonly StoreCase[] = [
     const kept = ids.filter((_, i) => i % 3 === 0)
     for (const id of ids) if (!kept.includes(id)) await store.commit(end(docAt(id), 1))
     assertEqual(await listAll(store, 'tenant', { limit: 4 }), { ids: kept, pages: 3 }, 'living')
-    assertEqual(await listAll(store, 'tenant', { limit: 4, deleted: false }), { ids: kept, pages: 3 }, 'said aloud')
+    assertEqual(await listAll(store, 'tenant', { limit: 4, deleted: false }), { ids: kept, pages: 3 }, 'explicit flag')
     assertEqual(await listAll(store, 'tenant', { limit: 10, deleted: true }), { ids, pages: 3 }, 'all')
     await store.commit(begin(docAt(ids[1]!), { on: 2, incarnation: 'i2' }))
     const { ids: withRevived } = await listAll(store, 'tenant')

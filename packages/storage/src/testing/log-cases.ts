@@ -58,7 +58,7 @@ export const logCases: readonly StoreCase[] = [
       const page = await store.tenantLog('tenant', { after, limit: 7 })
       if (page.length === 0) break
       for (const entry of page) {
-        assert(entry.position > after, 'positions rise')
+        assert(entry.position > after, 'positions must rise')
         after = entry.position
         read.push(entry)
       }

@@ -84,7 +84,7 @@ export const closeCases: readonly StoreCase[] = [
       await closing
       assert(
         outcomes.every((outcome) => outcome === 'stored'),
-        'all pending writes are stored',
+        'all pending writes must be stored',
       )
       const again = await reopen()
       assertEqual((await again.documents('tenant', { limit: 100 })).items.length, 51, 'documents')
@@ -128,7 +128,7 @@ export const reopenCases: readonly StoreCase[] = [
       await assertRefused(again.commit(append(doc, 1)), 'STORE_CONFLICT', 'an old version')
       const [next] = await again.commit(append(doc, 2, { changes: ['c'] }))
       assertEqual(next!.version, 3, 'version')
-      assert(next!.position > stored[1]!.position, 'position')
+      assert(next!.position > stored[1]!.position, 'positions must rise')
       assertEqual(await logOf(again, doc), ['3:c'], 'log')
     }),
   ]),

@@ -66,7 +66,7 @@ export const ownerCases: readonly StoreCase[] = needing('manyOwners', [
       const begun = await Promise.all(
         owners.map((owner, at) => outcomeOf(owner.commit(begin(key, { incarnation: `i${at}` })))),
       )
-      assertEqual(begun.filter((outcome) => outcome === 'stored').length, 1, 'beginners')
+      assertEqual(begun.filter((outcome) => outcome === 'stored').length, 1, 'successful creations')
       const { incarnation } = (await store.head(key))!
       assertEqual(incarnation, `i${begun.indexOf('stored')}`, 'the head has the winner')
       const appended = await Promise.all(
@@ -91,7 +91,7 @@ export const ownerCases: readonly StoreCase[] = needing('manyOwners', [
         const isLast = isDone
         const page = await reader.tenantLog('tenant', { after, limit: 7 })
         for (const { position, change } of page) {
-          assert(position > after, 'positions rise')
+          assert(position > after, 'positions must rise')
           after = position
           read.push(new TextDecoder().decode(change))
         }
@@ -125,7 +125,7 @@ export const ownerCases: readonly StoreCase[] = needing('manyOwners', [
     await store.commit(begin(doc, { changes: ['a', 'b'] }))
     const key = docAt('na\u00efve \u{1f600}\0"\\', 'another \uffff')
     await store.commit(begin(key))
-    await until(() => theirs.length === 2, 'both arrive')
+    await until(() => theirs.length === 2, 'expected two notifications')
     assertEqual(
       theirs,
       [
@@ -136,7 +136,7 @@ export const ownerCases: readonly StoreCase[] = needing('manyOwners', [
     )
     other.watch!(({ type }) => assertEqual(type, 'commit', 'type'))
     await other.commit(append(doc, 2))
-    await until(() => mine.length === 1, 'notification in the other direction')
+    await until(() => mine.length === 1, 'expected a notification in the other direction')
     assertEqual(mine, [{ type: 'commit', key: doc, version: 3 }], 'only commits by the other owner')
     assertEqual((await store.head(doc))?.version, 3, 'a notified commit can be read')
     assertEqual(theirs.length, 2, 'no notification of own commits')
@@ -151,7 +151,7 @@ export const ownerCases: readonly StoreCase[] = needing('manyOwners', [
     await store.commit(begin(doc))
     await Promise.all([outcomeOf(store.commit(append(doc, 7))), outcomeOf(store.commit(begin(doc, { on: 1 })))])
     await store.commit(append(doc, 1))
-    await until(() => heard.length === 2, 'two arrive')
+    await until(() => heard.length === 2, 'expected two notifications')
     assertEqual(
       heard.map((event) => (event.type === 'commit' ? event.version : 0)),
       [1, 2],
@@ -160,7 +160,7 @@ export const ownerCases: readonly StoreCase[] = needing('manyOwners', [
     stop()
     const later = heardBy(other)
     await store.commit(append(doc, 2))
-    await until(() => later.length === 1, 'the later watcher is notified')
+    await until(() => later.length === 1, 'the later watcher must be notified')
     assertEqual(heard.length, 2, 'the stopped watcher is not notified')
   }),
 ])

@@ -11,7 +11,7 @@ export interface RunPlace {
   readonly close: () => Promise<void>
 }
 
-/** How often each kind of step is taken. */
+/** The relative frequency of each kind of random step. */
 const weights: readonly (readonly [Action['type'], number])[] = [
   ['commitOne', 40],
   ['commitMany', 12],
@@ -25,7 +25,7 @@ const weights: readonly (readonly [Action['type'], number])[] = [
   ['reopen', 1],
 ]
 
-/** Maximum runs for shrinking a failure. Steps are removed in chunks, so this suffices for a few hundred. */
+/** Maximum number of runs for shrinking a failure. Enough for a few hundred steps, as they are removed in chunks. */
 const shrinkRunsMax = 200
 
 function actionsOf(seed: number, count: number): Action[] {

@@ -49,7 +49,7 @@ export const receiptCases: readonly StoreCase[] = [
     }
     assertEqual(await store.purgeReceipts(Number.POSITIVE_INFINITY), 2, 'all that expire')
     assertEqual(await store.receipt('tenant', 'scope', 'for ever'), receiptOf('for ever'), 'never expires')
-    await assertRefused(store.purgeReceipts(Number.NaN), 'STORE_ARGUMENT', 'no moment')
+    await assertRefused(store.purgeReceipts(Number.NaN), 'STORE_ARGUMENT', 'a time of NaN')
   }),
   test('a purge of very many counts them all', async ({ store }) => {
     const keys = Array.from({ length: 2600 }, (_, i) => `key ${i}`)

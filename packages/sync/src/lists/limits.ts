@@ -1,9 +1,9 @@
 /** Limits of document lists, shared by servers and clients. */
 export const listLimits = {
-  /** Fields per list. Each field's value is stored a second time, next to its document. */
+  /** Maximum number of fields per list. Each field's value is stored a second time, next to its document. */
   listFieldsMax: 32,
-  /** The length of a field's name. */
+  /** Maximum length of a field name, in UTF-16 code units. */
   fieldUnitsMax: 128,
-  /** Text in lists is truncated to this length, as it is stored twice and sent to every subscriber of the list. */
+  /** Strings in lists are truncated to this length, as they are stored twice and sent to every list subscriber. */
   shownUnitsMax: 1_024,
 } as const

@@ -8,7 +8,7 @@ import { truncate } from '@joinery/core/internal'
 import { SessionRefusal } from '../session/wire/refusal.ts'
 import { listLimits } from './limits.ts'
 
-/** Well above the length of a language tag with all collation options. */
+/** Maximum length of `locale`. Well above that of a language tag with all collation options. */
 const LOCALE_UNITS_MAX = 128
 
 /** The value of a field in a document list. */
@@ -21,7 +21,7 @@ export interface ListQuery {
   readonly where?: JsonValue
   /** The field to sort by, or `id`. Prefix it with `-` for descending order. Default: `id`. */
   readonly sort?: string
-  /** The locale for sorting text. Default: by code units, ignoring case. */
+  /** The locale for sorting strings. By default, they are sorted by code unit, ignoring case. */
   readonly locale?: string
   /** Maximum number of documents. Default: no limit. */
   readonly limit?: number
@@ -38,7 +38,7 @@ export function writeListQuery({ locale, ...query }: ListQuery): string {
   return JSON.stringify(locale === undefined ? query : { ...query, sort: { by: query.sort ?? 'id', locale } })
 }
 
-/** Throws `SessionRefusal` (`malformed`). */
+/** Parses and validates a list query. Throws a `SessionRefusal` with code `malformed` if it is invalid. */
 export function readListQuery(text: string): ListQuery {
   const query = parsed(text)
   if (!isRecord(query)) refuse('a query must be a JSON object')

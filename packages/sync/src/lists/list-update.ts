@@ -8,7 +8,7 @@ export interface ListUpdate {
   readonly isWhole: boolean
   /** Documents that were added to the list or whose values changed. */
   readonly rows: readonly (readonly [id: string, values: ListValues])[]
-  /** Ids of documents that are not in the list any more. */
+  /** Ids of documents that are no longer in the list. */
   readonly gone: readonly string[]
 }
 
@@ -16,7 +16,7 @@ export function encodeListUpdate(update: ListUpdate): Uint8Array {
   return encodeUtf8(JSON.stringify(update))
 }
 
-/** Throws `SessionRefusal` (`malformed`). */
+/** Decodes a list update. Throws a `SessionRefusal` with code `malformed` if it is not valid JSON. */
 export function decodeListUpdate(bytes: Uint8Array): ListUpdate {
   try {
     return JSON.parse(decodeUtf8(bytes)) as ListUpdate

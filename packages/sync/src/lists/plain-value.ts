@@ -8,7 +8,7 @@ import type { PlainValue } from './list-query.ts'
 export function plainValueOf(field: Container | undefined): PlainValue {
   if (field === undefined || isUnwritten(field)) return null
   const { shownUnitsMax } = listLimits
-  // A collaborative text need not be read as a whole.
+  // Read only the start of a collaborative text, since the rest would be truncated anyway.
   const value: unknown = isSliceable(field) ? field.slice(0, shownUnitsMax) : field.toJSON()
   if (typeof value === 'string') return truncate(value, shownUnitsMax)
   return typeof value === 'number' || typeof value === 'boolean' ? value : null

@@ -17,7 +17,7 @@ export interface RemoteListOptions {
 
 export interface RemoteListEvents {
   readonly onUpdate: (update: ListUpdate) => void
-  /** `state` or `refusal` changed. */
+  /** Called when `state` or `refusal` changes. */
   readonly onStatus: () => void
 }
 
@@ -25,7 +25,7 @@ export interface RemoteListEvents {
 const WINDOW_BYTES = 2_097_152
 
 export class RemoteList implements Followed {
-  /** Identified by instance, so that several lists with the same prefix can be subscribed to at once. */
+  /** Uses this instance as its id, so that several lists with the same prefix can be subscribed to at once. */
   readonly options: Followed['options'] = { id: this }
   readonly #asked: RemoteListOptions
   readonly #events: RemoteListEvents
@@ -40,7 +40,7 @@ export class RemoteList implements Followed {
     this.#events = events
   }
 
-  /** `live` once the whole list has been received. */
+  /** The subscription state. Becomes `live` once the whole list has been received. */
   get state(): FollowState {
     return this.#state
   }

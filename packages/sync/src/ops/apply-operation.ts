@@ -42,9 +42,9 @@ import { applySequenceOperation, type SeenIds } from './sequence-operations.ts'
 import { applyTreeOperation } from './tree-operations.ts'
 
 export interface OperationContext extends StampContext {
-  /** Returns the ids that the author saw in a since-changed sequence; the same object throughout a request. */
+  /** Returns a sequence's element ids as the client last saw them. Must return the same object throughout a request. */
   readonly seenIds?: (sequence: Rga | Text) => SeenIds
-  /** Called before the author gains or uses rights in a bounded counter. */
+  /** Called before any operation on a bounded counter, since each one gains or spends decrement rights. */
   readonly onRights?: () => void
 }
 

@@ -51,7 +51,7 @@ export function documentValue(doc: Doc, type: DocumentType): JsonValue {
   return type === 'doc' ? doc.toJSON() : rootOf(doc, type).toJSON()
 }
 
-/** Replaces the whole value (observed reset, then write). Throws `VALUE_UNREACHABLE` if the type cannot reach it. */
+/** Resets a document and writes a new value. Throws `VALUE_UNREACHABLE` if no operations can produce that value. */
 export function putDocument(doc: Doc, type: DocumentType, value: JsonValue, context: OperationContext): void {
   if (type !== 'doc') {
     writeValue(rootOf(doc, type), value, context)
@@ -100,9 +100,9 @@ function typedValue(field: JsonValue): Operation {
 
 /** Decides the types of the containers on a path. */
 export interface PathTypes {
-  /** The type for a name in `of`. Throws `TYPE_UNKNOWN`. */
+  /** Resolves a type name from an operation's `of` property. Throws `TYPE_UNKNOWN`. */
   named(name: JsonValue | undefined, parent: Container, step: JsonValue): TypeName
-  /** The type of a container that `of` does not name, and that does not exist yet. */
+  /** Returns the type for a missing container whose type is not given in `of`. */
   absent(parent: Container, step: string): TypeName
 }
 
@@ -139,7 +139,7 @@ function openStep(at: Container, step: JsonValue, named: TypeName | undefined, t
 
 function openElement(at: Rga, step: JsonValue, context: OperationContext): Container {
   const id = typeof step === 'number' ? (context.seenIds?.(at).ids?.at(step) ?? step) : step
-  // Throws for an unknown id, as opposed to a deleted one: a later retry may succeed.
+  // Throw a distinct error if the id is unknown rather than deleted, because a later retry may succeed.
   if (typeof id === 'string') at.resolveCursor(`<${id}`)
   const index = typeof id === 'number' ? id : typeof id === 'string' ? at.indexOf(id) : undefined
   const element = index === undefined ? undefined : childOf(at, index)

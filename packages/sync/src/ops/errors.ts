@@ -1,16 +1,16 @@
-/** Why an operation was refused. The same codes as over HTTP, where a host maps them to statuses. */
+/** Why an operation was refused. The HTTP API uses the same codes and maps them to statuses. */
 import type { JsonValue } from '@joinery/core'
 
 export type OperationErrorCode =
-  /** No such type. */
+  /** The type name is not recognized. */
   | 'TYPE_UNKNOWN'
   /** The type does not support the operation, or a property has the wrong type. */
   | 'OP_INVALID'
-  /** A position or element id outside of the sequence. */
+  /** A position or element id is not in the sequence. */
   | 'POSITION_INVALID'
-  /** A value that cannot be replicated. */
+  /** The value cannot be replicated. */
   | 'VALUE_INVALID'
-  /** The type has no operations that lead to this value. */
+  /** No operation on this type can produce the value, such as a lower value for a grow-only counter. */
   | 'VALUE_UNREACHABLE'
   /** Not possible in the current state, such as decrementing a bounded counter beyond the rights held. */
   | 'PRECONDITION_FAILED'

@@ -1,23 +1,23 @@
 /**
- * The ordered element ids that an author saw. Supports many lookups per request, by index or id, in texts of hundreds
+ * The ordered element ids that a client saw. Supports many lookups per request, by index or id, in texts of hundreds
  * of thousands of characters. Ids are read lazily, because most requests touch only a few elements.
  */
 import { CoreError } from '@joinery/core'
 
-/** A list or text at a past version, which does not change any more. */
+/** A list or text at a past version, which no longer changes. */
 export interface IdSource {
   readonly length: number
   idAt(position: number): string
   resolveCursor(cursor: string): number
 }
 
-/** Consecutive elements of the source whose ids were not read. */
+/** A range of source elements whose ids have not been read yet. */
 interface Stretch {
   readonly from: number
   readonly length: number
 }
 
-/** Consecutive ids. A search goes through the parts, then through the ids of one part. */
+/** A chunk of the id list. A lookup first finds the right chunk, then searches only within it. */
 type Part = string[] | Stretch
 
 const PART = 1024
@@ -27,7 +27,7 @@ const isRead = (part: Part | undefined): part is string[] => Array.isArray(part)
 export class IdList {
   readonly #source: IdSource | undefined
   #parts: Part[] = []
-  /** Maps each id that was read to its part. Built lazily. */
+  /** Maps each id that was read to the chunk that contains it. Built lazily. */
   #partOf: Map<string, string[]> | undefined
   #length = 0
 
@@ -113,7 +113,7 @@ export class IdList {
     return removed
   }
 
-  /** Removes one id. */
+  /** Removes an id from the list, if present. */
   forget(id: string): void {
     const place = this.placeOf(id)
     if (place !== undefined) this.remove(place, 1)
@@ -125,7 +125,7 @@ export class IdList {
     )
   }
 
-  /** Returns the part containing `index` and its start offset. The end of the list maps to the last part. */
+  /** Returns the chunk containing `index`, and its start offset. The end of the list maps to the last chunk. */
   #find(index: number): { readonly part: number; readonly from: number } {
     let from = 0
     for (const [i, { length }] of this.#parts.entries()) {
@@ -135,7 +135,7 @@ export class IdList {
     return { part: 0, from: 0 }
   }
 
-  /** If this part is unread and the previous one is read, returns the previous one, so that typing extends it. */
+  /** Steps back from an unread chunk to a preceding read one, so that consecutive inserts extend the same chunk. */
   #behindRead({ part, from }: { readonly part: number; readonly from: number }): { part: number; from: number } {
     const before = this.#parts[part - 1]
     return isRead(this.#parts[part]) || !isRead(before)
@@ -143,7 +143,7 @@ export class IdList {
       : { part: part - 1, from: from - before.length }
   }
 
-  /** Returns the part at `index`. An unread part is split first, so that the result starts at `index`. */
+  /** Returns the chunk at `index`. An unread chunk is split first, so that the result starts at `index`. */
   #split(index: number): { readonly part: number; readonly from: number } {
     const { part, from } = this.#find(index)
     const found = this.#parts[part]
@@ -171,7 +171,7 @@ function stretch(from: number, length: number): Stretch[] {
   return length === 0 ? [] : [{ from, length }]
 }
 
-/** Splits ids into parts that can double in size before they are split again, to keep searches short. */
+/** Splits ids into chunks that can double in size before they are split again, to keep searches short. */
 function portions(ids: string[]): string[][] {
   if (ids.length <= 2 * PART) return [ids]
   return Array.from({ length: Math.ceil(ids.length / PART) }, (_, i) => ids.slice(i * PART, (i + 1) * PART))

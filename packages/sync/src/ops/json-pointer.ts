@@ -1,5 +1,5 @@
 /**
- * Resolves JSON Pointers (RFC 6901) in a map, reading only the values along the path. If the author saw an earlier
+ * Resolves JSON Pointers (RFC 6901) in a map, reading only the values along the path. If the client saw an earlier
  * version, indices are translated through the element ids of that version.
  */
 import type { OrMap, Path, Rga } from '@joinery/core'
@@ -19,25 +19,25 @@ import type { IdList } from './id-list.ts'
 import { invalid } from './operation.ts'
 import { idsOf, type SeenIds } from './sequence-operations.ts'
 
-/** Returns the ids that the author saw in a list; absent if they saw the present state. */
+/** Returns a list's element ids as the client saw them. Undefined if the client saw the current version. */
 export type SeenLists = ((list: Rga) => SeenIds) | undefined
 
 /** The result of resolving a pointer. */
 export interface Target {
-  /** The path with current indices. For an insertion or a deleted element, the last is where it would be. */
+  /** The path with current indices. For a new or deleted element, it ends with the index the element would have. */
   readonly path: Path
   /** The value's parent; undefined for the root, or if the parent has yet to be created. */
   readonly parent: Found
   readonly found: Found
-  /** For an element of a list that may have changed: the ids that the author saw, and the element's index there. */
+  /** For an element of a list that may have changed: the ids that the client saw, and the element's index there. */
   readonly seen?: { readonly ids: IdList; readonly index: number }
   /** Whether others have since deleted the element, or assigned another value to it. */
   readonly since?: 'deleted' | 'replaced'
-  /** The path of the outermost plain object or array on the way, which an edit turns into a container. */
+  /** The path of the outermost plain object or array along the pointer. An edit turns it into a container. */
   readonly plain?: Path
 }
 
-/** For lists that did not exist in the author's version: whether the author's own request created them. */
+/** For lists that did not exist in the client's version: whether the current request created them. */
 const isOwn = new WeakMap<SeenIds, boolean>()
 
 export class Pointers {
@@ -123,7 +123,7 @@ export class Pointers {
     return path.reduce<Found>((at, step) => below(at, step), this.#root)
   }
 
-  /** Records that the author has written the whole value at a path, so that later indices refer to what they wrote. */
+  /** Records that the request replaced the value at a path, so that later indices refer to the new value. */
   written(path: Path): void {
     if (this.#seenLists !== undefined) this.#renew(this.find(path))
   }
@@ -154,7 +154,7 @@ function elementIn(list: Rga, path: Path, seen: Seen): Target {
   return { ...at, found: below(list, index), ...(!sawValue(list, index) && { since: 'replaced' }) }
 }
 
-/** Returns the insertion position directly after the element that preceded the index in the author's version. */
+/** Returns the insertion position directly after the element that preceded the index in the client's version. */
 function placeIn(list: Rga, path: Path, seen: Seen): Target {
   const before = seen.index === 0 ? undefined : elementIn(list, [], { ids: seen.ids, index: seen.index - 1 })
   const index = before === undefined ? 0 : (before.path[0] as number) + (before.since === 'deleted' ? 0 : 1)

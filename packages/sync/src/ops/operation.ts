@@ -48,7 +48,7 @@ export function invalid(message: string): never {
   throw new OperationError('OP_INVALID', message)
 }
 
-/** The kind of an operation: its `type`, or `set` for one that has the member `set`. */
+/** Returns an operation's `type`, or `'set'` if it has a `set` property and no `type`. */
 export function kindOf(op: Operation): string {
   if (typeof op !== 'object' || op === null || Array.isArray(op)) invalid('an operation must be an object')
   if ('set' in op && op.type === undefined) return 'set'

@@ -16,7 +16,7 @@ export interface LogFile {
  * truncated final batch is ignored: either it was never acknowledged, or the fence detects its loss.
  *
  * @param logs the log files, oldest first
- * @param lastSequence at least the sequence number of the last write before these logs
+ * @param lastSequence an upper bound on the sequence number of the last write before these logs
  */
 export function damagedLog(logs: readonly LogFile[], lastSequence: number): string | undefined {
   let next: number | undefined

@@ -26,7 +26,7 @@ export function checksum(bytes: Uint8Array, from: number, to: number): number {
   return masked(~crc)
 }
 
-/** The end of the shortest run of bytes that is followed by its checksum. */
+/** Finds the end of a block: the first offset that holds the checksum of all bytes from `from` up to that offset. */
 export function checksummedEnd(bytes: Uint8Array, from: number): number | undefined {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   let crc = -1

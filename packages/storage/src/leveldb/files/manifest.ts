@@ -13,7 +13,7 @@ export interface TableFile {
 }
 
 export interface Manifest {
-  /** The tables by their numbers. */
+  /** The tables, keyed by file number. */
   readonly tables: ReadonlyMap<number, TableFile>
   /** The number of the oldest log that has not been converted to a table, or 0 if nothing was written yet. */
   readonly log: number
@@ -33,7 +33,7 @@ const parts: Readonly<Record<number, readonly ('number' | 'text')[]>> = {
   9: ['number'],
 }
 
-/** Parses a manifest, or returns undefined if it is corrupt. Ignores a truncated last edit, which never applied. */
+/** Parses a manifest, or returns undefined if corrupt. Ignores a truncated last edit, which never took effect. */
 export function readManifest(file: Uint8Array): Manifest | undefined {
   const tables = new Map<number, TableFile>()
   const seen = new Map<number, number>()

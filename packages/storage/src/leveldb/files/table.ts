@@ -23,19 +23,19 @@ export interface Place {
 }
 
 interface Block extends Place {
-  /** A separator key: at least every key in this block, and at most every key in the next. */
+  /** A separator key that is >= every key in this block and <= every key in the next block. */
   readonly bound: string
 }
 
 export interface Layout {
   readonly blocks: readonly Block[]
-  /** Filters, indexes and footer. */
+  /** The byte range that holds the table's filters, indexes and footer. */
   readonly tail: Place
 }
 
 type Read = (place: Place) => Uint8Array
 
-/** Reads the tail of a table. Undefined if that is damaged. */
+/** Reads a table's filters, indexes and footer. Returns undefined if any of them is damaged. */
 export function readLayout(fileBytes: number, read: Read): Layout | undefined {
   const { filters, data } = readIndexes(fileBytes, read)
   const last = data?.at(-1)
@@ -56,7 +56,7 @@ export function* tableWrites(file: Uint8Array): Iterable<readonly LevelWrite[]> 
   for (const place of data ?? consecutivePlaces(file)) {
     const writes = unlessMalformed(() => writesIn(blockAt(read, place)))
     if (writes !== undefined) yield writes
-    // The filters and indexes begin here.
+    // When scanning without an index, stop at the first non-data block: only filters and indexes follow.
     else if (data === undefined) return
   }
 }
@@ -85,7 +85,7 @@ function readIndexes(fileBytes: number, read: Read): Partial<Record<'filters' | 
   return { filters: next(), data: next() }
 }
 
-/** The key of a write without its tag, with one character per byte. */
+/** Strips the trailing type and sequence number from a key, and returns it with one character per byte. */
 export function keyText(key: Uint8Array): string {
   return Buffer.from(key.subarray(0, -TAG_BYTES)).toString('latin1')
 }

@@ -6,6 +6,6 @@ export interface LevelWrite {
   readonly value: Uint8Array | undefined
 }
 
-/** The kinds of write. */
+/** LevelDB's type codes for a delete and a put. */
 export const DELETION = 0
 export const VALUE = 1
