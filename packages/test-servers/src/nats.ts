@@ -61,7 +61,7 @@ export async function startNatsSites({
     new Server({ name, port, monitor, more: `${links}\n${settings[name] ?? ''}`, program, directory, domains })
   const hub = server('hub', hubPort, hubMonitor, `leafnodes { listen: "127.0.0.1:${leafPort}" }`)
   const kept = `["${subject}", "${subject}.>"]`
-  // Without domains, operations can reach other sites only over the links, so those are open by default.
+  // Without domains, operations can reach other sites only over the links, so the links are open by default.
   const denied = !isOpen ? `, deny_imports: ${kept}, deny_exports: ${kept}` : ''
   const remote = `url: "nats-leaf://127.0.0.1:${leafPort}"${denied}`
   const links = `leafnodes { reconnect: 1, remotes: [ { ${remote} } ] }`
@@ -131,8 +131,8 @@ class Server implements NatsSite {
     server.stderr.on('data', (chunk) => {
       said = (said + chunk).slice(-10_000)
     })
-    await until(`${this.name} answers`, async () => {
-      if (server.exitCode !== null) throw new Error(`nats-server ended with ${server.exitCode}: ${said}`)
+    await until(`${this.name} is healthy`, async () => {
+      if (server.exitCode !== null) throw new Error(`nats-server exited with code ${server.exitCode}: ${said}`)
       return await fetch(`${this.monitor}/healthz`).then(
         ({ ok }) => ok,
         () => {
@@ -151,7 +151,7 @@ class Server implements NatsSite {
 async function until(what: string, isTrue: () => Promise<boolean>): Promise<void> {
   const endMs = performance.now() + READY_MS_MAX
   while (!(await isTrue())) {
-    if (performance.now() > endMs) throw new Error(`waited in vain until ${what}`)
+    if (performance.now() > endMs) throw new Error(`timed out waiting until ${what}`)
     await delay(LOOK_MS)
   }
 }

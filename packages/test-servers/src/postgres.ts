@@ -26,7 +26,7 @@ export interface PostgresServer {
 }
 
 export interface PostgresServerOptions {
-  /** Settings of `postgresql.conf`. */
+  /** Server settings, as in `postgresql.conf`. */
   readonly settings?: Readonly<Record<string, string>>
   /** Requires password authentication for this account. By default all connections are trusted. */
   readonly account?: Account
@@ -105,7 +105,7 @@ function findBinaries(): string {
   if (found !== undefined) return found
   throw new Error(
     'These tests need PostgreSQL 13 or later. Debian and Ubuntu: apt-get install --no-install-recommends postgresql-15 ' +
-      '(or another number); macOS: brew install postgresql@17. Elsewhere set JOINERY_POSTGRES_BIN to the folder of initdb.',
+      '(or another version); macOS: brew install postgresql@17. Elsewhere set JOINERY_POSTGRES_BIN to the folder of initdb.',
   )
 }
 

@@ -78,7 +78,7 @@ export async function startSerf(args: readonly string[]): Promise<ChildProcess> 
     agent.stdout.on('data', hear)
     agent.stderr.on('data', hear)
     agent.once('error', reject)
-    agent.once('exit', (code) => reject(new Error(`serf ended with ${code}: ${said}`)))
+    agent.once('exit', (code) => reject(new Error(`serf exited with code ${code}: ${said}`)))
   })
   return agent
 }

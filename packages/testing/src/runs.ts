@@ -9,11 +9,11 @@ declare const process: { readonly env: Readonly<Record<string, string | undefine
 
 const env: Readonly<Record<string, string | undefined>> = typeof process === 'undefined' ? {} : process.env
 
-/** Random histories per type: 200, or 20,000 in a soak. */
+/** Number of random histories per type: by default 200, or 20,000 in a soak test. */
 export const historyRuns: number = Number(env.JOINERY_RUNS ?? (env.JOINERY_SOAK === undefined ? 200 : 20_000))
 
 /** The seed for all random choices in a run. */
 export const historySeed: number = Number(env.JOINERY_SEED ?? 20_260_101)
 
-/** The history to replay, as a failure printed it. */
+/** The fast-check path of the history to replay, as printed by a failing test. */
 export const historyPath: string | undefined = env.JOINERY_PATH

@@ -1,4 +1,4 @@
-/** The extension, and the types of its commands. */
+/** The `Collaboration` extension for TipTap, and the types of its commands. */
 import { type CaretUser, cursorsPlugin, isRemoteTransaction, richTextPlugin } from '@joinery/prosemirror'
 import { flushSuggestion, isSuggesting, suggestionsPlugin } from '@joinery/prosemirror/suggestions'
 import { Extension } from '@tiptap/core'
@@ -11,10 +11,10 @@ import { suggestionCommands } from './suggestions.ts'
 import { undoCommands, undoKeys } from './undo.ts'
 
 export interface CollaborationCommands<Result> {
-  /** Reverts the last step made on this device. Edits by others stay. */
+  /** Reverts the last step made on this device. Other people's edits are kept. */
   undo: () => Result
   redo: () => Result
-  /** Changes the name or colour that others see. Requires the option `user`. */
+  /** Changes the name or colour that others see. Requires the `user` option. */
   updateUser: (user: Partial<CaretUser>) => Result
   /** Sets whether edits are stored as suggestions. */
   setSuggesting: (isOn: boolean) => Result
@@ -23,7 +23,7 @@ export interface CollaborationCommands<Result> {
   rejectSuggestion: (id: string) => Result
   acceptAllSuggestions: () => Result
   rejectAllSuggestions: () => Result
-  /** Starts a thread on the selected text. It also works in a read-only editor. */
+  /** Starts a comment thread on the selected text. Also works in a read-only editor. */
   addComment: (text: string) => Result
   replyToComment: (id: string, text: string) => Result
   /** Deletes a thread and its highlight. Undo restores both. */
@@ -37,12 +37,12 @@ declare module '@tiptap/core' {
 }
 
 interface CollaborationStorage {
-  /** This editor's copy of the option, which `updateUser` changes. */
+  /** This editor's copy of the `user` option, which `updateUser` changes. */
   readonly user: CaretUser | undefined
 }
 
 /**
- * Binds an editor to a rich text, with carets, undo, suggestions and comments.
+ * Binds an editor to a rich-text field, with carets, undo, suggestions and comments.
  *
  *     new Editor({ extensions: [StarterKit, Collaboration.configure({ document: doc, field: 'body', user })] })
  */
@@ -71,7 +71,7 @@ export const Collaboration: Extension<CollaborationOptions, CollaborationStorage
     return [undoCommands(this.options), ...(this.options.comments ? [CommentMark] : [])]
   },
   onBeforeCreate() {
-    // Fail early on a wrong field name. Functions are not called yet, because they may need a loaded document.
+    // Fail early on a wrong field name. Function options are not called yet, as they may need a loaded document.
     if (typeof this.options.field === 'string') textOf(this.options)
     if (typeof this.options.comments === 'string') threadsOf(this.options)
   },

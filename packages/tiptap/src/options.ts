@@ -1,4 +1,4 @@
-/** The options of the extension, and the parts of the document that they name. */
+/** The extension's options, and accessors for the document fields that they name. */
 import { RichText, Tree } from '@joinery/core'
 import type { BoundDocument, CaretPresence, CaretUser, UndoSteps } from '@joinery/prosemirror'
 import type { SuggestionsOptions } from '@joinery/prosemirror/suggestions'

@@ -1,4 +1,4 @@
-/** Why a connection failed: the error code of the platform, and the host name if that was not found. */
+/** Describes why a connection failed: the platform's error code, plus the host name if the DNS lookup failed. */
 export function dialFailure(error: unknown): string | undefined {
   const { code, hostname } = (error ?? {}) as { readonly code?: unknown; readonly hostname?: unknown }
   if (typeof code !== 'string') return undefined

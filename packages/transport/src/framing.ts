@@ -26,7 +26,7 @@ export function joinFrames(frames: readonly Uint8Array[], ended = false): Uint8A
   return body
 }
 
-/** The frames of a body; undefined when it is malformed, or has a frame of more than `frameBytesMax`. */
+/** Splits a body into frames. Returns undefined if it is malformed or a frame exceeds `frameBytesMax`. */
 export function splitFrames(body: Uint8Array, frameBytesMax: number): Framed | undefined {
   const view = new DataView(body.buffer, body.byteOffset, body.byteLength)
   const frames: Uint8Array[] = []

@@ -7,7 +7,7 @@ import { framedBytes, joinFrames, splitFrames } from './framing.ts'
 import { bodyBytesMax, closeMsMax, linkIdleMsMax } from './limits.ts'
 import type { LinkEvents } from './websocket-server.ts'
 
-/** @typeParam E the event handlers of a connection, with any further state of the host. */
+/** @typeParam E the event handlers of a connection, plus any state that the host attaches to it. */
 export interface HttpLinksOptions<E extends LinkEvents = LinkEvents> {
   /** Generates an unguessable connection name. */
   readonly newName: () => string

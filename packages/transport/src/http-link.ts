@@ -39,7 +39,7 @@ export const TURN_HEADER = 'X-Sync-Turn'
 /** The header that identifies a connection. Its value is a secret, so it never appears in a URL. */
 export const LINK_HEADER = 'X-Sync-Link'
 
-/** A mistaken `Retry-After` must not keep a client offline for long. */
+/** Caps `Retry-After`, so that a wrong value cannot keep a client offline for long. */
 const RETRY_AFTER_MS_MAX = 300_000
 
 const CONNECTING = 0
@@ -197,7 +197,7 @@ function unexpected(status: number | undefined): Error {
   return new Error(`expected frames, got a response with status ${status}`)
 }
 
-/** Takes the first frames that fit one request, at least one. */
+/** Dequeues as many frames as fit in one request, but at least one. */
 function takeSome(queue: Uint8Array[]): Uint8Array[] {
   let bytes = 0
   const end = queue.findIndex((frame) => {
@@ -212,7 +212,7 @@ const FAILURES = 2
 
 export interface FallbackOptions {
   readonly scheduler: Pick<Scheduler, 'after'>
-  /** The platform's WebSocket by default. */
+  /** Opens a WebSocket. Uses the platform's `WebSocket` by default. */
   readonly webSocket?: OpenWebSocket
   readonly http?: OpenWebSocket
 }

@@ -13,7 +13,7 @@ interface Extension {
 const SMALL_BYTES = 1_024
 const OPTIONS = { finishFlush: constants.Z_SYNC_FLUSH, chunkSize: SMALL_BYTES, maxOutputLength: 16 * SMALL_BYTES }
 
-/** Requires `client_no_context_takeover`. Does nothing on a connection without the extension. */
+/** Enables synchronous inflation if the socket uses permessage-deflate. Requires `client_no_context_takeover`. */
 export function inflateSmallMessages(webSocket: WebSocket): void {
   const extension = (webSocket as { _extensions?: Record<string, Extension> })._extensions?.['permessage-deflate']
   if (extension === undefined) return

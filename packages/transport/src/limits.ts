@@ -6,7 +6,7 @@ export const messageFragmentsMax = 128
 export const frameChunksMax = 4_096
 /** Shorter WebSocket messages are sent uncompressed: compression would cost more than it saves. */
 export const compressedMessageBytesMin = 1_024
-/** Compressed WebSocket messages that are kept for other receivers: enough for the frames of an 8 MiB document. */
+/** Number of compressed WebSocket messages cached for other receivers: enough for an 8 MiB document. */
 export const compressedMessagesKeptMax = 32
 /** How long the other end has to complete a close that this end started. */
 export const closeMsMax = 5_000

@@ -1,4 +1,4 @@
-/** Transport between nodes of one process: for tests, and for several nodes in one program. */
+/** Transport between nodes in the same process: for tests, and for several nodes in one program. */
 import type { Scheduler } from '@joinery/sync'
 import type { NodeId } from '@joinery/sync/replication'
 import { TransportError } from './nodes/errors.ts'
@@ -11,7 +11,7 @@ export interface MemoryNetworkOptions {
 }
 
 export interface MemoryNetwork {
-  /** A transport for a node of this network. Its address is `memory://` and its name. */
+  /** Creates a transport for a node in this network, with the address `memory://NODE`. */
   transport(self: { readonly node: NodeId; readonly region: string }): NodeTransport
 }
 

@@ -4,11 +4,11 @@ import { type SecureTransportOptions, secureTransport } from './nodes/secure-tra
 import { websocketWire } from './nodes/websocket-wire.ts'
 
 export interface NodeWebsocketTransportOptions extends SecureTransportOptions {
-  /** `ws://HOST:PORT/PATH`, port 0 for any free one. Without it this node only dials. */
+  /** The listen address, `ws://HOST:PORT/PATH`. Port 0 picks a free port. If omitted, this node only dials out. */
   readonly listen?: string
 }
 
-/** Throws `TRANSPORT_ADDRESS`, `TRANSPORT_IDENTITY`. */
+/** Creates a node transport over WebSockets. Throws `TRANSPORT_ADDRESS` or `TRANSPORT_IDENTITY`. */
 export function nodeWebsocketTransport({ listen, ...options }: NodeWebsocketTransportOptions): NodeTransport {
   return secureTransport(websocketWire(listen), options)
 }

@@ -1,4 +1,4 @@
-/** Listens on a Unix socket that only the user of this process can read or write. */
+/** Listens on a Unix socket that only the user running this process can read or write. */
 import { once } from 'node:events'
 import { lstat, rm } from 'node:fs/promises'
 import type { Server } from 'node:net'

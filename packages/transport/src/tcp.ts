@@ -5,11 +5,11 @@ import { type SecureTransportOptions, secureTransport } from './nodes/secure-tra
 import { listening, tcpWire } from './nodes/tcp-wire.ts'
 
 export interface TcpTransportOptions extends SecureTransportOptions {
-  /** `tcp://HOST:PORT`, port 0 for any free one. Without it this node only dials. */
+  /** The listen address, `tcp://HOST:PORT`. Port 0 picks a free port. If omitted, this node only dials out. */
   readonly listen?: string
 }
 
-/** Throws `TRANSPORT_ADDRESS`, `TRANSPORT_IDENTITY`. */
+/** Creates a node transport over TCP. Throws `TRANSPORT_ADDRESS` or `TRANSPORT_IDENTITY`. */
 export function tcpTransport({ listen, ...options }: TcpTransportOptions): NodeTransport {
   return secureTransport(tcpWire(listen), options)
 }

@@ -24,7 +24,7 @@ export interface LinkEvents {
 /** Why a request is not upgraded. */
 export interface UpgradeRefusal {
   readonly status: number
-  /** Written as the body, `application/problem+json`. */
+  /** The response body, sent as `application/problem+json`. */
   readonly problem: object
   /** If set, the upgrade completes only to send this frame, since pages cannot read a refused upgrade's body. */
   readonly farewell?: Uint8Array
@@ -164,7 +164,7 @@ function part(webSocket: WebSocket, farewell: Uint8Array): void {
 /** Low-water mark: a socket with no more than this buffered counts as drained. */
 const LITTLE_BYTES = 4_096
 
-/** Sockets corked until the next tick, so that frames of many documents are sent with one system call. */
+/** Sockets corked until the next tick, so that frames for many documents are sent with one system call. */
 const corked = new Set<Duplex>()
 
 function gather(socket: Duplex): void {

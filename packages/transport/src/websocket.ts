@@ -20,11 +20,11 @@ export interface ConnectedSession
     Partial<Pick<ClientSession, 'probe' | 'isAwaited'>> {}
 
 export interface WebSocketConnectionOptions {
-  /** `ws:` or `wss:`. */
+  /** The server's `ws:` or `wss:` URL. */
   readonly url: string
   readonly session: ConnectedSession
   readonly scheduler: Scheduler
-  /** The platform's WebSocket by default. */
+  /** Opens a socket. Uses the platform's `WebSocket` by default. */
   readonly open?: OpenWebSocket
   /** Called with the reason why a connection fails, if the platform gives one, before the session is notified. */
   readonly onError?: (error: unknown) => void
@@ -46,7 +46,7 @@ const OPEN_MS_MAX = 30_000
 /** Time left for a pending attempt after `retryNow`, before a new attempt replaces it. */
 const OVERDUE_MS = 3_000
 
-/** Checks for pending edits per reconnect delay. Delays are random, so early reconnects are spread out, too. */
+/** Number of checks for unsent edits during a reconnect delay. Random delays also spread out early reconnects. */
 const LOOKS = 10
 
 /** Connects a session, and keeps it connected until `close`. */
@@ -66,7 +66,7 @@ export function connectWebSocket(options: WebSocketConnectionOptions): WebSocket
     try {
       listen(open(url))
     } catch (error) {
-      // For example, the page may not connect to this URL. Deferred, to avoid re-entering the caller.
+      // For example, the page is not allowed to connect to this URL. Deferred, to avoid re-entering the caller.
       scheduler.soon(() => {
         onError(error)
         lost()

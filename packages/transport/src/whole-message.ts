@@ -6,7 +6,7 @@
 /** Up to this size, copying the payload is cheaper than writing a second buffer. */
 export const wholeMessageBytesMax = 16_384
 
-/** Final frame of a binary message, RFC 6455 section 5.2 and RFC 7692 section 6. */
+/** The first byte of an unfragmented binary message (RFC 6455 section 5.2, RFC 7692 section 6). */
 const FIRST_BYTE = { plain: 0x82, compressed: 0xc2 } as const
 /** Payload lengths from this value on use a 16-bit extended length field. */
 const SHORT = 126

@@ -1,4 +1,4 @@
-/** The package `ws`, in a form that also works in a bundle. Import it only from this file. */
+/** Re-exports the `ws` package in a form that also works in a bundle. Always import `ws` through this file. */
 import { loaded } from './plain-ws.ts'
 
 // Must stay below the import above: modules are loaded in this order.

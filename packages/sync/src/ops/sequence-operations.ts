@@ -7,9 +7,9 @@ import { OperationError } from './errors.ts'
 import type { IdList } from './id-list.ts'
 import { array, count, invalid, kindOf, member, type Operation, onlyMembers, text } from './operation.ts'
 
-/** The ids that an author saw in a sequence that has changed since. */
+/** The element ids of a sequence in the older version that an operation's author saw. */
 export interface SeenIds {
-  /** Updated by the author's operations. Undefined if that version was compacted; only ids can be used then. */
+  /** Updated by the author's operations. Undefined if the author's version was compacted, which rules out indices. */
   readonly ids: IdList | undefined
   /** True if the sequence did not exist in the author's version. */
   readonly isNew?: boolean

@@ -1,6 +1,6 @@
 /**
- * Overwrites a container with a value. Resettable types get an observed reset and a write. Other types get the
- * operations that produce the value, if there are any.
+ * Overwrites a container with a value. Resettable types are cleared with an observed reset and then written. Other
+ * types are brought to the value with their own operations, where that is possible.
  */
 import {
   BoundedCounter,
@@ -75,7 +75,7 @@ function writeSequence(target: Container, value: JsonValue): void {
     target.observedReset()
     target.insertAll(0, items)
   } else if (target instanceof Text) {
-    if (typeof value !== 'string') mistyped('text')
+    if (typeof value !== 'string') mistyped('a string')
     target.observedReset()
     target.insert(0, value)
   } else throw new OperationError('OP_INVALID', 'this container cannot be written as a whole')

@@ -9,7 +9,7 @@ export function cursorAfter(id: string): string {
   return mark + id
 }
 
-/** Throws `STORE_ARGUMENT`. */
+/** Returns the id in a cursor. Throws `STORE_ARGUMENT` if the cursor is malformed. */
 export function idOfCursor(cursor: string): string {
   if (!cursor.startsWith(mark)) throw new StoreError('STORE_ARGUMENT', 'expected a cursor returned by a store')
   return cursor.slice(mark.length)

@@ -22,7 +22,7 @@ export interface FileStore {
   prepare?(): Promise<void>
   /** Returns whether the storage location is a link, whose target would be shared by copies of the store. */
   isLink?(): Promise<boolean>
-  /** Replaces a piece of the same name. */
+  /** Stores a piece, replacing any with the same name. */
   write(name: string, bytes: Uint8Array): Promise<void>
   read(name: string): Promise<Uint8Array | undefined>
   /** Removes pieces. Names that do not exist are ignored. */

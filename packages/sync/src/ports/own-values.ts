@@ -1,6 +1,6 @@
 /**
  * Values that are never copied to another store. A copy gets its own store id and its own actors, because merging
- * cannot repair a dot used by two stores. A host therefore keeps its identity under this prefix.
+ * cannot repair a dot used by two stores. A host therefore keeps its identity under `own/`.
  */
 import { StoreError } from '../errors.ts'
 import type { Store } from './store.ts'
@@ -8,10 +8,10 @@ import type { Store } from './store.ts'
 /** Prefix of the names of values that are never copied into another store. */
 export const ownValuePrefix = 'own/'
 
-/** Set while a store is being filled from another one or from a file; names the source. */
+/** The value that is set during an import from another store or a file. It names the source. */
 export const unfinishedValue: string = 'own/unfinished'
 
-/** Holds `identity.missingSteps` from one opening of a store to the next. Removing it accepts the loss. */
+/** The value that persists `identity.missingSteps` across restarts. Removing it accepts the data loss. */
 export const missingStepsValue = 'own/missing-steps'
 
 /** Throws `STORE_UNFINISHED` after an interrupted import, so that partial data is not treated as complete. */

@@ -16,7 +16,7 @@ export interface ReadLogOptions {
   readonly after: number
   /** The last version to read. Default: the head's version. */
   readonly upTo?: number
-  /** Entries read at a time. */
+  /** Maximum number of entries to read at a time. */
   readonly pageEntriesMax?: number
 }
 
@@ -46,7 +46,7 @@ export async function readLog(
   return log
 }
 
-/** Reads a non-deleted document at `head.version`. A newer snapshot is used unless it is beyond that version. */
+/** Reads a non-deleted document at `head.version`. Returns undefined if its snapshot is now beyond that version. */
 export async function readContent(
   store: Pick<Store, 'log' | 'snapshot'>,
   head: DocumentHead,

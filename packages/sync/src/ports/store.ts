@@ -2,7 +2,7 @@
  * The interface between a host and durable storage.
  *
  * A store keeps, per document, an append-only log of changes, at most one snapshot and the last tombstone; per tenant,
- * the arrival order of changes; per caller, receipts of completed requests; and small named values of the host.
+ * the arrival order of changes; per caller, receipts of completed requests; and the host's small named values.
  *
  * Every adapter is tested against this contract (`@joinery/storage/testing`):
  *
@@ -100,7 +100,7 @@ export interface StoredSnapshot {
   readonly version: number
   readonly incarnation: string
   readonly bytes: Uint8Array
-  /** Host data that belongs to the snapshot, such as arrival versions of live tags. */
+  /** Host data that belongs to the snapshot, such as the version at which each live set tag arrived. */
   readonly attributes: string
 }
 
@@ -151,16 +151,16 @@ export interface PageOptions {
 export interface ListOptions extends PageOptions {
   /** Only ids that start with this. */
   readonly prefix?: string
-  /** Deleted documents are left out unless asked for. */
+  /** Whether to include deleted documents. Default: false. */
   readonly deleted?: boolean
 }
 
 export interface LogOptions {
-  /** Entries with a larger version (document log) or position (tenant log). */
+  /** Return only entries after this version (document log) or position (tenant log). */
   readonly after: number
   /** At least 1. */
   readonly limit: number
-  /** If set, a document's log may have gaps. Entries that are missing entirely are not reported. */
+  /** Reports and skips damaged entries, so the log may have gaps. Entries that are missing are not reported. */
   readonly onDamaged?: OnDamaged | undefined
 }
 
@@ -192,7 +192,7 @@ export interface StoredUse {
   readonly bytes: number
 }
 
-/** A notification of writes by other owners of a shared store. */
+/** A notification of writes by other owners, that is, other processes that share the store. */
 export type StoreEvent =
   /** Another owner committed this version of a document. */
   | { readonly type: 'commit'; readonly key: DocumentKey; readonly version: number }
@@ -252,7 +252,7 @@ export interface Store {
   /** Atomically imports receipts from another store, replacing any with the same (tenant, scope, key). */
   importReceipts(receipts: readonly Receipt[]): Promise<void>
 
-  /** Deletes receipts whose `expiresAtMs` is at or before `nowMs`, and returns their number. */
+  /** Deletes receipts whose `expiresAtMs` is at or before `nowMs`, and returns how many were deleted. */
   purgeReceipts(nowMs: number): Promise<number>
 
   /** Reads a small store-wide value, such as an API key or the host's actor. Reserved names: `own-values.ts`. */
@@ -283,7 +283,7 @@ export interface Store {
   usage?(tenant: string): Promise<StoredUse>
 
   /**
-   * Removes deleted and replaced data from the files of the store, which takes time in proportion to their size.
+   * Removes deleted and replaced data from the store's files, in time proportional to their size.
    * Resolves to a description of what may remain in them, if anything. Absent where the store cannot do that.
    */
   scrub?(): Promise<string | undefined>

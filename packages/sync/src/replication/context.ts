@@ -1,4 +1,4 @@
-/** Shared by all parts of an engine: the time, the options, and the outputs. */
+/** State shared by an engine's components: the current time, the options and the queued outputs. */
 import { type HashKey, hashKey } from './hash64.ts'
 import { type ReplicationLimits, replicationLimits } from './limits.ts'
 import { MessageCodec } from './messages/codec.ts'

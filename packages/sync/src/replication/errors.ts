@@ -1,8 +1,8 @@
 /** Stable error codes for input that the engine refuses, from peers or from its host. */
 export type ReplicationErrorCode =
-  /** A message cannot be read, and changed nothing. The peer that sent it is broken or malicious. */
+  /** A message could not be decoded and was ignored. The peer that sent it is broken or malicious. */
   | 'REPLICATION_MALFORMED'
-  /** The version of the protocol is not supported. */
+  /** The protocol version is not supported. */
   | 'REPLICATION_VERSION'
   /** A message or payload is too large. Retrying will not help. */
   | 'REPLICATION_TOO_LARGE'
@@ -23,7 +23,7 @@ export type ReplicationErrorCode =
   | 'REPLICATION_UNSIGNED'
   /** A signature does not match: the change was altered, or made for another document or another incarnation of it. */
   | 'REPLICATION_SIGNATURE'
-  /** The key of the node that signed a change is not known: the node is not on the list of allowed keys. */
+  /** A change was signed by a node whose key is not on the list of allowed keys. */
   | 'REPLICATION_SIGNER'
 
 export class ReplicationError extends Error {

@@ -19,9 +19,9 @@ export interface ReplicationLimits {
    * change stops spreading because every node has it.
    */
   readonly hopsMax: number
-  /** Delay before an unacknowledged push is retried. Doubles from the seventh retry on. */
+  /** Delay before an unacknowledged push is retried. Starts doubling after the seventh retry. */
   readonly pushRetryMs: number
-  /** How often one push is sent to a peer before it is left to anti-entropy. */
+  /** How many times a push is sent to a peer before it is left to anti-entropy. */
   readonly pushTriesMax: number
   /** Maximum unacknowledged pushes across all peers. Above this, the oldest is left to anti-entropy. */
   readonly pushesMax: number
@@ -37,7 +37,7 @@ export interface ReplicationLimits {
   readonly digestCellsMax: number
   /** Sketch size at which a comparison falls back to ranges, as most documents differ or the peer is malicious. */
   readonly digestCellsTotalMax: number
-  /** Maximum partly decoded digests, one per peer. Above this, the oldest is dropped and must restart. */
+  /** Maximum number of partly decoded digests, one per peer. Above this, the oldest is dropped and must restart. */
   readonly digestsMax: number
   /** If both nodes have at most this many documents, they exchange all frontiers directly, saving a round trip. */
   readonly shortListMax: number
@@ -47,11 +47,11 @@ export interface ReplicationLimits {
   readonly vectorEntriesMax: number
   /** Maximum documents in memory. Others are loaded on demand. */
   readonly documentsLoadedMax: number
-  /** Maximum documents per node (four deleted count as one). More are refused locally and ignored from peers. */
+  /** Maximum documents per node; a deleted one counts as a quarter. Further ones are refused, even from peers. */
   readonly livesMax: number
   /** Maximum bytes waiting to be stored. Above this, local writes are refused and peers must resend changes. */
   readonly unstoredBytesMax: number
-  /** A failed write is repeated after this time. */
+  /** Delay before a failed write is retried. */
   readonly writeAgainMs: number
   /** A document is compacted when its stored size reaches both this value and four times its last snapshot. */
   readonly foldBytesMin: number
@@ -163,7 +163,7 @@ export const renamedActorsMax = 256
 export const seenActorsMax = 1_024
 /** Maximum member entries per message. */
 export const membersPerMessageMax = 256
-/** Maximum length of a push's list of nodes that were already sent it. */
+/** Maximum number of earlier recipients that a push lists. */
 export const toldMax = 64
 /** Shorter messages are not deflated, since they would hardly become smaller. */
 export const deflateMessageBytesMin = 256

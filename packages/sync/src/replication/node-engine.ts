@@ -194,7 +194,7 @@ export class NodeEngine {
     return [...this.#documents.index.keys()]
   }
 
-  /** The presence of all nodes, this one included. */
+  /** Returns the presence state of every node, including this one. */
   presence(): Iterable<readonly [node: NodeId, state: Uint8Array]> {
     return this.#presence.states()
   }

@@ -2,9 +2,9 @@ import type { AntiEntropyFigures } from './anti-entropy/figures.ts'
 
 /** Replication state and counters of a node, for status pages and tests. */
 export interface NodeStatus {
-  /** Incarnations of documents with durable content, deleted ones included. */
+  /** Number of document incarnations with durable content, including deleted ones. */
   readonly lives: number
-  /** 16 hex digits, equal on two nodes with the same content. */
+  /** A hash of all documents, as 16 hex digits. Equal on two nodes with the same content. */
   readonly digest: string
   /** Bytes waiting to be stored. */
   readonly unstoredBytes: number
@@ -14,15 +14,15 @@ export interface NodeStatus {
   readonly early: number
   readonly applied: number
   readonly duplicates: number
-  /** Changes that came by anti-entropy, after gossip had missed this node. */
+  /** Number of changes received through anti-entropy because gossip missed this node. */
   readonly repaired: number
   /** The highest hop count of any pushed change received. */
   readonly hopsMax: number
-  /** Pushes sent, and those repeated because they were not confirmed in time. */
+  /** The number of pushes sent, and the number resent after a timeout or at a peer's request. */
   readonly pushed: number
   readonly repeated: number
   readonly antiEntropy: AntiEntropyFigures
-  /** Bytes of deflated messages, before and after deflating. */
+  /** Total size of the messages that were compressed, before and after compression. */
   readonly plainBytes: number
   readonly deflatedBytes: number
 }

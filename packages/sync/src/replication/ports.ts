@@ -26,12 +26,12 @@ export interface StoredIncarnation extends IncarnationKey {
 
 /** An atomic write to one incarnation. */
 export interface IncarnationWrite extends IncarnationKey {
-  /** Identifies the write in `stored`. Ascending. */
+  /** An increasing id, which the host passes back in the `stored` input. */
   readonly write: number
   /**
    * - `append`: add these parts to the log, or begin the incarnation with them.
-   * - `replace`: replace everything by these parts.
-   * - `end`: replace everything by the one part, a tombstone.
+   * - `replace`: replace everything with these parts.
+   * - `end`: replace everything with a single part, the tombstone.
    */
   readonly kind: 'append' | 'replace' | 'end'
   /** Changes and snapshots, to load in this order. */
@@ -40,11 +40,11 @@ export interface IncarnationWrite extends IncarnationKey {
   readonly summary: string
 }
 
-/** Makes one change of a document and returns its bytes: `(document) => document.change(…)`. */
+/** Makes one change to a document and returns its bytes: `(document) => document.change(…)`. */
 export type WriteChange = (document: SchemaDoc) => Uint8Array | undefined
 
 export type Input =
-  /** The first input, with the content of the store. */
+  /** The first input, which lists the documents in the store. */
   | { readonly type: 'start'; readonly lives: readonly StoredIncarnation[] }
   /** A message arrived. */
   | { readonly type: 'message'; readonly from: NodeId; readonly bytes: Uint8Array }
@@ -54,7 +54,7 @@ export type Input =
   | { readonly type: 'wake' }
   /** Change or create a document. `write` is called once, possibly later, and not at all if the edit is refused. */
   | { readonly type: 'edit'; readonly life: IncarnationKey; readonly ticket: number; readonly write: WriteChange }
-  /** Admit changes that others made, such as clients of this node. The host has checked limits and permissions. */
+  /** Admit changes made elsewhere, such as by this node's clients. The host has checked limits and permissions. */
   | {
       readonly type: 'submit'
       readonly life: IncarnationKey
@@ -67,14 +67,14 @@ export type Input =
   | { readonly type: 'stored'; readonly write: number }
   /** A write failed and stored nothing. The engine retries it after a delay. */
   | { readonly type: 'store-failed'; readonly write: number }
-  /** The stored parts in order; empty if there are none. They are treated as damaged if `summary` does not match. */
+  /** The response to `load`: any stored snapshots and changes, in order. A mismatch with `summary` means damage. */
   | {
       readonly type: 'loaded'
       readonly life: IncarnationKey
       readonly parts: readonly Uint8Array[]
       readonly summary?: string
     }
-  /** The stored parts cannot be read. The engine fetches the content from peers and replaces it. */
+  /** A stored document cannot be read. The engine fetches the content from peers and replaces it. */
   | { readonly type: 'damaged'; readonly life: IncarnationKey }
   /** A node that the transport or the configuration knows of. */
   | { readonly type: 'peer'; readonly node: NodeId; readonly region: string; readonly address: string }
@@ -86,11 +86,11 @@ export type Input =
 export type Output =
   | { readonly type: 'send'; readonly to: NodeId; readonly bytes: Uint8Array; readonly cause: Cause | 'control' }
   | { readonly type: 'write'; readonly write: IncarnationWrite }
-  /** Read all stored parts, and answer with `loaded` or `damaged`. */
+  /** Read a document from the store, and respond with `loaded` or `damaged`. */
   | { readonly type: 'load'; readonly life: IncarnationKey }
   /** Send `wake` at this time. Replaces the previous request. */
   | { readonly type: 'wake'; readonly atMs: number }
-  /** An edit, submission or deletion is durable here. */
+  /** An edit, submission or deletion is durable on this node. */
   | { readonly type: 'admitted'; readonly ticket: number; readonly headers: readonly ChangeHeader[] }
   /** An edit, submission or deletion was refused. `error` is a `ReplicationError` or whatever `write` threw. */
   | { readonly type: 'refused'; readonly ticket: number; readonly error: Error }
@@ -129,7 +129,7 @@ export type Output =
   | { readonly type: 'peer-refused'; readonly from: NodeId; readonly code: string }
   /** A damaged document is complete again. */
   | { readonly type: 'repaired'; readonly life: IncarnationKey }
-  /** The presence of a node changed; undefined if it was not renewed in time. */
+  /** A node's presence changed. `state` is undefined if it was not renewed in time. */
   | { readonly type: 'presence'; readonly node: NodeId; readonly state: Uint8Array | undefined }
   /** The state or address of a member changed. */
   | { readonly type: 'member'; readonly node: NodeId; readonly state: MemberState; readonly address: string }
@@ -148,7 +148,7 @@ export interface NodeOptions {
   readonly region: string
   /** The transport address advertised to other nodes. */
   readonly address?: string
-  /** Opens a document from its stored parts, or creates one if `parts` is empty. */
+  /** Opens a document from its stored snapshots and changes, or creates one if `parts` is empty. */
   readonly open: (key: IncarnationKey, parts: readonly Uint8Array[], actor: ActorChoice) => SchemaDoc
   /**
    * Returns a document's next incarnation, which must be the same on all nodes. A document that was edited concurrently
@@ -157,7 +157,7 @@ export interface NodeOptions {
   readonly successor?: (key: IncarnationKey) => IncarnationKey | undefined
   /** Returns a random integer from 0 to `bound` - 1. */
   readonly random: (bound: number) => number
-  /** The key of digests: 16 secret bytes that all nodes of the cluster share. */
+  /** The hash key for digests: 16 secret bytes that all nodes of the cluster share. */
   readonly digestKey: Uint8Array
   readonly compression?: Compression
   /** Signs this node's changes and refuses unsigned ones. Either all nodes of a cluster sign, or none. */

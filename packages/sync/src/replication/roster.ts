@@ -16,7 +16,7 @@ interface Placed extends Peer {
   readonly place: string
 }
 
-/** Nodes of a region that push changes to another region: two, so that one may fail. */
+/** Number of nodes in a region that push changes to any given remote region. Two, to tolerate one failure. */
 const GATEWAYS = 2
 
 export class Roster {
@@ -63,7 +63,7 @@ export class Roster {
     return markOf(this.#peers.get(node)?.place ?? this.#place(node))
   }
 
-  /** Returns whether a mark is unambiguous, meaning that no two members share it. */
+  /** Returns whether a two-byte node id is unambiguous, meaning that no two members share it. */
   isSure(mark: number): boolean {
     return !this.#sharedMarks.has(mark)
   }
@@ -122,7 +122,7 @@ export class Roster {
   }
 }
 
-/** Candidates that `somebody` examines. Enough to skip the excluded nodes, as a push never has more targets. */
+/** Number of candidates that `somebody()` tries. Enough to skip all the targets already chosen for a push. */
 const TRIES = 16
 
 function markOf(place: string): number {

@@ -15,7 +15,7 @@ export const signatureBytes = 64
 /** Size of a signed change's signature block: the previous change's digest plus the signature. */
 export const claimBytes: number = hashBytes + signatureBytes
 
-/** Not in constant time: nothing that is compared here is secret. */
+/** Compares two byte arrays. Not constant-time, because it is never used on secrets. */
 export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
   return a.length === b.length && a.every((byte, i) => byte === b[i])
 }

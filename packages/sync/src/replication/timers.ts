@@ -1,4 +1,4 @@
-/** Tasks by due time, in a binary heap. */
+/** A binary heap of tasks, ordered by due time. */
 export class Timers<T> {
   readonly #heap: { readonly atMs: number; readonly order: number; readonly task: T }[] = []
   #order = 0

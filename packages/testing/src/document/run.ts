@@ -164,7 +164,7 @@ export class DocumentPlay {
     )
   }
 
-  /** The operations that a document has applied. */
+  /** Returns the ids of the operations that a document has applied. */
   known(doc: Doc): Set<number> {
     const version = doc.version().toJSON()
     const applied = this.ops.filter(({ id }) => {

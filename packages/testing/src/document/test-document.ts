@@ -13,7 +13,7 @@ import { checkBranches, checkClosedSubset, checkConvergence, checkRestart } from
 import { playDocument } from './run.ts'
 import { type DocumentScenario, documentScenarios, undoScenarios } from './scenario.ts'
 
-/** One history with undo is run for every this many regular histories. */
+/** The number of regular histories run for each history with undo. */
 const UNDO_SHARE = 3
 
 export type TestDocumentOptions = SuiteOptions & { readonly model: AnyModel }

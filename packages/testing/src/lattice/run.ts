@@ -17,7 +17,7 @@ export interface Replica {
   readonly actor: Actor
   readonly wall: TestWall
   value: Container
-  /** Only joins the deltas that the replica produced and the input it received. Must end up equal to `value`. */
+  /** A copy built only by joining the replica's own deltas and the input it received. Must end up equal to `value`. */
   readonly shadow: Container
   /** The ids of the operations that this replica has performed or received. */
   readonly seen: Set<number>
@@ -164,7 +164,7 @@ export class LatticePlay {
       for (const { bytes } of random.shuffle([...this.#deltas, ...twice])) replica.value.join(bytes)
       for (const { id } of this.#ops) replica.seen.add(id)
     }
-    // One replica is enough, because `checkLaws` verifies that all have the same bytes.
+    // One replica is enough, because `checkLaws` verifies that all replicas have the same bytes.
     if (!this.#isGuess()) this.compare(this.#replicas[0] as Replica, 'with all deltas')
     return { replicas: this.#replicas, deltas: this.#deltas, ops: this.#ops, states }
   }

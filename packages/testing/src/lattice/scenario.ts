@@ -7,7 +7,7 @@ export type LatticeStep<Op> =
   | { readonly type: 'take'; readonly replica: number }
   /** Delivers one of the deltas taken so far, possibly out of order or as a duplicate. */
   | { readonly type: 'deliver'; readonly replica: number; readonly delta: number }
-  /** Sends a whole state. */
+  /** Joins the whole state of replica `from` into `replica`. */
   | { readonly type: 'exchange'; readonly replica: number; readonly from: number }
   /** Restarts a replica from its encoded state with the same actor. */
   | { readonly type: 'resume'; readonly replica: number }

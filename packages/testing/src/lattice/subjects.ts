@@ -26,7 +26,7 @@ import { gSetModel, orSetModel, twoPhaseSetModel } from '../models/sets.ts'
 import { treeOf } from '../models/trees.ts'
 import type { AnySubject } from './subject.ts'
 
-/** A constructor of a stand-alone type with its `decode`. */
+/** The class of a standalone type, with its static `decode` method. */
 interface Type {
   new (actor: Actor): unknown
   decode(bytes: Uint8Array, actor: Actor): unknown

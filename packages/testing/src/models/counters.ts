@@ -5,7 +5,7 @@ import { unlessRefused } from '../assert.ts'
 import type { Stamped, Tagged, View } from '../oracle/tagged.ts'
 import { type Model, same } from './model.ts'
 
-/** Mostly small amounts. The large ones exceed 2^53 - 1 when two replicas use them. */
+/** Mostly small amounts. The large ones push the total past 2^53 - 1 when two replicas use them. */
 const steps: fc.Arbitrary<number> = fc.oneof(
   { weight: 9, arbitrary: fc.integer({ min: 1, max: 9 }) },
   { weight: 1, arbitrary: fc.constantFrom(2 ** 52, 2 ** 53 - 1) },
@@ -77,7 +77,7 @@ export type Credit =
   | { readonly type: 'spend'; readonly by: number }
   | { readonly type: 'transfer'; readonly to: number; readonly by: number }
 
-/** Receivers of transfers; some of them never appear otherwise. */
+/** Actors that rights are transferred to. Some are not replicas in the test. */
 const receivers = ['node~---------------1', '\uff5e~---------------1', 'zoe~---------------1']
 
 const credits: fc.Arbitrary<Credit> = fc.oneof(

@@ -38,7 +38,7 @@ export function sortKey(json: JsonValue): string {
   return JSON.stringify(json)
 }
 
-/** A set as JSON, in an order that depends on its elements only. */
+/** Sorts a set's JSON array into an order that depends only on its elements. */
 export function sortedSet(json: JsonValue): JsonValue {
   return [...(json as readonly JsonValue[])].sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1))
 }

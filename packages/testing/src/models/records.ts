@@ -80,7 +80,7 @@ function slotsAt(view: View<MapOp>, models: readonly AnyModel[], key: string): S
   })
 }
 
-/** Picks the visible slot: the one updated last. Within one change, the smaller type tag wins. */
+/** Picks which type is visible under a key: the one updated last. Within one change, the smaller type tag wins. */
 function shownSlot(slots: readonly Slot[]): Slot | undefined {
   return [...slots].sort((a, b) => comparePresence(b.presence, a.presence) || a.model.spec.tag - b.model.spec.tag)[0]
 }

@@ -21,7 +21,7 @@ export interface Write {
   readonly by?: string
   /**
    * The time assigned to a write without an explicit one. In a root register, this is just after the overwritten
-   * write's time if that came from a clock that is ahead.
+   * write's time if that write came from a fast clock.
    */
   readonly got?: number
 }

@@ -32,7 +32,7 @@ function performMove(rga: Rga<unknown>, op: MoveOp): MoveOp | undefined {
   return done
 }
 
-/** Brings a deletion into range; undefined when there is nothing to delete. */
+/** Adjusts a deletion to fit the sequence. Returns undefined if there is nothing to delete. */
 function inRange<Op extends { at: number; count: number }>(op: Op, length: number): Op | undefined {
   if (length === 0) return undefined
   const at = op.at % length

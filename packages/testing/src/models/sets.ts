@@ -43,7 +43,7 @@ export const gSetModel: Model<GSet, Add> = {
   name: 'gset',
   spec: gSet(),
   ops: fc.record({ elem: elements }),
-  // Adding an existing element has no effect to replicate.
+  // Adding an existing element changes nothing, so there is nothing to replicate.
   perform: (set, op) => {
     if (set.has(op.elem)) return undefined
     set.add(op.elem)

@@ -80,7 +80,7 @@ export class FugueOracle {
     const winners = new Map<string, Tagged<SequenceOp>>()
     for (const move of ops.filter(({ op }) => op.type === 'move')) {
       const [target] = this.targets(move)
-      // A move has no effect until both its element and its slot's parent have arrived.
+      // A move has no effect until both its element and its destination's parent have arrived.
       if (target === undefined || !nodes.has(target) || !nodes.has(nameOf({ by: move, index: 0 }))) continue
       const other = winners.get(target)
       if (other === undefined || compareTimed(this.#timed(other), this.#timed(move)) < 0) winners.set(target, move)
@@ -108,7 +108,7 @@ export class FugueOracle {
     return { ...move, at }
   }
 
-  /** All elements of these operations, deleted ones included. */
+  /** Returns all elements that these operations created, in list order, including deleted ones. */
   #order(ops: readonly Tagged<SequenceOp>[]): Node[] {
     const root = { name: ROOT, left: [], right: [] } as unknown as Node
     const nodes = new Map<string, Node>([[ROOT, root]])

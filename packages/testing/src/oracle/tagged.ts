@@ -5,10 +5,10 @@
 
 /** The author, time and causal history of an operation. */
 export interface Stamped {
-  /** Unique in its history. */
+  /** Identifies the operation within its test history. */
   readonly id: number
   readonly actor: string
-  /** Microseconds. */
+  /** The author's clock time, in microseconds. */
   readonly time: number
   /** The actor's change number, shared by all operations in the same change or delta. */
   readonly change: number
@@ -39,7 +39,7 @@ export function seenByAny(what: Stamped, by: readonly Stamped[]): boolean {
   return by.some((other) => other.seen.has(what.id))
 }
 
-/** Order of text by its UTF-8 bytes, which is the order of code points. */
+/** Compares strings by code point, which is the same as UTF-8 byte order. */
 export function compareText(a: string, b: string): number {
   const left = Array.from(a, (character) => character.codePointAt(0) as number)
   const right = Array.from(b, (character) => character.codePointAt(0) as number)
@@ -55,7 +55,7 @@ export function compareActors(a: string, b: string): number {
   return compareText(a.slice(0, -17), b.slice(0, -17)) || compareText(a.slice(-16), b.slice(-16))
 }
 
-/** An operation with the optional explicit timestamp that registers order writes by. */
+/** An operation with an optional explicit timestamp, used to order the writes to a register. */
 export interface Timed extends Stamped {
   /** An explicit time that overrides the operation's. */
   readonly at?: number | undefined

@@ -1,4 +1,4 @@
-/** One checker per guarantee, called at every step or at the end. None depends on how it is implemented. */
+/** One checker per guarantee, called at every step or at the end. No checker relies on engine internals. */
 
 import { type ActorId, type ChangeHeader, KIND_CHANGE, openChange, replicaOf } from '@joinery/core'
 import {
@@ -25,7 +25,7 @@ export class Checkers {
   readonly excused: Set<string> = new Set()
   /** Nodes with restored disks. They may have lost what they confirmed to others. */
   readonly restored: Set<string> = new Set()
-  /** Signed changes belong to one incarnation, so deletions cover unseen changes, too. */
+  /** Whether changes are signed. If so, they are tied to one incarnation, so a deletion also covers unseen changes. */
   readonly isSigned: boolean
   readonly #messages: MessageReader
 

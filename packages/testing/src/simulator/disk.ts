@@ -69,12 +69,12 @@ export class Disk {
     }
   }
 
-  /** The last dot of an actor that was ever stored here as a change. */
+  /** Returns an actor's highest counter stored as a change (not in a snapshot) since the last restore. */
   reached(key: IncarnationKey, actor: string): number {
     return this.#durable.get(`${actor} ${nameOf(key)}`) ?? 0
   }
 
-  /** Flips a random bit in a stored part. Returns false if nothing is stored. */
+  /** Flips a random bit in a stored change or snapshot. Returns false if nothing is stored. */
   rot(random: SeededRandom): boolean {
     const incarnations = [...this.#incarnations.values()].filter(({ ended, parts }) => !ended && parts.length > 0)
     const incarnation = incarnations[random.below(Math.max(1, incarnations.length))]

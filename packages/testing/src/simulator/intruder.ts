@@ -26,7 +26,7 @@ export interface IntruderOptions {
   readonly random: SeededRandom
   readonly signing: Signing
   readonly compression: Compression | undefined
-  /** The cluster's digest key. Needed to replay changes that were received in short form. */
+  /** The cluster's digest key. Needed to replay changes that were received delta-encoded. */
   readonly digestKey?: Uint8Array
   readonly victims: readonly string[]
   readonly incarnations: readonly IncarnationKey[]
@@ -139,7 +139,7 @@ export class Intruder {
     this.#options.send(to, Uint8Array.from([1, 1 + this.#options.random.below(18), ...this.#bytes(60)]))
   }
 
-  /** Replays changes of others, also under another document or incarnation. */
+  /** Replays other members' changes, both unmodified and moved to another document or incarnation. */
   #replay(to: string): void {
     const { incarnations } = this.#options
     for (const message of this.#overheard) {
@@ -153,7 +153,7 @@ export class Intruder {
     }
   }
 
-  /** Replays a message with one byte changed. */
+  /** Replays received changes with one byte altered in each. */
   #alter(to: string): void {
     for (const message of this.#overheard) {
       if (message.kind !== 'changes') continue
@@ -252,7 +252,7 @@ export class Intruder {
     bytes.set([1, 1])
     send(to, bytes)
     const incarnation = this.#pick(this.#options.incarnations)
-    // A transfer of nearly the largest size, which never continues.
+    // Announce a very large transfer, and never continue it.
     const total = replicationLimits.transfersBytesMax
     this.#say(to, {
       kind: 'part',

@@ -25,7 +25,7 @@ export class Network {
   readonly #schedule: Schedule
   readonly #random: SeededRandom
   readonly #deliver: (from: string, to: string, bytes: Uint8Array) => void
-  /** Links that are cut, `from>to`. */
+  /** The links that are cut, each written as `from>to`. */
   readonly #cuts = new Set<string>()
   readonly #bad = new Set<string>()
   readonly counted: { messages: number; bytes: number; lost: number; delivered: number } = {

@@ -21,7 +21,7 @@ export interface Scenario {
   readonly about: string
   /** Extra time at the end for scrubbing, which is the only way to find damage in documents that are not in memory. */
   readonly scrubSeconds?: number
-  /** Malicious members in addition to the nodes. Changes are signed. */
+  /** Number of malicious members added to the honest nodes. If set, even to 0, changes are signed. */
   readonly intruders?: number
 }
 

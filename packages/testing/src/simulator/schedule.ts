@@ -32,7 +32,7 @@ export class Schedule {
     heap[i] = entry
   }
 
-  /** Runs all tasks that are due by a time. Returns their number. */
+  /** Runs all tasks that are due by `endMs`, and returns how many ran. */
   runUntil(endMs: number): number {
     let count = 0
     for (let first = this.#heap[0]; first !== undefined && first.atMs <= endMs; first = this.#heap[0]) {

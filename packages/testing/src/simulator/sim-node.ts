@@ -17,7 +17,7 @@ import { type SimFields, simSchema } from './workload-schema.ts'
 /** Start of virtual time, in milliseconds since 1970. */
 const EPOCH_MS = 1_767_225_600_000
 
-/** Incarnations are numbered: `life-1` is the first one. */
+/** Returns a document's next incarnation. They are named `life-1`, `life-2` and so on. */
 function nextIncarnation({ document, incarnation }: IncarnationKey): IncarnationKey {
   return { document, incarnation: `life-${Number(incarnation.slice('life-'.length)) + 1}` }
 }

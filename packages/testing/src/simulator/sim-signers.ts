@@ -3,7 +3,7 @@ import type { Signing } from '@joinery/sync/replication'
 
 const HASH_WORDS = 8
 
-/** A hash of 32 bytes: FNV-1a with a final mix, eight times. */
+/** Computes a 32-byte hash from eight differently seeded FNV-1a hashes, each with a final mix. */
 function hash(...parts: readonly Uint8Array[]): Uint8Array {
   const out = new DataView(new ArrayBuffer(4 * HASH_WORDS))
   for (let word = 0; word < HASH_WORDS; word += 1) {

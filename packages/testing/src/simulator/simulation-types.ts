@@ -26,7 +26,7 @@ export interface SimulationReport {
   readonly failures: readonly string[]
   readonly operations: number
   readonly acknowledged: number
-  /** Forks that were proven by signatures. */
+  /** The number of forks that the first converged node has detected. */
   readonly forks: number
   /** The number of attacks by malicious members, by kind. */
   readonly harms: Readonly<Record<string, number>>

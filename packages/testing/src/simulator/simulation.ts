@@ -19,7 +19,7 @@ import { SimSigners } from './sim-signers.ts'
 import type { SimulationOptions, SimulationReport } from './simulation-types.ts'
 import { Workload } from './workload.ts'
 
-/** The mean interval between harmful messages of a malicious member. */
+/** The mean interval between harmful messages from a malicious member. */
 const HARM_MS = 700
 
 /** The time limit for nodes to converge after the faults end. */
@@ -206,7 +206,7 @@ class Simulation {
     }
   }
 
-  /** Allows a restored node to lose its earlier writes and, with signing, later ones, which the fork invalidates. */
+  /** Lets a restored node lose its earlier writes. With signing, its fork invalidates its later writes too. */
   #forget(node: SimNode): void {
     this.#workload.forget(node)
     this.#checkers.restored.add(node.name)

@@ -15,7 +15,7 @@ export interface SimOperation {
   readonly incarnation: IncarnationKey
   readonly kind: OperationKind
   readonly node: string
-  /** A unique element, title or note. A removal has the value of the addition. */
+  /** A unique element, title or note. For a removal, the element that was removed. */
   value: string
   votes: number
   /** `acknowledged`: durable. `sent`: the outcome is unknown. `refused`: not done. */
@@ -29,7 +29,7 @@ export class Workload {
   readonly operations: SimOperation[] = []
   readonly #random: SeededRandom
   readonly #incarnations: readonly IncarnationKey[]
-  /** A document that is deleted during the history. */
+  /** A document that is deleted during the run. */
   readonly shortLived: IncarnationKey = { document: 'short', incarnation: 'life-1' }
   /** The values in `shortLived` that a deleting node had seen. */
   readonly seenAtEnd: Set<string> = new Set()

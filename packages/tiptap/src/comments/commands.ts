@@ -1,4 +1,4 @@
-/** The commands for comments. Writing one is not an undo step: undo would also remove the replies of others. */
+/** The comment commands. Adding a comment is not an undo step, as undoing it would remove other people's replies. */
 import { type CaretUser, selectedText } from '@joinery/prosemirror'
 import type { Editor, RawCommands } from '@tiptap/core'
 import type { Selection } from '@tiptap/pm/state'
@@ -16,7 +16,7 @@ export function commentCommands(options: CollaborationOptions, user: CaretUser |
     addComment: (text) => (props) => {
       const { tr, view, editor } = props
       if (!hasInline(tr.selection) || selectedText(view) === undefined || !mayComment(options)) return false
-      // Later commands of the chain may edit, or select something else.
+      // Bookmark the selection, because later commands in the chain may edit the text or select something else.
       const [bookmark, steps] = [tr.selection.getBookmark(), tr.steps.length]
       const selection = (): Selection => bookmark.map(tr.mapping.slice(steps)).resolve(view.state.doc)
       return afterDispatch(props, () => startThread(editor, options, signed(text), selection()))
@@ -28,7 +28,7 @@ export function commentCommands(options: CollaborationOptions, user: CaretUser |
   }
 }
 
-/** A thread cannot be anchored to a block without text, such as an image. */
+/** Whether a selection has inline content. A thread cannot be anchored to a block without any, such as an image. */
 function hasInline(selection: Selection): boolean {
   let found = false
   selection.content().content.descendants(({ isInline }) => {

@@ -12,7 +12,7 @@ interface State {
 
 const key = new PluginKey<State>('joinery-comments')
 
-/** Returns the open threads in the order of the text. New ones arrive in a transaction right after the change. */
+/** Returns the open threads in text order. A new thread appears in its own transaction just after it is stored. */
 export const shownComments = (state: EditorState): readonly ShownThread[] =>
   (key.getState(state)?.located ?? NO_THREADS).threads
 

@@ -1,4 +1,4 @@
-/** Finds where the stored threads are in an editor. */
+/** Locates the stored comment threads in an editor's content. */
 
 import { CoreError, type RichText } from '@joinery/core'
 import { resolveRestored } from '@joinery/core/internal'
@@ -19,7 +19,7 @@ export interface ShownComment {
 
 export interface ShownThread extends ShownComment {
   readonly replies: readonly ShownComment[]
-  /** The editor positions of the commented text; undefined if that was deleted. */
+  /** The editor positions of the commented text; undefined if the text was deleted. */
   readonly range: Range | undefined
   /** The commented text as it is now. */
   readonly quote: string

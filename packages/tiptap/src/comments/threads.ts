@@ -12,7 +12,7 @@ type CommentFields = {
 
 export type CommentThreads = Tree<StructFields<CommentFields>>
 
-/** Declares a field for the comments on one rich text. Each root node starts a thread; its children are replies. */
+/** Declares a field for the comments on a rich-text field. Root nodes start threads; their children are replies. */
 export function commentThreads(): Spec<CommentThreads> {
   return tree(
     struct({

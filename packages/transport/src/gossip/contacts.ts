@@ -3,7 +3,7 @@ import type { Scheduler } from '@joinery/sync'
 import type { GossipBridgeOptions, GossipedNode } from './port.ts'
 
 export interface ContactLimits {
-  /** Maximum number of simultaneous contacts. */
+  /** Maximum number of contacts: discovered nodes that this node stays connected to. */
   readonly contactsMax: number
   /** A contact is replaced after this time if there are others to choose from. */
   readonly contactMsMax: number
@@ -52,7 +52,7 @@ export class Contacts {
     this.choose(new Set())
   }
 
-  /** Invalid addresses are ignored: any node may announce one. */
+  /** Connects to an address. Ignores an invalid one, because announcements are untrusted. */
   #add(address: string, sinceMs: number): void {
     try {
       this.#contacts.set(address, { leave: this.#peers.join(address), sinceMs })

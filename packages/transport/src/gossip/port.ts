@@ -20,7 +20,7 @@ export interface GossipBridge {
   stop(): Promise<void>
 }
 
-/** Options of every bridge. */
+/** Options common to all gossip bridges. */
 export interface GossipBridgeOptions {
   readonly node: string
   /** The address advertised to other nodes. Empty if this node only makes outgoing connections. */

@@ -1,4 +1,4 @@
-/** The messages of nodes over gossipsub, as JSON: `{"node":"node1","address":"tcp://10.0.0.1:7420","news":true}`. */
+/** The JSON that nodes publish over gossipsub: `{"node":"node1","address":"tcp://10.0.0.1:7420","news":true}`. */
 import { addressBytesMax, nodeNameBytesMax } from '../nodes/limits.ts'
 
 export interface Announcement {

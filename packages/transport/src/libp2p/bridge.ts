@@ -51,7 +51,7 @@ class Bridge implements GossipBridge {
   readonly #contacts: Contacts
   readonly #announcing: Recurring
   readonly #choosing: Recurring
-  /** Addresses of nodes, one for each peer that announces them. The least recently announced is first. */
+  /** The node address that each libp2p peer announced, least recently announced first. */
   readonly #heard = new Map<string, Heard>()
   /** Whether there is a write that has not been announced yet. */
   #hasChanged = false
@@ -96,7 +96,7 @@ class Bridge implements GossipBridge {
     try {
       await pubsub.publish(topic, encodeAnnouncement({ node, address, news }))
     } catch {
-      // Usually no peer listens yet. The announcement is repeated regularly, and when one subscribes.
+      // Usually this means that no peer has subscribed yet. The announcement repeats periodically and when one does.
       this.#hasChanged ||= news
     }
   }

@@ -2,19 +2,19 @@
 export const libp2pLimits = {
   /** Maximum announcement size, enough for the longest name and address as JSON. Larger ones are ignored. */
   announcementBytesMax: 2_048,
-  /** Minimum interval between announcements, which every write or new subscriber triggers and all nodes receive. */
+  /** Minimum interval between announcements. Every write or new subscriber triggers one, and all nodes receive it. */
   announceMsMin: 1_000,
-  /** Longest interval between announcements: new nodes have missed the earlier ones, and announcements get lost. */
+  /** Maximum interval between announcements. They are repeated for new nodes, and because some get lost. */
   announceMsMax: 30_000,
   /** A node is forgotten after this long without an announcement, which means three were missed. */
   silentMsMax: 100_000,
   /** Maximum number of remembered nodes. Further ones are ignored here and discovered through other nodes. */
   announcedMax: 1_024,
-  /** Connections kept to nodes found by libp2p. The rest are discovered through these, avoiding a full mesh. */
+  /** Maximum connections to nodes found by libp2p. Other nodes are discovered through these, avoiding a full mesh. */
   contactsMax: 8,
   /** With more nodes than `contactsMax`, contacts are rotated after this time, as an address may be wrong. */
   contactMsMax: 60_000,
-  /** Shortest interval between choices of contacts, however often announced addresses change. */
+  /** Minimum interval between choosing which nodes to connect to, however often announced addresses change. */
   chooseMsMin: 1_000,
   /** Interval between attempts to dial a disconnected libp2p peer. */
   redialMs: 5_000,

@@ -30,7 +30,7 @@ const ADDRESS = /^\/(ip4|ip6|dns|dns4|dns6)\/[^/\s]+\/tcp\/\d{1,5}(\/p2p\/\w+)?$
 const packages =
   'libp2p@3 @libp2p/gossipsub@17 @libp2p/identify@4 @libp2p/noise@17 @libp2p/tcp@11 @libp2p/yamux@8 @multiformats/multiaddr@13'
 
-/** Throws `TRANSPORT_ADDRESS`. */
+/** Throws `TRANSPORT_ADDRESS` unless the address is a TCP multiaddr. */
 export function checkMultiaddr(address: string): void {
   if (ADDRESS.test(address)) return
   throw new TransportError('TRANSPORT_ADDRESS', `libp2p address ${JSON.stringify(address)} is not /ip4/HOST/tcp/PORT`)
@@ -62,7 +62,7 @@ export async function startLibp2pPeer(options: Libp2pPeerOptions): Promise<Libp2
     const other = answered.get(address)
     return other !== undefined && peer.getConnections(other).length > 0
   }
-  /** All nodes may be started with the same list, which then includes their own address. */
+  /** Whether an address is this peer's own, which happens when all nodes are started with the same peer list. */
   const isOwn = (address: string): boolean => peer.getMultiaddrs().some((own) => isAt(String(own), address))
   let cancel: () => void = () => {}
   let isStopped = false

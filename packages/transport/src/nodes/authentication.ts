@@ -52,7 +52,7 @@ export function keyAuthentication({ identity, allow }: KeyAuthenticationOptions)
   }
 }
 
-/** @param secret at least 32 bytes that cannot be guessed. Throws `TRANSPORT_IDENTITY`. */
+/** Authenticates nodes by an unguessable shared secret. Throws `TRANSPORT_IDENTITY` if it is under 32 bytes. */
 export function secretAuthentication(secret: Uint8Array): Authentication {
   if (secret.length < secretBytesMin) {
     throw new TransportError('TRANSPORT_IDENTITY', `a secret must have at least ${secretBytesMin} bytes`)

@@ -16,7 +16,7 @@ const WITHOUT_END = '99991231235959Z'
 const BEGINNING = '200101000000Z'
 const LINE = 64
 
-/** The certificate of an Ed25519 key, in PEM. */
+/** Creates a self-signed certificate for an Ed25519 key, in PEM format. */
 export function selfSignedCertificate(privateKey: KeyObject): string {
   const { sequence, set, integer, objectId, utf8String, context0, bitString, utcTime, generalizedTime } = derTag
   const algorithm = der(sequence, der(objectId, ED25519))

@@ -54,7 +54,7 @@ export class NodeConnection {
   readonly #outflow: Outflow
   #peer: Hello | undefined
   #closed = false
-  /** Whether incoming frames are processed. Stays true for a retired connection after `bye` was sent. */
+  /** Whether incoming frames are processed. Stays true after `retire` sends `bye`, for messages in flight. */
   #isListening = true
   #receivedAtMs: number
   #messageAtMs: number
@@ -185,7 +185,7 @@ export class NodeConnection {
 
   #secured(): void {
     const refusal = this.#greeting.begin(this.#socket)
-    if (refusal !== undefined) this.close({ code: refusal, detail: 'the public key of the peer is not trusted' })
+    if (refusal !== undefined) this.close({ code: refusal, detail: "the peer's public key is not trusted" })
   }
 
   #receive(chunk: Uint8Array): void {
@@ -225,7 +225,7 @@ export class NodeConnection {
     this.#reader.bytesMax = this.#context.limits.messageBytesMax
     if (refusal === undefined) this.#context.opened(this)
     else if (refusal === 'TRANSPORT_DUPLICATE' && this.role === 'dialled') this.retire({ code: refusal, detail: '' })
-    else this.close({ code: refusal, detail: 'refused after authentication' })
+    else this.close({ code: refusal, detail: 'the peer was authenticated but not admitted' })
   }
 
   #message(body: Uint8Array): void {

@@ -1,6 +1,6 @@
 /** A minimal DER (X.690) encoder, sufficient for a certificate. */
 
-/** Tags of the values that are written here. */
+/** The DER tags that a certificate needs. */
 export const derTag = {
   integer: 0x02,
   bitString: 0x03,

@@ -18,7 +18,7 @@ export type TransportErrorCode =
   | 'TRANSPORT_HANDSHAKE_TIMEOUT'
   /** The peer's key is not on this node's allow list. Add it if the peer is trusted. */
   | 'TRANSPORT_KEY_UNKNOWN'
-  /** The other end does not know the secret of the cluster. */
+  /** The peer does not know the cluster secret. */
   | 'TRANSPORT_SECRET_WRONG'
   /** The peer's name does not match its key, or equals this node's name. Each node needs its own name and key. */
   | 'TRANSPORT_NAME_MISMATCH'
@@ -28,7 +28,7 @@ export type TransportErrorCode =
   | 'TRANSPORT_VERSION'
   /** The peer sent an invalid frame. */
   | 'TRANSPORT_MALFORMED'
-  /** The existing connection to this node is kept instead. Harmless: both ends dialled each other. */
+  /** A connection to this peer already exists and is kept. Harmless: both ends dialled each other. */
   | 'TRANSPORT_DUPLICATE'
   /** The limit on open or pending connections was reached. */
   | 'TRANSPORT_FULL'

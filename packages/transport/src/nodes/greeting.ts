@@ -21,7 +21,6 @@ export interface GreetingOptions {
   readonly role: Role
   readonly authentication: Authentication
   readonly hello: Hello
-  /** Sends a frame. */
   readonly send: (kind: number, body: Uint8Array) => void
   /** The final check, called after authentication. Returns a refusal code, or undefined to admit the peer. */
   readonly admit: (peer: Hello) => TransportRefusal | undefined
@@ -76,7 +75,7 @@ export class Greeting {
     const peer = decodeHello(body)
     if (peer.cluster !== hello.cluster) refuse('TRANSPORT_CLUSTER_MISMATCH', 'the peer belongs to another cluster')
     const wrong = authentication.checkHello(this.#key as NodePublicKey, peer)
-    if (wrong !== undefined) refuse(wrong, `the peer claims to be ${peer.node}`)
+    if (wrong !== undefined) refuse(wrong, `the peer claims to be ${peer.node}, but its key does not match that name`)
     this.#peer = peer
     this.#otherHello = body.slice()
     if (authentication.prove === undefined) return this.#admit(peer, frameKind.hello, () => this.#hello)
@@ -90,7 +89,7 @@ export class Greeting {
     if (authentication.prove === undefined) refuse('TRANSPORT_MALFORMED', 'the peer sent an unexpected proof frame')
     const other: Role = role === 'dialled' ? 'accepted' : 'dialled'
     if (!sameProof(this.#proof(other, this.#otherHello, this.#hello), body)) {
-      refuse('TRANSPORT_SECRET_WRONG', `the peer claims to be ${peer.node}`)
+      refuse('TRANSPORT_SECRET_WRONG', `the peer claims to be ${peer.node}, but has a different cluster secret`)
     }
     return this.#admit(peer, frameKind.proof, () => this.#proof(role, this.#hello, this.#otherHello))
   }

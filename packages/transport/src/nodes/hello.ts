@@ -31,7 +31,7 @@ export function encodeHello({ cluster, node, region, address, instance, messageB
   return writer.finish()
 }
 
-/** Throws `TRANSPORT_MALFORMED` and `TRANSPORT_VERSION`. */
+/** Throws `TRANSPORT_MALFORMED` for invalid input, or `TRANSPORT_VERSION` for an unsupported version. */
 export function decodeHello(bytes: Uint8Array): Hello {
   return decoding(bytes, (reader) => {
     const version = reader.byte()
@@ -63,7 +63,7 @@ export function encodeBye({ code, node }: Bye): Uint8Array {
   return writer.finish()
 }
 
-/** Throws `TRANSPORT_MALFORMED` for invalid input. Unknown reason codes are decoded as that code, too. */
+/** Throws `TRANSPORT_MALFORMED` for invalid input. An unknown reason code decodes as `TRANSPORT_MALFORMED`. */
 export function decodeBye(bytes: Uint8Array): Bye {
   return decoding(bytes, (reader) => {
     const code = reader.string(CODE_BYTES_MAX)
@@ -93,7 +93,7 @@ const sayable: readonly Bye['code'][] = [
 const known: ReadonlySet<string> = new Set(sayable)
 
 function nonEmpty(reader: Reader, text: string): string {
-  return text === '' ? reader.invalid('empty string') : text
+  return text === '' ? reader.invalid('the node name must not be empty') : text
 }
 
 function decoding<T>(bytes: Uint8Array, decode: (reader: Reader) => T): T {

@@ -8,7 +8,7 @@ export type NodePublicKey = `ed25519:${string}`
 
 export interface NodeIdentity {
   readonly publicKey: NodePublicKey
-  /** Ed25519. Never leaves the node. */
+  /** The Ed25519 private key, which never leaves the node. */
   readonly privateKey: KeyObject
 }
 
@@ -59,7 +59,7 @@ export function parsePublicKey(text: string): NodePublicKey {
 
 /**
  * Parses an allow list with one `NAME ed25519:…` per line, ignoring blank lines and `#` comments. Any invalid line
- * throws `TRANSPORT_IDENTITY` with its number, because a partly parsed list would not match its author's intent.
+ * throws `TRANSPORT_IDENTITY` with the line number, because a partly parsed list would not match its author's intent.
  */
 export function parseAllowList(text: string): AllowList {
   const names = new Map<NodePublicKey, string>()

@@ -8,7 +8,7 @@ export const nodeTransportLimits = {
   handshakeMsMax: 10_000,
   /** Maximum pending handshakes. Above this, the oldest connection is closed. */
   handshakesMax: 64,
-  /** Pending handshakes from one address, so that one machine cannot block all others. */
+  /** Maximum pending handshakes from one address, so that one machine cannot block all others. */
   handshakesPerAddressMax: 16,
   /** Maximum open connections. At the limit, incoming connections are refused and no new ones are dialled. */
   connectionsMax: 1_024,

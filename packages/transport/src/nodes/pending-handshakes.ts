@@ -4,7 +4,7 @@ import type { NodeTransportLimits } from './limits.ts'
 
 export class PendingHandshakes {
   readonly #limits: NodeTransportLimits
-  /** The oldest first. */
+  /** Ordered from oldest to newest. */
   readonly #connections = new Set<NodeConnection>()
 
   constructor(limits: NodeTransportLimits) {

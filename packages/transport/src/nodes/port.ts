@@ -42,7 +42,7 @@ export interface NodeTransportFigures {
   readonly sentBytes: number
   readonly receivedMessages: number
   readonly receivedBytes: number
-  /** Messages dropped because the node was unreachable or the buffer was full. */
+  /** Number of messages dropped because the node was unreachable or the buffer was full. */
   readonly droppedMessages: number
   /** Bytes currently waiting to be sent. */
   readonly waitingBytes: number

@@ -33,7 +33,7 @@ export class Unsent {
     return waiting?.messages ?? []
   }
 
-  /** Drops the messages queued for an address where their node was not reached. Returns their number. */
+  /** Drops the messages still queued for an address whose connection has ended. Returns how many were dropped. */
   drop(address: string): number {
     let dropped = 0
     for (const [node, waiting] of this.#byNode) {

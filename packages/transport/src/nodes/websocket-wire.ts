@@ -29,7 +29,7 @@ const common = {
 export function websocketWire(listen: string | undefined): Wire {
   const place = listen === undefined ? undefined : parse(listen)
   if (place?.protocol === 'wss:')
-    throw new TransportError('TRANSPORT_ADDRESS', 'a node cannot listen on wss: use ws: behind a TLS proxy')
+    throw new TransportError('TRANSPORT_ADDRESS', 'a node cannot listen on wss://; use ws:// behind a TLS proxy')
   let server: Server | undefined
   return {
     schemes: ['ws:', 'wss:'],

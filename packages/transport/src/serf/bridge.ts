@@ -23,12 +23,12 @@ export interface SerfBridgeOptions extends GossipBridgeOptions {
   readonly tag: string
   /** Called each time the connection to the agent is established. */
   readonly connected: () => void
-  /** Called when the agent is unreachable or refuses a command. Retries do not repeat a code until `connected`. */
+  /** Called when the agent is unreachable or refuses a command. Repeats of the same error code are suppressed. */
   readonly failed: (error: TransportError) => void
   readonly limits?: Partial<SerfLimits>
 }
 
-/** Connects to the agent, and tries again until it answers. Throws `TRANSPORT_ADDRESS`. */
+/** Connects to the agent, retrying until it responds. Throws `TRANSPORT_ADDRESS`. */
 export function serfBridge(options: SerfBridgeOptions): GossipBridge {
   parseAgentAddress(options.agent)
   return new Bridge(options)
@@ -42,7 +42,7 @@ class Bridge implements GossipBridge {
   readonly #members: Recurring
   #agent: SerfConnection | undefined
   #failures = 0
-  /** Code of the failure that was reported last. */
+  /** The error code that was reported last. Cleared on reconnecting. */
   #reported: string | undefined
   #isStopped = false
   /** Whether there are writes that the other nodes have not been notified of. */
@@ -118,7 +118,7 @@ class Bridge implements GossipBridge {
     this.#connectAgain()
   }
 
-  /** Waits longer after each failure, with jitter: many agents may have been restarted at the same moment. */
+  /** Reconnects with backoff and jitter, because many agents may have restarted at the same moment. */
   #connectAgain(): void {
     const { scheduler, random } = this.#options
     const waitMs = backoffMs(this.#failures, { minMs: this.#limits.reconnectMsMin, maxMs: this.#limits.reconnectMsMax })

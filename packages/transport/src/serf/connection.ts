@@ -35,7 +35,7 @@ export interface SerfEvent {
   readonly payload: string
 }
 
-/** Regular expressions that a whole status, or the whole value of a tag, has to match. */
+/** Filters members by regular expressions, each of which must match the entire status or tag value. */
 export interface SerfMemberFilter {
   readonly status?: string
   readonly tags?: Readonly<Record<string, string>>
@@ -53,7 +53,7 @@ interface Waiting {
 const VERSION = 1
 const nothing: Body = new Map()
 
-/** Throws `TRANSPORT_ADDRESS`. */
+/** Parses a Serf agent's `HOST:PORT`. Throws `TRANSPORT_ADDRESS` if it is invalid. */
 export function parseAgentAddress(address: string): HostPort {
   const place = parseHostPort(address)
   if (place === undefined || place.port === 0) {
@@ -76,7 +76,7 @@ export class SerfConnection {
   #isOpen = true
   #end: (why: TransportError | undefined) => void = () => {}
 
-  /** Begins to connect. Throws `TRANSPORT_ADDRESS`. */
+  /** Starts connecting. Throws `TRANSPORT_ADDRESS`. */
   constructor(options: SerfConnectionOptions) {
     this.#options = options
     this.#unpacker = new Unpacker(options.limits)

@@ -14,9 +14,9 @@ export const serfLimits = {
   reconnectMsMin: 200,
   /** Maximum backoff between connection attempts. */
   reconnectMsMax: 10_000,
-  /** How long a stopping node waits for its agent to remove the tag. */
+  /** How long a stopping node waits for its agent to remove the tag that advertises the node's address. */
   farewellMsMax: 1_000,
-  /** Connections kept to nodes found by Serf. The rest are discovered through these, avoiding a full mesh. */
+  /** Maximum connections to nodes found by Serf. Other nodes are discovered through these, avoiding a full mesh. */
   contactsMax: 8,
   /** With more members than `contactsMax`, contacts are rotated after this time, as a tag may be wrong or stale. */
   contactMsMax: 60_000,

@@ -37,11 +37,11 @@ interface Head {
   readonly kind: 'constant' | 'number' | 'text' | 'list' | 'map'
   /** The value itself, or how many bytes, elements or pairs follow. */
   readonly value: null | boolean | number
-  /** Position after the head. */
+  /** The offset just after the header. */
   readonly next: number
 }
 
-/** Reads the head of the value at `at`; undefined if it has not arrived yet. Throws `TRANSPORT_MALFORMED`. */
+/** Reads the header of the value at `at`; undefined if it has not arrived yet. Throws `TRANSPORT_MALFORMED`. */
 function headAt(bytes: Buffer, at: number): Head | undefined {
   const first = bytes[at]
   if (first === undefined) return undefined
@@ -97,7 +97,7 @@ export interface UnpackerLimits {
 /** Splits a stream into values. An incomplete value is scanned only once, and not decoded until complete. */
 export class Unpacker {
   readonly #limits: UnpackerLimits
-  /** Bytes of the value that is not complete yet. */
+  /** The bytes received so far for the current, incomplete value. */
   #bytes: Buffer = Buffer.alloc(0)
   /** Unused capacity after `#bytes` in its buffer. */
   #spareBytes = 0
@@ -111,7 +111,7 @@ export class Unpacker {
     this.#limits = limits
   }
 
-  /** Returns the values that are complete now. Throws `TRANSPORT_MALFORMED`, `TRANSPORT_TOO_LARGE`. */
+  /** Adds a chunk and returns the values that it completes. Throws `TRANSPORT_MALFORMED` or `TRANSPORT_TOO_LARGE`. */
   push(chunk: Buffer): Packed[] {
     this.#append(chunk)
     const values: Packed[] = []
@@ -125,7 +125,7 @@ export class Unpacker {
     return values
   }
 
-  /** Doubles the buffer, so that a long value in many pieces is copied only a few times. */
+  /** Appends a chunk. The buffer grows by doubling, so that a long value is copied only a few times. */
   #append(chunk: Buffer): void {
     const { length } = this.#bytes
     if (length === 0) {

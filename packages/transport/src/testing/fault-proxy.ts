@@ -12,12 +12,12 @@ export interface FaultProxy {
   /** Holds back data in one direction, on current and new connections, until `release`. Simulates packet loss. */
   hold(direction: Direction): void
   release(): void
-  /** Resets all connections and returns their number. */
+  /** Resets all connections and returns how many there were. */
   reset(): number
   close(): Promise<void>
 }
 
-/** Listens on a free port of the loopback interface and forwards to another one. */
+/** Listens on a free loopback port and forwards connections to the `target` port. */
 export async function openFaultProxy(target: number): Promise<FaultProxy> {
   const ways = new Set<Way>()
   const held = new Set<Direction>()
@@ -63,7 +63,7 @@ export async function openFaultProxy(target: number): Promise<FaultProxy> {
   }
 }
 
-/** The kinds of faults. */
+/** The kinds of fault that `makeTrouble` can inject. */
 export type Trouble = 'reset' | 'delayed' | 'held'
 
 export interface TroubleOptions {
@@ -73,7 +73,7 @@ export interface TroubleOptions {
   readonly heldMsMax: number
 }
 
-/** Injects a fault. A delay persists; held data is released. Returns the number of reset connections, or else 1. */
+/** Injects a fault; only a delay outlasts the call. Returns the number of connections reset (1 for other faults). */
 export async function makeTrouble(
   proxy: FaultProxy,
   trouble: Trouble,

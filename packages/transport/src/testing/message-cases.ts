@@ -17,7 +17,7 @@ export const messageCases: readonly TransportCase[] = [
     }
     await until(() => a.received.length === sizes.length && b.received.length === sizes.length, 'all have arrived')
     for (const [i, size] of sizes.entries()) {
-      equal(b.received[i]?.from, 'a', 'the name')
+      equal(b.received[i]?.from, 'a', 'the name of the sender')
       equal(Buffer.compare(b.received[i]?.bytes ?? new Uint8Array(), manyBytes(size, i)), 0, `${size} bytes`)
       equal(Buffer.compare(a.received[i]?.bytes ?? new Uint8Array(), manyBytes(size, i + 7)), 0, `${size} bytes back`)
     }
@@ -29,10 +29,10 @@ export const messageCases: readonly TransportCase[] = [
       'TRANSPORT_TOO_LARGE',
       'one byte too long',
     )
-    equal(a.transport.send('b', new Uint8Array(1_000)), true, 'as long as it may be')
-    await until(() => b.received.length === 1, 'the one that fits has arrived')
-    equal(b.received[0]?.bytes.length, 1_000, 'its length')
-    equal(b.events, ['+a'], 'the connection stays')
+    equal(a.transport.send('b', new Uint8Array(1_000)), true, 'a message of the maximum size is accepted')
+    await until(() => b.received.length === 1, 'the accepted message has arrived')
+    equal(b.received[0]?.bytes.length, 1_000, 'the length of the received message')
+    equal(b.events, ['+a'], 'the connection stays open')
   }),
   test('many messages of one turn arrive, once each', async (bench) => {
     const [a, b] = await bench.pair()
@@ -48,27 +48,27 @@ export const messageCases: readonly TransportCase[] = [
     const message = new Uint8Array(10_000)
     let taken = 0
     for (let i = 0; i < 200; i += 1) if (a.transport.send('b', message)) taken += 1
-    equal(taken >= 20 && taken < 200, true, `${taken} of 200 were taken on`)
-    equal(a.transport.figures().droppedMessages, 200 - taken, 'the others are counted')
-    await until(() => b.received.length >= taken, 'those taken on have arrived')
-    await until(() => a.transport.figures().waitingBytes === 0, 'nothing waits')
+    equal(taken >= 20 && taken < 200, true, `${taken} of 200 messages were accepted`)
+    equal(a.transport.figures().droppedMessages, 200 - taken, 'dropped messages are counted')
+    await until(() => b.received.length >= taken, 'the accepted messages have arrived')
+    await until(() => a.transport.figures().waitingBytes === 0, 'the send buffer is empty')
     equal(a.say('b', 'there is room again'), true, 'there is room again')
-    await until(() => b.received.length > taken, 'the next one has arrived')
+    await until(() => b.received.length > taken, 'the next message has arrived')
   }),
   test('a message to an unknown node is dropped', async (bench) => {
     const [a, b] = await bench.pair()
-    equal(a.say('nobody', 'hello'), false, 'not sent')
-    equal(a.say('a', 'hello'), false, 'nor to itself')
-    equal(a.transport.figures().droppedMessages, 2, 'counted')
-    equal(b.received, [], 'nor does it reach others')
+    equal(a.say('nobody', 'hello'), false, 'a message to an unknown node is dropped')
+    equal(a.say('a', 'hello'), false, 'a node cannot send to itself')
+    equal(a.transport.figures().droppedMessages, 2, 'dropped messages are counted')
+    equal(b.received, [], 'dropped messages reach no other node')
   }),
   test('a node with a known address is dialled when there is a message for it', async (bench) => {
     const [a, b] = [await bench.node('a'), await bench.node('b')]
     a.transport.locate('b', b.address)
-    equal(a.knows('b'), false, 'not before')
-    equal(a.say('b', 'one'), true, 'taken on')
-    equal(a.say('b', 'two'), true, 'taken on')
-    await until(() => b.received.length === 2, 'both have arrived')
+    equal(a.knows('b'), false, 'locate() alone does not connect')
+    equal(a.say('b', 'one'), true, 'the message is accepted')
+    equal(a.say('b', 'two'), true, 'the message is accepted')
+    await until(() => b.received.length === 2, 'both messages have arrived')
     equal(b.texts(), ['a: one', 'a: two'], 'received messages')
   }),
 ]

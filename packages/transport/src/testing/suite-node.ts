@@ -60,11 +60,11 @@ export class SuiteNode {
 
   knows(node: string): boolean {
     const isPeer = this.transport.peers().some((peer) => peer.node === node)
-    deepStrictEqual(this.transport.reaches(node), isPeer, 'every peer is reached')
+    deepStrictEqual(this.transport.reaches(node), isPeer, 'reaches() must agree with peers()')
     return isPeer
   }
 
-  /** The received messages as text. */
+  /** Returns the received messages as `sender: message` strings. */
   texts(): string[] {
     return this.received.map(({ from, bytes }) => `${from}: ${new TextDecoder().decode(bytes)}`)
   }
@@ -94,7 +94,7 @@ export class Bench {
   async pair(options: Partial<SuiteTransportOptions> = {}): Promise<[SuiteNode, SuiteNode]> {
     const [a, b] = [await this.node('a', options), await this.node('b', options)]
     a.transport.join(b.address)
-    await until(() => a.knows('b') && b.knows('a'), 'both are connected')
+    await until(() => a.knows('b') && b.knows('a'), 'both nodes are connected')
     return [a, b]
   }
 
@@ -109,7 +109,7 @@ const TIMEOUT_MS = 30_000
 export async function until(holds: () => boolean, what: string): Promise<void> {
   const endMs = performance.now() + TIMEOUT_MS
   while (!holds()) {
-    if (performance.now() > endMs) throw new Error(`timed out: ${what}`)
+    if (performance.now() > endMs) throw new Error(`timed out waiting until ${what}`)
     await delay(5)
   }
 }

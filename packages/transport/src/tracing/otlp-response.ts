@@ -1,4 +1,4 @@
-/** Interprets the response of a collector as OTLP/HTTP specifies it. */
+/** Interprets a collector's response according to the OTLP/HTTP specification. */
 
 /** A failure to export spans. It has a code because logs show the message only for errors that have one. */
 export class ExportError extends Error {

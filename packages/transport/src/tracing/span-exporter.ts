@@ -62,7 +62,7 @@ export interface SpanExporterOptions {
   readonly send: SendSpans
   /** Runs a task once after `ms`. Returns a function that cancels it. */
   readonly after: (ms: number, task: () => void) => () => void
-  /** Spans were delayed or dropped. Called once for each kind of failure, until a request succeeds again. */
+  /** Called when spans are delayed or dropped, once per kind of failure until a request succeeds again. */
   readonly onFailure?: ((reason: unknown) => void) | undefined
 }
 
@@ -202,7 +202,7 @@ export class SpanExporter {
     return { resourceSpans: [{ resource, scopeSpans: [{ scope: { name: 'joinery' }, spans: spans.map(shown) }] }] }
   }
 
-  /** Sends the last spans, if the collector responds soon. */
+  /** Stops the exporter, allowing up to two seconds to send the remaining spans. */
   async close(): Promise<void> {
     this.#isClosed = true
     const end = (): void => {

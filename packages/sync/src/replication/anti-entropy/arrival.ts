@@ -21,16 +21,16 @@ export class Arrival {
   #whole = 0
   /** Request window in pieces. Grows with each arrival; resets to 1 on loss, as the sender may be rate-limited. */
   #ahead = 1
-  /** Bytes that have arrived. */
+  /** Number of bytes received. */
   length = 0
   /** Round-trip time of the last piece. Starts at a typical cross-region value. */
   roundTripMs = 250
-  /** Consecutive retries without a new piece. */
+  /** Number of consecutive retries without a new piece. */
   tries = 0
-  /** Changes with every piece, which invalidates older timers. */
+  /** Incremented with every piece and every retry, to invalidate older timers. */
   turn = 0
 
-  /** The first piece arrives without a request. */
+  /** Takes the payload's layout from its first piece, which arrives unrequested. */
   constructor(from: NodeId, { life: key, transfer, total, bytes }: PartMessage) {
     this.from = from
     this.key = key

@@ -2,13 +2,13 @@
 import type { NodeId } from '../messages/messages.ts'
 
 export interface AntiEntropyFigures {
-  /** Comparisons that this node began. */
+  /** Number of comparisons that this node started. */
   readonly rounds: number
-  /** Comparisons after which the peer sent a message. */
+  /** Number of comparisons that were followed by any message from the peer. */
   readonly answered: number
-  /** Comparisons after which the peer sent nothing for `ANSWER_MS`. */
+  /** Number of comparisons after which the peer sent nothing for `ANSWER_MS`. */
   readonly failed: number
-  /** Differences that were found and resolved. */
+  /** Number of differences that were found and resolved. */
   readonly syncs: number
   /** Total time spent resolving differences, each measured from detection to the next equal comparison. */
   readonly syncMs: number
@@ -16,7 +16,7 @@ export interface AntiEntropyFigures {
   readonly differsMs: number
 }
 
-/** Longer than a round trip to the other side of the world, with a retransmission. */
+/** Response timeout. Longer than a round trip to the other side of the world, with a retransmission. */
 const ANSWER_MS = 5_000
 
 export class ComparisonFigures {
@@ -26,7 +26,7 @@ export class ComparisonFigures {
   #syncs = 0
   #syncMs = 0
   #differsSinceMs: number | undefined
-  /** Peers that have sent nothing since a comparison was begun. */
+  /** The start time of each peer's oldest unanswered comparison. */
   readonly #open = new Map<NodeId, number>()
 
   begun(to: NodeId, nowMs: number): void {

@@ -2,12 +2,12 @@
 import { backoffMs } from '../../backoff.ts'
 import type { Context } from '../context.ts'
 
-/** Number of equal comparisons before the interval grows, since other peers may still be missing the last change. */
+/** The interval grows only after this many equal comparisons, as other peers may still lack the last change. */
 const EQUALS_MIN = 3
 
 export class Interval {
   readonly #context: Context
-  /** Comparisons in a row without a difference. */
+  /** Number of consecutive comparisons that found no difference. */
   #equals = 0
   dueMs = 0
 

@@ -1,4 +1,4 @@
-/** Finds the locally durable changes of a document that a peer is missing, in causal order. */
+/** Finds the changes that this node has stored and a peer is missing, in causal order. */
 import { type ActorId, limits, openChange } from '@joinery/core'
 import type { DocumentReplica } from '../documents/replica.ts'
 import type { IncarnationFrontier, WantedRange } from '../messages/messages.ts'
@@ -6,7 +6,7 @@ import type { IncarnationFrontier, WantedRange } from '../messages/messages.ts'
 /** The missing changes, or `snapshot` if the log no longer contains all of them. */
 export type Lacking = readonly Uint8Array[] | 'snapshot'
 
-/** Returns the changes beyond a peer's frontier, or one page of it. Actors outside the page are skipped. */
+/** Returns the changes beyond one page of a peer's frontier. Actors outside the page are skipped. */
 export function lackingOf(replica: DocumentReplica, { entries, after, through }: Pagelike, young: Young): Lacking {
   const known = new Map(entries.map(({ actor, counter }) => [actor, counter]))
   if (after !== '' || through !== '') {

@@ -41,7 +41,7 @@ export interface RepairParts {
 export class Repair {
   readonly #context: Context
   readonly #parts: RepairParts
-  /** When documents were found to be too large to be sent. */
+  /** The time at which each document was found to be too large to send. */
   readonly #tooLarge = new WeakMap<DocumentReplica, number>()
 
   constructor(context: Context, parts: RepairParts) {
@@ -62,7 +62,7 @@ export class Repair {
     })
   }
 
-  /** Sends the frontiers of replicas. Each is read as its replica loads, as not all may fit in memory at once. */
+  /** Sends frontiers, reading each as soon as its replica loads, because the replicas may not all fit in memory. */
   sendFrontiers(to: NodeId, replicas: readonly DocumentReplica[], options: Partial<FrontiersMessage> = {}): void {
     const pages: IncarnationFrontier[] = []
     let left = replicas.length

@@ -26,7 +26,7 @@ const AT_ONCE = 8
 
 const NONE: ReadonlySet<DocumentReplica> = new Set()
 
-/** How often to ask a peer again for its documents while the local digest stays unchanged. */
+/** How many times to ask a peer again for its documents while the local digest stays unchanged. */
 const PURSUITS = 3
 
 /** A pending retry of a request for a peer's documents. */
@@ -122,7 +122,7 @@ export class Rounds {
     }
   }
 
-  /** Compares with a peer, now. */
+  /** Starts a comparison with a peer immediately. */
   begin(to: NodeId): void {
     this.figures.begun(to, this.#context.nowMs)
     this.#send(to, 0, 0)

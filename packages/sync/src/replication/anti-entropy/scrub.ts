@@ -16,7 +16,7 @@ const WITNESSES = 4
 /** How long to wait for the votes. */
 const ANSWERS_MS = 3_000
 
-/** The states that peers have at one version, while a difference is being examined. */
+/** A vote in progress: the state hashes that peers reported for one version of a document. */
 interface Inquiry {
   readonly replica: DocumentReplica
   readonly item: Hash64
@@ -122,7 +122,7 @@ export class Scrub {
   }
 }
 
-/** Hash of the whole state; undefined if there is none, or not all of it is durable. */
+/** Hashes a replica's state. Returns undefined if the state is absent, damaged or not yet fully durable. */
 function stateOf(context: Context, replica: DocumentReplica): Hash64 | undefined {
   if (replica.staged.length > 0 || replica.damaged || replica.tombstone !== undefined) return undefined
   const snapshot = replica.snapshot()

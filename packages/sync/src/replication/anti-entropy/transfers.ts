@@ -36,7 +36,7 @@ interface Leaving {
   isWanted: boolean
 }
 
-/** Whether a peer has been sent some of the pieces, and not all. */
+/** Whether a peer has been sent some but not all of the pieces. */
 function isUnderWay({ payload, sent }: Leaving, to: NodeId): boolean {
   const pieces = sent.get(to)?.size ?? 0
   return pieces > 0 && pieces * PART_BYTES_MAX < payload.length
@@ -49,7 +49,7 @@ export class Transfers {
   #leavingBytes = 0
   readonly #arriving = new Map<string, Arrival>()
   #arrivingBytes = 0
-  /** When payloads were completed, oldest first. */
+  /** The completion times of recently received payloads, oldest first. */
   readonly #done = new Map<string, number>()
   readonly #again = new Timers<{ readonly arrival: Arrival; readonly turn: number }>()
 

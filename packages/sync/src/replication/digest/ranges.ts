@@ -10,7 +10,7 @@ import type { ItemRange, RangesMessage } from '../messages/messages.ts'
 const CUTS = 16
 /** A range with at most this many items is sent as a list instead of being split. */
 const LISTED_MAX = 32
-/** Ranges in one message. */
+/** Approximate maximum number of ranges per message. */
 const RANGES_MAX = 256
 
 type Ranges = Omit<RangesMessage, 'kind'>

@@ -5,7 +5,7 @@
 import { type Hash64, hashText, readHash } from '../hash64.ts'
 
 export class DeletedIndex {
-  /** Names and items are both strings, so that the two maps share them in memory. */
+  /** Digest items by document name. Items are kept as strings, so that the inverse map can share their memory. */
   readonly #itemOf = new Map<string, string>()
   readonly #nameOf = new Map<string, string>()
 
@@ -23,7 +23,7 @@ export class DeletedIndex {
     return this.#itemOf.has(name)
   }
 
-  /** Removes a document and returns its item; undefined if it is not in the index. */
+  /** Removes a document and returns its digest item, or undefined if it is not in the index. */
   take(name: string): Hash64 | undefined {
     const text = this.#itemOf.get(name)
     if (text === undefined) return undefined

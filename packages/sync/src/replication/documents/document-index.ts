@@ -28,7 +28,7 @@ export class DocumentIndex {
     this.sketch = new Sketch(() => this.items())
   }
 
-  /** The sum of all items. */
+  /** The root hash: the sum of every document's digest item. */
   get root(): Hash64 {
     return this.#root
   }
@@ -37,7 +37,7 @@ export class DocumentIndex {
     return hashText(this.#root)
   }
 
-  /** Documents with durable content, deleted ones included. */
+  /** Number of documents with durable content, including deleted ones. */
   get count(): number {
     return this.#byItem.size + this.#deleted.size
   }
@@ -111,7 +111,7 @@ export class DocumentIndex {
     return replica
   }
 
-  /** Keeps only name and digest item of a deleted document. */
+  /** Drops a deleted document from memory, keeping only its name and digest item. */
   evict(replica: DocumentReplica): void {
     const { digestItem: listed, name } = replica
     if (listed === undefined) return

@@ -14,7 +14,7 @@ import { type OnDurable, WriteQueue } from './write-queue.ts'
 
 export interface DocumentsParts {
   readonly policy: (documents: Documents) => ForkPolicy
-  /** Called when parts of a replica have become durable. */
+  /** Called when a replica's changes or snapshots have become durable. */
   readonly onDurable: OnDurable
 }
 
@@ -73,7 +73,7 @@ export class Documents {
     return replica
   }
 
-  /** Applies parts received from a peer or submitted locally. The replica must be in memory. */
+  /** Applies changes and snapshots received from a peer or submitted locally. The replica must be in memory. */
   take(replica: DocumentReplica, parts: readonly Uint8Array[], via: Via | undefined): IntakeResult {
     const { document, tombstone } = replica
     if (document === undefined || tombstone !== undefined) return new IntakeResult()

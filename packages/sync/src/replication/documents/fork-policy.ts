@@ -18,7 +18,7 @@ export interface Fork {
 }
 
 export interface ForkPolicy {
-  /** Whether this node accepts chained snapshots from peers. */
+  /** Whether this node accepts chained snapshots, which include each actor's history. */
   readonly takesChained: boolean
   readonly dueMs: number
   wake(): void
@@ -26,13 +26,13 @@ export interface ForkPolicy {
   readonly listed: readonly Fork[]
   /** Whether the stored summary of a document can be used without loading the document. */
   isCurrent(summary: string | undefined): boolean
-  /** Creates a document from stored parts, and sets `replica.histories`. */
+  /** Creates a document from its stored snapshot and changes, and sets `replica.histories`. */
   open(replica: DocumentReplica, parts: readonly Uint8Array[], choice: ActorChoice): SchemaDoc
   /** Called after a replica was loaded from the store. */
   loaded(replica: DocumentReplica): void
-  /** Called after incoming parts were processed. `via` is absent for locally submitted changes. */
+  /** Called after processing incoming changes and snapshots. `via` is absent for locally submitted changes. */
   taken(replica: DocumentReplica, result: IntakeResult, via: Via | undefined): void
-  /** Called when a peer sent a part that conflicts with the local history of its actor. */
+  /** Called when a peer sent a change or snapshot that conflicts with the local history of its actor. */
   contested(replica: DocumentReplica, result: IntakeResult, from: NodeId): void
   /** Called when a peer's frontier shows a different history of an actor. */
   differs(replica: DocumentReplica, entry: FrontierEntry, from: NodeId): void

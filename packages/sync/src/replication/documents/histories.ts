@@ -11,7 +11,7 @@ export type ReadChange = ReturnType<typeof readChange>
 /** A sign that an actor forked, or that this node and a peer know different names for its branches. */
 export type ForkFinding =
   | { readonly type: 'fork'; readonly actor: ActorId }
-  /** A snapshot has branches under new names, and this document has them under the old ones. */
+  /** A snapshot has branches under new names, but the local document still uses the old names. */
   | { readonly type: 'renamed'; readonly actors: readonly ActorId[] }
   /** The change's author knew a different set of renamed actors. The change will arrive again in a snapshot. */
   | { readonly type: 'other-names' }
@@ -32,9 +32,9 @@ export interface Histories {
   readonly keepsChanges: boolean
   /** Whether the document must not be sent to peers. */
   readonly isPrivate: boolean
-  /** Stored with the summary of the document; empty for none. */
+  /** The fork policy's flags, stored in the document's summary. Empty if there are none. */
   readonly flags: string
-  /** Classifies an incoming part before it is applied. */
+  /** Classifies an incoming change or snapshot before it is applied. */
   examine(part: Uint8Array): Verdict
   /** Called after merging a snapshot that `examine` accepted, whether or not the merge succeeded. */
   joined(): void
@@ -46,11 +46,11 @@ export interface Histories {
   contradiction(header: ChangeHeader, waiting: Uint8Array | undefined): Verdict
   /** Called when a change's chain check shows that its actor has a different history. */
   forked(actor: ActorId): Verdict
-  /** Whether a peer's history of an actor is known to differ from the one here. */
+  /** Whether a peer's history of an actor is known to differ from the local one. */
   differs(entry: FrontierEntry): boolean
   /** Returns true if no peer will ever accept this change under its actor's current name. */
   isAbandoned(entry: FrontierEntry): boolean
-  /** Everything to store or send; undefined if the document holds types that this build does not know. */
+  /** Serializes the document to store or send it. Returns undefined if it holds types that this build does not know. */
   parts(): Uint8Array[] | undefined
   /** Like `parts`, for peers that predate chained snapshots. */
   partsForOldPeers(): Uint8Array[]

@@ -1,6 +1,6 @@
 /**
- * Applies received parts to a document. Known changes are skipped, changes with missing dependencies are buffered, and
- * a refused part has no effect. The result lists the new parts, which must be stored and forwarded.
+ * Applies received parts (changes and snapshots) to a document. Known changes are skipped, changes with missing
+ * dependencies are buffered, and refused parts have no effect. The result lists the new parts to store and forward.
  */
 import { type ChangeHeader, CoreError, openChange, readChange, type SchemaDoc } from '@joinery/core'
 import { dotsOf } from './early-changes.ts'
@@ -8,13 +8,13 @@ import type { ForkFinding, Histories, ReadChange, Verdict } from './histories.ts
 import type { StagedPart, Via } from './parts.ts'
 import type { DocumentReplica } from './replica.ts'
 
-/** The outcome of applying received parts. */
+/** The outcome of applying received parts (changes and snapshots). */
 export class IntakeResult {
   readonly news: StagedPart[] = []
   readonly headers: ChangeHeader[] = []
   /** Number of parts that were already known. */
   duplicates = 0
-  /** Changes that arrived and now wait for their dependencies. */
+  /** Number of received changes that are waiting for their dependencies. */
   waiting = 0
   readonly findings: ForkFinding[] = []
   /** Whether peers have more changes by this node's actor than it does, meaning that an older store was restored. */
@@ -38,7 +38,7 @@ export class Intake {
   readonly #histories: Histories
   readonly #via: Via | undefined
   readonly #result = new IntakeResult()
-  /** The dots of changes that may wait for their dependencies. */
+  /** The dots of changes that may be waiting for their dependencies. */
   readonly #early: string[] = []
 
   /** @param via how the parts arrived; absent for locally submitted changes. */

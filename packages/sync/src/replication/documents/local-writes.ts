@@ -31,7 +31,7 @@ export class LocalWrites {
     })
   }
 
-  /** Also works on a damaged replica, so that an application can resubmit lost changes to a node without peers. */
+  /** Accepts changes even for a damaged replica, so that an application can restore a node that has no peers. */
   submit(key: IncarnationKey, ticket: number, changes: readonly Uint8Array[]): void {
     this.#whenLoaded(key, ticket, (replica) => {
       const { news, refused, findings } = this.#documents.take(replica, changes, undefined)

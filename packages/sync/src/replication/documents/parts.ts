@@ -2,7 +2,7 @@
 import type { ChangeHeader } from '@joinery/core'
 import type { Cause, FrontierEntry, NodeId } from '../messages/messages.ts'
 
-/** How a part reached this node. */
+/** How a part (a change or snapshot) reached this node. */
 export interface Via {
   readonly from: NodeId
   readonly cause: Cause
@@ -18,7 +18,7 @@ export function byItself(node: NodeId): Via {
   return { from: node, cause: 'repair', hops: 0, told: [], foreign: false }
 }
 
-/** A part that was applied and is not durable yet. */
+/** A change or snapshot that has been applied but is not yet durable. */
 export interface StagedPart {
   readonly bytes: Uint8Array
   /** The frontier entries that this part advances: one actor's for a change, all actors' for a snapshot. */
@@ -31,7 +31,7 @@ export interface StagedPart {
   readonly ticket?: number
 }
 
-/** A write that was given to the store and is not durable yet. */
+/** A write that has been passed to the store but is not yet durable. */
 export interface PendingWrite {
   readonly write: number
   /** Number of staged parts in this write; 0 if it only compacts durable ones. */

@@ -107,7 +107,7 @@ export class PeerDeletions {
   }
 }
 
-/** Returns the frontier entry of each actor in a part. */
+/** Returns the frontier entry of each actor in a change or snapshot. */
 function knownOf(part: Uint8Array): FrontierEntry[] {
   if (part[0] !== KIND_CHANGE) {
     return decodeChained(part).chains.map(([actor, boundaries]) => ({ actor, ...(boundaries.at(-1) as Boundary) }))
@@ -121,7 +121,7 @@ function contentOf({ key, document, histories }: DocumentReplica): Content | und
   return whole && document && { key, known: document.chain(), ...decodeChained(whole) }
 }
 
-/** Renames all actors for another incarnation. Returns undefined on a name collision, which requires an attacker. */
+/** Renames all actors for another incarnation. Returns undefined on a name collision, which only an attack causes. */
 function renamed({ key: before, snapshot, chains, known }: Content, key: IncarnationKey): Content | undefined {
   const actors = new Map(known.map(({ actor }) => [actor, successorOf(actor, before)]))
   const renamedActor = (actor: ActorId): ActorId => actors.get(actor) ?? actor

@@ -22,7 +22,7 @@ export class DocumentReplica {
   wasEvicted = false
   /** Number of failed attempts to read the tombstone. */
   unreadable = 0
-  /** Parts waiting to be stored, in order. The leading ones may belong to the pending write. */
+  /** Changes and snapshots waiting to be stored, in order. The first few may belong to the pending write. */
   staged: StagedPart[] = []
   writing: PendingWrite | undefined
   /** When to try a failed write again. */
@@ -35,7 +35,7 @@ export class DocumentReplica {
   pins = 0
   /** The hash that currently represents this replica in the digest. */
   digestItem: Hash64 | undefined
-  /** Parts ever staged, and how many of them are durable. */
+  /** The total number of parts staged so far, and how many of them are durable. */
   stagedCount = 0
   storedCount = 0
   /** Stored size of the document, and of the snapshot that it starts with. */
@@ -91,7 +91,7 @@ export class DocumentReplica {
     this.markDurable(document.chain())
   }
 
-  /** Removes the document from memory. Nothing may be waiting to be stored. */
+  /** Removes the document from memory. Must not be called while writes are pending. */
   unload(): void {
     this.document = undefined
     this.histories = undefined
@@ -134,7 +134,7 @@ export class DocumentReplica {
     return sum
   }
 
-  /** The last durable dot of an actor; 0 for none. */
+  /** Returns an actor's last durable counter, or 0 if there is none. */
   durable(actor: ActorId): number {
     return this.#durable.get(actor)?.counter ?? 0
   }

@@ -30,7 +30,7 @@ export class Residents {
   readonly #index: DocumentIndex
   readonly #policy: ForkPolicy
   readonly #loads: LoadQueue
-  /** Loaded replicas, least recently kept first. */
+  /** Loaded replicas, least recently used first. */
   readonly #resident = new Set<DocumentReplica>()
   /** Retry times for replicas with an unreadable tombstone, earliest first. */
   readonly #unreadable = new Map<DocumentReplica, number>()
@@ -65,7 +65,7 @@ export class Residents {
     this.keep(replica)
   }
 
-  /** Whether a replica can be read and written at once. */
+  /** Whether a replica can be read and written without waiting. */
   isReady({ document, isHeld, tombstone }: DocumentReplica): boolean {
     return (document !== undefined && !isHeld) || tombstone !== undefined
   }
@@ -99,7 +99,7 @@ export class Residents {
     }
   }
 
-  /** Runs the tasks that waited for a replica. */
+  /** Runs the tasks that were waiting for a replica to become ready. */
   runTasks(replica: DocumentReplica): void {
     const tasks = replica.onceLoaded
     replica.onceLoaded = []
@@ -135,7 +135,7 @@ export class Residents {
     this.runTasks(replica)
   }
 
-  /** Returns false if the parts are damaged. */
+  /** Builds the replica from its stored parts. Returns false if they are damaged. */
   #open(replica: DocumentReplica, parts: readonly Uint8Array[], summary: string | undefined): boolean {
     if (parts.length === 1 && isTombstone(parts[0])) {
       replica.tombstone = parts[0]
@@ -174,7 +174,7 @@ export class Residents {
   }
 
   /**
-   * Handles a replica whose state differs from that of most peers by fetching it again. A signed replica is instead
+   * Refetches a replica whose state differs from that of most peers. A signed replica is instead
    * reloaded and verified (unless it has pending writes), because the majority may be malicious.
    */
   outvoted(replica: DocumentReplica): void {

@@ -5,12 +5,12 @@ import type { DocumentReplica } from './replica.ts'
 
 const NOTHING = new Uint8Array(0)
 
-/** Flags that follow the sum: all changes are signed, the parts include fork proofs, the document is deleted. */
+/** Summary flags. `s`: all changes are signed; `f`: fork proofs are stored; `e`: the document is deleted. */
 export const SIGNED = 's'
 export const FORKED = 'f'
 const DELETED = 'e'
 
-/** Encodes the sum that a replica will have once `parts` are durable, or its digest item if it is deleted. */
+/** Encodes the frontier hash that a replica will have once `parts` are durable, or its digest item if it is deleted. */
 export function summaryOf(key: HashKey, replica: DocumentReplica, parts: readonly StagedPart[]): string {
   if (replica.tombstone !== undefined) return `${keyName(key)}.${hashText(replica.item())}.${DELETED}`
   const sum = `${keyName(key)}.${hashText(replica.sumWith(parts.flatMap(({ knows }) => knows)))}`
@@ -28,7 +28,7 @@ export function isForkedSummary(summary: string | undefined): boolean {
   return summary?.split('.')[2]?.includes(FORKED) ?? false
 }
 
-/** The sum in a summary; undefined if there is none, or it was made under another key. */
+/** Returns the hash in a summary, or undefined if it is missing or was computed with another key. */
 export function readSummary(key: HashKey, summary: string | undefined): Hash64 | undefined {
   const [name, text = ''] = summary?.split('.') ?? []
   if (name !== keyName(key) || !/^[0-9a-f]{16}$/.test(text)) return undefined

@@ -52,7 +52,7 @@ function readSeen(reader: Reader): FrontierEntry[] {
   for (let count = readCount(reader, ENTRY_BYTES, seenActorsMax); count > 0; count -= 1) {
     const entry = { actor: readActor(reader), counter: reader.varint(limits.dotCounterMax), check: readWord(reader) }
     const last = seen.at(-1)
-    if (last !== undefined && compareActorIds(last.actor, entry.actor) >= 0) reader.invalid('out of order')
+    if (last !== undefined && compareActorIds(last.actor, entry.actor) >= 0) reader.invalid('actors must be sorted')
     seen.push(entry)
   }
   return seen

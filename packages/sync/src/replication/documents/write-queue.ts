@@ -22,7 +22,7 @@ export class WriteQueue {
   readonly #failed = new Set<DocumentReplica>()
   readonly #writing = new Map<number, DocumentReplica>()
   #lastWrite = 0
-  /** Bytes that wait to be stored, over all replicas. */
+  /** Number of bytes waiting to be stored, across all replicas. */
   stagedBytes = 0
 
   constructor(context: Context, index: DocumentIndex, residents: Residents, onDurable: OnDurable) {
@@ -42,7 +42,7 @@ export class WriteQueue {
     return this.stagedBytes > this.#context.limits.unstoredBytesMax
   }
 
-  /** Queues applied parts for storage. */
+  /** Queues applied changes and snapshots for storage. */
   stage(replica: DocumentReplica, parts: readonly StagedPart[]): void {
     for (const part of parts) {
       replica.staged.push(part)

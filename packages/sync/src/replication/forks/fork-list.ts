@@ -10,7 +10,7 @@ export class ForkList {
     return [...this.#forks.values()]
   }
 
-  /** Returns false if the fork was listed already. */
+  /** Adds a fork. Returns false if it was already listed. */
   add(fork: Fork): boolean {
     const name = `${fork.actor} ${nameOfKey(fork.life)}`
     const isNew = !this.#forks.has(name)

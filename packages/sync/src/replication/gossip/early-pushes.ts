@@ -1,12 +1,12 @@
 /**
- * Buffers short pushes whose base changes have not arrived. Those are usually in flight and must be applied first
- * anyway, so waiting adds no latency. A push that waits too long is requested in full.
+ * Buffers delta-encoded pushes whose base changes have not arrived. The bases are usually in flight and must be applied
+ * first anyway, so waiting adds no latency. A push that waits too long is requested in full.
  */
 import type { Context } from '../context.ts'
 import { ReplicationError } from '../errors.ts'
 import type { ChangesMessage, NodeId, ShortChangesMessage } from '../messages/messages.ts'
 
-/** Limits on the number of buffered pushes and the size of each. Others are requested in full immediately. */
+/** Limits on the number of buffered pushes and the size of each. A push over either is requested in full. */
 const WAITING_MAX = 64
 const BYTES_MAX = 4_096
 
@@ -19,7 +19,7 @@ interface EarlyPush {
 export class EarlyPushes {
   readonly #context: Context
   readonly #receive: (from: NodeId, message: ChangesMessage) => void
-  /** In order of arrival. */
+  /** The buffered pushes, in order of arrival. */
   #waiting: EarlyPush[] = []
 
   constructor(context: Context, receive: (from: NodeId, message: ChangesMessage) => void) {

@@ -1,15 +1,15 @@
-/** Packs new parts into size-limited messages, grouped by document and in order. */
+/** Packs new parts (changes and snapshots) into size-limited messages, grouped by document and in order. */
 import type { StagedPart } from '../documents/parts.ts'
 import type { DocumentReplica } from '../documents/replica.ts'
 import { isTombstone } from '../documents/tombstone.ts'
 import type { FrontierEntry, IncarnationChanges } from '../messages/messages.ts'
 
-/** Bytes of changes in one message, unless a single part is larger. */
+/** Maximum payload size of a message. Only a message with a single change or snapshot may exceed it. */
 export const PACKET_BYTES_MAX = 65_536
-/** Parts above this size are sent in pieces, which the receiver requests. */
+/** Changes and snapshots above this size are sent in pieces, which the receiver requests. */
 export const PART_BYTES_MAX = 196_608
 
-/** A part to push to peers. */
+/** A change, snapshot or tombstone to push to peers. */
 export interface News {
   readonly replica: DocumentReplica
   readonly part: StagedPart
@@ -32,7 +32,7 @@ export interface Packet {
 
 /**
  * Splits items into groups, in order. Each group has at least one item, unless there are none at all.
- * @param sizesOf what an item adds to each of the sums that `maxima` limits.
+ * @param sizesOf returns an item's sizes, one for each of the per-group limits in `maxima`.
  */
 export function packed<T>(
   items: readonly T[],

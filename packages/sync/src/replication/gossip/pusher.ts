@@ -2,7 +2,7 @@
  * Pushes new changes to a few peers. The first change after a pause is sent immediately; later ones are batched. A push
  * is retried until the peer acknowledges it as durable. Local changes are sent to further peers until one does.
  *
- * The first attempt uses the short form if the peer supports it. Retries always send the full changes.
+ * The first attempt uses the short (delta-encoded) form if the peer supports it. Retries always send the full changes.
  */
 import { backoffMs } from '../../backoff.ts'
 import type { Context } from '../context.ts'
@@ -42,12 +42,12 @@ export class Pusher {
   #lastPush: number
   readonly #pushes = new Map<number, Push>()
   #pushesBytes = 0
-  /** Last local counter that no push will acknowledge, by actor and document. Kept until a peer's frontier has it. */
+  /** By actor and document, the last local counter left to anti-entropy. Kept until a peer's frontier includes it. */
   readonly #unpushed = new Map<string, number>()
-  /** Pushes sent, and those repeated because they were not confirmed in time. */
+  /** The number of pushes sent, and the number resent after a timeout or at a peer's request. */
   readonly counted: { pushed: number; repeated: number } = { pushed: 0, repeated: 0 }
   readonly #again = new Timers<Again>()
-  /** Peers whose last acknowledgement announced support for the short form. */
+  /** Peers whose last acknowledgement announced support for delta-encoded pushes. */
   readonly #takeShort = new Set<NodeId>()
 
   constructor(context: Context, choice: PeerChoice) {
@@ -82,7 +82,7 @@ export class Pusher {
     if (via === undefined) this.#awaitShown(knows.map((entry) => ({ replica, entry })))
   }
 
-  /** Tracks local changes that no push will acknowledge, until a peer's frontier shows that it has them. */
+  /** Tracks local changes that were left to anti-entropy, until a peer's frontier shows that it has them. */
   #awaitShown(own: readonly OwnDot[]): void {
     for (const { replica, entry } of own) {
       const name = `${entry.actor} ${replica.name}`
@@ -121,7 +121,7 @@ export class Pusher {
     }
   }
 
-  /** Sends each target the parts it is not known to have been sent. Targets missing the same parts share a message. */
+  /** Sends each target the changes that it may lack. Targets that lack the same changes share a message. */
   #tell(news: readonly News[], targets: readonly NodeId[]): void {
     const groups = new Map<string, { readonly news: readonly News[]; readonly to: NodeId[] }>()
     const marks = targets.map((node) => this.#choice.mark(node))
@@ -176,7 +176,7 @@ export class Pusher {
     this.#leaveOldest()
   }
 
-  /** The short form of a push; undefined if no target understands it, or it would not be shorter. */
+  /** Delta-encodes a push. Returns undefined if no target supports that form or it would save nothing. */
   #shorten(message: ChangesMessage, targets: readonly NodeId[]): Uint8Array | undefined {
     const { shortChanges, codec } = this.#context
     const short = targets.some((node) => this.#takeShort.has(node)) ? shortChanges.shorten(message) : undefined
@@ -275,7 +275,7 @@ export class Pusher {
   }
 }
 
-/** Retries at a fixed interval before backoff starts, as a lost message is more likely than a lost peer. */
+/** Number of retries before backoff starts, as a lost message is more likely than a lost peer. */
 const EVEN_TRIES = 6
 /** Maximum backoff factor, which gives a retry every few minutes. */
 const RETRY_GROWTH_MAX = 1024

@@ -15,31 +15,31 @@ import type { News } from './packets.ts'
 
 export interface ReceiverParts {
   readonly documents: Documents
-  /** Forwards a part to other peers. */
+  /** Forwards a change, snapshot or tombstone to other peers. */
   readonly push: (news: News) => void
   /** Called when a repair delivered new data, which other peers may also be missing. */
   readonly repaired: () => void
   /** Sends a peer the frontiers of these replicas, so that it sends its remaining changes. */
   readonly more: (from: NodeId, replicas: readonly DocumentReplica[]) => void
-  /** A peer to ask for missing changes if the last one did not help. */
+  /** Picks another peer to ask for missing changes, in case the previous peer does not send them. */
   readonly partner: () => NodeId | undefined
-  /** Whether a node is in another region than this one. */
+  /** Whether a node is in a different region from this node. */
   readonly isForeign: (node: NodeId) => boolean
 }
 
-/** A document has changes whose dependencies are missing. */
+/** A document with changes whose dependencies are missing. */
 interface Gap {
   readonly replica: DocumentReplica
   readonly from: NodeId
   readonly tries: number
-  /** The ranges that were requested last. */
+  /** The most recently requested ranges, as JSON. */
   readonly missing: string
 }
 
 /** Maximum ranges per request, chosen so that it fits in one message even with the longest actor names. */
 const WANTED_RANGES_MAX = 256
 
-/** Retries at a fixed interval (replies may be lost) before backoff starts, and the maximum backoff factor. */
+/** The number of retries before backoff starts (as replies may simply be lost), and the maximum backoff factor. */
 const EVEN_TRIES = 4
 const ASK_GROWTH_MAX = 32
 
@@ -59,7 +59,7 @@ export class Receiver {
   readonly #asked = new Set<DocumentReplica>()
   readonly #deletions: PeerDeletions
   readonly #missed: { readonly known: TokenBucket; readonly unknown: TokenBucket }
-  /** Totals for the status of the node. */
+  /** Counters reported in the node's status. */
   readonly counted: { applied: number; duplicates: number; repaired: number; hopsMax: number } = {
     applied: 0,
     duplicates: 0,
@@ -125,7 +125,7 @@ export class Receiver {
     }
     if (replica.tombstone !== undefined) {
       if (this.#deletions.hadSeen(replica, changes.parts)) return true
-      // The sender learns of the deletion, and carries the change over to the next incarnation.
+      // Tell the sender about the deletion, so that it carries the change over to the next incarnation.
       this.#parts.more(from, [replica])
       return false
     }

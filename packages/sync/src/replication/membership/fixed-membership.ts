@@ -1,4 +1,4 @@
-/** Members that never change, for simulations of many nodes. */
+/** Creates a membership that never changes, for simulations of many nodes. */
 
 import type { Roster } from '../roster.ts'
 import type { Membership } from './membership.ts'

@@ -6,9 +6,9 @@ export interface Membership {
   /** All members that are up, the node itself included. */
   readonly roster: Roster
   readonly dueMs: number
-  /** All known members, including those that are gone. */
+  /** All known members, including those that are dead or have left. */
   readonly members: readonly MemberNews[]
-  /** Whether this is a known member other than the node itself, up or not. */
+  /** Whether `node` is a known member, up or down, other than the local node. */
   knows(node: NodeId): boolean
   start(): void
   /** Adds a node that the host has discovered. */

@@ -17,7 +17,7 @@ export class PeerChoice {
 
   /**
    * Returns the push targets: the successor in the region's ring, which guarantees that every node is reached, and
-   * random peers of the region, which make it fast.
+   * random peers of the region, which speed up the spread.
    */
   targets(except: ReadonlySet<NodeId>): NodeId[] {
     const roster = this.#roster()
@@ -33,7 +33,7 @@ export class PeerChoice {
     for (let i = targets.length; i < this.#context.limits.fanout; i += 1) {
       choose(roster.somebody(random, chosen, region))
     }
-    // Alone in its region, the node pushes to another one.
+    // A node that is alone in its region pushes to another region.
     if (targets.length === 0) choose(roster.somebody(random, chosen))
     return targets
   }
@@ -71,7 +71,7 @@ export class PeerChoice {
     return this.#context.options.random(this.#roster().size) < count
   }
 
-  /** Hops that a change may need to reach every node, with detours. */
+  /** Estimates the number of hops that a change needs to reach every node, allowing for detours. */
   diameter(): number {
     return 2 * Math.ceil(Math.log2(this.#roster().size + 1))
   }
@@ -88,7 +88,7 @@ export class PeerChoice {
     return this.#roster().regionOf(node) !== this.#context.options.region
   }
 
-  /** A random member to compare with. */
+  /** Picks a random member for the next anti-entropy comparison. */
   partner(): NodeId | undefined {
     const roster = this.#roster()
     const { node, region, random } = this.#context.options

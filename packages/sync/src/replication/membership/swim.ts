@@ -21,7 +21,7 @@ interface Member {
   toldMs: number
 }
 
-/** A ping that waits for its answer. */
+/** A ping that is awaiting a reply. */
 interface Probe {
   readonly node: NodeId
   readonly sequence: number
@@ -31,7 +31,7 @@ interface Probe {
 const HELPERS = 3
 /** Members per message when sending the member list. */
 const PAGE = 128
-/** Probe intervals that a suspect has to refute, in a cluster of up to ten members. */
+/** Number of probe intervals before a suspect is declared dead, in a cluster of up to ten members. */
 const SUSPICION_PROBES = 24
 
 export class Swim implements Membership {
@@ -139,7 +139,7 @@ export class Swim implements Membership {
     for (let task = this.#timers.take(nowMs); task !== undefined; task = this.#timers.take(nowMs)) task()
   }
 
-  /** Pings the next member, each once before any is pinged twice. */
+  /** Pings the next member, in shuffled round-robin order. */
   #probe(): void {
     const { nowMs, limits } = this.#context
     const roundMs = limits.probeMs * this.#awareness.factor
@@ -203,7 +203,7 @@ export class Swim implements Membership {
     if (member?.news.state === 'alive') this.#take(this.#self.node, { ...member.news, state: 'suspect' })
   }
 
-  /** Confirmations do not shorten the timeout: an update does not say whether its sender has probed the suspect. */
+  /** Starts the suspicion timeout. Further reports do not shorten it, as their senders may only be relaying them. */
   #awaitRefutation(news: MemberNews): void {
     const { nowMs, limits } = this.#context
     const timeoutMs = SUSPICION_PROBES * Math.max(1, Math.log10(this.#members.size)) * limits.probeMs
@@ -237,7 +237,7 @@ export class Swim implements Membership {
       if (news.state !== 'alive') this.#news.add(this.#self)
       return
     }
-    // After a quick restart elsewhere, others still know the old address.
+    // If this node restarted quickly at a new address, its peers still have the old one.
     const isHere = news.region === region && news.address === address
     if (news.incarnation === incarnation && news.state === 'alive' && isHere) return
     if (news.state !== 'alive') this.#awareness.badly()

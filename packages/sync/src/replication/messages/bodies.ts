@@ -110,7 +110,7 @@ const range: Codec<ItemRange> = {
   },
   read(reader) {
     const flags = reader.byte()
-    if (flags > (LAST | LISTED)) reader.invalid('not canonical')
+    if (flags > (LAST | LISTED)) reader.invalid('unknown flags in a range')
     const end = flags & LAST ? {} : { end: hash.read(reader) }
     if (!(flags & LISTED)) return { ...end, count: reader.varint(), sum: hash.read(reader) }
     const items = hashes.read(reader)
@@ -126,7 +126,7 @@ const member = record<MemberNews>({
   incarnation: varint(),
   state: {
     write: (writer, state) => writer.byte(states.indexOf(state)),
-    read: (reader) => states[reader.byte()] ?? reader.invalid('out of range'),
+    read: (reader) => states[reader.byte()] ?? reader.invalid('unknown member state'),
   },
 })
 /** Minimum encoded size: three strings, an incarnation number and a state. */
@@ -175,7 +175,7 @@ export const bodies: { readonly [K in Kind]: Codec<Body<K>> } = {
     },
     read(reader) {
       const [push, hops, flags] = [reader.varint(), reader.byte(), reader.byte()]
-      if (flags > (REPAIR | MORE | FOREIGN)) reader.invalid('not canonical')
+      if (flags > (REPAIR | MORE | FOREIGN)) reader.invalid('unknown flags in a changes message')
       const cause = flags & REPAIR ? 'repair' : 'live'
       const [more, foreign] = [(flags & MORE) !== 0, (flags & FOREIGN) !== 0]
       return { push, hops, cause, more, foreign, told: told.read(reader), lives: changedIncarnations.read(reader) }
@@ -214,7 +214,7 @@ export const bodies: { readonly [K in Kind]: Codec<Body<K>> } = {
     },
     read(reader) {
       const flags = reader.byte()
-      if (flags > (COMPLETE | ANSWER)) reader.invalid('not canonical')
+      if (flags > (COMPLETE | ANSWER)) reader.invalid('unknown flags in a frontiers message')
       const [complete, answer] = [(flags & COMPLETE) !== 0, (flags & ANSWER) !== 0]
       const items = hashes.read(reader)
       const chained = items[0] !== undefined && sameHash(items[0], CHAINED)

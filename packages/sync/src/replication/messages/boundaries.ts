@@ -27,10 +27,10 @@ export function readBoundaries(reader: Reader): readonly Boundary[] {
   let counter = 0
   for (let count = readCount(reader, BOUNDARY_BYTES, chainChangesMax); count > 0; count -= 1) {
     const step = reader.varint(limits.dotCounterMax - counter)
-    if (step === 0 && boundaries.length > 0) reader.invalid('out of order')
+    if (step === 0 && boundaries.length > 0) reader.invalid('the counters in an actor history must increase')
     counter += step
     boundaries.push({ counter, check: readWord(reader) })
   }
-  if (boundaries.length === 0) reader.invalid('not canonical')
+  if (boundaries.length === 0) reader.invalid('an actor history must not be empty')
   return boundaries
 }

@@ -18,15 +18,15 @@ const kindOf = new Map<number, EngineMessage['kind']>(
 export class MessageCodec {
   readonly #compression: Compression | undefined
   readonly #writer = new Writer(4096)
-  /** Bytes of deflated bodies, before and after deflating. */
+  /** Total size of the bodies that were compressed, before and after compression. */
   readonly measured: { plain: number; deflated: number } = { plain: 0, deflated: 0 }
 
-  /** @param compression without it nothing is deflated, and deflated messages cannot be read. */
+  /** @param compression if omitted, nothing is deflated, and deflated messages cannot be read. */
   constructor(compression?: Compression) {
     this.#compression = compression
   }
 
-  /** Throws `REPLICATION_TOO_LARGE`. */
+  /** Encodes a message. Throws `REPLICATION_TOO_LARGE` if it exceeds a size limit. */
   encode(message: EngineMessage): Uint8Array {
     const writer = this.#writer
     writer.length = 0
@@ -89,12 +89,12 @@ function decodeBody(bytes: Uint8Array, compression: Compression | undefined): En
 
 function inflated(head: Reader, given: Compression | undefined): Uint8Array {
   const length = head.varint(replicationLimits.inflatedBytesMax)
-  const compression = given ?? head.invalid('deflated')
+  const compression = given ?? head.invalid('compression is not configured, but found a compressed body')
   try {
     const body = compression.inflate(head.view(head.remaining), length)
     if (body.length === length) return body
   } catch (cause) {
     throw new ReplicationError('REPLICATION_MALFORMED', 'cannot decompress the message', { cause })
   }
-  return head.invalid('bad length')
+  return head.invalid('the decompressed size must match the declared size')
 }

@@ -31,7 +31,7 @@ export const flag: Codec<boolean> = {
   write: (writer, value) => writer.byte(value ? 1 : 0),
   read(reader) {
     const byte = reader.byte()
-    if (byte > 1) reader.invalid('not canonical')
+    if (byte > 1) reader.invalid('a flag must be 0 or 1')
     return byte === 1
   },
 }
@@ -70,7 +70,7 @@ export const key: Codec<IncarnationKey> = {
     const document = reader.string(documentIdBytesMax)
     const incarnation = reader.string(limits.incarnationBytesMax)
     const isValid = incarnation !== '' && !incarnation.includes('\n')
-    return isValid ? { document, incarnation } : reader.invalid('invalid incarnation')
+    return isValid ? { document, incarnation } : reader.invalid('an incarnation name must be one non-empty line')
   },
 }
 
@@ -89,7 +89,7 @@ export function list<T>(item: Codec<T>, bytesEach: number, max: number): Codec<r
   }
 }
 
-/** An object whose properties are written in the order in which they are listed here. */
+/** Creates a codec for an object. Its properties are written in the order given in `properties`. */
 export function record<T extends object>(properties: { readonly [K in keyof T]: Codec<T[K]> }): Codec<T> {
   const entries = Object.entries(properties) as [keyof T, Codec<T[keyof T]>][]
   return {

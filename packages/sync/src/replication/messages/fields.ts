@@ -1,4 +1,4 @@
-/** Values that messages, snapshots and tombstones have in common. */
+/** Reads and writes the field types shared by messages, snapshots and tombstones. */
 import type { ActorId, Reader, Writer } from '@joinery/core'
 import { limits, parseActorId } from '@joinery/core'
 
@@ -22,6 +22,6 @@ export function readActor(reader: Reader): ActorId {
 /** Reads an item count, checking it against `max` and against the remaining input at `bytesEach` per item. */
 export function readCount(reader: Reader, bytesEach: number, max: number): number {
   const count = reader.count(bytesEach)
-  if (count > max) reader.invalid('out of range')
+  if (count > max) reader.invalid('list length out of range')
   return count
 }

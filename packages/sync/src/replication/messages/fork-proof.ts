@@ -14,7 +14,7 @@ export interface Claim {
   readonly length: number
   /** Digest of the author's previous change; zeros for its first. */
   readonly previous: Uint8Array
-  /** Hash of all bytes of the change but the signature. */
+  /** Hash of the encoded change, excluding its signature. */
   readonly content: Uint8Array
   readonly signature: Uint8Array
 }
@@ -24,7 +24,7 @@ export interface ForkProof {
   readonly claims: readonly [Claim, Claim]
 }
 
-/** First byte: no change, snapshot or tombstone begins with it. */
+/** The first byte of a stored proof. No change, snapshot or tombstone begins with it. */
 const KIND_PROOF = 0x1f
 
 /** Returns the first counter of the fork. Both histories agree before it, unless an earlier fork can be proven. */
@@ -49,7 +49,7 @@ export function readProof(reader: Reader): ForkProof {
 function readClaim(reader: Reader): Claim {
   const first = reader.varint(limits.dotCounterMax)
   const length = reader.varint(limits.dotCounterMax)
-  if (first === 0 || length === 0 || first + length - 1 > limits.dotCounterMax) reader.invalid('out of range')
+  if (first === 0 || length === 0 || first + length - 1 > limits.dotCounterMax) reader.invalid('counter out of range')
   const bytes = (count: number): Uint8Array => reader.view(count).slice()
   return { first, length, previous: bytes(hashBytes), content: bytes(hashBytes), signature: bytes(signatureBytes) }
 }

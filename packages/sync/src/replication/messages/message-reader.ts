@@ -16,8 +16,8 @@ export class MessageReader {
   }
 
   /**
-   * Decodes a message, restoring short changes from messages read earlier. Returns undefined for short changes that
-   * cannot be restored and for `want-whole` requests. Throws `REPLICATION_*`.
+   * Decodes a message, using earlier messages to expand delta-encoded changes. Returns undefined for changes that
+   * cannot be expanded and for `want-whole` requests. Throws `REPLICATION_*`.
    */
   read(bytes: Uint8Array): Message | undefined {
     const message = this.#short.received(decodeMessage(bytes, this.#compression))

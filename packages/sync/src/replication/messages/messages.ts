@@ -41,7 +41,7 @@ export interface ChangesMessage {
   readonly cause: Cause
   /** Marks (two-byte ids) of the nodes that were sent these changes, by this push or an earlier one. */
   readonly told: readonly number[]
-  /** The changes come from another region, and were pushed to all regions already. */
+  /** Whether the changes came from another region, in which case they have already been pushed to all regions. */
   readonly foreign: boolean
   /** Whether the sender has more changes, which the receiver should request after storing these. */
   readonly more: boolean
@@ -70,22 +70,22 @@ export interface WantWholeMessage {
 /** Acknowledges that the sender has durably stored the changes in these pushes. */
 export interface AckMessage {
   readonly kind: 'ack'
-  /** Begins with `TAKES_SHORT` if the sender understands short changes. Older nodes do not, and ignore it. */
+  /** Begins with `TAKES_SHORT` if the sender supports delta-encoded pushes. Older nodes ignore that id. */
   readonly pushes: readonly number[]
 }
 
-/** A reserved push id that announces support for short changes in an acknowledgement. */
+/** A reserved push id. In an acknowledgement, it announces support for delta-encoded pushes. */
 export const TAKES_SHORT = 0
 
 /** One cell of a rateless set sketch. */
 export interface Cell {
   readonly count: number
   readonly sum: Hash64
-  /** XOR of the check of each item. */
+  /** XOR of the checksums of the items in this cell. */
   readonly check: number
 }
 
-/** First step of a comparison: the digest of all documents of the sender, and the requested cells of its sketch. */
+/** First step of a comparison: the digest of all the sender's documents, and the requested cells of its sketch. */
 export interface DigestMessage {
   readonly kind: 'digest'
   readonly root: Hash64
@@ -109,11 +109,11 @@ export interface MoreMessage {
   readonly count: number
 }
 
-/** The last change of one actor that a node has in a document. */
+/** The latest change to a document that a node has from one actor. */
 export interface FrontierEntry {
   readonly actor: ActorId
   readonly counter: number
-  /** Chain check over the change that ends with this dot. */
+  /** The chained checksum of the actor's history up to `counter`. */
   readonly check: number
 }
 
@@ -123,25 +123,25 @@ export interface IncarnationFrontier extends IncarnationKey {
   /** Sorted by actor. A page holds the actors after `after` and, except on the last page, up to `through`. */
   readonly entries: readonly FrontierEntry[]
   readonly after: string
-  /** Empty on the last page. */
+  /** The last actor that this page covers. Empty on the last page. */
   readonly through: string
 }
 
-/** Second step of a comparison: frontiers of the differing documents, so the receiver can send what is missing. */
+/** Last step of a comparison: frontiers of the differing documents, so the receiver can send what is missing. */
 export interface FrontiersMessage {
   readonly kind: 'frontiers'
-  /** The sender has no other documents. */
+  /** Whether `lives` lists all of the sender's documents. */
   readonly complete: boolean
   /** Whether this is a reply to frontiers. If so, the receiver sends missing changes but no frontiers. */
   readonly answer: boolean
-  /** The sender accepts chained snapshots. Older nodes get plain ones. */
+  /** Whether the sender accepts snapshots that include each actor's history. Older nodes get plain snapshots. */
   readonly chained: boolean
   /** Items in the receiver's digest that the sender does not have. */
   readonly unknown: readonly Hash64[]
   readonly lives: readonly IncarnationFrontier[]
 }
 
-/** Counters of an actor, `from .. to`. */
+/** An inclusive range of one actor's counters. */
 export interface WantedRange {
   readonly actor: ActorId
   readonly from: number
@@ -175,7 +175,7 @@ export interface WantPartMessage {
   readonly offset: number
 }
 
-/** A range of ascending items that begins where the previous one ended, with their sum or the items themselves. */
+/** A range of sorted digest items, starting where the previous range ends. Carries the items or just their sum. */
 export interface ItemRange {
   /** Exclusive upper bound; absent for the last range. */
   readonly end?: Hash64
@@ -192,7 +192,7 @@ export interface RangesMessage {
   readonly ranges: readonly ItemRange[]
 }
 
-/** The hash of a document's state at the sender, to compare if both have the same version. */
+/** A hash of the sender's document state. The receiver compares it with its own if their versions match. */
 export interface ChecksumMessage {
   readonly kind: 'checksum'
   readonly life: IncarnationKey
@@ -213,7 +213,7 @@ export interface ChainMessage {
   readonly kind: 'chain'
   readonly life: IncarnationKey
   readonly actor: ActorId
-  /** Ascending and without gaps. */
+  /** The last counter and chain check of each recent change, ascending and without gaps. */
   readonly boundaries: readonly Boundary[]
   /** The renamed actors known to the sender that own branches of this actor. */
   readonly heirs: readonly ActorId[]

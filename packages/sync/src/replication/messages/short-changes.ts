@@ -150,7 +150,7 @@ export class ShortChanges {
         add(lives, before.place, writer.bytes.subarray(from, writer.length))
       }
       reader.end = end
-      if (writer.length - begin > replicationLimits.inflatedBytesMax) reader.invalid('out of range')
+      if (writer.length - begin > replicationLimits.inflatedBytesMax) reader.invalid('expanded changes are too large')
     }
     return sum === check ? { kind: 'changes', push, hops, cause: 'live', told, foreign, more: false, lives } : undefined
   }

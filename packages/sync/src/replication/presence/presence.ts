@@ -15,8 +15,8 @@ interface Present {
 }
 
 /**
- * The largest jump in sequence number accepted from a third party; a real node would need over a century for it.
- * Without a limit, a malicious member could claim the maximum number and block a node's further updates.
+ * The largest jump in sequence number accepted from a third party; an honest node would need over a century to advance
+ * this far. Otherwise a malicious member could claim the maximum number and block a node's updates.
  */
 const HEARSAY_STEP = 2 ** 32
 
@@ -44,7 +44,7 @@ export class Presence {
     return Math.min(this.#tellMs, this.#sweepMs)
   }
 
-  /** Sets the state of this node. */
+  /** Sets this node's presence state and queues it for gossip. */
   set(state: Uint8Array): void {
     const { node } = this.#context.options
     this.#keep({ node, sequence: (this.#present.get(node)?.sequence ?? 0) + 1, state: state.slice() })
@@ -65,7 +65,7 @@ export class Presence {
           this.#keep({ ...each, state: each.state.slice() })
         }
       } else if (each.sequence < known.sequence && known.state !== undefined) {
-        // A restarted node learns its last sequence this way.
+        // Gossip the newer state, so that a restarted node learns its last sequence number.
         this.#tell({ node: each.node, sequence: known.sequence, state: known.state })
       }
     }

@@ -32,7 +32,7 @@ export interface FollowedOptions<S extends FieldSpecs>
   readonly doc?: SchemaDoc<S, JsonValue>
   /** Returns the incarnation name to use if this client creates the document. */
   readonly newIncarnation?: () => string
-  /** Overrides how the document is built from the server's ordered parts, which are empty for a new document. */
+  /** Overrides how the document is built from the server's snapshot and changes (none for a new document). */
   readonly make?: (parts: readonly Uint8Array[]) => SchemaDoc<S, JsonValue>
   /** If true, changes are sent only when passed to `offer`. For callers that store them first. */
   readonly offered?: boolean

@@ -18,7 +18,7 @@ export class PartialDocument {
     return this.#parts.length === 0
   }
 
-  /** Throws `SessionRefusal` for a document that is too large. */
+  /** Buffers a payload. Throws `SessionRefusal` if the document becomes too large. */
   add(payload: Uint8Array, position: Position): void {
     this.#bytes += payload.length
     if (this.#bytes > TRANSFER_BYTES_MAX) {
@@ -27,7 +27,7 @@ export class PartialDocument {
     this.#parts.push({ payload: payload.slice(), position })
   }
 
-  /** Removes and returns all parts. */
+  /** Removes and returns all buffered payloads. */
   take(): readonly Part[] {
     this.#bytes = 0
     return this.#parts.splice(0)

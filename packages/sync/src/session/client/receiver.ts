@@ -1,4 +1,4 @@
-/** Receives one document's payloads: reassembles chunks, expands short bundles and grants flow-control credit. */
+/** Receives one document's payloads: reassembles chunks, expands delta encoding and grants flow-control credit. */
 import { ShortBundleReader } from '@joinery/core'
 import { Assembly } from '../wire/assembly.ts'
 import type { Chunk, Resume, Update } from '../wire/frames.ts'
@@ -10,7 +10,7 @@ export const TRANSFER_BYTES_MAX = 268_435_456
 type Received = Pick<Update, 'version' | 'payload'>
 
 export class Receiver {
-  /** Expands short bundles, using the changes received on the current connection. */
+  /** Expands delta-encoded bundles, using the changes received on the current connection. */
   #restorer = new ShortBundleReader()
   #transfer: Assembly | undefined
   #takenBytes = 0

@@ -45,7 +45,7 @@ export class RemoteDocument {
   #sendsOnly = false
   #incarnationThere = ''
   #isLost = false
-  /** The server's last change by the local actor, as of subscribing. */
+  /** The local actor's last change that the server had when the subscription began. */
   #known: Known = { known: 0, knownCheck: 0 }
   readonly #log: LogPosition
   /**
@@ -70,7 +70,7 @@ export class RemoteDocument {
     return this.#state
   }
 
-  /** Why the server refused. */
+  /** The reason why the document or one of its changes was refused, if any. */
   get refusal(): SessionRefusal | undefined {
     return this.#refusal
   }
@@ -323,7 +323,7 @@ export class RemoteDocument {
     this.#advance(version)
     this.#tellPlace()
     this.#synced = true
-    // Report this only once synced: only the server's changes show whether a copy of this storage wrote them.
+    // Report the stored counter only now: the downloaded changes may reveal that a copy of this storage wrote them.
     if (this.followable && this.#refusal?.code !== 'forked') this.#events.onKnown?.(this.#known.known)
     if (this.#refusal === undefined) this.#become('live')
   }

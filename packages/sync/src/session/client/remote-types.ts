@@ -24,7 +24,7 @@ export interface DocumentSession {
   readonly frameBytesMax: number
   /** Present if the server accepts deflated payloads. */
   readonly packer: Packer | undefined
-  /** Whether the server accepts short bundles. */
+  /** Whether the server accepts short (delta-encoded) bundles. */
   readonly shortens: boolean
   /** The server's `welcome` frame, which holds the negotiated protocol version. */
   readonly welcome?: { readonly version: number } | undefined
@@ -49,12 +49,12 @@ export type LocalDocument = Pick<SchemaDoc, 'apply' | 'changesSince' | 'checkOf'
 
 export interface RemoteOptions {
   readonly id: string
-  /** Type of the document as the server knows it. */
+  /** The name of the document's type on the server. */
   readonly type: string
   readonly actor: Pick<Actor, 'id'>
   /** An existing local copy of the document. */
   readonly doc?: LocalDocument
-  /** Builds the document from the server's ordered parts, which are empty for a new document. */
+  /** Builds the document from the server's snapshot and changes, in order. `parts` is empty for a new document. */
   readonly make: (parts: readonly Uint8Array[]) => LocalDocument
   /** Returns the local changes that the server has not stored, oldest first. */
   readonly pending: () => readonly PendingChange[]
@@ -62,7 +62,7 @@ export interface RemoteOptions {
   readonly position?: Position
   /** The client's copy of the data that the server had stored, used to restore it if the server loses it. */
   readonly stored?: StoredThere
-  /** Flow-control window: bytes that the server may send before it must wait for credit. */
+  /** Flow-control window: the number of bytes that the server may send before it must wait for credit. */
   readonly windowBytes?: number
 }
 
@@ -71,9 +71,9 @@ export interface StoredThere {
   version(): VersionVector
   /** Returns a snapshot of the stored changes, or undefined if none is available or the server refuses it. */
   snapshot(): Uint8Array | undefined
-  /** Returns the stored changes as parts, for when unknown types prevent a snapshot. Protocol version 6. */
+  /** Returns the stored changes unmerged, for when unknown types prevent a snapshot. Since protocol version 6. */
   history?(): readonly Uint8Array[] | undefined
-  /** Whether the last role that the server gave is `owner`. Protocol version 7. */
+  /** Whether the server last reported this client's role as `owner`. Since protocol version 7. */
   owns?(): boolean
 }
 
@@ -83,9 +83,9 @@ export interface FollowedEvents {
   /** Called with the client's permissions. Until the first call, no restrictions are known. */
   onAccess?: (access: AccessState) => void
   onPeers?: (peers: Peers['peers']) => void
-  /** Called with another client's one-off event, or with the response to this client's. */
+  /** Called with another client's one-off event, or with the response to an event from this client. */
   onEvent?: ((frame: EventFrame) => void) | undefined
-  /** Called when the server announces the authors behind actors. */
+  /** Called when the server announces which author each actor belongs to. */
   onAuthors?: (authors: readonly AuthorName[]) => void
   /** Called when the server temporarily refuses changes. They are resent automatically. */
   onHeld?: (refusal: SessionRefusal) => void
@@ -107,7 +107,7 @@ export interface Followed {
   readonly options: { readonly id: unknown }
   /** The handle on the current connection; 0 while not subscribed. */
   readonly handle: number
-  /** Whether the session should subscribe to this. */
+  /** Whether the session should subscribe to this document or list. */
   readonly followable: boolean
   /** Whether there are changes waiting to be sent. */
   readonly hasUnsent?: boolean

@@ -8,7 +8,7 @@ export interface Outgoing {
   readonly bytes: Uint8Array
   /** The author: this replica's current actor, or an earlier one that still has unsent changes. */
   readonly actor: ActorId
-  /** The last dot of the change. */
+  /** The last counter that the change uses. */
   readonly last: number
 }
 

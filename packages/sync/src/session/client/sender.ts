@@ -16,7 +16,7 @@ export class Sender {
   readonly #options: SenderOptions
   /** Batches in flight on the current connection. */
   #window: SendWindow = new SendWindow()
-  /** Encodes short bundles, using the changes already sent on the current connection. */
+  /** Delta-encodes bundles against the changes already sent on the current connection. */
   #shortener = new ShortBundleWriter()
   #session: DocumentSession | undefined
   #handle = 0
@@ -108,7 +108,7 @@ export class Sender {
     readonly isRecovery: boolean
   } {
     this.#uploading = 0
-    // The server ignores the batches after the refused one, so short bundles must not refer to them.
+    // The server ignores the batches after the refused one, so delta-encoded bundles must not refer to them.
     this.#shortener = new ShortBundleWriter()
     const isRecovery = retryAfterMs === 0 && this.#window.giveUpRecovery(batch)
     return { stored: this.#window.refused(batch, accepted), isRecovery }

@@ -94,7 +94,7 @@ export class SyncSession implements DocumentSession {
   readonly #requests = new Map<number, Followed>()
   readonly #packer: Packer | undefined
   #link: Link | undefined
-  /** The newest version of the protocol that is offered. */
+  /** The newest protocol version that this client offers. */
   #newest: number = protocolVersions.events
   #welcome: Welcome | undefined
   #goodbye: Goodbye | undefined
@@ -141,7 +141,7 @@ export class SyncSession implements DocumentSession {
     return supports(this.#welcome, 'deflating') ? this.#packer : undefined
   }
 
-  /** Whether the server accepts short bundles. */
+  /** Whether the server accepts short (delta-encoded) bundles. */
   get shortens(): boolean {
     return supports(this.#welcome, 'shortening')
   }
@@ -161,7 +161,7 @@ export class SyncSession implements DocumentSession {
     return Math.max(this.#goodbye?.retryAfterMs ?? 0, waitMs)
   }
 
-  /** Whether the first reconnect within the server's window should happen early, because edits are pending. */
+  /** Whether unsent edits justify reconnecting early in the time window that the server's `goodbye` specified. */
   get isAwaited(): boolean {
     const isFirst = this.#failures === 1 && this.#goodbye !== undefined && this.#goodbye.windowMs > 0
     return isFirst && [...this.#documents].some(({ hasUnsent }) => hasUnsent)
@@ -204,7 +204,7 @@ export class SyncSession implements DocumentSession {
     this.#goodbye = undefined
     const key = typeof credential === 'string' ? credential : credential()
     const keyBytes = encodeUtf8(key).length
-    // With a long credential, make an older server refuse the version, which is clearer than a malformed frame.
+    // A long credential raises the minimum version, so old servers report a version mismatch, not a malformed frame.
     const oldest = keyBytes > credentialBytesMax ? protocolVersions.longCredentials : protocolVersions.oldest
     const versions = [oldest, this.#newest] as const
     const hello: Hello = { kind: 'hello', versions, features: features.none, tenant, node, credential: key, agent }

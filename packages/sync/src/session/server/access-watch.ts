@@ -9,7 +9,7 @@ export interface AccessWatchOptions {
   readonly access: HostedAccess
   /** Returns the subscriber's current identity. A renewed token may have different groups. */
   readonly principal: () => Principal | undefined
-  /** Sends the access state to the client. Undefined for clients that do not support this frame. */
+  /** Sends the access state to the client. Undefined for clients that do not support `access` frames. */
   readonly tell: ((state: AccessState) => void) | undefined
   /** Called when the subscriber is no longer allowed to publish presence. */
   readonly hide: () => void
@@ -45,7 +45,7 @@ export class AccessWatch {
   begin(): void {
     this.#state = this.#read()
     if (this.#state.role === 'none') this.#apply()
-    // Clients without support for this frame find out when an edit is refused.
+    // Clients that do not support `access` frames learn of restrictions only when an edit is refused.
     else this.#tell()
   }
 

@@ -52,7 +52,7 @@ interface Series {
   readonly open: SentBatch[]
   /** The value of `channel.restarts` when the last refusal was sent. */
   refusedAt: number
-  /** The last batch that was stored. */
+  /** The number of the last batch that was stored. */
   stored: number
   /** Decodes changes that are encoded relative to earlier ones. Reset when the client restarts sending. */
   restorer: ShortBundleReader
@@ -72,7 +72,7 @@ interface SentBatch {
   verdict: Verdict | undefined
 }
 
-/** A batch that comes in parts. */
+/** A batch that is uploaded in several frames. */
 interface BatchInParts extends SentBatch {
   readonly parts: IncomingBatch
 }
@@ -329,7 +329,7 @@ export class Batches {
   }
 }
 
-/** Expands a short bundle into a full one. If it is invalid, releases its budget and throws `SessionRefusal`. */
+/** Expands a delta-encoded bundle. If it is invalid, releases its budget and throws `SessionRefusal`. */
 function restored({ series, release }: SentBatch, payload: Uint8Array): Uint8Array {
   try {
     const bundle = series.restorer.read(payload)

@@ -39,14 +39,14 @@ export class Channel implements Follower {
   readonly #unfollow: () => void
   /** The log version up to which the client has been sent changes. */
   #version = -1
-  /** Bytes of the client's own updates that were skipped since it was last sent a position. */
+  /** Total size of the client's own updates that were skipped since the client was last sent a log position. */
   #skippedBytes = 0
   readonly #shorts: ShortUpdates
-  /** The version since which all updates, except the client's own, were sent as short bundles. */
+  /** The version since which all updates, except the client's own, were sent delta-encoded. */
   #shortSince = 0
   #transfer: Transfer | undefined
   #catchingUp = false
-  /** The document version at subscription time. Reaching it sends `synced`. */
+  /** The document version at subscription time. `synced` is sent once the client reaches it. */
   #wanted = 0
   #synced = false
   /** Number of author names already sent to the client. */
@@ -75,7 +75,7 @@ export class Channel implements Follower {
     return this.document.handle
   }
 
-  /** Whether this channel's client made these changes. */
+  /** Whether an update with this source came from this channel's client. */
   isSource(source: object | undefined): boolean {
     return source === this
   }
@@ -169,7 +169,7 @@ export class Channel implements Follower {
     return this.#nextUpdate()
   }
 
-  /** Returns a frame of unsent author names. These precede the changes, so each can be shown with its author. */
+  /** Returns a frame of unsent author names. Names are sent first, so each change can be shown with its author. */
   #nextNames(): Uint8Array | undefined {
     const { authors } = this.document
     // Older clients, recognized by the absence of `shortens`, are not sent author names.
@@ -206,7 +206,7 @@ export class Channel implements Follower {
     return this.#nextPosition()
   }
 
-  /** An update without changes, which moves the client's position past its own edits. */
+  /** Returns an empty update, if one is due, to move the client's position past its own edits. */
   #nextPosition(): Uint8Array | undefined {
     if (this.#skippedBytes < ownEditsBytesMax || !this.#owner.comparesPositions) return undefined
     this.#skippedBytes = 0
@@ -214,7 +214,7 @@ export class Channel implements Follower {
     return this.#counted(encodeFrame({ kind: 'update', handle, version: this.#version, payload: encodeBundle([]) }))
   }
 
-  /** Returns an update as a short bundle, or undefined if the client lacks support or it exceeds one frame. */
+  /** Delta-encodes an update. Returns undefined if the client lacks support or the result exceeds one frame. */
   #shortOf(update: FeedUpdate): Uint8Array | undefined {
     const { shortens, actor } = this.request
     if (!shortens) return undefined

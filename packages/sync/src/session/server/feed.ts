@@ -12,7 +12,7 @@ export interface FeedUpdate {
   readonly to: number
   /** A bundle of changes, or a recovery snapshot uploaded by a client. */
   readonly payload: Uint8Array
-  /** The follower that sent all of these changes; undefined if there is no single one. */
+  /** The follower that sent all of these changes; undefined if they did not all come from one follower. */
   readonly source: object | undefined
 }
 
@@ -153,7 +153,7 @@ export class Feed {
     this.#account(-this.#bytes)
   }
 
-  /** Drops all updates: there are no followers left. */
+  /** Drops all cached updates. Called when no followers are left. */
   close(): void {
     this.#forget()
   }

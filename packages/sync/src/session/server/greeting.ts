@@ -1,4 +1,4 @@
-/** The server side of the handshake. The first frame identifies the client; others are queued until `welcome`. */
+/** The server side of the handshake. The first frame identifies the client; later frames wait for `welcome`. */
 import { features, type Hello } from '../wire/frames.ts'
 import type { SessionLimits } from '../wire/limits.ts'
 import { SessionRefusal } from '../wire/refusal.ts'
@@ -42,7 +42,7 @@ export class Greeting {
     return this.awaited === undefined && this.#principal === undefined
   }
 
-  /** Throws `SessionRefusal`. */
+  /** Negotiates the version. Throws `SessionRefusal` for a repeated `hello` or an unsupported version or feature. */
   begin(hello: Hello): void {
     if (this.#hello !== undefined) throw new SessionRefusal('malformed', 'duplicate hello frame')
     this.#hello = hello

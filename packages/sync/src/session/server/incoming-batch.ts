@@ -33,7 +33,7 @@ export class IncomingBatch {
     return this.#assembly.bytes
   }
 
-  /** Throws `SessionRefusal` (`malformed`) for a part that is not the next one. */
+  /** Appends the batch's next part. Throws `SessionRefusal` (`malformed`) if it is out of order. */
   add(part: Upload): void {
     this.#assembly.add(part)
   }

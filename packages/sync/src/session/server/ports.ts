@@ -100,7 +100,7 @@ export interface Opened extends Known {
   readonly document: HostedDocument
   /** Whether the server lacks changes that it had sent to this client, because it was restored from a backup. */
   readonly isLacking: boolean
-  /** Whether the client's position predates a repair or restore. It is sent version 0 and retries with its vector. */
+  /** Whether the client's position predates a repair or restore, so that it must resubscribe by version vector. */
   readonly isPositionVoid?: boolean
   /**
    * Set if the client can neither merge its copy nor follow the document, because the document was deleted, has another
@@ -108,7 +108,7 @@ export interface Opened extends Known {
    * that would discard its copy instead is sent `refusal`.
    */
   readonly unmergeable?: { readonly as: string; readonly refusal: SessionRefusal }
-  /** The client has a different incarnation that was never deleted here. It is notified but cannot restore it. */
+  /** Whether the server lost, not deleted, the client's incarnation. The client is told but cannot restore it. */
   readonly isLost?: boolean
   /**
    * Present if the client has changes that the server has lost, whether or not it may restore them. Calls `onBack` once
@@ -132,12 +132,12 @@ export interface SessionHost {
   /** Checks the credential and returns the client's identity. Throws `SessionRefusal`. */
   admit(hello: Hello): Promise<Principal>
   /**
-   * Checks a new credential of an admitted client. Throws `SessionRefusal`; with `unavailable`, the client keeps its
+   * Checks an admitted client's new credential. Throws `SessionRefusal`; with `unavailable`, the client keeps its
    * old credential. If this method is absent, clients cannot renew credentials.
    */
   renew?(hello: Hello, principal: Principal): Promise<Principal>
-  /** Throws `SessionRefusal`. */
+  /** Opens a document for a subscriber. Throws `SessionRefusal`. */
   open(principal: Principal, request: Subscribe): Promise<Opened>
-  /** Sends a client the documents that it may open, followed by updates. Absent if the host has no such list. */
+  /** Sends a client the list of documents that it may open, then updates to it. Absent if the host has no list. */
   list?(principal: () => Principal | undefined, tell: TellDocuments): HostedList
 }

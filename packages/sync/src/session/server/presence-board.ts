@@ -44,7 +44,7 @@ export class PresenceBoard {
   readonly #watchers = new Set<PresenceWatcher>()
   #news = new Map<string, Peer>()
   #sweep: (() => void) | undefined
-  /** When the budget allows the next update. */
+  /** The earliest time at which the rate limit allows the next update. */
   #nextTellMs = 0
   #toldMs = 0
   /** Rate limit for one-off events, in bytes. */

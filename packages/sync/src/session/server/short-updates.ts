@@ -1,11 +1,11 @@
-/** Encodes a feed's updates as short bundles, once for all followers. */
+/** Encodes a feed's updates as short (delta-encoded) bundles, once for all followers. */
 import { type ActorId, isSnapshot, readBundle, replicaOf, type ShortBundle, ShortBundleWriter } from '@joinery/core'
 import type { Feed, FeedUpdate } from './feed.ts'
 
 interface Forms {
   /** The shortest form, which may refer to earlier updates. */
   readonly short: ShortBundle
-  /** A self-contained form for followers that are missing one of those updates. */
+  /** A self-contained form for followers that are missing an update that `short` refers to. */
   alone?: Uint8Array
 }
 
@@ -45,7 +45,7 @@ export class ShortUpdates {
   }
 }
 
-/** Whether a bundle refers to changes of the follower's replica, which it was not sent. */
+/** Whether a bundle refers to the follower's own changes, which are never echoed back to it. */
 function isOwn({ authors }: ShortBundle, actor: string): boolean {
   if (actor === '') return false
   const own = replicaOf(actor as ActorId)

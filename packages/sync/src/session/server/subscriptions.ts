@@ -93,7 +93,7 @@ export class Subscriptions implements ChannelOwner {
   }
 
   get comparesPositions(): boolean {
-    // Both features were added in the same protocol version.
+    // Position comparison and lost-change notices were added in the same protocol version.
     return this.#owner.tellsLacking
   }
 
@@ -217,7 +217,7 @@ export class Subscriptions implements ChannelOwner {
     })
   }
 
-  /** Throws `SessionRefusal`. */
+  /** Publishes the client's presence. Throws `SessionRefusal` if the state is too large. */
   presence({ handle, state }: Presence, principal: Principal): void {
     const { name, limits } = this.#owner
     if (state.length > limits.presenceBytesMax) {

@@ -23,7 +23,7 @@ export class Assembly {
     return this.offset === this.bytes.length
   }
 
-  /** Throws `SessionRefusal` (`malformed`) for a part that is not the next one. */
+  /** Appends the payload's next part. Throws `SessionRefusal` (`malformed`) if it is out of order. */
   add({ total, offset, payload }: Part): void {
     if (
       total !== this.bytes.length ||

@@ -21,7 +21,7 @@ export interface SentEvent {
 export interface Delivered extends SentEvent {
   readonly kind: 'event'
   readonly handle: number
-  /** The id of the `broadcast` for its sender, and empty for everybody else. */
+  /** In the copy echoed to the sender, the id from its `broadcast` frame. Empty for other recipients. */
   readonly id: string
 }
 

@@ -109,20 +109,20 @@ export interface Resume {
 
 export interface Subscribe {
   readonly kind: 'subscribe'
-  /** Number of the request, chosen by the client. */
+  /** A number that identifies the request, chosen by the client. */
   readonly request: number
   readonly id: string
   /** The document type. If the document does not exist, the first change creates it with this type. */
   readonly type: string
   /** The client's actor, whose changes are not echoed back. Empty for a read-only client. */
   readonly actor: string
-  /** Bytes that the server may send before it must wait for `credit`. */
+  /** Number of bytes that the server may send before it must wait for `credit`. */
   readonly window: number
   readonly from: From
   readonly resume: Resume | undefined
   /** Whether the server may deflate payloads. Absent before version 3, where the version implies it. */
   readonly deflates?: boolean
-  /** Whether the client accepts short bundles. Absent before version 4. */
+  /** Whether the client accepts short (delta-encoded) bundles. Absent before version 4. */
   readonly shortens?: boolean
   /** Subscribes to a document list with this query (`../../lists/list-query.ts`). `id` is then an id prefix. */
   readonly query?: string
@@ -132,7 +132,7 @@ export interface Subscribe {
 export interface Known {
   /** The last stored counter. The client must send all later changes. */
   readonly known: number
-  /** The chain check of that last change, or 0 if there is none. Detects a copied client that wrote another. */
+  /** The history checksum at `known`, or 0 if none. Detects changes written from a copy of the client's storage. */
   readonly knownCheck: number
 }
 
@@ -292,7 +292,7 @@ export interface Listed {
   readonly refusal: string
 }
 
-/** Announces a disconnect. The client should reconnect after `retryAfterMs` plus a random part of `windowMs`. */
+/** Announces a disconnect. The client should reconnect after `retryAfterMs` plus a random share of `windowMs`. */
 export interface Goodbye {
   readonly kind: 'goodbye'
   readonly code: string

@@ -22,7 +22,7 @@ export function isHistory(payload: Uint8Array): boolean {
   return payload[0] === KIND_HISTORY
 }
 
-/** Replays a history into a snapshot, or returns a refusal. The caller must validate it like any snapshot. */
+/** Replays a history into a snapshot, which the caller must still validate. Returns a refusal on failure. */
 export function snapshotOfHistory(payload: Uint8Array): Uint8Array | SessionRefusal {
   try {
     const doc = Doc.load(partsOf(payload), { actor: { id: READER, clock: new HybridClock(() => 0) } })

@@ -14,14 +14,14 @@ export const listChannelsMax = 100
 export const renewalFrames = 1_000
 /** Rate-limit cost of a `list` request, in frames. The server scans all of the tenant's documents. */
 export const listFrames = 1_000
-/** One-off events that one connection may send in a burst. Each has at most `presenceBytesMax` bytes. */
+/** Number of one-off events that a connection may send in a burst. Each is limited to `presenceBytesMax` bytes. */
 export const eventsBurstMax = 200
-/** Sustained events per connection, enough for pointer movement. Excess events are refused with `rate_limited`. */
+/** Sustained event rate per connection, enough for pointer movement. Excess events get `rate_limited`. */
 export const eventsPerSecondMax = 100
 /**
- * Bytes of a client's own saved edits after which the server advances its position. A reconnect downloads at most this
- * much of them again, plus those whose acknowledgement was lost with the connection. Each advance costs the client a
- * write to its storage.
+ * The server advances a client's log position after storing this many bytes of the client's own edits. A reconnect
+ * downloads at most this much again, plus any edits whose acknowledgement was lost with the connection. Each advance
+ * costs the client a write to its storage.
  */
 export const ownEditsBytesMax = 2_048
 /** Smaller payloads are sent uncompressed, because deflating them costs more than it saves. */
@@ -60,17 +60,17 @@ export interface SessionLimits {
   readonly uploadStartMsMax: number
   /** Minimum rate of a multi-part batch (default: 64 kbit/s). Slower connections are closed with `timeout`. */
   readonly uploadBytesPerSecondMin: number
-  /** Frames that one connection may send in a burst. A reconnecting client sends several per document. */
+  /** Number of frames that one connection may send in a burst. A reconnecting client sends several per document. */
   readonly framesBurstMax: number
   /** Sustained frame rate per connection. Above it, the connection is closed with `rate_limited`. */
   readonly framesPerSecondMax: number
-  /** Subscribe requests that one connection may send in a burst. Enough to resubscribe after a reconnect. */
+  /** Number of subscribe requests that a connection may send in a burst. Enough to resubscribe after a reconnect. */
   readonly subscribesBurstMax: number
   /** Sustained subscribe rate per connection (each may load a document). Excess requests get `rate_limited`. */
   readonly subscribesPerSecondMax: number
-  /** Catch-up bytes that count as one subscribe request, so larger documents use more of the rate limit. */
+  /** Number of catch-up bytes that count as one subscribe request, so larger documents use more of the rate limit. */
   readonly subscribeBytesMax: number
-  /** Documents one connection may follow at once. */
+  /** Maximum number of documents that one connection may subscribe to at once. */
   readonly channelsMax: number
   /** Maximum subscriptions across all connections. Further requests are refused with `rate_limited`. */
   readonly subscriptionsMax: number
@@ -86,7 +86,7 @@ export interface SessionLimits {
   readonly feedTotalBytesMax: number
   /** Maximum changes merged into one update. */
   readonly updateChangesMax: number
-  /** Maximum changes per document waiting to be stored. The excess of a batch is refused with `rate_limited`. */
+  /** Maximum changes per document waiting to be stored. Further changes are refused with `rate_limited`. */
   readonly inboxChangesMax: number
   /** Maximum bytes per document waiting to be stored. Does not apply if there is only one batch. */
   readonly inboxBytesMax: number

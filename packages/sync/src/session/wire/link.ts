@@ -11,7 +11,7 @@ export interface Link {
   drop(): void
 }
 
-/** Close codes of WebSocket, RFC 6455 section 7.4. */
+/** WebSocket close codes (RFC 6455, section 7.4). */
 export type LinkClose = 1000 | 1001 | 1002 | 1008 | 1009 | 1011 | 1013
 
 export interface Scheduler {

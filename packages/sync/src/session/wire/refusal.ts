@@ -4,11 +4,11 @@ import type { CoreError } from '@joinery/core'
 export type RefusalCode =
   /** The credential is missing or not valid. */
   | 'unauthenticated'
-  /** The principal may not do this. */
+  /** The client lacks permission for the request. */
   | 'permission_denied'
   /** The frame is invalid or unexpected. The connection is closed. */
   | 'malformed'
-  /** No protocol version or required feature in common. */
+  /** Client and server share no protocol version, or a required feature is unsupported. */
   | 'unsupported_version'
   /** A fixed limit was exceeded. Retrying will not help. */
   | 'payload_too_large'

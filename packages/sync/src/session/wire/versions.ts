@@ -4,10 +4,10 @@
  * - 3: `subscribed` reports lost changes, which the client uploads again. `subscribe` says whether to deflate.
  * - 4: short bundles in `update` and `changes`, if `subscribe` opts in. `auth` for long and renewed credentials. The
  *   `access`, `list` and `authors` frames. List queries in `subscribe`.
- * - 5: the credential in `auth` may have 16 KiB instead of 8.
+ * - 5: the credential in `auth` may be up to 16 KiB instead of 8.
  * - 6: lost changes may be uploaded as a history instead of a snapshot. A position in `subscribe` may include a version
  *   vector. `access` says whether the client has changes that the server is missing.
- * - 7: one-off events: `broadcast`, `event` and `dropped`.
+ * - 7: one-off events: `broadcast`, `event` and `dropped`. `subscribe` may say whether the client is an owner.
  */
 export const protocolVersions = {
   oldest: 1,

@@ -70,8 +70,8 @@ export function changeDigest(signing: Signing, key: IncarnationKey, change: Chan
 }
 
 /**
- * Signs the changes of a document as they are made.
- * @param head returns the digest of the last change of an actor; undefined if there is none.
+ * Returns a seal that signs a document's changes as they are made.
+ * @param head returns the digest of an actor's last change, or undefined if there is none.
  */
 export function sealOf(
   signing: Signing,

@@ -110,7 +110,7 @@ export class QuarantinePolicy implements ForkPolicy {
     this.#context.send(from, { kind: 'want', life: replica.key, ranges }, 'repair')
   }
 
-  /** Detects a fork by checking that the first change a peer is missing refers to the last one that it has. */
+  /** Detects a fork by checking whether a peer's first missing change follows on from the peer's last change. */
   compare(
     from: NodeId,
     replica: DocumentReplica,
@@ -163,7 +163,7 @@ export class QuarantinePolicy implements ForkPolicy {
     this.#tell(to, replica, news)
   }
 
-  /** Sends proofs, as far as the budget for repair allows. */
+  /** Sends as many fork proofs as the peer's repair budget allows. */
   #tell(to: NodeId, replica: DocumentReplica, proofs: readonly ForkProof[]): void {
     for (let at = 0; at < proofs.length; at += forksPerMessageMax) {
       const some = proofs.slice(at, at + forksPerMessageMax)

@@ -26,7 +26,7 @@ import { changeDigest, claimOf, claimRefusal, contradict, proofRefusal, sealOf }
 import { type LogEntry, SignedLog } from './signed-log.ts'
 import { voidChange } from './void-change.ts'
 
-/** The histories of a loaded replica under this policy. */
+/** Returns a replica's actor histories, or undefined if it is not loaded or signing is off. */
 export function signedOf({ histories }: DocumentReplica): SignedHistories | undefined {
   return histories instanceof SignedHistories ? histories : undefined
 }

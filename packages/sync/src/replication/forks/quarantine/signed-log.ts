@@ -29,7 +29,7 @@ export class SignedLog {
     else own.push(entry)
   }
 
-  /** The last dot of an actor; 0 for none. */
+  /** Returns an actor's last counter, or 0 if it has no changes. */
   last(actor: ActorId): number {
     return this.head(actor)?.last ?? 0
   }
@@ -51,7 +51,7 @@ export class SignedLog {
     return entry !== undefined && entry.first <= dot ? entry : undefined
   }
 
-  /** Changes with dots beyond those known, in causal order, without void changes. */
+  /** Returns the changes after each actor's `known` counter, in causal order. Skips void changes. */
   beyond(known: (actor: ActorId) => number): LogEntry[] {
     return this.#entries.filter((entry) => !entry.isVoid && entry.last > known(entry.actor))
   }

@@ -10,11 +10,11 @@ export const NO_BOUNDARY = -1
 export class Chain {
   #counters: number[] = []
   #checks: number[] = []
-  /** The end of the change after the last boundary, once it is known. */
+  /** The last counter of the change that follows the last boundary, if known. */
   next: number | undefined
   readonly #max: number
 
-  /** @param max boundaries to remember. The oldest are forgotten first. */
+  /** @param max the number of boundaries to remember. The oldest are forgotten first. */
   constructor(max: number) {
     this.#max = max
   }
@@ -66,7 +66,7 @@ export class Chain {
     }
   }
 
-  /** The check at a dot; `NO_BOUNDARY` if no change ends there, undefined if it is not remembered. O(log n). */
+  /** Returns the chain check at a dot, `NO_BOUNDARY` if no change ends there, or undefined if unknown. O(log n). */
   at(counter: number): number | undefined {
     if (this.length === 0 || counter < this.first || counter > this.last) return undefined
     let from = 0

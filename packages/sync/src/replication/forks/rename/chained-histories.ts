@@ -30,7 +30,7 @@ import { Chain, NO_BOUNDARY } from './chain.ts'
 import { isRenamedActor, RenamedActors, renamedActor } from './renamed-actors.ts'
 import { blockOf, wordAt, wordsOf } from './signature-block.ts'
 
-/** The histories of a loaded replica under this policy. */
+/** Returns a replica's actor histories, or undefined if it is not loaded or signing is on. */
 export function chainsOf({ histories }: DocumentReplica): ChainedHistories | undefined {
   return histories instanceof ChainedHistories ? histories : undefined
 }
@@ -41,7 +41,7 @@ export class ChainedHistories implements Histories, ChangeSeal {
   readonly flags = ''
   readonly #document: SchemaDoc
   readonly #byActor = new Map<ActorId, Chain>()
-  /** The renamed actors in the document. */
+  /** The actors that were created to hold the document's forked branches. */
   renamedActors: RenamedActors = new RenamedActors()
   readonly #early: EarlyChanges
 
@@ -203,7 +203,7 @@ export class ChainedHistories implements Histories, ChangeSeal {
     return this.#document.chain().map(({ actor }) => [actor, this.boundaries(actor)] as const)
   }
 
-  /** Like `all`, but as it will be after `branches` are renamed. */
+  /** Returns every actor's chain as it will be after `branches` are renamed. */
   allWithout(branches: readonly Branch[]): ActorChains {
     return this.all().flatMap(([actor, boundaries]) => {
       const branch = branches.find((each) => each.actor === actor)

@@ -5,7 +5,6 @@
 import { type ActorId, replicaOf } from '@joinery/core'
 import type { Boundary } from '../../messages/boundaries.ts'
 
-/** A set of renamed actors. */
 export class RenamedActors {
   readonly #names = new Set<ActorId>()
   /** The chain checks embedded in the names. Lets most lookups fail fast without building a name. */
@@ -76,7 +75,7 @@ function originOf(actor: ActorId): string {
   return `${replicaOf(actor)}~zz${RENAMED.exec(actor)?.[1] ?? actor.slice(-ORIGIN_LENGTH)}`
 }
 
-/** @param first the end of the first change of the branch. */
+/** Derives the name of the actor that owns a branch, given the boundary of the branch's first change. */
 export function renamedActor(actor: ActorId, { counter, check }: Boundary): ActorId {
   const hex = (value: number, digits: number): string => value.toString(16).padStart(digits, '0')
   return `${originOf(actor)}${hex(check, 8)}${hex(counter & 255, 2)}` as ActorId
