@@ -8,7 +8,7 @@ import { slowestFiles } from './scripts/vitest/slowest-files.ts'
 import { findTestFiles, type Kind, kinds } from './scripts/vitest/test-files.ts'
 
 /** Workspace packages run from source: no build is needed before a test. */
-const conditions = ['@joinery/source', 'module', 'node', 'development|production']
+const conditions = ['@joinery/source', 'node', 'development|production']
 const folders = ['packages/*/test', 'apps/*/test', 'examples/*/test', 'scripts/test']
 const soakMs = 3_600_000
 

@@ -78,7 +78,10 @@ test('every entry point type-checks in a strict project with only the types of N
   const cwd = linkedProject([...Object.keys(readManifest(root).peerDependencies), '@types/node', '@types/react'])
   onTestFinished(() => rmSync(cwd, { recursive: true, force: true }))
   const modules = entries.filter(({ file }) => file.endsWith('.js'))
-  writeFileSync(join(cwd, 'all.ts'), modules.map(({ specifier }, i) => `export * as e${i} from '${specifier}'`).join('\n'))
+  writeFileSync(
+    join(cwd, 'all.ts'),
+    modules.map(({ specifier }, i) => `export * as e${i} from '${specifier}'`).join('\n'),
+  )
   const flags = ['--strict', '--noEmit', '--module', 'nodenext', '--types', 'node', 'all.ts']
   const tsc = join(root, 'node_modules/typescript/bin/tsc')
   const { stdout, status } = spawnSync(process.execPath, [tsc, ...flags], { cwd, encoding: 'utf8' })

@@ -1,44 +1,32 @@
 /** The options of `joinery docs`. */
+
 import type { Command } from 'commander'
-import type { ServerOptions } from './documents.ts'
+import type { AccessOptions } from './access.ts'
 import type { Environment } from './environment.ts'
 import { UsageError } from './failure.ts'
-
-const DEFAULT_URL = 'http://127.0.0.1:8080'
-
-interface Flags {
-  readonly url: string
-  readonly tenant?: string
-  readonly json: boolean
-}
+import { type TenantFlags, tenantCommand, tenantOptions } from './tenant-flags.ts'
 
 export function addDocuments(program: Command, environment: Environment): void {
   const docs = program
     .command('docs')
     .description('read documents from a running server (set JOINERY_API_KEY if it requires a key)')
-  const command = (name: string, description: string): Command =>
-    docs
-      .command(name)
-      .description(description)
-      .option('--url <url>', `address of the server (env JOINERY_URL, default ${DEFAULT_URL})`)
-      .option('--tenant <id>', 'tenant that the documents belong to (env TENANT)')
-      .option('--json', 'print JSON lines', false)
+  const command = (name: string, description: string): Command => tenantCommand(docs, name, description)
   const documents = () => import('./documents.ts')
   command('ls', 'list documents')
     .argument('[prefix]', 'list only ids that start with this text', '')
-    .action(async (prefix: string, flags: Flags) =>
+    .action(async (prefix: string, flags: TenantFlags) =>
       (await documents()).listDocuments(prefix, optionsOf(flags, environment), environment),
     )
   command('get', 'print the value of a document')
     .argument('<id>')
-    .action(async (id: string, flags: Flags) =>
+    .action(async (id: string, flags: TenantFlags) =>
       (await documents()).getDocument(id, optionsOf(flags, environment), environment),
     )
   command('diff', 'print the operations between two versions of a document')
     .argument('<id>')
     .option('--from <version>', 'start after this version', '0')
     .option('--to <version>', 'end with this version (default: the latest)')
-    .action(async (id: string, flags: Flags & { readonly from: string; readonly to?: string }) => {
+    .action(async (id: string, flags: TenantFlags & { readonly from: string; readonly to?: string }) => {
       const to = flags.to === undefined ? Number.MAX_SAFE_INTEGER : version(flags.to)
       return (await documents()).diffDocument(
         id,
@@ -49,20 +37,21 @@ export function addDocuments(program: Command, environment: Environment): void {
     })
   command('tail', 'print the operations on a document as they happen')
     .argument('<id>')
-    .action(async (id: string, flags: Flags) =>
+    .action(async (id: string, flags: TenantFlags) =>
       (await documents()).tailDocument(id, optionsOf(flags, environment), environment),
     )
 }
 
-function optionsOf({ url, tenant, json }: Flags, { variables }: Environment): ServerOptions {
-  if (!tenant) throw new UsageError('no tenant specified', 'Specify --tenant, or set TENANT.')
+function optionsOf(flags: TenantFlags, environment: Environment): AccessOptions {
+  const options = tenantOptions(flags, environment)
+  const { url } = options
   if (!/^https?:\/\//.test(url) || !URL.canParse(url)) {
     throw new UsageError(
       `${JSON.stringify(url)} is not the address of a server`,
       'Use an address such as http://127.0.0.1:8080.',
     )
   }
-  return { url, tenant, apiKey: variables.JOINERY_API_KEY, json }
+  return options
 }
 
 function version(text: string): number {

@@ -1,19 +1,11 @@
 /** `joinery docs ls|get|diff|tail`: reads documents from a running server over its HTTP API. */
 
+import type { AccessOptions } from './access.ts'
 import type { Environment } from './environment.ts'
 import { UsageError } from './failure.ts'
 import { HostRefusal, jsonIn, refusalIn } from './host-api.ts'
 import { printLine } from './output.ts'
 import { printable } from './printable.ts'
-
-export interface ServerOptions {
-  readonly url: string
-  readonly tenant: string
-  /** Read only from the environment, because other users of the machine can see command lines. */
-  readonly apiKey: string | undefined
-  /** Print JSON lines instead of text. */
-  readonly json: boolean
-}
 
 interface DocumentState {
   readonly id: string
@@ -32,7 +24,7 @@ interface LoggedOperation {
 const POLL_MS_MAX = 60_000
 
 /** Lists the documents whose ids start with a prefix. */
-export async function listDocuments(prefix: string, options: ServerOptions, { stdout }: Environment): Promise<void> {
+export async function listDocuments(prefix: string, options: AccessOptions, { stdout }: Environment): Promise<void> {
   let cursor: string | undefined
   do {
     const query = new URLSearchParams({ prefix, limit: '1000', ...(cursor === undefined ? {} : { cursor }) })
@@ -46,7 +38,7 @@ export async function listDocuments(prefix: string, options: ServerOptions, { st
 }
 
 /** Prints the value of a document. */
-export async function getDocument(id: string, options: ServerOptions, { stdout }: Environment): Promise<void> {
+export async function getDocument(id: string, options: AccessOptions, { stdout }: Environment): Promise<void> {
   const document = await ask<{ value: unknown }>(pathOf(id), options)
   printLine(stdout, options.json ? document : `${JSON.stringify(document.value, undefined, 2)}`)
 }
@@ -55,7 +47,7 @@ export async function getDocument(id: string, options: ServerOptions, { stdout }
 export async function diffDocument(
   id: string,
   { from, to }: { readonly from: number; readonly to: number },
-  options: ServerOptions,
+  options: AccessOptions,
   { stdout }: Environment,
 ): Promise<void> {
   for (let since: number | undefined = from; since !== undefined && since < to; ) {
@@ -69,7 +61,7 @@ export async function diffDocument(
 }
 
 /** Prints the operations on a document as they happen, until a signal arrives or the server stops. */
-export async function tailDocument(id: string, options: ServerOptions, environment: Environment): Promise<void> {
+export async function tailDocument(id: string, options: AccessOptions, environment: Environment): Promise<void> {
   const stopping = new AbortController()
   environment.onSignal(() => stopping.abort())
   let { version } = await ask<DocumentState>(pathOf(id), options)
@@ -87,7 +79,7 @@ export async function tailDocument(id: string, options: ServerOptions, environme
   }
 }
 
-function lineOf(logged: LoggedOperation, { json }: ServerOptions): string | object {
+function lineOf(logged: LoggedOperation, { json }: AccessOptions): string | object {
   const { version, node, time, op } = logged
   return json ? logged : `${version}\t${time}\t${escaped(node)}\t${JSON.stringify(op)}`
 }
@@ -101,12 +93,12 @@ function escaped(text: string): string {
   return printable(JSON.stringify(text).slice(1, -1))
 }
 
-async function ask<A>(target: string, options: ServerOptions, signal?: AbortSignal): Promise<A> {
-  const { url, tenant, apiKey } = options
+async function ask<A>(target: string, options: AccessOptions, signal?: AbortSignal): Promise<A> {
+  const { url, tenant, key } = options
   const headers = {
     'X-Tenant-ID': Buffer.from(tenant).toString('latin1'),
     'X-Node-ID': 'joinery-docs',
-    ...(apiKey === undefined ? {} : { 'X-API-Key': apiKey }),
+    ...(key === undefined ? {} : { 'X-API-Key': key }),
   }
   const advice = 'Start a server with joinery serve, or point to a running one with --url.'
   let answer: Response

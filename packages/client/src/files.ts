@@ -210,7 +210,7 @@ class ClientFiles implements Files {
 
   async saved(): Promise<void> {
     const { turn } = this.#parts.context
-    // biome-ignore lint/plugin: the caller of `add` gets its failure
+    // biome-ignore lint/plugin: errors are reported to the caller of `add`
     await Promise.allSettled(this.#adding)
     await this.#refresh()
     if (this.#owner.isUndecided) this.#requireOpen()

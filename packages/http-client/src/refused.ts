@@ -1,10 +1,12 @@
 /** Requests that the server refused. They are kept until the application retries or discards them. */
-import { ClientError, refuse } from './errors.ts'
+import type { JsonValue } from '@joinery/core'
+import type { Operation } from '@joinery/sync'
+import { refuse } from './errors.ts'
 import type { Outbox } from './outbox/outbox.ts'
 import { type Pushed, pushOps, pushPut, pushRemove } from './outbox/push.ts'
-import type { Entry, RefusedRecord } from './outbox/records.ts'
+import type { OpsEntry, RefusedRecord } from './outbox/records.ts'
 import type { RefusedRequest } from './types.ts'
-import { isRef } from './view/sequence.ts'
+import { isRef, refOf } from './view/sequence.ts'
 
 export function listRefused(outbox: Outbox): readonly RefusedRequest[] {
   return [...outbox.refused].map(([handle, { entry, problem, atMs }]) => {
@@ -23,12 +25,12 @@ export function listRefused(outbox: Outbox): readonly RefusedRequest[] {
 export function retryRefused(outbox: Outbox, handle: number): Pushed {
   const record = find(outbox, handle)
   const { entry } = record
-  requireResolved(outbox, entry)
+  const ops = entry.kind === 'ops' ? renumbered(outbox, entry) : []
   // Drop the refused copy first, so that it does not count against the queue limit. One commit covers both steps.
   outbox.dropRefused(handle)
   try {
     if (entry.kind === 'put') return pushPut(outbox, entry.id, entry.type, entry.value)
-    return entry.kind === 'ops' ? pushOps(outbox, entry.id, entry.type, entry.ops) : pushRemove(outbox, entry.id)
+    return entry.kind === 'ops' ? pushOps(outbox, entry.id, entry.type, ops) : pushRemove(outbox, entry.id)
   } catch (error) {
     outbox.addRefused(record)
     throw error
@@ -45,20 +47,19 @@ function find(outbox: Outbox, handle: number): RefusedRecord {
   return outbox.refused.get(handle) ?? refuse('CLIENT_NOT_REFUSED', `no refused request has the handle ${handle}`)
 }
 
-/** Throws if the entry uses expired element references. They are valid only while their insertion is pending. */
-function requireResolved(outbox: Outbox, entry: Entry): void {
-  if (entry.kind !== 'ops') return
-  const view = outbox.view(entry.id)
-  const here = new Set(view?.kind === 'sequence' ? view.sequence.ids : [])
-  for (const { after, ids } of entry.ops) {
-    const named = [after, ...(Array.isArray(ids) ? ids : [])]
-    for (const id of named) {
-      if (typeof id === 'string' && isRef(id) && !here.has(id)) {
-        throw new ClientError(
-          'CLIENT_UNRESOLVED',
-          'the request refers to an element that was never inserted; discard it and edit again',
-        )
-      }
-    }
+/** Updates references to the entry's own insertions. Throws for other references that are no longer pending. */
+function renumbered(outbox: Outbox, { id, uid, ops }: OpsEntry): Operation[] {
+  const view = outbox.view(id)
+  const pending = new Set(view?.kind === 'sequence' ? view.sequence.ids : [])
+  const update = (ref: JsonValue): JsonValue => {
+    if (typeof ref !== 'string' || !isRef(ref) || pending.has(ref)) return ref
+    const [inserter = -1, index = 0] = ref.slice(1).split('.').map(Number)
+    if (inserter >= uid) return refOf(inserter - uid + outbox.meta.nextUid, index)
+    refuse('CLIENT_UNRESOLVED', 'the request refers to an element that was never inserted; discard it and edit again')
   }
+  return ops.map((op) => ({
+    ...op,
+    ...(op.after !== undefined && { after: update(op.after) }),
+    ...(Array.isArray(op.ids) && { ids: op.ids.map(update) }),
+  }))
 }

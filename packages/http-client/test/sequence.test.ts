@@ -5,7 +5,7 @@ import { packIds, unpackIds } from '../src/view/packed-ids.ts'
 import { resolveCreated } from '../src/view/resolve.ts'
 import { applyToSequence, sequenceJson, sequenceOf, translate } from '../src/view/sequence.ts'
 import { fakeHost } from './support/fake-host.ts'
-import { type FakeServer, fakeServer, stateOf } from './support/fake-server.ts'
+import { type FakeServer, fakeServer, problem, stateOf } from './support/fake-server.ts'
 import { randomOperation } from './support/operations.ts'
 import { seeded } from './support/random.ts'
 
@@ -186,6 +186,16 @@ describe('on the wire', () => {
       code: 'CLIENT_UNRESOLVED',
     })
     expect(client.status).toMatchObject({ pending: 0, refused: 1 })
+  })
+
+  test('a refused request whose operations build on each other can be retried', async () => {
+    const { client, server } = await known()
+    server.next.push(problem(409, 'PRECONDITION_FAILED'))
+    await client.pushOps('t', 'text', [insert(3, 'xy'), insert(5, 'z'), { type: 'delete', index: 3, count: 1 }])
+    await client.flush()
+    expect(client.view('t')?.value).toBe('abc')
+    await client.refused.retry(client.refused.list()[0]!.handle)
+    expect(client.view('t')?.value).toBe('abcyz')
   })
 
   test('elements of a queued PUT can be named before it is sent', async () => {

@@ -3,6 +3,7 @@
  * incarnation coexists with its successor. Its parts are the snapshot, if any, and the log after it. The summary that
  * the engine needs at startup is stored with the last part written.
  */
+
 import {
   blocksOf,
   DamagedRecordError,
@@ -15,6 +16,7 @@ import {
   type StoredDocument,
   StoreError,
 } from '@joinery/sync'
+import { pages } from '@joinery/sync/internal'
 import type { IncarnationKey, IncarnationWrite, StoredIncarnation } from '@joinery/sync/replication'
 import { NodeError } from './errors.ts'
 import type { NodeLimits } from './limits.ts'
@@ -44,16 +46,13 @@ export class IncarnationStore {
     // Damaged records are listed as not deleted. Loading one fails, and the engine then fetches it from peers.
     const damaged = new Set<string>()
     const onDamaged = ({ record }: DamagedRecordError): void => void damaged.add(record.id)
-    let cursor: string | undefined
-    do {
-      const options = { limit: this.#limits.startPageLivesMax, deleted: true, ...(cursor !== undefined && { cursor }) }
-      const page = await this.#store.documents(TENANT, { ...options, onDamaged })
+    const listing = { limit: this.#limits.startPageLivesMax, deleted: true, onDamaged }
+    for await (const page of pages(listing, (next) => this.#store.documents(TENANT, next))) {
       for (let at = 0; at < page.items.length; at += this.#limits.startReadsMax) {
         const heads = page.items.slice(at, at + this.#limits.startReadsMax)
         incarnations.push(...(await Promise.all(heads.map((head) => this.#stored(head)))))
       }
-      cursor = page.cursor
-    } while (cursor !== undefined)
+    }
     return [...incarnations, ...[...damaged].map((id) => ({ ...incarnationOf({ tenant: TENANT, id }), ended: false }))]
   }
 

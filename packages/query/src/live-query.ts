@@ -1,5 +1,6 @@
 /** A query result that is maintained incrementally: on each change, only the changed entry is matched and sorted. */
 
+import { firstWhere } from '@joinery/core/internal'
 import { Collation } from './collation.ts'
 import { readCursor, writeCursor } from './cursor.ts'
 import { comparePlaces, type EntryFields, type EntryPlace, fieldOf } from './entry.ts'
@@ -149,12 +150,6 @@ export class LiveQuery<Fields extends object = EntryFields> {
 
   /** Returns the index of a match in `#sorted`, or its insertion point. */
   #indexOf(match: EntryPlace): number {
-    let [from, to] = [0, this.#sorted.length]
-    while (from < to) {
-      const middle = (from + to) >>> 1
-      if (this.#compare(this.#sorted[middle] as Match, match) < 0) from = middle + 1
-      else to = middle
-    }
-    return from
+    return firstWhere(this.#sorted.length, (i) => this.#compare(this.#sorted[i] as Match, match) >= 0)
   }
 }

@@ -1,4 +1,5 @@
 /** An index sorted by key, then by id. It is split into small blocks, so an insertion shifts few entries. */
+import { firstWhere } from '@joinery/core/internal'
 import type { Bitset } from './bitset.ts'
 import { compareKeys, type IndexKey, isBefore, isBeyond, type KeyRange } from './index-key.ts'
 
@@ -127,23 +128,15 @@ export class OrderedIndex {
 
   /** Returns the block and offset of the first pair for which `isLess` is false. */
   #find(isLess: (key: IndexKey, entry: number) => boolean): [number, number] {
-    let [low, high] = [0, this.#blocks.length]
     // Find the last block whose first pair satisfies `isLess`. The target is in that block or starts the next one.
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      const { keys, entries } = this.#blocks[middle] as Block
-      if (isLess(keys[0] as IndexKey, entries[0] as number)) low = middle + 1
-      else high = middle
-    }
+    const low = firstWhere(this.#blocks.length, (i) => {
+      const { keys, entries } = this.#blocks[i] as Block
+      return !isLess(keys[0] as IndexKey, entries[0] as number)
+    })
     const at = Math.max(0, low - 1)
     const block = this.#blocks[at]
     if (block === undefined) return [0, 0]
-    let [from, to] = [0, block.keys.length]
-    while (from < to) {
-      const middle = (from + to) >>> 1
-      if (isLess(block.keys[middle] as IndexKey, block.entries[middle] as number)) from = middle + 1
-      else to = middle
-    }
+    const from = firstWhere(block.keys.length, (i) => !isLess(block.keys[i] as IndexKey, block.entries[i] as number))
     return from === block.keys.length && at + 1 < this.#blocks.length ? [at + 1, 0] : [at, from]
   }
 

@@ -1,4 +1,5 @@
 /** Runs a query over the parts of one or several tables, and returns one page of the matching entries in order. */
+import { firstWhere } from '@joinery/core/internal'
 import type { Bitset } from './bitset.ts'
 import { comparePlaces, type EntryPlace } from './entry.ts'
 import { evaluate } from './evaluate.ts'
@@ -71,12 +72,7 @@ function sorted(part: Part, { table, order, among, after }: WalkOptions, count: 
     if (after !== undefined && comparePlaces(place, after, isDescending) <= 0) return
     const last = kept[count - 1]
     if (last !== undefined && comparePlaces(place, last.place, isDescending) > 0) return
-    let [from, to] = [0, kept.length]
-    while (from < to) {
-      const middle = (from + to) >>> 1
-      if (comparePlaces((kept[middle] as Match).place, place, isDescending) < 0) from = middle + 1
-      else to = middle
-    }
+    const from = firstWhere(kept.length, (i) => comparePlaces((kept[i] as Match).place, place, isDescending) >= 0)
     kept.splice(from, 0, { place, part, n })
     if (kept.length > count) kept.pop()
   })

@@ -38,7 +38,7 @@ export function memoryMedium(): MemoryMedium {
 /** Opens a store in memory. Throws `STORE_LOCKED` when another store has the medium open. */
 export function memoryStore(options: MemoryStoreOptions = {}): Store {
   const medium = media.get(options.medium ?? memoryMedium())!
-  if (medium.open) throw new StoreError('STORE_LOCKED', 'this memory medium is already in use by another store')
+  if (medium.open) throw new StoreError('STORE_LOCKED', 'this MemoryMedium is already in use by another store')
   medium.open = true
   const continuous = medium.storeId !== undefined
   medium.storeId ??= newStoreId(options.random ?? platformRandom)

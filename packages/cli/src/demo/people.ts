@@ -47,7 +47,7 @@ export interface DemoPeople {
   readonly tokens: TokenOptions
   /** Creates the demo users' sample list (only once) and any missing rules. */
   seed(service: DocumentService, store: Store): Promise<void>
-  /** Returns the users with fresh tokens, or an empty list if the store has API keys, which suggests real users. */
+  /** Returns the demo users, each with a fresh token. Empty if the store has API keys, and so may hold real data. */
   list(keys: Pick<KeyRing, 'required'>): readonly object[]
 }
 

@@ -23,7 +23,7 @@ import { freeGeneration, OWN, readStored, writePosition } from './stored-log.ts'
 export interface LogSource {
   readonly incarnation: string
   readonly pending: readonly LocalChange[]
-  /** Returns a snapshot, or undefined if the document has unknown types. The log is then not compacted. */
+  /** Returns a snapshot, or undefined if the document has unknown types, which prevents log compaction. */
   snapshot(): NewEntry | undefined
   /** Called when these changes have become durable. */
   written(changes: readonly LocalChange[]): void

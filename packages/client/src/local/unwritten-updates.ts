@@ -1,6 +1,6 @@
 /**
- * Server updates that are not in the storage yet. They are copied to `localStorage` when an edit may depend on them and
- * when the page unloads, so that the next page can show both updates and edits offline.
+ * Server updates not yet written to the main store. They are copied to `localStorage` when an edit may depend on them
+ * and when the page unloads, so that both updates and edits are available offline after a reload.
  */
 import { fromBase64, toBase64 } from '@joinery/core/base64'
 

@@ -1,4 +1,4 @@
-/** The records of a cluster. */
+/** Record types of the cluster's data model. */
 import type { JsonValue } from '@joinery/core'
 
 /** The writable fields of a virtual machine. Each merges independently: the latest concurrent write wins. */

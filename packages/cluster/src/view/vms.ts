@@ -1,4 +1,5 @@
 /** Reads virtual machines, joining their own fields with the assigned node and that node's region. */
+import { firstWhere } from '@joinery/core/internal'
 import { compareIds } from '@joinery/http'
 import type { ClusterLimits } from '../limits.ts'
 import { metadataName } from '../model/field-keys.ts'
@@ -53,7 +54,7 @@ export function listVms(sources: VmSources, filter: VmFilter, limits: ClusterLim
   const ids = natural ? sources.vms.naturalIds() : sources.vms.ids()
   const isBefore = (id: string): boolean => after !== undefined && (natural ? compareIds(id, after) <= 0 : id <= after)
   const found: Vm[] = []
-  for (let at = firstAfter(isBefore, ids); at < ids.length; at += 1) {
+  for (let at = firstWhere(ids.length, (i) => !isBefore(ids[i] as string)); at < ids.length; at += 1) {
     const id = ids[at] as string
     if (!id.startsWith(prefix) || !matches(sources, id, filter)) continue
     if (found.length === limit) return { vms: found, next: (found[limit - 1] as Vm).id }
@@ -72,15 +73,4 @@ function matches(
   const at = assignments.get(id)?.node
   if (node !== undefined && at !== node) return false
   return region === undefined || (typeof at === 'string' && nodeRecords.get(at)?.region === region)
-}
-
-/** Finds the index of a page's first id by binary search. */
-function firstAfter(isBefore: (id: string) => boolean, ids: readonly string[]): number {
-  let low = 0
-  for (let high = ids.length; low < high; ) {
-    const middle = (low + high) >>> 1
-    if (isBefore(ids[middle] as string)) low = middle + 1
-    else high = middle
-  }
-  return low
 }

@@ -68,7 +68,7 @@ export class CausalBuffer {
   requireRoom(changes: number, bytes: number): void {
     if (changes === 0) return
     if (this.#waiting.size + changes > limits.bufferedChangesMax || this.#bytes + bytes > limits.bufferedBytesMax) {
-      refuse('CORE_BUFFER_FULL', `buffer full: ${this.#waiting.size} changes await dependencies`)
+      refuse('CORE_BUFFER_FULL', `buffer full: ${this.#waiting.size} changes lack dependencies`)
     }
   }
 

@@ -26,7 +26,7 @@ export const ACTOR_BYTES_MAX: number = limits.replicaIdBytesMax + 17
 /** Reads the first byte. Throws `CORE_FORMAT_UNSUPPORTED` if the format version is not 1. */
 export function readKind(reader: Reader): number {
   const kind = reader.byte()
-  if (kind >>> 4 !== 1) refuse('CORE_FORMAT_UNSUPPORTED', `unsupported format ${kind >>> 4}`)
+  if (kind >>> 4 !== 1) refuse('CORE_FORMAT_UNSUPPORTED', `unknown format ${kind >>> 4}`)
   return kind
 }
 

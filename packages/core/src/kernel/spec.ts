@@ -35,7 +35,7 @@ export interface RequiringSpec extends Spec {
 /** Writes the difference between the `present` data of a container and a value. */
 export type Rewrite = (container: Container, spec: Spec, present: JsonValue | undefined, value: JsonValue) => void
 
-/** A tree spec. Carries the functions that write nodes from plain data, so bundles without trees omit them. */
+/** A tree spec. Its functions for building nodes live here so that bundlers can drop them if trees are unused. */
 export interface TreeSpec<H = unknown> extends Spec<H> {
   fillNodes(tree: unknown, type: Spec, nodes: unknown): void
   rewriteNodes(tree: unknown, type: Spec, nodes: unknown, rewrite: Rewrite): void

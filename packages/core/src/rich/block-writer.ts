@@ -237,7 +237,7 @@ export class BlockWriter {
     if (old.every(({ from, place }, i) => i === 0 || (from - 1 === old[i - 1]?.to && place === old[i - 1]?.place))) {
       return this.#replace(old, wanted.join(MARKER), at, gap)
     }
-    // Blocks that are displayed together but stored apart are edited one by one.
+    // Blocks that are adjacent on screen but not in storage are edited one by one.
     const pairs = Math.min(old.length, wanted.length)
     const changed = old.slice(0, pairs).flatMap((block, i) => {
       return this.#replace([block], wanted.slice(i, i === pairs - 1 ? undefined : i + 1).join(MARKER), at, {

@@ -8,7 +8,7 @@ import type { StoredBlock } from './stored-blocks.ts'
 
 export type Knows = (type: string) => boolean
 
-/** Returns the formats that give blocks their wanted types, marks and embeds. Skips types that `knows` rejects. */
+/** Returns the formats to apply so that types, marks and embeds match `wanted`. Skips types that `knows` rejects. */
 export function formatChanges(present: readonly StoredBlock[], wanted: readonly Block[], knows: Knows): Wanted[] {
   return present.flatMap((block, i) => {
     const shall = wanted[i] as Block

@@ -68,7 +68,7 @@ export class Positions {
 
   check(from: number, to: number): void {
     if (!Number.isInteger(from) || !Number.isInteger(to) || from < 0 || to < from || to > this.length) {
-      refuse('CORE_POSITION_INVALID', `range ${from} to ${to} is out of bounds (length ${this.length})`)
+      refuse('CORE_POSITION_INVALID', `range ${from} to ${to} is out of range (length ${this.length})`)
     }
   }
 

@@ -1,5 +1,5 @@
 /**
- * Enable-wins flag: a boolean in which enabling wins over a concurrent disabling (Baquero, Almeida et al. 2016).
+ * Enable-wins flag: a boolean where an enable wins over a concurrent disable (Baquero, Almeida et al. 2016).
  *
  * The flag stays on until a replica that has seen every "on" switches it off. Space: one entry per concurrent write.
  * See `DisableWinsFlag` for the opposite rule.

@@ -205,7 +205,7 @@ export class OrMap<
     return this.#asMap().entries()
   }
 
-  /** Calls a function for each key that the map has when the call begins. */
+  /** Calls `visit` for each key that is present when iteration starts. */
   forEach(visit: (value: G, key: string) => void): void {
     this.#asMap().forEach(visit)
   }

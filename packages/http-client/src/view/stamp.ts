@@ -2,7 +2,9 @@
  * Write timestamps. Writes are stamped when queued, so that last-writer-wins follows edit order rather than arrival
  * order. The timestamp is kept separate from the operation until sending, because it may need a clock skew correction.
  */
+
 import type { JsonValue } from '@joinery/core'
+import { isObject } from '@joinery/core/internal'
 import type { DocumentType, Operation } from '@joinery/sync'
 
 /** Adds a timestamp to an operation that supports one and does not have one yet. */
@@ -20,8 +22,4 @@ export function stamped(type: DocumentType, op: Operation, micros: number): Oper
 export function typeAtEnd(of: JsonValue | undefined): DocumentType | undefined {
   const last: unknown = Array.isArray(of) ? of.at(-1) : of
   return typeof last === 'string' ? (last as DocumentType) : undefined
-}
-
-function isObject(value: JsonValue | undefined): boolean {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

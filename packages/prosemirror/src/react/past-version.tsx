@@ -95,7 +95,8 @@ function DeleteButton({ onDelete }: { readonly onDelete: () => void }): ReactEle
 }
 
 function explain(error: unknown): string {
-  const isOffline = (error as { readonly code?: unknown } | undefined)?.code === 'CLIENT_OFFLINE'
-  if (isOffline) return 'Earlier versions are on the server, which cannot be reached now.'
-  return 'The server no longer has this version.'
+  const { code, problem, message } = Object(error) as Error & { code?: string; problem?: { status?: number } }
+  if (code === 'CLIENT_OFFLINE') return 'Earlier versions are on the server, which cannot be reached now.'
+  const isGone = problem?.status === 404 || problem?.status === 410
+  return isGone ? 'The server no longer has this version.' : `This version cannot be loaded: ${message}`
 }

@@ -82,7 +82,7 @@ function replaceDifference(tr: Transform, at: number, old: Fragment, next: Fragm
 const textOf = ({ content }: Fragment): string =>
   content.map(({ text, nodeSize }) => text ?? EMBED.padEnd(nodeSize, '\0')).join('')
 
-/** Splits text into code points, keeping each together with its padding. */
+/** Splits text into code points, each with any trailing NUL padding. */
 const charactersOf = (text: string): string[] => text.match(/.\0*/gsu) ?? []
 
 function patchText(tr: Transform, at: number, old: Fragment, next: Fragment): void {

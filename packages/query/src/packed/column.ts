@@ -2,7 +2,9 @@
  * The dictionary-encoded values of one field in a packed part. Distinct values are stored once, sorted by key, and each
  * entry stores the number of its value. A key range is thus a range of numbers, so the column is its own index.
  */
+
 import type { JsonValue } from '@joinery/core'
+import { firstWhere } from '@joinery/core/internal'
 import type { Bitset } from '../bitset.ts'
 import { compareKeys, type IndexKey, isBefore, isBeyond, isWithin, type KeyRange, keysOf } from '../index-key.ts'
 import type { Numbers, PackReader, PackWriter, Texts } from './sections.ts'
@@ -133,12 +135,7 @@ export class Column {
       if (isLess(this.#firstKey(from + step))) from += step + 1
       else to = from + step
     }
-    while (from < to) {
-      const middle = (from + to) >>> 1
-      if (isLess(this.#firstKey(middle))) from = middle + 1
-      else to = middle
-    }
-    return from
+    return from + firstWhere(to - from, (i) => !isLess(this.#firstKey(from + i)))
   }
 
   #firstKey(value: number): IndexKey {

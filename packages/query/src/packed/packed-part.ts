@@ -1,5 +1,7 @@
 /** Immutable packed entries and their indexes. Replacing or deleting an entry only removes it from the `all` set. */
+
 import type { JsonValue } from '@joinery/core'
+import { firstWhere } from '@joinery/core/internal'
 import { Bitset } from '../bitset.ts'
 import { comparePlaces, type Entry, type EntryFields, type EntryPlace } from '../entry.ts'
 import { isBefore, isBeyond, type KeyRange, LISTED } from '../index-key.ts'
@@ -148,14 +150,3 @@ export class PackedPart implements Part {
 }
 
 const NONE = new Uint8Array(0)
-
-/** Binary search for the first index at which `holds` is true. It must also be true at all later indexes. */
-function firstWhere(length: number, holds: (i: number) => boolean): number {
-  let [from, to] = [0, length]
-  while (from < to) {
-    const middle = (from + to) >>> 1
-    if (holds(middle)) to = middle
-    else from = middle + 1
-  }
-  return from
-}

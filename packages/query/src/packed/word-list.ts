@@ -1,4 +1,5 @@
 /** The sorted inverted index of a packed part. Frequent words use bitmaps, which are smaller and faster than lists. */
+import { firstWhere } from '@joinery/core/internal'
 import type { Bitset } from '../bitset.ts'
 import type { Numbers, PackReader, PackWriter, Texts } from './sections.ts'
 
@@ -68,12 +69,6 @@ export class WordList {
 
   /** Returns the index of the first word that is greater than or equal to `word`. */
   #find(word: string): number {
-    let [from, to] = [0, this.#words.length]
-    while (from < to) {
-      const middle = (from + to) >>> 1
-      if (this.#words.at(middle) < word) from = middle + 1
-      else to = middle
-    }
-    return from
+    return firstWhere(this.#words.length, (i) => this.#words.at(i) >= word)
   }
 }

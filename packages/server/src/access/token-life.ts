@@ -1,7 +1,7 @@
 /** Limits on the lifetime of user tokens. */
 
 export const tokenLifeSecondsMax = 86_400
-/** Clocks of this server and the issuer may differ by this much. */
+/** The maximum clock skew between this server and the issuer. */
 export const clockToleranceSeconds = 10
 /** The maximum number of seconds by which an issuer may backdate `iat`. */
 export const backdatedSecondsMax = 300

@@ -160,7 +160,8 @@ async function requireKeyFile(path: string): Promise<void> {
 function requireUsable(options: TokenOptions): void {
   const { issuer, audience, jwks, secret, tenant, tenantClaim, backdatedSeconds = 0 } = options
   if (!issuer || !audience) refuseStart('token verification requires an issuer and an audience')
-  if ((jwks === undefined) === (secret === undefined)) refuseStart('tokens require a key set or a secret, but not both')
+  if ((jwks === undefined) === (secret === undefined))
+    refuseStart('token options need exactly one of "jwks" or "secret"')
   if (tenant !== undefined && !isName(tenant, nameBytesMax)) {
     refuseStart('the token tenant name is invalid', `Use 1 to ${nameBytesMax} bytes without control characters.`)
   }

@@ -81,7 +81,7 @@ export async function connectControl(path: string): Promise<ControlClient | unde
     const client = controlClient((request) => ask(path, request))
     try {
       await client.keys.list('')
-      // Servers that use the legacy line protocol have no file storage and no `files` command.
+      // Servers that use the legacy line-based protocol have no file storage and no `files` command.
       return ask === askByLine ? { ...client, filesPlace: async () => undefined } : client
     } catch {
       // Try the next protocol. If none works, the caller reports that no server responds.

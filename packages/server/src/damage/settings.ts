@@ -2,8 +2,10 @@
  * Replaces damaged settings with values that deny access. Servers use the replacement in memory and leave the record
  * unchanged; `joinery verify --repair` stores it.
  */
+
 import { randomUUID } from 'node:crypto'
 import { DamagedRecordError, type OnDamaged, ownValuePrefix, type Store, unfinishedValue } from '@joinery/sync'
+import { pages } from '@joinery/sync/internal'
 import { lostRules } from '../permissions/rule-book.ts'
 import { announceChange } from '../values/announce.ts'
 import { replaceLostSettings } from './left-out.ts'
@@ -46,12 +48,9 @@ async function replacementsOf(store: Store, lost: readonly string[], intact: Val
 
 async function tenantsOf(store: Store): Promise<ReadonlySet<string>> {
   const tenants = new Set<string>()
-  let cursor: string | undefined
-  do {
-    const page = await store.tenants({ limit: 1_000, ...(cursor !== undefined && { cursor }) })
+  for await (const page of pages({ limit: 1_000 }, (next) => store.tenants(next))) {
     for (const tenant of page.items) tenants.add(tenant)
-    cursor = page.cursor
-  } while (cursor !== undefined)
+  }
   return tenants
 }
 

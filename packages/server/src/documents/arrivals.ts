@@ -6,7 +6,9 @@
  * An actor is owned by the first subject that sends a change for it, or by the server that used it for HTTP requests.
  * Changes from clients without a subject do not establish ownership.
  */
+
 import type { ActorId, Dot } from '@joinery/core'
+import { firstWhere } from '@joinery/core/internal'
 import { isSuccessor } from './successor.ts'
 
 interface Run {
@@ -63,14 +65,7 @@ export class Arrivals {
   /** Returns the version at which a dot arrived, or 0 if the dot has been pruned. O(log n). */
   versionOf({ actor, counter }: Dot): number {
     const runs = this.#runs.get(actor) ?? []
-    let low = 0
-    let high = runs.length
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if ((runs[middle] as Run).last < counter) low = middle + 1
-      else high = middle
-    }
-    const run = runs[low]
+    const run = runs[firstWhere(runs.length, (i) => (runs[i] as Run).last >= counter)]
     return run !== undefined && run.first <= counter ? run.version : 0
   }
 

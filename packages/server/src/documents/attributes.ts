@@ -42,7 +42,7 @@ export function writeDocumentAttributes(attributes: DocumentAttributes, listed?:
 
 /** Marks the start of the listing in the serialized attributes. No other object uses this key. */
 const LISTED = ',"listed":{'
-/** Marks the end of the listing, unless a server from an older release has appended other attributes. */
+/** The suffix of the serialized `listed` attribute. It ends the JSON unless an older server appended more. */
 const LAST = ',"last":true}}'
 
 /** Returns the document's cached list fields, or undefined if it is not in any list. */

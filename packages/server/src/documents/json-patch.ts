@@ -1,5 +1,7 @@
 /** Computes the difference between two JSON values as a JSON Patch (RFC 6902). */
+
 import type { JsonValue } from '@joinery/core'
+import { isObject } from '@joinery/core/internal'
 import type { JsonPatchOperation } from '../types.ts'
 
 /** Replaces `count` UTF-16 code units at `index` with `value`. This is an extension to RFC 6902. */
@@ -104,10 +106,6 @@ function isSame(a: JsonValue | undefined, b: JsonValue | undefined): boolean {
   return (
     names.length === Object.keys(b).length && names.every((name) => Object.hasOwn(b, name) && isSame(a[name], b[name]))
   )
-}
-
-function isObject(value: JsonValue | undefined): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
 function escaped(name: string): string {

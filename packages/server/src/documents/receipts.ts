@@ -3,7 +3,9 @@
  * is part of an increasing sequence, whose latest receipt is kept forever. Other keys are kept for a day. Receipts are
  * scoped to the authenticated person or device, so nobody else can read them or advance their sequence.
  */
-import type { OnDamaged, Page, Receipt, Store } from '@joinery/sync'
+
+import type { OnDamaged, Receipt, Store } from '@joinery/sync'
+import { pages } from '@joinery/sync/internal'
 import { ServerError } from '../errors.ts'
 import type { Caller, DocumentState, Idempotency } from '../types.ts'
 import type { ServiceLimits } from './limits.ts'
@@ -39,7 +41,7 @@ function slotOf({ node, subject }: Caller, { key }: Idempotency): Slot {
   return { scope: OPAQUE + owner, key }
 }
 
-/** Key of the lock for requests with this idempotency key. */
+/** Returns the name of the lock shared by requests with this idempotency key. */
 export function receiptLock(caller: Caller, idempotency: Idempotency): string {
   const { scope, key } = slotOf(caller, idempotency)
   return JSON.stringify(['receipt', caller.tenant, scope, key])
@@ -86,19 +88,12 @@ export async function forgetReceipts(
 ): Promise<number> {
   const scopes = [SEQUENCE, OPAQUE].map((scope) => `${scope}/${subject}`)
   let count = 0
-  let cursor: string | undefined
-  do {
-    const page: Page<Receipt> = await store.receipts(tenant, {
-      limit: PAGE,
-      onDamaged,
-      ...(cursor !== undefined && { cursor }),
-    })
+  for await (const page of pages({ limit: PAGE, onDamaged }, (next) => store.receipts(tenant, next))) {
     const own = page.items.filter(({ scope }) => scopes.includes(scope))
     // Stores can only delete expired receipts, so mark these as expired.
     if (own.length > 0) await store.importReceipts(own.map((receipt) => ({ ...receipt, expiresAtMs: 0 })))
     count += own.length
-    cursor = page.cursor
-  } while (cursor !== undefined)
+  }
   if (count > 0) await store.purgeReceipts(0)
   return count
 }

@@ -71,7 +71,8 @@ function problemWith(
   path: string | undefined,
   mountPath: string,
 ): ServerError | undefined {
-  if (path === undefined) return new ServerError('ROUTE_UNKNOWN', `the sync server is mounted at ${mountPath}`)
+  if (path === undefined)
+    return new ServerError('ROUTE_UNKNOWN', `the sync server only handles paths under ${mountPath}`)
   return readableDidRead ? new ServerError('INTERNAL', READ_BEFORE) : undefined
 }
 

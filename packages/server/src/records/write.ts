@@ -93,7 +93,7 @@ function writeStruct(target: Struct, value: JsonObject, shape: Shape, context: W
   } else if (!isRich || (!isRichText(target) && Object.keys(value).join() === 'text')) {
     writeRecord(target, value, shape, context)
   } else if (!isSameJson(target.toJSON(), value)) {
-    // The stored form cannot be written back: its formats refer to character ids that new text would not have.
+    // Raw rich text cannot be written back: its formatting refers to character ids that new text would not have.
     misfit(target, `${valuesOf('richtext')}, or a request to /restore,`)
   }
 }

@@ -1,4 +1,5 @@
 /** Reads all items of a store in the canonical order used for hashing. */
+
 import {
   DamagedRecordError,
   DamagedStoreError,
@@ -11,7 +12,7 @@ import {
   type Receipt,
   type Store,
 } from '@joinery/sync'
-import { companionPrefix, companionTenant } from '@joinery/sync/internal'
+import { companionPrefix, companionTenant, pages } from '@joinery/sync/internal'
 import { documentBytes } from '../common/stored-document.ts'
 import { structureOf } from '../common/structure.ts'
 import { DataError } from './errors.ts'
@@ -132,18 +133,7 @@ async function* tenantsIn(
   { pageItemsMax }: Pick<ArchiveLimits, 'pageItemsMax'>,
 ): AsyncGenerator<string> {
   if (tenant !== undefined) yield tenant
-  else for await (const page of pages((options) => store.tenants(options), pageItemsMax)) yield* page
-}
-
-async function* pages<T>(
-  list: (options: PageOptions) => Promise<Page<T>>,
-  limit: number,
-): AsyncGenerator<readonly T[]> {
-  for (let cursor: string | undefined, isMore = true; isMore; isMore = cursor !== undefined) {
-    const page = await list(cursor === undefined ? { limit } : { limit, cursor })
-    yield page.items
-    cursor = page.cursor
-  }
+  else for await (const page of batches((options) => store.tenants(options), pageItemsMax)) yield* page
 }
 
 function headsOf(
@@ -151,7 +141,7 @@ function headsOf(
   tenant: string,
   { limit, onDamaged }: PageOptions,
 ): AsyncGenerator<readonly DocumentHead[]> {
-  return pages((options) => store.documents(tenant, { ...options, deleted: true, onDamaged }), limit)
+  return batches((options) => store.documents(tenant, { ...options, deleted: true, onDamaged }), limit)
 }
 
 async function* keysIn(store: Store, tenant: string, reading: Reading): AsyncGenerator<DocumentKey> {
@@ -173,7 +163,7 @@ async function* companionsIn(store: Store, tenant: string, reading: Reading): As
   const { scope, signal, limits, onDamaged } = reading
   const prefix = scope?.id === undefined ? '' : companionPrefix(scope.id)
   const list = (options: PageOptions) => store.documents(companionTenant(tenant), { ...options, prefix, onDamaged })
-  for await (const heads of pages(list, limits.pageItemsMax)) {
+  for await (const heads of batches(list, limits.pageItemsMax)) {
     if (signal?.aborted) throw interrupted()
     yield* keysOf(heads)
   }
@@ -230,7 +220,10 @@ async function* receiptsIn(
 ): AsyncGenerator<Receipt> {
   const isKept = ({ expiresAtMs }: Receipt) =>
     expiresAtMs === undefined || expiredMs === undefined || expiresAtMs > expiredMs
-  for await (const page of pages((options) => store.receipts(tenant, { ...options, onDamaged }), limits.pageItemsMax)) {
+  for await (const page of batches(
+    (options) => store.receipts(tenant, { ...options, onDamaged }),
+    limits.pageItemsMax,
+  )) {
     if (signal?.aborted) throw interrupted()
     for (const receipt of page) if (isKept(receipt)) yield receipt
   }
@@ -249,4 +242,8 @@ export function interrupted(): DataError {
 function notFound({ tenant, id }: Scope): DataError {
   const what = id === undefined ? 'no data' : `no document ${JSON.stringify(id)}`
   return new DataError('DATA_NOT_FOUND', `tenant ${JSON.stringify(tenant)} has ${what}`)
+}
+
+async function* batches<T>(list: (options: PageOptions) => Promise<Page<T>>, limit: number) {
+  for await (const { items } of pages({ limit }, list)) yield items
 }

@@ -54,7 +54,7 @@ async function tenantsIn(
   limit: number,
 ): Promise<keys.KeyText[]> {
   const found: keys.KeyText[] = []
-  const request = store.openKeyCursor(after && IDBKeyRange.lowerBound(keys.behindTenant(after)))
+  const request = store.openKeyCursor(after === undefined ? null : IDBKeyRange.lowerBound(keys.behindTenant(after)))
   for (;;) {
     const cursor = await answered(request)
     if (!cursor || found.length === limit) return found

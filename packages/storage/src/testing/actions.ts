@@ -1,6 +1,7 @@
 import type { Commit, DocumentKey, LogEntry, Receipt, Store, StoredDocument, StoreErrorCode } from '@joinery/sync'
 import { assert, assertEqual, outcomeOf } from './assert.ts'
 import { append, begin, bytesOf, docAt, end } from './case.ts'
+import { allOf } from './listings.ts'
 import type { Model } from './model.ts'
 import { type Dice, diceOf } from './random.ts'
 
@@ -184,12 +185,7 @@ async function enumerate({ store, model, trace }: RunState, dice: Dice): Promise
     known,
     'tenants',
   )
-  const receipts: Receipt[] = []
-  for (let cursor: string | undefined, isMore = true; isMore; isMore = cursor !== undefined) {
-    const page = await store.receipts(tenant, cursor === undefined ? { limit } : { limit, cursor })
-    receipts.push(...page.items)
-    cursor = page.cursor
-  }
+  const receipts = await allOf((page) => store.receipts(tenant, page), limit)
   assertEqual(receipts, model.receiptsOf(tenant), 'receipts')
 }
 
@@ -212,15 +208,7 @@ async function list({ store, model, trace }: RunState, dice: Dice): Promise<void
   const tenant = pick(dice, tenants)
   trace.push(`list ${JSON.stringify({ tenant, options })}`)
   const expected = model.documents(tenant, options)
-  const items = []
-  for (let cursor: string | undefined, isMore = true; isMore; ) {
-    const page = await store.documents(tenant, cursor === undefined ? options : { ...options, cursor })
-    items.push(...page.items)
-    cursor = page.cursor
-    isMore = cursor !== undefined
-    assert(items.length <= expected.length, 'the listing returned too many items')
-    assert(!isMore || page.items.length === options.limit, 'every page but the last must be full')
-  }
+  const items = await allOf((page) => store.documents(tenant, { ...options, ...page }), options.limit)
   assertEqual(items, expected, 'listing')
 }
 

@@ -1,29 +1,8 @@
-import type { Page, PageOptions, Receipt, Store } from '@joinery/sync'
-import { assert, assertEqual, assertRefused } from './assert.ts'
-import { append, begin, bytesOf, docAt, end, receiptOf, type StoreCase, test } from './case.ts'
+import type { Receipt, Store } from '@joinery/sync'
+import { assertEqual, assertRefused } from './assert.ts'
+import { append, begin, docAt, end, receiptOf, type StoreCase, test } from './case.ts'
 import { awkwardNames } from './commit-cases.ts'
-
-/** Collects all items of a listing, checking that every page but the last is full. */
-async function allOf<T>(list: (options: PageOptions) => Promise<Page<T>>, limit: number): Promise<T[]> {
-  const items: T[] = []
-  for (let cursor: string | undefined, isMore = true; isMore; ) {
-    const page = await list(cursor === undefined ? { limit } : { limit, cursor })
-    items.push(...page.items)
-    cursor = page.cursor
-    isMore = cursor !== undefined
-    assert(!isMore || page.items.length === limit, 'every page but the last must be full')
-    assert(items.length <= 10_000, 'the listing did not end after 10,000 items')
-  }
-  return items
-}
-
-function hex(text: string): string {
-  return [...bytesOf(text)].map((byte) => byte.toString(16).padStart(2, '0')).join('')
-}
-
-function byBytes(names: readonly string[]): string[] {
-  return [...names].sort((a, b) => (hex(a) < hex(b) ? -1 : 1))
-}
+import { allOf, byBytes, hex } from './listings.ts'
 
 async function tenantsOf(store: Store, limit = 1000): Promise<string[]> {
   return allOf((options) => store.tenants(options), limit)

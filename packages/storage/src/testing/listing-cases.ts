@@ -1,16 +1,11 @@
 import type { Store } from '@joinery/sync'
 import { assertEqual, assertRefused } from './assert.ts'
-import { append, begin, bytesOf, docAt, end, listAll, type StoreCase, test } from './case.ts'
+import { append, begin, docAt, end, listAll, type StoreCase, test } from './case.ts'
 import { awkwardNames } from './commit-cases.ts'
+import { byBytes } from './listings.ts'
 
 async function beginAll(store: Store, ids: readonly string[], tenant = 'tenant'): Promise<void> {
   await Promise.all(ids.map((id) => store.commit(begin(docAt(id, tenant)))))
-}
-
-/** Sorts in UTF-8 byte order, using a slow but obviously correct method. */
-function byBytes(ids: readonly string[]): string[] {
-  const hex = (id: string) => [...bytesOf(id)].map((byte) => byte.toString(16).padStart(2, '0')).join('')
-  return [...ids].sort((a, b) => (hex(a) < hex(b) ? -1 : 1))
 }
 
 const numbered = (count: number) => Array.from({ length: count }, (_, i) => `doc ${String(i).padStart(3, '0')}`)

@@ -1,6 +1,7 @@
 import { assertEqual, assertRefused } from './assert.ts'
-import { append, begin, bytesOf, doc, docAt, end, receiptOf, type StoreCase, test } from './case.ts'
+import { append, begin, doc, docAt, end, receiptOf, type StoreCase, test } from './case.ts'
 import { awkwardNames } from './commit-cases.ts'
+import { byBytes } from './listings.ts'
 
 export const receiptCases: readonly StoreCase[] = [
   test('a receipt is stored with its commit and found by tenant, scope and key', async ({ store }) => {
@@ -77,8 +78,7 @@ export const valueCases: readonly StoreCase[] = [
   }),
   test('values are listed by prefix, ascending by the bytes of their names', async ({ store }) => {
     for (const name of awkwardNames) await store.setValue(name, `value of ${name}`)
-    const hex = (name: string) => [...bytesOf(name)].map((byte) => byte.toString(16).padStart(2, '0')).join('')
-    const sorted = [...awkwardNames].sort((a, b) => (hex(a) < hex(b) ? -1 : 1))
+    const sorted = byBytes(awkwardNames)
     for (const prefix of ['', ...awkwardNames, 'zzz']) {
       const expected = sorted.filter((name) => name.startsWith(prefix))
       const values = expected.map((name) => ({ name, value: `value of ${name}` }))

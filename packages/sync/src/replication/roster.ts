@@ -4,6 +4,7 @@
  */
 
 import { Writer } from '@joinery/core'
+import { firstWhere } from '@joinery/core/internal'
 import { type HashKey, hash64, hashText } from './hash64.ts'
 import type { NodeId } from './messages/messages.ts'
 
@@ -76,13 +77,7 @@ export class Roster {
   successor(node: NodeId, region: string): NodeId | undefined {
     const ring = this.#rings.get(region) ?? []
     const place = this.#peers.get(node)?.place ?? this.#place(node)
-    let low = 0
-    for (let high = ring.length; low < high; ) {
-      const middle = (low + high) >>> 1
-      if ((ring[middle] as Placed).place <= place) low = middle + 1
-      else high = middle
-    }
-    const next = ring[low] ?? ring[0]
+    const next = ring[firstWhere(ring.length, (i) => (ring[i] as Placed).place > place)] ?? ring[0]
     return next === undefined || next.node === node ? undefined : next.node
   }
 

@@ -3,6 +3,10 @@ export class Timers<T> {
   readonly #heap: { readonly atMs: number; readonly order: number; readonly task: T }[] = []
   #order = 0
 
+  get size(): number {
+    return this.#heap.length
+  }
+
   get dueMs(): number {
     return this.#heap[0]?.atMs ?? Number.POSITIVE_INFINITY
   }

@@ -122,7 +122,7 @@ export abstract class ElementIds extends CausalContainer {
       count < 0 ||
       index + count > this[$.sequence].length
     ) {
-      refuse('CORE_POSITION_INVALID', `index ${index} with count ${count} is out of bounds (length ${this.length})`)
+      refuse('CORE_POSITION_INVALID', `index ${index} with count ${count} is out of range (length ${this.length})`)
     }
   }
 }

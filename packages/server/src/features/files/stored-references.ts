@@ -1,7 +1,8 @@
 /** Checks directly in a store whether a document refers to a file. Damaged records are skipped. */
+
 import { actorId, CoreError, Doc, HybridClock, replicaId } from '@joinery/core'
 import { blocksOf, type DocumentKey, readConsistently, readContent, type Store } from '@joinery/sync'
-import { companionPrefix, companionTenant } from '@joinery/sync/internal'
+import { companionPrefix, companionTenant, pages } from '@joinery/sync/internal'
 import { unlessDamaged } from '../../damage/watched-store.ts'
 import { hashRuns, referringText } from './referrer.ts'
 
@@ -24,17 +25,11 @@ async function companionReferences(store: Store, key: DocumentKey): Promise<stri
   if (owner?.deleted !== false) return ''
   const listing = { prefix: companionPrefix(key.id), limit: PAGE, onDamaged: () => {} }
   const runs = new Set<string>()
-  let cursor: string | undefined
-  do {
-    const page = await store.documents(companionTenant(key.tenant), {
-      ...listing,
-      ...(cursor !== undefined && { cursor }),
-    })
+  for await (const page of pages(listing, (next) => store.documents(companionTenant(key.tenant), next))) {
     for (const head of page.items.filter(({ incarnation }) => incarnation === owner.incarnation)) {
       for (const run of hashRuns(await textOf(store, head.key))) runs.add(run)
     }
-    cursor = page.cursor
-  } while (cursor !== undefined)
+  }
   return [...runs].join(' ')
 }
 

@@ -15,7 +15,7 @@ import {
   type Store,
   StoreError,
 } from '@joinery/sync'
-import { companionPrefix, companionTenant } from '@joinery/sync/internal'
+import { companionPrefix, companionTenant, pages } from '@joinery/sync/internal'
 import { Arrivals } from '../../documents/arrivals.ts'
 import { documentAttributes, writeEntryAttributes } from '../../documents/attributes.ts'
 import { writeSnapshotAttributes } from '../../documents/snapshot-attributes.ts'
@@ -74,15 +74,11 @@ export class Slots {
     const heads = new Map<string, DocumentHead>()
     const onDamaged = (error: DamagedRecordError): void => void damage.push(error)
     const listing = { prefix: companionPrefix(key.id), deleted: true, limit: PAGE, onDamaged }
-    let cursor: string | undefined
-    do {
-      const page = await this.#options.store.documents(companionTenant(key.tenant), {
-        ...listing,
-        ...(cursor !== undefined && { cursor }),
-      })
+    for await (const page of pages(listing, (next) =>
+      this.#options.store.documents(companionTenant(key.tenant), next),
+    )) {
       for (const head of page.items) heads.set(head.key.id, head)
-      cursor = page.cursor
-    } while (cursor !== undefined)
+    }
     const [used, free]: [Slot[], DocumentHead[]] = [[], []]
     for (const head of heads.values()) {
       const { slot } = JSON.parse(head.attributes) as SlotAttributes

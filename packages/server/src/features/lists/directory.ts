@@ -2,8 +2,10 @@
  * An in-memory index of the grants and list fields of a tenant's documents, optionally limited to an id prefix. It
  * exists while clients have lists open. Commits update it incrementally, so a change needs no rescan.
  */
+
 import { truncate } from '@joinery/core/internal'
 import { type DocumentHead, SessionRefusal, type Store } from '@joinery/sync'
+import { pages } from '@joinery/sync/internal'
 import {
   currentListing,
   type DocumentAttributes,
@@ -65,17 +67,13 @@ export class Directory {
   /** @param deleted whether to look for deleted documents as well. */
   async #load(deleted: boolean): Promise<void> {
     const { store, tenant, prefix, documentsMax } = this.#options
-    let cursor: string | undefined
-    do {
-      const more = cursor !== undefined && { cursor }
-      const page = await store.documents(tenant, { limit: PAGE, deleted, prefix, ...more })
+    for await (const page of pages({ limit: PAGE, deleted, prefix }, (next) => store.documents(tenant, next))) {
       for (const head of page.items) this.note(head)
       if (this.#documents.size > documentsMax) {
         const found = `the tenant has more than ${documentsMax} documents${prefix && ` in ${truncate(prefix, 40)}`}`
         throw new SessionRefusal('payload_too_large', `${found}: use a longer prefix, or page through GET /v1/docs`)
       }
-      cursor = page.cursor
-    } while (cursor !== undefined)
+    }
     this.#isLoaded = true
     for (const [id, known] of this.#documents) if (known.deleted) this.#documents.delete(id)
   }

@@ -1,6 +1,7 @@
 /** Measures what a tenant has stored. */
+
 import { readLog, type Store, type StoredUse } from '@joinery/sync'
-import { companionTenant } from '@joinery/sync/internal'
+import { companionTenant, pages } from '@joinery/sync/internal'
 import { unlessDamaged } from '../../damage/watched-store.ts'
 
 const PAGE = 100
@@ -15,16 +16,13 @@ export async function measureUse(store: Store, tenant: string): Promise<StoredUs
 /** Measures usage by reading every document, for stores that do not implement `usage`. */
 async function readUse(store: Store, tenant: string): Promise<StoredUse> {
   let [documents, bytes] = [0, 0]
-  let cursor: string | undefined
-  do {
-    const page = await store.documents(tenant, { limit: PAGE, ...(cursor !== undefined && { cursor }) })
+  for await (const page of pages({ limit: PAGE }, (next) => store.documents(tenant, next))) {
     documents += page.items.length
     for (const head of page.items) {
       const entries = (await unlessDamaged(readLog(store, head, { after: head.compactedVersion }))) ?? []
       bytes += (await unlessDamaged(store.snapshot(head.key)))?.bytes.length ?? 0
       for (const { change } of entries) bytes += change.length
     }
-    cursor = page.cursor
-  } while (cursor !== undefined)
+  }
   return { documents, bytes }
 }

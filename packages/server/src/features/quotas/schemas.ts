@@ -2,13 +2,15 @@
 import { z } from '@hono/zod-openapi'
 import type { LimitChange } from './types.ts'
 
-const amounts = (absent: string): z.ZodObject =>
-  z.strictObject({
-    documents: z.number().int().optional(),
-    bytes: z.number().int().optional().openapi({ description: 'The stored size of documents and their history.' }),
-    connections: z.number().int().optional().openapi({ description: 'Live connections.' }),
-    operationsPerSecond: z.number().int().optional().openapi({ description: absent }),
-  })
+const amounts = (description: string): z.ZodObject =>
+  z
+    .strictObject({
+      documents: z.number().int().optional(),
+      bytes: z.number().int().optional().openapi({ description: 'The stored size of documents and their history.' }),
+      connections: z.number().int().optional().openapi({ description: 'Live connections.' }),
+      operationsPerSecond: z.number().int().optional(),
+    })
+    .openapi({ description })
 
 export const quotaAnswer: z.ZodType<unknown> = z
   .strictObject({

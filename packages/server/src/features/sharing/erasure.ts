@@ -2,8 +2,10 @@
  * Erases references to one person, device or key: roles, invitations, rules, keys, idempotency receipts and authorship
  * in document histories. Changes are immutable, so a history that mentions the person is fully compacted.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises'
 import { DamagedRecordError, type DocumentHead, type OnDamaged } from '@joinery/sync'
+import { pages } from '@joinery/sync/internal'
 import { exemptFromReview, requireAdmitted } from '../../access/admission.ts'
 import type { SignOuts } from '../../access/sign-outs.ts'
 import { entryOf } from '../../api/entries.ts'
@@ -118,24 +120,16 @@ async function scrub({ store, onWarning }: ErasureOptions): Promise<string | und
 }
 
 /** Yields a tenant's documents page by page, skipping deleted documents because they cannot be changed. */
-async function* pagesOf(
-  { store }: ErasureOptions,
-  tenant: string,
-  onDamaged: OnDamaged,
-  from?: string,
-): AsyncGenerator<{ readonly heads: readonly DocumentHead[]; readonly cursor: string | undefined }> {
-  let cursor = from
-  do {
-    const page = await store.documents(tenant, { limit: PAGE, onDamaged, ...(cursor !== undefined && { cursor }) })
-    cursor = page.cursor
-    yield { heads: page.items, cursor }
-  } while (cursor !== undefined)
+function pagesOf({ store }: ErasureOptions, tenant: string, onDamaged: OnDamaged, cursor?: string) {
+  return pages({ limit: PAGE, onDamaged, ...(cursor !== undefined && { cursor }) }, (next) =>
+    store.documents(tenant, next),
+  )
 }
 
 async function requireOtherOwners(options: ErasureOptions, tenant: string, who: string): Promise<void> {
   const owned: string[] = []
   // Skip damaged heads, because their grants are lost.
-  for await (const { heads } of pagesOf(options, tenant, () => {})) {
+  for await (const { items: heads } of pagesOf(options, tenant, () => {})) {
     owned.push(...heads.filter((head) => isOnlyOwner(head, who)).map(({ key }) => key.id))
   }
   if (owned.length === 0) return
@@ -198,7 +192,7 @@ async function eraseFromDocuments(
   const { who, damage } = progress
   const isFollowed = (await options.hooks.followedLogs()).has(caller.tenant)
   let changes = 0
-  for await (const { heads, cursor } of pagesOf(options, caller.tenant, damage.note, from)) {
+  for await (const { items: heads, cursor } of pagesOf(options, caller.tenant, damage.note, from)) {
     for (const head of heads) {
       await damage.attempt(head.key.id, async () => {
         const isCompacted = await eraseFromDocument(options, caller, progress, head)

@@ -66,7 +66,7 @@ export function isProof(part: Uint8Array): boolean {
   return part[0] === KIND_PROOF
 }
 
-/** Decodes a stored proof. Returns undefined if the part is not a valid proof. */
+/** Decodes a stored proof. Returns undefined if the bytes are not a valid proof. */
 export function decodeProof(part: Uint8Array): ForkProof | undefined {
   if (!isProof(part)) return undefined
   const reader = new Reader(part, 1)

@@ -1,17 +1,9 @@
 /** An in-memory document that sends its local changes automatically, for clients without local storage. */
-import {
-  type Actor,
-  type FieldSpecs,
-  type JsonValue,
-  openChange,
-  readBundle,
-  type Schema,
-  SchemaDoc,
-  type TypeTable,
-  VersionVector,
-} from '@joinery/core'
+
+import { type Actor, type FieldSpecs, type JsonValue, type Schema, SchemaDoc, type TypeTable } from '@joinery/core'
 import type { Subscribed } from '../wire/frames.ts'
 import { type RefusalCode, SessionRefusal } from '../wire/refusal.ts'
+import { changesAfter } from './own-history.ts'
 import { RemoteDocument } from './remote-document.ts'
 import type { DocumentSession, FollowedEvents, RemoteOptions } from './remote-types.ts'
 import type { Outgoing, PendingChange } from './send-window.ts'
@@ -73,7 +65,7 @@ export class FollowedDocument<S extends FieldSpecs = FieldSpecs> extends RemoteD
     this.#isOffered = options.offered === true
     this.#events = events
     if (doc === undefined) return
-    if (through !== undefined) this.#pending = changesBehind(doc, actor, through)
+    if (through !== undefined) this.#pending = changesAfter(doc, actor.id, through, 'made')
     this.#follow(doc)
   }
 
@@ -181,18 +173,4 @@ function makeDoc<S extends FieldSpecs>(
   const options = { actor, ...(schema && { schema }), ...(types && { types }) }
   if (parts.length > 0) return SchemaDoc.load<S>(parts, options)
   return new SchemaDoc<S>({ ...options, incarnation: newIncarnation?.() ?? '' })
-}
-
-/** Returns the local changes after `through`, which must not be sent until they are offered. */
-function changesBehind<S extends FieldSpecs>(
-  doc: SchemaDoc<S, JsonValue>,
-  { id }: Actor,
-  through: number,
-): PendingChange[] {
-  const seen = [...doc.version().entries()].map(([actor, last]) => [actor, actor === id ? through : last] as const)
-  const bundle = doc.changesSince(new VersionVector(seen))
-  return (bundle === undefined ? [] : readBundle(bundle)).map((bytes) => {
-    const { actor, first, length } = openChange(bytes).header
-    return { bytes: bytes.slice(), actor, last: first + length - 1, state: 'made' }
-  })
 }

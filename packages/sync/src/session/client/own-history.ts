@@ -18,7 +18,7 @@ export function compareHistory(
   if (here <= known) return here === known && doc.checkOf(actor) === knownCheck ? [] : 'copied'
   const unsent = pending.find((change) => change.actor === actor && change.last > known)
   const next = unsent && openChange(unsent.bytes).header
-  const missing = next !== undefined && next.first <= known + 1 ? [] : changesAfter(doc, actor, known)
+  const missing = next !== undefined && next.first <= known + 1 ? [] : changesAfter(doc, actor, known, 'written')
   const behind = missing[0] === undefined ? next : openChange(missing[0].bytes).header
   // If there is a gap before the first available change, the histories cannot be compared, so assume that they match.
   const follows =
@@ -28,7 +28,12 @@ export function compareHistory(
 }
 
 /** Returns an actor's changes after counter `known`, or an empty array if they were compacted. */
-function changesAfter(doc: LocalDocument, actor: ActorId, known: number): readonly PendingChange[] {
+export function changesAfter(
+  doc: LocalDocument,
+  actor: ActorId,
+  known: number,
+  state: PendingChange['state'],
+): PendingChange[] {
   const version = [...doc.version().entries()].map(([each, counter]): [ActorId, number] => [
     each,
     each === actor ? known : counter,
@@ -37,6 +42,6 @@ function changesAfter(doc: LocalDocument, actor: ActorId, known: number): readon
   if (bundle === undefined) return []
   return readBundle(bundle).map((bytes) => {
     const { first, length } = openChange(bytes).header
-    return { bytes: bytes.slice(), actor, last: first + length - 1, state: 'written' }
+    return { bytes: bytes.slice(), actor, last: first + length - 1, state }
   })
 }

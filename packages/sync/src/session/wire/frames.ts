@@ -157,7 +157,7 @@ export interface Changes {
   readonly batch: number
   /** Requests an additional acknowledgement on receipt, before the batch is stored. */
   readonly tellReceived: boolean
-  /** Restarts sending after a refusal. Batches between the refused one and this one are ignored. */
+  /** True on the first batch resent after a refusal. The server ignores batches between the two. */
   readonly restart: boolean
   /** A bundle of changes, or a snapshot that restores changes the server has lost. */
   readonly payload: Uint8Array
