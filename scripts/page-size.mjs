@@ -9,9 +9,9 @@ const budgets = [
   { page: 'text, storage, tabs', bundler: 'esbuild', first: 98_550, all: 108_850 },
   { page: 'text, storage, tabs', bundler: 'Vite', first: 96_900, all: 106_950 },
   { page: 'text, storage, tabs', bundler: 'webpack', first: 105_900, all: 116_250 },
-  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 65_400, all: 115_000 },
-  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 64_450, all: 113_300 },
-  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 69_350, all: 119_950 },
+  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 65_400, all: 114_950 },
+  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 64_450, all: 113_150 },
+  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 69_250, all: 119_800 },
 ]
 
 /** The README's page: one file, including the code that could load later. */

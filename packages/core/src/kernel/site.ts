@@ -118,7 +118,7 @@ export class Site {
 
   /** Returns `time`, or throws if it is later than `timeMax`. */
   believed(time: number): number {
-    if (time > this.timeMax) refuse('CORE_TIME_AHEAD', 'timestamp is too far in the future')
+    if (time > this.timeMax) refuse('CORE_TIME_AHEAD', 'timestamp is too far ahead')
     return time
   }
 

@@ -39,6 +39,7 @@ test('closing one tracer of a client leaves another one running', async () => {
   const [kept, closed] = [traceEdits(client, { endpoint }), traceEdits(client, { endpoint })]
   await closed.close()
   const doc = client.open('plan', schema)
+  await doc.ready
   doc.change((root) => root.notes.insert(0, 'x'))
   await doc.saved()
   await kept.close()

@@ -10,7 +10,7 @@ export function fileMetrics({ counter, gauge }: Instruments): Pick<ServiceObserv
   const removedBytes = counter('joinery_files_removed_bytes_total', 'Bytes freed by removing files.')
   const paused = gauge(
     'joinery_files_removal_paused',
-    '1 while file removal is paused because the file storage may belong to another store. The log says why.',
+    'Set to 1 while file removal is paused because the file storage may belong to another store. The log says why.',
   )
   return {
     fileRemoved(reason, bytes) {
