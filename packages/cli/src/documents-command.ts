@@ -1,5 +1,4 @@
 /** The options of `joinery docs`. */
-
 import type { Command } from 'commander'
 import type { AccessOptions } from './access.ts'
 import type { Environment } from './environment.ts'

@@ -1,6 +1,5 @@
 // Release test: starts many processes.
 /** Runs the example script of the HTTP API against a real server on SQLite, with and without keys. */
-
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { closedUrl } from '../../../scripts/vitest/closed-port.ts'

@@ -3,7 +3,6 @@
  * `joinery serve --peer-addr`: several servers on one PostgreSQL that store each other's writes, and what happens when
  * one is killed.
  */
-
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'

@@ -1,6 +1,5 @@
 // Release test: starts many processes.
 /** `joinery serve` on PostgreSQL: several servers on one database, without revealing its password. */
-
 import { join } from 'node:path'
 import { migrate } from '@joinery/storage/archive'
 import { postgresStore } from '@joinery/storage/postgres'

@@ -1,5 +1,4 @@
 /** If a port is in use, a server fails before it creates a store. */
-
 import { once } from 'node:events'
 import { readdirSync } from 'node:fs'
 import { type AddressInfo, createServer, type Server } from 'node:net'

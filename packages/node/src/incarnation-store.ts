@@ -3,7 +3,6 @@
  * incarnation coexists with its successor. Its parts are the snapshot, if any, and the log after it. The summary that
  * the engine needs at startup is stored with the last part written.
  */
-
 import {
   blocksOf,
   DamagedRecordError,

@@ -29,6 +29,7 @@ import type { ServerMetrics } from './metrics/metrics.ts'
 import type { PeerNetwork } from './peers/network.ts'
 import { openRuleBook } from './permissions/rule-book.ts'
 import type { PreviewingPolicy } from './policy/policy.ts'
+import { Resources } from './resources.ts'
 import { onAnnounced } from './values/announce.ts'
 
 export interface BackendOptions {
@@ -76,8 +77,18 @@ const SEARCH_MS = 600_000
 
 /** Throws `StoreError`: `STORE_UNFINISHED` if a migration into the store was interrupted. */
 export async function openBackend(options: BackendOptions): Promise<Backend> {
+  const started = new Resources()
+  try {
+    return await startBackend(options, started)
+  } catch (error) {
+    await started.close()
+    throw error
+  }
+}
+
+async function startBackend(options: BackendOptions, started: Resources): Promise<Backend> {
   const { store, logger, metrics, random, nowMs, policy, limits, sessionLimits, files, network } = options
-  const audit = options.audit && new AuditBacklog(options.audit, { logger, nowMs })
+  const audit = options.audit && started.add(new AuditBacklog(options.audit, { logger, nowMs }))
   const log = boundedLog({ logger, now: nowMs, limits: defaultServerLimits, onLeftOut: metrics.logLineLeftOut })
   const onWarning = (message: string, cause: unknown): void => log.failed(cause, {}, message)
   const onDamaged = (error: DamagedRecordError): void => {
@@ -92,11 +103,13 @@ export async function openBackend(options: BackendOptions): Promise<Backend> {
   const watched = watchedStore(settings, (error) =>
     onWarning(`${error.message}; run joinery verify for repair instructions`, error),
   )
-  const quotas = await openQuotas({ store: watched, random, nowMs, onWarning })
-  const webhooks = await openWebhooks({ ...options, store: watched, onWarning, onDelivery: metrics.delivered })
+  const quotas = started.add(await openQuotas({ store: watched, random, nowMs, onWarning }))
+  const webhooks = started.add(
+    await openWebhooks({ ...options, store: watched, onWarning, onDelivery: metrics.delivered }),
+  )
   const instance = store.identity.seat ?? store.identity.storeId
   const onFailure = (cause: unknown): void => onWarning('traces were not delivered', cause)
-  const tracer = options.traces && new EditTracer({ ...options.traces, instance, nowMs, onFailure })
+  const tracer = options.traces && started.add(new EditTracer({ ...options.traces, instance, nowMs, onFailure }))
   const reads = [keys, rules, signOuts].map((each) => () => each.refresh())
   const lease =
     store.watch &&
@@ -125,6 +138,7 @@ export async function openBackend(options: BackendOptions): Promise<Backend> {
     ...(network && { network }),
     onWarning,
   })
+  started.add({ close: () => service.drain() })
   await network?.open(settings)
   const purge = setInterval(() => purgeReceipts(options), PURGE_MS).unref()
   const search = setInterval(() => collectFiles(service, logger), SEARCH_MS).unref()

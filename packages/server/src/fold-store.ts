@@ -1,5 +1,4 @@
 /** Compacts the history in a store that no server has open. */
-
 import { requireFinished, type Store } from '@joinery/sync'
 import type { Folded, FoldOptions } from './base-service.ts'
 import { SnapshotThread } from './compaction/snapshot-thread.ts'

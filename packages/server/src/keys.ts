@@ -4,7 +4,6 @@
  *
  * Revoked and expired keys keep their records. Otherwise removing the last key would turn off authentication.
  */
-
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { Store } from '@joinery/sync'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'

@@ -2,7 +2,6 @@
  * A store backed by any key-value storage, such as React Native's AsyncStorage or MMKV, files, or a service. All data
  * is also kept in memory.
  */
-
 import { type Store, StoreError } from '@joinery/sync'
 import type { Adapter, Write } from './common/adapter.ts'
 import { adapterStore } from './common/adapter-store.ts'
@@ -16,7 +15,7 @@ import { KeyValueTransaction } from './key-value/transaction.ts'
 import { Medium } from './memory/medium.ts'
 import { memoryReads } from './memory/reads.ts'
 
-export type { KeyValueLimits }
+export type { KeyValueLimits, KeyValues }
 
 export interface KeyValueStoreOptions {
   /** The prefix of all keys. Default `joinery`. */
@@ -106,5 +105,3 @@ function checkArguments(values: KeyValues, { limits, randomBytes }: KeyValueStor
 function failure(error: unknown, doing: string): StoreError {
   return toStoreError(error, doing, /quota|full|no space/i.test(String(error)) ? 'STORE_FULL' : 'STORE_IO')
 }
-
-export type { KeyValues }

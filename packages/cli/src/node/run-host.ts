@@ -1,5 +1,4 @@
 /** Runs a host (a cluster or catalog node with an HTTP API) until it is stopped. */
-
 import { type RunningHost, type ServeApiOptions, tryAddress } from '@joinery/http'
 import { type NodeObserver, type NodeStatus, nodeLog, nodeMetrics, observers } from '@joinery/node'
 import { openKeyRing } from '@joinery/server'

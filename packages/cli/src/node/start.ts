@@ -1,5 +1,4 @@
 /** `joinery node start`: sets up a node with its store, identity and transports, and shuts them down in order. */
-
 import { type JoineryNode, nodeLog, nodeMetrics, observers, serveNodeControl, startNode } from '@joinery/node'
 import { warnOfMissingWrites } from '@joinery/storage/internal'
 import { formatStoreUrl, openStore, parseStoreUrl } from '@joinery/storage/url'

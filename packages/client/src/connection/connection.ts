@@ -1,5 +1,4 @@
 /** One client connection. Obtains a key, connects, and reconnects with a new key if the server rejects it. */
-
 import { encodeUtf8 } from '@joinery/core'
 import type { Host } from '@joinery/http-client/common'
 import { ClientError } from '@joinery/http-client/common'

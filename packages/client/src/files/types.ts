@@ -1,5 +1,4 @@
 /** The public types for files and images attached to documents. */
-
 import type { ClientError } from '@joinery/http-client/common'
 import type { FileLimits } from './limits.ts'
 import type { FileStorage, FileValue } from './storage.ts'

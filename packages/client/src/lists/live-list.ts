@@ -1,5 +1,4 @@
 /** A live list: the server's rows, or the cached rows when offline, with local edits applied on top. */
-
 import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import { LiveQuery, QueryError, type Where } from '@joinery/query'

@@ -2,7 +2,6 @@
  * The local copy of a document: its current state, its pending changes, and their persistence. A change is stored
  * before it is sent, except during a burst (see `WriteBehind`). Updates from the server go into the same log.
  */
-
 import {
   type Actor,
   CoreError,

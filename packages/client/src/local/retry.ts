@@ -1,5 +1,4 @@
 /** Exponential backoff for storage and connection retries. */
-
 import type { Host } from '@joinery/http-client/common'
 import { backoffMs, equalJitter } from '@joinery/sync/backoff'
 import type { LiveLimits } from '../client/limits.ts'

@@ -4,7 +4,6 @@
  * Writes are deferred only during a burst. The stored record then marks the actor as retired, so that its operation ids
  * are not reused if the page closes or the power fails.
  */
-
 import { CoreError, type FieldSpecs } from '@joinery/core'
 import type { Position } from '@joinery/sync'
 import { onHide } from '../client/host.ts'

@@ -1,5 +1,4 @@
 /** Resends document data that the server has lost, for example after a restore from backup. */
-
 import { CoreError, type FieldSpecs, type VersionVector } from '@joinery/core'
 import { partsAt } from '@joinery/core/internal'
 import type { StoredThere, SyncSession } from '@joinery/sync'

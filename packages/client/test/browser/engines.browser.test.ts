@@ -1,6 +1,5 @@
 // Release test: needs Firefox and WebKit.
 /** The SDK in Firefox and WebKit: what a page keeps, and has again. Chromium runs the other tests of this folder. */
-
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { type Engine, startEngine } from '../../../../scripts/browser/engines.ts'
 import { type PageServer, servePage } from '../../../../scripts/browser/page-server.ts'

@@ -1,5 +1,4 @@
 /** Files of live documents: added on one device, shown on others. */
-
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { defineSchema, lww } from '@joinery/core'

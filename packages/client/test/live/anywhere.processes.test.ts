@@ -2,7 +2,6 @@
  * The built client where there is only ECMAScript, timers and what the application passes: React Native has little
  * more.
  */
-
 import { randomBytes } from 'node:crypto'
 import { fileURLToPath } from 'node:url'
 import { createContext, runInContext } from 'node:vm'

@@ -1,5 +1,4 @@
 /** Clients in applications that are bundled for a server, and what is said of connections that fail. */
-
 import { execFile } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { createServer } from 'node:http'

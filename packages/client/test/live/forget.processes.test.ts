@@ -1,5 +1,4 @@
 /** Documents that leave the device: on demand, and when nobody opened them for long. */
-
 import { defineSchema, orSet } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { afterAll, beforeAll, expect, it } from 'vitest'

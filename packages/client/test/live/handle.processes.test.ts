@@ -1,5 +1,4 @@
 /** The handle of a document: what it tells whom, presence, undo, keys, limits. */
-
 import { defineSchema, list, lww, orMap, orSet, text } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'

@@ -1,5 +1,4 @@
 /** The history of a document, as an application reads it. */
-
 import { defineSchema, list, text } from '@joinery/core'
 import { expect, test } from 'vitest'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'

@@ -1,5 +1,4 @@
 /** Whether an application may show a document as empty. */
-
 import { defineSchema, lww } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { afterAll, beforeAll, expect, it } from 'vitest'

@@ -2,7 +2,6 @@
  * The SDK against a real server: documents that change at once, follow, and survive what happens to connections and
  * processes.
  */
-
 import { join } from 'node:path'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { sqliteStore } from '@joinery/storage/sqlite'

@@ -1,5 +1,4 @@
 /** The tabs of a browser on one origin, in one process: clients that share a storage and a connection. */
-
 import { BroadcastChannel } from 'node:worker_threads'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'

@@ -2,7 +2,6 @@
  * What the server does not take: edits of a wrong field, of another life, of a deleted document, under a wrong clock or
  * key.
  */
-
 import { join } from 'node:path'
 import { defineSchema, list, lww, orSet, pnCounter } from '@joinery/core'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'

@@ -3,7 +3,6 @@
  * What happens at the other end: keys that expire, servers that stop, are put back, or begin anew; and storages that
  * are copied.
  */
-
 import { execFile } from 'node:child_process'
 import { copyFileSync, cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'

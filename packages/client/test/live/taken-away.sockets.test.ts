@@ -1,5 +1,4 @@
 /** A storage that is taken away while the client is open, as browsers do: what goes into the next one. */
-
 import { defineSchema, defineSeed, lww } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import { type Store, StoreError } from '@joinery/sync'

@@ -1,5 +1,4 @@
 /** Edits of documents that were closed before the server had them: nobody has to open those again. */
-
 import { defineSchema, list, lww, orSet, struct, text } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'

@@ -1,5 +1,4 @@
 /** Earlier versions of a document, as an application reads and restores them. */
-
 import { readVersion } from '@joinery/client'
 import { defineSchema, json, list, lww, richText, struct, text, tree } from '@joinery/core'
 import { expect, test } from 'vitest'

@@ -1,5 +1,4 @@
 /** Handles of components, without the components: when they close. */
-
 import { defineMigration, defineSchema, defineSeed, lww } from '@joinery/core'
 import { expect, it } from 'vitest'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'

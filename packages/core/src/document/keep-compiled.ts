@@ -3,7 +3,6 @@
  * document at a time would recompile everything for each. Two small documents are kept alive to prevent this. They
  * contain no maps or sets, because keeping those alive slows down changes to other maps and sets.
  */
-
 import { actorId, replicaId } from '../causality/actor.ts'
 import { HybridClock } from '../causality/hybrid-clock.ts'
 import type { Spec } from '../kernel/spec.ts'

@@ -2,7 +2,6 @@
  * Write timestamps. Writes are stamped when queued, so that last-writer-wins follows edit order rather than arrival
  * order. The timestamp is kept separate from the operation until sending, because it may need a clock skew correction.
  */
-
 import type { JsonValue } from '@joinery/core'
 import { isObject } from '@joinery/core/internal'
 import type { DocumentType, Operation } from '@joinery/sync'

@@ -2,7 +2,6 @@
  * The dictionary-encoded values of one field in a packed part. Distinct values are stored once, sorted by key, and each
  * entry stores the number of its value. A key range is thus a range of numbers, so the column is its own index.
  */
-
 import type { JsonValue } from '@joinery/core'
 import { firstWhere } from '@joinery/core/internal'
 import type { Bitset } from '../bitset.ts'

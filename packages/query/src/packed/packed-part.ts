@@ -1,5 +1,4 @@
 /** Immutable packed entries and their indexes. Replacing or deleting an entry only removes it from the `all` set. */
-
 import type { JsonValue } from '@joinery/core'
 import { firstWhere } from '@joinery/core/internal'
 import { Bitset } from '../bitset.ts'

@@ -2,7 +2,6 @@
  * Implements `Idempotency-Key` for settings, where a late retry would undo someone else's newer change. Unlike a
  * document write, such a request is never rejected because of its key, and no response is stored.
  */
-
 import type { ServiceContext } from '../documents/context.ts'
 import { answered, receiptLock, receiptOfExecution } from '../documents/receipts.ts'
 import { sha256 } from '../sha256.ts'

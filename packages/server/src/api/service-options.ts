@@ -1,5 +1,4 @@
 /** The dependencies and settings of the document service. */
-
 import type { Actor, ActorId } from '@joinery/core'
 import type { Scheduler, SessionLimits, Store } from '@joinery/sync'
 import type { AccessLease } from '../access/lease.ts'

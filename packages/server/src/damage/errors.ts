@@ -1,5 +1,4 @@
 /** Errors for damaged data. Separate from `ServerErrorCode`, which existing programs match exhaustively. */
-
 import { type RefusalClass, refusalClass } from '@joinery/http'
 import type { DamagedRecord } from '@joinery/sync'
 

@@ -2,7 +2,6 @@
  * Records which data a backup of a damaged store omits. The list and the replacements for lost settings are ordinary
  * values, so the archive format is unchanged and every release restores the replacements.
  */
-
 import { compareUtf8 } from '@joinery/core'
 import type { StoreItem } from '@joinery/storage/archive'
 import { isCompanionTenant } from '@joinery/sync/internal'

@@ -2,7 +2,6 @@
  * Replaces damaged settings with values that deny access. Servers use the replacement in memory and leave the record
  * unchanged; `joinery verify --repair` stores it.
  */
-
 import { randomUUID } from 'node:crypto'
 import { DamagedRecordError, type OnDamaged, ownValuePrefix, type Store, unfinishedValue } from '@joinery/sync'
 import { pages } from '@joinery/sync/internal'

@@ -6,7 +6,6 @@
  * An actor is owned by the first subject that sends a change for it, or by the server that used it for HTTP requests.
  * Changes from clients without a subject do not establish ownership.
  */
-
 import type { ActorId, Dot } from '@joinery/core'
 import { firstWhere } from '@joinery/core/internal'
 import { isSuccessor } from './successor.ts'

@@ -1,5 +1,4 @@
 /** Computes the difference between two JSON values as a JSON Patch (RFC 6902). */
-
 import type { JsonValue } from '@joinery/core'
 import { isObject } from '@joinery/core/internal'
 import type { JsonPatchOperation } from '../types.ts'

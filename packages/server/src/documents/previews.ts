@@ -1,5 +1,4 @@
 /** Runs writes on a copy of the document, so that a policy can preview their effect. */
-
 import { CoreError, Doc, type Patch } from '@joinery/core'
 import { type DocumentKey, documentValue, OperationError } from '@joinery/sync'
 import { ServerError } from '../errors.ts'

@@ -3,7 +3,6 @@
  * is part of an increasing sequence, whose latest receipt is kept forever. Other keys are kept for a day. Receipts are
  * scoped to the authenticated person or device, so nobody else can read them or advance their sequence.
  */
-
 import type { OnDamaged, Receipt, Store } from '@joinery/sync'
 import { pages } from '@joinery/sync/internal'
 import { ServerError } from '../errors.ts'

@@ -2,7 +2,6 @@
  * Derives a new server actor for a document that was lost or has lost changes. Devices may still hold changes by the
  * old actor. If the server kept that actor, it would reject those changes and reuse their dots.
  */
-
 import { type Actor, type ActorId, parseActorId, replicaOf } from '@joinery/core'
 import { sha256 } from '../sha256.ts'
 

@@ -1,5 +1,4 @@
 /** The public interface of an embedded sync server. */
-
 import type { FileStore, SessionLimits, Store } from '@joinery/sync'
 import type { OpenWebSocket } from '@joinery/transport/websocket'
 import type { Logger } from 'pino'
@@ -44,7 +43,7 @@ export interface SyncServerOptions {
    * Connects to other servers on the same PostgreSQL store. `listen` is the `tcp://HOST:PORT` address at which they can
    * reach this server. `secret` must be the same on all servers and at least 32 bytes long.
    */
-  readonly peers?: { readonly listen: string; readonly secret: string | Uint8Array }
+  readonly peers?: { readonly listen: string; readonly secret: string }
   /** Authenticates clients. By default they need an API key; until a key exists, only local clients have access. */
   readonly authenticate?: Authenticate
   /** Accepts user tokens in addition to API keys. Cannot be combined with `authenticate`. */

@@ -14,6 +14,7 @@ export async function serverOptionsOf(
   const { policy, audit, sessionLimits, fileLimits, historyLimits, privateWebhooks, webhookLimits, traces } = options
   const same = { policy, audit, sessionLimits, fileLimits, historyLimits, privateWebhooks, webhookLimits, traces }
   const { files, peers, tracer, serviceLimits: limits } = options
+  if (tracer && !tracer.startSpan) throw new TypeError("tracer must be a Tracer, such as trace.getTracer('joinery')")
   const given = options.store ?? defaultStoreUrl
   const store = typeof given === 'string' ? { url: storeUrlOf(given) } : { open: await given }
   return {
@@ -38,9 +39,7 @@ function networkOf({ listen, secret }: Required<SyncServerOptions>['peers'], sto
   if (!/^tcp:\/\/(?!0\.0\.0\.0:|\[::\]:).+:\d+$/.test(listen)) {
     throw new TypeError(`peers.listen must be tcp://HOST:PORT with a host that other servers can reach, got ${listen}`)
   }
-  if (typeof secret !== 'string' && !(secret instanceof Uint8Array))
-    throw new TypeError('peers.secret must be a string or bytes')
-  const bytes = typeof secret === 'string' ? Buffer.from(secret.trim()) : secret
+  if (typeof secret !== 'string') throw new TypeError('peers.secret must be a string')
   const scheduler = nodeScheduler(() => performance.now())
-  return new PeerNetwork({ listen, secret: bytes, random: randomBytes, scheduler })
+  return new PeerNetwork({ listen, secret: Buffer.from(secret.trim()), random: randomBytes, scheduler })
 }

@@ -30,6 +30,7 @@ import { createSyncApp } from '../sync-app.ts'
 import { fastifyPlugin } from './fastify.ts'
 import { fetchHandler, type HandlerOptions, nodeHandler, upgradeHandler } from './handlers.ts'
 import { localSockets, withHost } from './host-client.ts'
+import { optionWarnings } from './option-warnings.ts'
 import type { SyncServer, SyncServerOptions } from './options.ts'
 import { serverOptionsOf } from './server-options.ts'
 
@@ -41,6 +42,7 @@ const API_VERSION = '1'
  * origin, `ServerStartError` for invalid `tokens`, and `StoreUrlError` or `StoreError` for the store.
  */
 export async function createSyncServer(options: SyncServerOptions = {}): Promise<SyncServer> {
+  for (const warning of optionWarnings(options)) process.emitWarning(`createSyncServer: ${warning}`)
   const mountPath = checkMountPath(options.path ?? '')
   const allowOrigins = (options.allowOrigins ?? []).map(checkOrigin)
   const logger = options.logger ?? pino({ level: 'warn', base: null }, destination(2))

@@ -2,7 +2,6 @@
  * Parses `Accept` parameters, which select response formats and name the user a request is for. They are carried in
  * `Accept` because older servers ignore them there, and browsers may send that header to any origin.
  */
-
 import { eachId } from '../documents/ids.ts'
 import { yieldToEventLoop } from '../documents/yield-to-event-loop.ts'
 import { ServerError } from '../errors.ts'

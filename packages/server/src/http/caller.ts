@@ -1,5 +1,4 @@
 /** Identifies the caller of a request from its headers and API key. */
-
 import { type HttpEnv, headerText, singleHeader, type TextRule } from '@joinery/http'
 import type { Context } from 'hono'
 import type { Sender } from '../access/access.ts'
@@ -47,7 +46,7 @@ export function operatorOf(c: HttpContext, options: ResolvedOptions): Caller {
 export function senderOf({ req, env }: HttpContext): Sender {
   return {
     remoteAddress: env?.incoming?.socket.remoteAddress ?? env?.remoteAddress,
-    request: () => new Request(req.url, { headers: req.raw.headers }),
+    request: () => new Request(req.url, { method: req.method, headers: req.raw.headers }),
   }
 }
 

@@ -3,7 +3,6 @@
  * conventions: they end in base units (`_seconds`, `_bytes`), and counters end in `_total`. Labels have low
  * cardinality, and callers cannot introduce new values.
  */
-
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client'
 import { fileMetrics } from '../features/files/metrics.ts'
 import { webhookGauges, webhookMetrics } from '../features/webhooks/metrics.ts'

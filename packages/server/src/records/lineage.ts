@@ -1,5 +1,4 @@
 /** Tracks the identity of list elements through a JSON Patch, because the patched JSON alone does not reveal it. */
-
 import { type Container, type JsonValue, OrMap, Rga, Struct, Tree } from '@joinery/core'
 import { childOf, isArray, isObject, type JsonObject, matchElements, placeOf } from '@joinery/core/internal'
 import type { Lineage, Origins } from './context.ts'

@@ -1,5 +1,4 @@
 /** Classifies blocks, as far as is possible without the application's schema. */
-
 import type { Block, NodeHead, Run, Wrapper } from '@joinery/core'
 import { percentDecoded } from '../percent-decoded.ts'
 

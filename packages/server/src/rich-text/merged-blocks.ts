@@ -1,5 +1,4 @@
 /** Builds the blocks that result from applying a request's edits to the current text. */
-
 import { type Block, isSameJson, type Marks, type Run } from '@joinery/core'
 import { extendsMark, mergeAttributes, mergeEmbed, mergeHead } from './attributes.ts'
 import { isLeaf } from './block-kinds.ts'

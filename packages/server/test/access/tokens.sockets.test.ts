@@ -1,5 +1,4 @@
 /** Which tokens are accepted, whom they name, and where their keys come from. */
-
 import { generateKeyPairSync } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,4 @@
 /** Nothing is granted without its line in the audit log. Revocations do not wait for theirs. */
-
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

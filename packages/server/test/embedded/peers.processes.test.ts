@@ -1,5 +1,5 @@
-import { freePort, startPostgres } from '@joinery/test-servers'
-import { expect, onTestFinished, test } from 'vitest'
+import { freePort, startPostgres, startRefusing } from '@joinery/test-servers'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { closedAddress } from '../../../../scripts/vitest/closed-port.ts'
 import { createSyncServer } from '../../src/index.ts'
 
@@ -34,4 +34,15 @@ test.each([
   [database, 'tcp://127.0.0.1:0', 'short', '32'],
 ])('peers on %s at %s are checked before the store is opened', async (store, listen, secret, message) => {
   await expect(createSyncServer({ store, peers: { listen, secret } })).rejects.toThrow(message)
+})
+
+test('a failed start leaves no timer running', async () => {
+  const [postgres, taken] = [await startPostgres(), await startRefusing()]
+  onTestFinished(() => taken.close().then(() => postgres.remove()))
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  onTestFinished(() => void vi.useRealTimers())
+  for (const options of [{ peers: { listen: `tcp://${taken.address}`, secret } }, { traces: { endpoint: 'x' } }]) {
+    await expect(createSyncServer({ store: postgres.url, ...options })).rejects.toThrow()
+    expect(vi.getTimerCount()).toBe(0)
+  }
 })

@@ -1,5 +1,4 @@
 /** What an erasure leaves in the files of the store, and for webhooks. */
-
 import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { expect, test } from 'vitest'

@@ -1,5 +1,4 @@
 /** Reads all items of a store in the canonical order used for hashing. */
-
 import {
   DamagedRecordError,
   DamagedStoreError,

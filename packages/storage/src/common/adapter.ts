@@ -4,7 +4,6 @@
  * An adapter only reads and writes. It receives validated arguments and decoded cursors, and `writes.ts` decides which
  * writes to reject. It stores each record with its checksum (`checksums.ts`) and returns both unverified.
  */
-
 import type {
   Commit,
   DocumentHead,

@@ -1,5 +1,4 @@
 /** Bounds of connections at their value and one beyond, where no other test has them. */
-
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { afterEach, expect, test } from 'vitest'

@@ -1,5 +1,4 @@
 /** Networks of the suite: nodes that know each other's keys, or a secret, over real sockets. */
-
 import { randomBytes } from 'node:crypto'
 import { closedAddress } from '../../../../scripts/vitest/closed-port.ts'
 import { memoryNetwork } from '../../src/memory.ts'

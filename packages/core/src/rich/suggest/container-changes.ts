@@ -1,5 +1,4 @@
 /** Suggested in-place changes to a container: new attributes, or merging or splitting a table cell. */
-
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import type { PlacedBlock } from '../blocks.ts'

@@ -2,7 +2,6 @@
  * An editor displays text without its suggested formatting, so edits do not reflect that formatting. These functions
  * combine an edit with the same user's earlier suggestions.
  */
-
 import { isSameJson } from '../../codec/difference.ts'
 import type { PlacedBlock } from '../blocks.ts'
 import { isSameHead, type NodeHead, type Wrapper } from '../blocks.ts'

@@ -1,5 +1,4 @@
 /** One user's pending suggestions for marks, block types and containers. */
-
 import type { PlacedBlock } from '../blocks.ts'
 import { FORMATTED, STRUCK } from '../names.ts'
 import type { Range } from '../runs.ts'

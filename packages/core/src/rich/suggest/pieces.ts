@@ -1,5 +1,4 @@
 /** Splits an edit that touches several places into pieces, so that the text between them is not rewritten. */
-
 import { difference, textDifference } from '../../codec/difference.ts'
 import type { PlacedBlock } from '../blocks.ts'
 import { type Block, MARKER, sliceRuns, unitsOf } from '../blocks.ts'

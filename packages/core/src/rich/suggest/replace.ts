@@ -1,5 +1,4 @@
 /** Converts an editor's block edits into suggestions. */
-
 import type { PlacedBlock } from '../blocks.ts'
 import { type Block, EMBED, isSameHead, MARKER, type Run } from '../blocks.ts'
 import { RichIndex } from '../rich-index.ts'

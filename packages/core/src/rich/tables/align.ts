@@ -1,5 +1,4 @@
 /** Reorders rows and columns before `set()` diffs blocks, so that a moved column does not look like text edits. */
-
 import { pushTo } from '../../lists.ts'
 import { type Block, MARKER, unitsOf } from '../blocks.ts'
 import { isReproducible } from '../units.ts'

@@ -1,5 +1,4 @@
 /** Writes the computed table layout back to the document. This has no visible effect, so it is not undoable. */
-
 import { unrecorded } from '../../kernel/container.ts'
 import type { PlannedWrite } from '../block-writer.ts'
 import type { Block } from '../blocks.ts'

@@ -1,5 +1,4 @@
 /** A view of a text's blocks with tables laid out by row and column ids, as editors display them. */
-
 import type { OrMap } from '../../types/or-map.ts'
 import type { WriteOptions } from '../block-writer.ts'
 import type { Block, PlacedBlock } from '../blocks.ts'

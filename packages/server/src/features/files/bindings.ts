@@ -3,7 +3,6 @@
  * replaces a newer one with an older one, because stores with different histories, such as an original and its restored
  * backup, may share the record and each needs its own binding.
  */
-
 import type { DocumentHead, LogEntry } from '@joinery/sync'
 import type { Binding, FileRecord } from './record.ts'
 

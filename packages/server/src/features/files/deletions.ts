@@ -1,5 +1,4 @@
 /** Decides whether a file was deleted with its document. Used by downloads, uploads, backups and the collector. */
-
 import { readHeads } from '@joinery/storage/archive'
 import { DamagedStoreError, type DocumentHead, type DocumentKey, type Store } from '@joinery/sync'
 import { authorOf, documentAttributes } from '../../documents/attributes.ts'

@@ -1,5 +1,4 @@
 /** Reads whole files piece by piece, for backups and copies. Damaged files are reported and skipped. */
-
 import { isDeepStrictEqual } from 'node:util'
 import { type FileStore, StoreError } from '@joinery/sync'
 import { mergeRecords } from './bindings.ts'

@@ -1,5 +1,4 @@
 /** Checks directly in a store whether a document refers to a file. Damaged records are skipped. */
-
 import { actorId, CoreError, Doc, HybridClock, replicaId } from '@joinery/core'
 import { blocksOf, type DocumentKey, readConsistently, readContent, type Store } from '@joinery/sync'
 import { companionPrefix, companionTenant, pages } from '@joinery/sync/internal'

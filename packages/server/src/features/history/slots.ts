@@ -3,7 +3,6 @@
  * and its last log entry is the snapshot. Slots are reused, because a store keeps every head forever. Each write checks
  * the slot's expected version, so servers that share a store need no lock.
  */
-
 import { actorId, Doc, HybridClock, replicaId } from '@joinery/core'
 import {
   blocksOf,

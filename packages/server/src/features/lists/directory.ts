@@ -2,7 +2,6 @@
  * An in-memory index of the grants and list fields of a tenant's documents, optionally limited to an id prefix. It
  * exists while clients have lists open. Commits update it incrementally, so a change needs no rescan.
  */
-
 import { truncate } from '@joinery/core/internal'
 import { type DocumentHead, SessionRefusal, type Store } from '@joinery/sync'
 import { pages } from '@joinery/sync/internal'

@@ -1,5 +1,4 @@
 /** Measures what a tenant has stored. */
-
 import { readLog, type Store, type StoredUse } from '@joinery/sync'
 import { companionTenant, pages } from '@joinery/sync/internal'
 import { unlessDamaged } from '../../damage/watched-store.ts'

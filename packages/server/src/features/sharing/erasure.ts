@@ -2,7 +2,6 @@
  * Erases references to one person, device or key: roles, invitations, rules, keys, idempotency receipts and authorship
  * in document histories. Changes are immutable, so a history that mentions the person is fully compacted.
  */
-
 import { setTimeout as sleep } from 'node:timers/promises'
 import { DamagedRecordError, type DocumentHead, type OnDamaged } from '@joinery/sync'
 import { pages } from '@joinery/sync/internal'

@@ -46,7 +46,7 @@ export class PrivateAddress extends Error {
   override readonly name = 'PrivateAddress'
 
   constructor() {
-    super('the address is on this machine or a private network: use joinery serve --private-webhooks to allow it')
+    super('the address is on this machine or a private network: set --private-webhooks or privateWebhooks')
   }
 }
 

@@ -1,5 +1,4 @@
 /** An in-memory document that sends its local changes automatically, for clients without local storage. */
-
 import { type Actor, type FieldSpecs, type JsonValue, type Schema, SchemaDoc, type TypeTable } from '@joinery/core'
 import type { Subscribed } from '../wire/frames.ts'
 import { type RefusalCode, SessionRefusal } from '../wire/refusal.ts'

@@ -2,7 +2,6 @@
  * The client side of the sync protocol: many documents over one connection, across reconnects. It does no I/O: the
  * transport calls `connected`, `receive` and `disconnected`, and reads the reconnect delay from `retryInMs`.
  */
-
 import { encodeUtf8 } from '@joinery/core'
 import { type BackoffRange, backoffMs, equalJitter } from '../../backoff.ts'
 import type { Packer } from '../wire/compression.ts'

@@ -1,5 +1,4 @@
 /** Notifies a subscriber when its access to a document changes, and ends the subscription if access is revoked. */
-
 import type { RefusalCode } from '../wire/refusal.ts'
 import type { AccessState } from '../wire/roles.ts'
 import { everythingAllowed, includesRole } from '../wire/roles.ts'
