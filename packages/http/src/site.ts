@@ -77,7 +77,7 @@ export function readSite(options: SiteOptions, siteBytesMax: number, place = '/'
       files.set(name, siteFile(name, body))
     }
     const found = files.get(`${at}${page}`)
-    if (found === undefined) return invalid(from as string, `does not contain ${page}`)
+    if (found === undefined) return invalid(from as string, `has no ${page}`)
     files.set(at as string, found)
   }
   return { files, pages, made, others: Object.keys(below) }

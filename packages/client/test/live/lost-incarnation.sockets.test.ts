@@ -60,7 +60,7 @@ describe.each([
     const first = await anna(server.url)
     await expect.poll(() => first.doc.toJSON()).toEqual({ items: ['other'] })
     expect(first.doc.status.lastError?.message).toContain('doc.refused')
-    expect(warnings[0]).toMatch(/a device has an incarnation of .* it belongs to node:anna/)
+    expect(warnings[0]).toMatch(/a device has an incarnation of .* the device belongs to node:anna/)
     await first.doc.close()
     await expect.poll(() => first.started.unsent()).toEqual(['today'])
     await first.started.close()

@@ -180,7 +180,7 @@ function isPublicSigningKey(key: JWK | null): boolean {
 function flawOf(key: JWK): string | undefined {
   try {
     const bits = createPublicKey({ key: { ...key }, format: 'jwk' }).asymmetricKeyDetails?.modulusLength ?? RSA_BITS_MIN
-    return bits < RSA_BITS_MIN ? `an RSA key must have at least ${RSA_BITS_MIN} bits, got ${bits}` : undefined
+    return bits < RSA_BITS_MIN ? `an RSA key must have at least ${RSA_BITS_MIN} bits, got ${bits} bits` : undefined
   } catch (error) {
     return `a key is malformed: ${(error as Error).message}`
   }

@@ -1,5 +1,6 @@
 import type { Store } from '@joinery/sync'
 import { commitGatherMsMax } from './limits.ts'
+import { sleep } from './yield-to-event-loop.ts'
 
 /** The number of rounds for which pacing continues after clients last wrote concurrently. */
 const PACED_ROUNDS = 4
@@ -35,7 +36,7 @@ export class CommitPace {
     if (this.#pause !== undefined || this.#pacedRounds === 0) return
     this.#pacedRounds -= 1
     // Unlike the scheduler's timers, this one keeps the process alive while edits are pending.
-    this.#pause = new Promise((resolve) => setTimeout(resolve, commitGatherMsMax)).then(() => {
+    this.#pause = sleep(commitGatherMsMax).then(() => {
       this.#pause = undefined
     })
   }

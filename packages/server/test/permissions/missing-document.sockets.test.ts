@@ -78,7 +78,7 @@ test('whoever creates the id anew owns it, and the copy of the first creator is 
   const ann = await site.open('ann')
   await expect.poll(() => ann.doc.refused.list, SOON).toMatchObject([{ value: { items: ['only copy'] } }])
   expect(await site.owners()).toEqual(['ben'])
-  expect(site.logged()).toMatch(/a device has an incarnation of .* it belongs to user:ann/)
+  expect(site.logged()).toMatch(/a device has an incarnation of .* the device belongs to user:ann/)
   await ann.close()
   await expectKept(site, 'ann')
 })

@@ -8,9 +8,9 @@ import { yieldToEventLoop } from '../../src/documents/yield-to-event-loop.ts'
 import { NOW_MS, testService } from '../http/harness.ts'
 
 const pauses = vi.hoisted((): (() => void)[] => [])
-vi.mock('node:timers/promises', async (original) => ({
+vi.mock('../../src/documents/yield-to-event-loop.ts', async (original) => ({
   ...(await original<object>()),
-  setTimeout: () => new Promise<void>((resolve) => pauses.push(resolve)),
+  sleep: () => new Promise<void>((resolve) => pauses.push(resolve)),
 }))
 
 const schema = defineSchema({ body: text() })
