@@ -35,7 +35,7 @@ export function memoryMedium(): MemoryMedium {
   return handle
 }
 
-/** Opens a store in memory. Throws `STORE_LOCKED` when another store has the medium open. */
+/** Opens a store in memory. Throws `STORE_LOCKED` if another open store uses the same `MemoryMedium`. */
 export function memoryStore(options: MemoryStoreOptions = {}): Store {
   const medium = media.get(options.medium ?? memoryMedium())!
   if (medium.open) throw new StoreError('STORE_LOCKED', 'this MemoryMedium is already in use by another store')

@@ -232,7 +232,7 @@ export abstract class Container extends RetiredMembers implements Encodable {
   }
 
   #requireStandalone(): void {
-    if (!this[$.place].site.standalone) refuse('CORE_NOT_IN_CHANGE', 'call this method on the document, not a field')
+    if (!this[$.place].site.standalone) refuse('CORE_NOT_IN_CHANGE', 'call this on the document, not a field')
   }
 
   /**

@@ -1,4 +1,4 @@
-/** Diffs the current blocks of a text against the wanted blocks. */
+/** Diffs the current blocks of a text against the target blocks. */
 import { type Difference, difference } from '../codec/difference.ts'
 import { pushTo } from '../lists.ts'
 import { firstWhere } from '../search.ts'

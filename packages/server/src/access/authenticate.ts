@@ -41,7 +41,7 @@ export interface AuthenticatedAccessOptions extends Deadline {
 }
 
 const USER_UNDEFINED =
-  'authenticate returned `user: undefined`, so the client acts for the whole tenant: return false to refuse it, or leave `user` out'
+  'authenticate returned `user: undefined` or other fields without `user`, so the client acts for the whole tenant: return false to refuse it, or return only `tenant` and `node`'
 
 export function accessByCallback(options: AuthenticatedAccessOptions): Access {
   let hasWarned = false
@@ -67,9 +67,10 @@ export function accessByCallback(options: AuthenticatedAccessOptions): Access {
   }
 }
 
-/** Detects `user: undefined`, probably from a missing token claim. Still accepted for backward compatibility. */
+/** Detects a missing token claim or a misspelt `user`. Still accepted for backward compatibility. */
 const lacksItsUser = (identity: Identity): boolean =>
-  'user' in identity && (identity.user ?? identity.role) === undefined
+  (identity.user ?? identity.role) === undefined &&
+  Object.keys(identity).some((key) => !['tenant', 'node', 'groups'].includes(key))
 
 function admittedAs({ tenant, node, user, groups, role }: Identity): Admitted {
   return {

@@ -1,6 +1,6 @@
 /**
  * An invitation is valid only while its creator owns the document. Invitations from earlier releases record only the
- * creator's name, which cannot prove ownership via a group or token. They stay valid until that name loses a role.
+ * creator's name, so roles from groups or tokens cannot be checked. They stay valid until the creator loses a role.
  */
 import type { Principal } from '@joinery/sync'
 import type { KeyRing } from '../keys.ts'

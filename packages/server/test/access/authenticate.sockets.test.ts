@@ -5,6 +5,8 @@ import { startPeople } from '../live/people.ts'
 
 test.each<[Identity, number]>([
   [{ tenant: 'acme', user: undefined }, 1],
+  [{ tenant: 'acme', role: undefined }, 1],
+  [{ tenant: 'acme', userId: 'ann' }, 1],
   [{ tenant: 'acme', user: undefined, role: 'reader' }, 0],
   [{ tenant: 'acme', user: 'ann' }, 0],
   [{ tenant: 'acme' }, 0],
