@@ -79,5 +79,5 @@ export const builtInFeatures: readonly Feature<DocumentServiceOptions, Partial<D
 export function createDocumentService(
   options: DocumentServiceOptions,
 ): DocumentService & { readonly live: ReleasedLiveDocuments } {
-  return createService({ ...options, snapshotBuilder: new SnapshotThread(options.onWarning) }, builtInFeatures)
+  return createService(options, builtInFeatures, new SnapshotThread(options.onWarning))
 }

@@ -64,7 +64,7 @@ interface Parts extends ServiceParts {
   readonly stop: () => void
 }
 
-export function assemble(options: BaseServiceOptions): Parts {
+export function assemble(options: BaseServiceOptions, snapshotBuilder?: SnapshotBuilder): Parts {
   const { actor, newIncarnation, nowMs, observer, onWarning, audit, lease } = options
   const { scheduler = nodeScheduler(nowMs) } = options
   const limits = { ...serviceLimits, ...options.limits }
@@ -107,7 +107,7 @@ export function assemble(options: BaseServiceOptions): Parts {
         (await isLeftOut(store, key, copy)) ? () => true : hooks.keptVersions?.heldFor(key),
     },
   })
-  const compactor = compactorOf(context, registry, options.snapshotBuilder)
+  const compactor = compactorOf(context, registry, snapshotBuilder)
   const turns = new Turns({ store, nowMs })
   const committer = new Committer({ ...context, registry, turns, compactor })
   const examined = { ...context, store: options.store, sessionLimits: sessions }

@@ -4,7 +4,6 @@ import type { Scheduler, SessionLimits, Store } from '@joinery/sync'
 import type { AccessLease } from '../access/lease.ts'
 import type { SignOuts } from '../access/sign-outs.ts'
 import type { AuditLog } from '../audit/audit.ts'
-import type { SnapshotBuilder } from '../compaction/snapshot-at.ts'
 import type { ServiceLimits } from '../documents/limits.ts'
 import type { ServiceObserver } from '../metrics/observer.ts'
 import type { PeerNetwork } from '../peers/network.ts'
@@ -37,8 +36,6 @@ export interface BaseServiceOptions {
   readonly network?: PeerNetwork | undefined
   /** Records changes to grants and rules. */
   readonly audit?: AuditLog
-  /** @internal By default, compaction builds snapshots on the main thread. */
-  readonly snapshotBuilder?: SnapshotBuilder
   /** Receives metrics. */
   readonly observer?: ServiceObserver
   /** Receives failures that do not affect a request, such as a failed compaction. */

@@ -6,6 +6,7 @@
 import type { StoreError } from '@joinery/sync'
 import { auditUnavailable } from '../audit/audit.ts'
 import type { BaseService } from '../base-service.ts'
+import type { SnapshotBuilder } from '../compaction/snapshot-at.ts'
 import { DAMAGE } from '../damage/control.ts'
 import { foldAll } from '../documents/fold-all.ts'
 import type { ReleasedLiveDocuments } from '../documents/released-live.ts'
@@ -34,9 +35,10 @@ function attachAll<Options, Api>(
 export function createService<Options extends BaseServiceOptions, Api>(
   options: Options,
   features: readonly Feature<NoInfer<Options>, Api>[],
+  snapshotBuilder?: SnapshotBuilder,
 ): Partial<Api> & BaseService & { readonly live: ReleasedLiveDocuments } {
   const { store, nowMs, observer } = options
-  const parts = assemble(options)
+  const parts = assemble(options, snapshotBuilder)
   const { mutex, registry, compactor, committer, live, reader, writer, hooks, damage, peers, stop } = parts
   let storeLost: StoreError | undefined
   void store.lost?.then((reason) => {
