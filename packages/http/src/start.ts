@@ -64,7 +64,7 @@ export function checkOrigin(text: string): string {
     throw new StartError(
       'START_ORIGIN_INVALID',
       `${JSON.stringify(text)} is not a valid origin`,
-      'List each origin as scheme, host and any non-default port, without a path, such as https://app.example.',
+      'List the origins one by one, such as https://app.example: scheme, host and any non-default port, without a path.',
     )
   }
   return origin
