@@ -20,7 +20,7 @@ export interface ApiInfo {
 export function addHealthRoutes(
   app: App,
   load: Pick<Load, 'draining'>,
-  storeFailure: () => Error | undefined = () => undefined,
+  storeFailure: () => Error | undefined | Promise<Error | undefined> = () => undefined,
 ): void {
   const plain = (path: string, summary: string): void => {
     const answer = { description: 'Yes.', content: { 'application/json': { schema: health } } }
@@ -34,9 +34,9 @@ export function addHealthRoutes(
   plain('/healthz', 'Check whether the process is alive')
   plain('/readyz', 'Check whether the server is ready for requests')
   app.get('/healthz', (c) => c.json({ status: 'ok' }))
-  app.get('/readyz', (c) => {
+  app.get('/readyz', async (c) => {
     if (load.draining) throw new HttpError('SHUTTING_DOWN', 'the server is stopping and accepts no new requests')
-    const cause = storeFailure()
+    const cause = await storeFailure()
     if (cause instanceof Refusal) throw cause
     if (cause !== undefined) throw new HttpError('STORE_UNAVAILABLE', explained(cause), { cause })
     return c.json({ status: 'ready' })

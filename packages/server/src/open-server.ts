@@ -27,6 +27,9 @@ export interface OpenServer extends Omit<Backend, 'close'> {
   close(): Promise<void>
 }
 
+/** The number of running servers per store object. */
+const serverCounts = new WeakMap<Store, number>()
+
 /** Opens the store, file storage, backend and control socket. Leaves nothing open if it throws. */
 export async function openServer(options: OpenServerOptions): Promise<OpenServer> {
   const { logger, nowMs, variables } = options
@@ -37,6 +40,12 @@ export async function openServer(options: OpenServerOptions): Promise<OpenServer
   let backend: Backend | undefined
   try {
     const store = options.store.open ?? owned.add(await openStore(options.store.url))
+    const count = (by: number) => serverCounts.set(store, (serverCounts.get(store) ?? 0) + by)
+    if (serverCounts.get(store) && !store.watch) {
+      logger.warn("another server already uses this store: they will miss each other's edits and permission changes")
+    }
+    count(1)
+    owned.add({ close: () => count(-1) })
     const files = filesUrl ? owned.add(await openServedFiles(filesUrl, variables)) : options.files?.open
     backend = owned.add(await openBackend({ ...options, store, files, network: owned.add(options.network) }))
     const place = filesUrl ? formatFilesUrl(filesUrl) : UNKNOWN_FILES_PLACE

@@ -19,6 +19,8 @@ export interface ServerConsole {
   /** The store that the document service uses. */
   readonly store: Store
   readonly load: LoadRecorder
+  /** Requires an API key even before one exists. For servers that do not control their listening address. */
+  readonly requiresKey?: boolean
   /** Connections to the other servers that share the store, so that the console can show their data too. */
   readonly network?: PeerNetwork | undefined
 }
@@ -62,8 +64,11 @@ export function addConsoleEndpoint<Query, Body = undefined>(
 }
 
 /** Authenticates a request and returns the viewer. Throws `UNAUTHENTICATED`. */
-export function admitted(c: Context<HttpEnv>, { options }: ConsoleEndpoints): Viewer {
-  const viewer = viewerOf(c.req.header('x-api-key'), options)
+export function admitted(c: Context<HttpEnv>, { options, console }: ConsoleEndpoints): Viewer {
+  const viewer = viewerOf(
+    c.req.header('x-api-key'),
+    console.requiresKey ? { ...options, loopbackOnly: false } : options,
+  )
   c.get('state').about = { tenant: viewer.tenant, keyId: viewer.key }
   return viewer
 }

@@ -6,6 +6,7 @@ const types: Readonly<Record<keyof SyncServerOptions, string>> = {
   files: 'string or object',
   path: 'string',
   allowOrigins: 'array',
+  console: 'boolean',
   insecure: 'boolean',
   privateWebhooks: 'boolean',
   authenticate: 'function',
@@ -28,7 +29,7 @@ export function optionWarnings(options: SyncServerOptions): string[] {
   return Object.entries(options).flatMap(([name, value]) => {
     if (!Object.hasOwn(types, name)) return `unknown option "${name}" is ignored`
     const [expected, found] = [types[name as keyof SyncServerOptions], Array.isArray(value) ? 'array' : typeof value]
-    if (value === undefined || value === null || expected.includes(found)) return []
-    return `option "${name}" must be of type ${expected}, got ${found}`
+    if (value === undefined || (value === null && name !== 'authenticate') || expected.includes(found)) return []
+    return `option "${name}" must be of type ${expected}, got ${value === null ? 'null' : found}`
   })
 }

@@ -61,6 +61,8 @@ export interface SyncServerOptions {
   readonly allowOrigins?: readonly string[]
   /** Accepts remote clients without `authenticate` and without API keys. */
   readonly insecure?: boolean
+  /** Serves the operator console at `/console` below `path`. It always requires an API key. Default: false. */
+  readonly console?: boolean
   /** By default, warnings and errors go to standard error. */
   readonly logger?: Logger
   readonly limits?: Partial<ServerLimits>

@@ -15,8 +15,10 @@ export async function serverOptionsOf(
   const same = { policy, audit, sessionLimits, fileLimits, historyLimits, privateWebhooks, webhookLimits, traces }
   const { files, peers, tracer, serviceLimits: limits } = options
   if (tracer && !tracer.startSpan) throw new TypeError("tracer must be a Tracer, such as trace.getTracer('joinery')")
+  if (traces && !URL.canParse(traces.endpoint)) throw new TypeError('traces.endpoint must be an http or https URL')
   const given = options.store ?? defaultStoreUrl
   const store = typeof given === 'string' ? { url: storeUrlOf(given) } : { open: await given }
+  if (!store.url && !store.open?.identity) throw new TypeError('store must be an address, a path or an open Store')
   return {
     ...same,
     store,

@@ -6,6 +6,9 @@
  */
 
 import { randomBytes } from 'node:crypto'
+import { join } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
 import {
   type BoundedLog,
   boundedLog,
@@ -16,16 +19,21 @@ import {
   shutDown,
   watchConnections,
 } from '@joinery/http'
+import type { Store, StoreError } from '@joinery/sync'
 import { destination, type Logger, pino } from 'pino'
 import type { Access } from '../access/access.ts'
 import { accessByCallback } from '../access/authenticate.ts'
 import { accessByKey } from '../access/by-key.ts'
 import { accessByToken, loadTokens } from '../access/by-token.ts'
 import type { Tokens } from '../access/tokens.ts'
+import type { ServerConsole } from '../console/endpoint.ts'
+import { LoadRecorder } from '../console/load-recorder.ts'
+import { readPages } from '../console/site.ts'
 import { serviceLimits } from '../documents/limits.ts'
 import { defaultServerLimits, type ServerLimits } from '../limits.ts'
 import { type ServerMetrics, serverMetrics } from '../metrics/metrics.ts'
 import { type OpenServer, openServer } from '../open-server.ts'
+import { Resources } from '../resources.ts'
 import { createSyncApp } from '../sync-app.ts'
 import { fastifyPlugin } from './fastify.ts'
 import { fetchHandler, type HandlerOptions, nodeHandler, upgradeHandler } from './handlers.ts'
@@ -50,20 +58,34 @@ export async function createSyncServer(options: SyncServerOptions = {}): Promise
     throw new TypeError('pass either `tokens` or `authenticate`, not both')
   }
   const tokens = options.tokens && (await loadTokens(options.tokens, { logger, nowMs: Date.now }))
-  const metrics = serverMetrics()
+  const load = options.console === true ? new LoadRecorder({ metrics: serverMetrics(), nowMs: Date.now }) : undefined
+  const metrics = load?.metrics ?? serverMetrics()
+  const owned = new Resources()
+  owned.add(tokens)
+  const end = () => owned.close()
   let backend: OpenServer | undefined
-  const end = async (): Promise<void> => {
-    tokens?.close()
-    await backend?.close()
-  }
   try {
-    backend = await openServer({ ...(await serverOptionsOf(options)), logger, metrics })
-    backend.store.lost?.then((reason) => logger.fatal({ failure: shownFailure(reason) }, 'the store must be reopened'))
-    return served({ options, tokens, mountPath, allowOrigins, logger, metrics, backend, end })
+    const parts = await serverOptionsOf(options)
+    backend = owned.add(await openServer({ ...parts, logger, metrics }))
+    const { store, service } = backend
+    if (load) owned.add({ close: load.start(service) })
+    const console = load && { folder: consoleFolder(), store, load, network: parts.network, requiresKey: true }
+    store.lost?.then((reason) => logger.fatal({ failure: shownFailure(reason) }, 'the store must be reopened'))
+    return served({ options, tokens, mountPath, allowOrigins, logger, metrics, backend, console, end })
   } catch (error) {
+    owned.add({ close: () => backend?.service.drain() })
     await end()
     throw error
   }
+}
+
+/** The page is built with the command, whose folder is next to this package, also in an installation. */
+const consoleFolder = (): string => join(fileURLToPath(import.meta.url), '../../../../cli/dist/console')
+
+/** Detects a closed store, which rejects a read at once. A slow read or another error does not affect readiness. */
+function closedError(store: Store): Promise<Error | undefined> {
+  const ifClosed = (error: StoreError) => (error.code === 'STORE_CLOSED' ? error : undefined)
+  return Promise.race([store.value('ready').then(() => undefined, ifClosed), setImmediate(undefined)])
 }
 
 interface Opened {
@@ -74,6 +96,7 @@ interface Opened {
   readonly logger: Logger
   readonly metrics: ServerMetrics
   readonly backend: OpenServer
+  readonly console: ServerConsole | undefined
   /** Stops maintenance, and closes the control socket and the store. */
   readonly end: () => Promise<void>
 }
@@ -98,6 +121,9 @@ function served(opened: Opened): SyncServer {
     tls: false,
     metrics,
     mountPath,
+    console: opened.console,
+    site: readPages(opened, limits.siteBytesMax),
+    storeClosed: typeof options.store === 'object' ? () => closedError(backend.store) : undefined,
   })
   const onCutOff = (count: number): void =>
     log.refused({ count }, 'disconnected clients that do not read their responses')

@@ -56,7 +56,7 @@ export function createAppWith(
   given: HttpOptions,
   { version, hooks }: { readonly version: string; readonly hooks: readonly HttpHooks[] },
 ): App {
-  const { limits, keys, metrics, access = accessByKey(keys), mountPath } = given
+  const { service, storeClosed, limits, keys, metrics, access = accessByKey(keys), mountPath } = given
   const options: ResolvedOptions = { ...given, access }
   const required = (): boolean => !access.isOpen()
   const { app, load, seal } = hostApp({
@@ -74,7 +74,7 @@ export function createAppWith(
     },
     asRefusal: (error) => hooks.map((each) => each.asRefusal?.(error)).find(Boolean) ?? asServerError(error),
   })
-  const { live, signOuts } = options.service
+  const { live, signOuts } = service
   const grants = new CredentialWatch({ access, signOuts, nowMs: () => live.scheduler.nowMs() })
   const streams = new Streams()
   const sessions = liveSessions({ ...options, load, grants, hooks })
@@ -88,11 +88,7 @@ export function createAppWith(
   for (const each of hooks) each.routes?.(endpoints)
   const links = httpLinks(options, sessions)
   addLinkRoutes(endpoints, links)
-  addHealthRoutes(
-    app,
-    load,
-    () => options.service.storeLost ?? options.service.storeFull ?? options.service.auditFailure,
-  )
+  addHealthRoutes(app, load, () => service.storeLost ?? service.storeFull ?? service.auditFailure ?? storeClosed?.())
   const info = {
     title: 'Joinery',
     version,

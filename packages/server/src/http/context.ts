@@ -24,7 +24,9 @@ export interface HttpOptions {
   readonly site?: Site | undefined
   /** Authenticates clients. Defaults to API keys, which are required only once the first key has been created. */
   readonly access?: Access
-  /** The mount path when embedded in an application, or empty for the root. Disables pages and `/metrics`. */
+  /** An additional check for `/readyz`. Resolves to the error if the store has been closed. */
+  readonly storeClosed?: (() => Promise<Error | undefined>) | undefined
+  /** The mount path when embedded in an application, or empty for the root. Disables `/` and `/metrics`. */
   readonly mountPath?: string | undefined
 }
 

@@ -1,4 +1,5 @@
 /** A timeout for application callbacks. */
+import { ServerError } from '../errors.ts'
 
 export interface Deadline {
   /** Schedules a task to run after `ms`. Returns a function that cancels it. */
@@ -10,7 +11,10 @@ export interface Deadline {
 export async function inTime<A>(answer: Promise<A>, who: string, { after, policyMsMax }: Deadline): Promise<A> {
   let cancel = (): void => {}
   const late = new Promise<never>((_, reject) => {
-    cancel = after(policyMsMax, () => reject(new Error(`${who} timed out after ${policyMsMax} ms`)))
+    // The log shows an error's message only if it has a code.
+    cancel = after(policyMsMax, () =>
+      reject(new ServerError('POLICY_UNAVAILABLE', `${who} timed out after ${policyMsMax} ms`)),
+    )
   })
   try {
     return await Promise.race([answer, late])

@@ -2,7 +2,7 @@
 import { type FilesUrl, openFileStore, parseFilesUrl } from '@joinery/storage/files'
 import { DamagedRecordError, type FileStore, type Store } from '@joinery/sync'
 import type { Logger } from 'pino'
-import { filesPlace, setFilesPlace } from './place.ts'
+import { filesPlace, setFilesPlace, UNKNOWN_FILES_PLACE } from './place.ts'
 import { hasFiles } from './saved-files.ts'
 
 export type Variables = Readonly<Record<string, string | undefined>>
@@ -38,7 +38,9 @@ export async function rememberFilesPlace(
     },
   )
   if (before === place) return
-  if (before !== undefined && (await mayHaveFiles(before, variables))) {
+  if (before === UNKNOWN_FILES_PLACE) {
+    logger.warn({ to: place }, "the application's own FileStore is no longer used: any files in it are not served")
+  } else if (before !== undefined && (await mayHaveFiles(before, variables))) {
     logger.warn({ from: before, to: place }, 'files remain in the old location; joinery copy-files copies them')
   }
   await setFilesPlace(store, place === usual ? undefined : place)

@@ -44,6 +44,9 @@ export class LimitBook {
 
   async set({ tenant = ALL, settings }: TenantChange): Promise<TenantSettings> {
     for (const name of limitNames) check(name, settings[name])
+    for (const name of Object.keys(settings).filter((name) => !limitNames.includes(name as LimitName))) {
+      process.emitWarning(`unknown tenant limit "${name}" has no effect: expected one of ${limitNames.join(', ')}`)
+    }
     await this.#values.change(tenant, (before) => {
       const changed = Object.entries({ ...parse(before), ...defined(settings) }).filter(([, max]) => max !== 'default')
       return textOf(Object.fromEntries(changed))
