@@ -506,3 +506,11 @@ describe('format 1', () => {
     await store.close()
   })
 })
+
+test('the list of tenants continues after a tenant with an empty name', async () => {
+  const store = await openIn(await newPage(), { name: newName() })
+  for (const tenant of ['', 'acme']) await write(store, 1, { tenant, id: 'doc' })
+  const { items, cursor } = await store.tenants({ limit: 1 })
+  expect(items).toEqual([''])
+  expect(await store.tenants({ limit: 1, cursor: cursor as string })).toEqual({ items: ['acme'] })
+})

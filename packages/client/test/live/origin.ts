@@ -14,6 +14,8 @@ import { open } from './support.ts'
 export interface TabOptions extends Partial<ClientOptions> {
   /** Opens the storage for this tab. */
   readonly openStore?: () => Promise<Store>
+  /** While this returns false, the browser offers the tab no storage. */
+  readonly hasStorage?: () => boolean
   /** Keeps edits in `localStorage` until they are written, as pages do. The test has to provide that global. */
   readonly writesAhead?: boolean
   /** Whether a message of another tab is lost. */
@@ -44,10 +46,12 @@ export function newOrigin(url = closedUrl): Origin {
   const tabs: Client[] = []
   return {
     medium,
-    openTab({ openStore = async () => memoryStore({ medium }), writesAhead, misses, ...options } = {}) {
+    openTab({ openStore = async () => memoryStore({ medium }), hasStorage, writesAhead, misses, ...options } = {}) {
       const bus = new Bus(name, { locks, BroadcastChannel: channelThat(misses) } as unknown as TabsPlatform)
+      const shared = sharedStorage(bus, openStore, 30_000)
       const storage = {
-        ...sharedStorage(bus, openStore, 30_000),
+        ...shared,
+        ...(hasStorage && { open: async () => (hasStorage() ? shared.open() : undefined) }),
         writeAhead: writesAhead ? pageWriteAhead(name, (actor) => bus.isFree(`actor/${actor}`)) : undefined,
       }
       const limits = { storageRetryMsMin: 10, storageRetryMsMax: 40, ...options.limits }
