@@ -2,7 +2,7 @@
 
 import type { Environment } from './environment.ts'
 import { UsageError } from './failure.ts'
-import { type HostApi, HostRefusal, hostApi } from './host-api.ts'
+import { type HostApi, type HostRefusal, hostApi } from './host-api.ts'
 import { printLine } from './output.ts'
 import { row } from './printable.ts'
 
@@ -44,11 +44,11 @@ interface Decision {
 const RULES = '/v1/access/rules'
 
 export async function setRule(rule: Rule, options: AccessOptions, { stdout }: Environment): Promise<void> {
-  print(await askServer(options, (api, headers) => api.send<Rules>('PUT', RULES, rule, headers)), options, stdout)
+  print(await serverApi(options).send<Rules>('PUT', RULES, rule), options, stdout)
 }
 
 export function readRules(options: AccessOptions): Promise<Rules> {
-  return askServer(options, (api, headers) => api.get<Rules>(RULES, {}, headers))
+  return serverApi(options).get<Rules>(RULES)
 }
 
 export async function listRules(options: AccessOptions, { stdout }: Environment): Promise<void> {
@@ -57,15 +57,11 @@ export async function listRules(options: AccessOptions, { stdout }: Environment)
 
 export async function removeRule(key: RuleKey, options: AccessOptions, { stdout }: Environment): Promise<void> {
   const path = `${RULES}?${new URLSearchParams({ ...key })}`
-  print(
-    await askServer(options, (api, headers) => api.send<Rules>('DELETE', path, undefined, headers)),
-    options,
-    stdout,
-  )
+  print(await serverApi(options).send<Rules>('DELETE', path), options, stdout)
 }
 
 export function decide(question: Question, options: AccessOptions): Promise<Decision> {
-  return askServer(options, (api, headers) => api.get<Decision>('/v1/access/explain', { ...question }, headers))
+  return serverApi(options).get<Decision>('/v1/access/explain', { ...question })
 }
 
 export async function explain(question: Question, options: AccessOptions, { stdout }: Environment): Promise<void> {
@@ -84,16 +80,10 @@ function print({ rules }: Rules, { json }: AccessOptions, stdout: Environment['s
   }
 }
 
-/** Sends a request to the server and converts an error response into a `UsageError`. */
-export async function askServer<A>(
-  { url, tenant, key }: AccessOptions,
-  request: (api: HostApi, headers: Readonly<Record<string, string>>) => Promise<A>,
-): Promise<A> {
+/** Returns a client for one tenant of a sync server. It throws error responses as `UsageError`. */
+export function serverApi({ url, tenant, key }: AccessOptions, node = 'joinery-access', unreachable?: string): HostApi {
   const advice = 'Start a server with joinery serve, or point to a running one with --url.'
-  const headers = { 'X-Tenant-ID': Buffer.from(tenant).toString('latin1'), 'X-Node-ID': 'joinery-access' }
-  try {
-    return await request(hostApi({ url, key, advice }), headers)
-  } catch (error) {
-    throw error instanceof HostRefusal ? new UsageError(`${error.message} (${error.code})`, error.advice) : error
-  }
+  const headers = { 'X-Tenant-ID': Buffer.from(tenant).toString('latin1'), 'X-Node-ID': node }
+  const mapRefusal = (error: HostRefusal) => new UsageError(`${error.message} (${error.code})`, error.advice)
+  return hostApi({ url, key, advice }, { headers, unreachable, mapRefusal })
 }

@@ -16,9 +16,10 @@ export interface QueryOptions extends HostTarget {
 }
 
 type Headers = Readonly<Record<string, string>>
+type Query = Readonly<Record<string, string | undefined>>
 
 export interface HostApi {
-  get<T>(path: string, query?: Readonly<Record<string, string | undefined>>, headers?: Headers): Promise<T>
+  get<T>(path: string, query?: Query, parts?: RequestParts): Promise<T>
   send<T>(method: 'PUT' | 'POST' | 'DELETE', path: string, body?: object, headers?: Headers): Promise<T>
   /**
    * Yields Server-Sent Events until the signal aborts. Throws if the host ends the stream or is silent for `silentMs`
@@ -51,7 +52,15 @@ interface RequestParts {
   readonly headers?: Headers
 }
 
-export function hostApi({ url, key, advice }: HostTarget): HostApi {
+interface HostSettings {
+  /** Sent with every request. */
+  readonly headers?: Headers
+  /** The error message if the host cannot be reached. */
+  readonly unreachable?: string | undefined
+  readonly mapRefusal?: (refusal: HostRefusal) => Error
+}
+
+export function hostApi({ url, key, advice }: HostTarget, settings: HostSettings = {}): HostApi {
   if (!URL.canParse(url))
     throw new UsageError(`${JSON.stringify(url)} is not a URL`, 'Use a URL such as http://HOST:PORT.')
   const request = async (
@@ -59,11 +68,12 @@ export function hostApi({ url, key, advice }: HostTarget): HostApi {
     target: URL,
     { body, signal, headers }: RequestParts = {},
   ): Promise<Response> => {
-    const response = await fetchWrite((to, init: RequestInit) => reach(to, advice, init), target.href, {
+    const response = await fetchWrite((to, init: RequestInit) => reach(to, advice, init, settings), target.href, {
       method,
       // A redirected write may become a GET, whose response says nothing about the write.
       redirect: method === 'GET' ? 'follow' : 'manual',
       headers: {
+        ...settings.headers,
         ...headers,
         ...(key !== undefined && { 'x-api-key': key }),
         ...(body !== undefined && { 'content-type': 'application/json' }),
@@ -71,14 +81,14 @@ export function hostApi({ url, key, advice }: HostTarget): HostApi {
       ...(body !== undefined && { body: JSON.stringify(body) }),
       ...(signal !== undefined && { signal }),
     })
-    if (!response.ok) throw await refusalIn(response, advice)
+    if (!response.ok) throw await refusalIn(response, advice, settings)
     return response
   }
   return {
-    async get(path, query = {}, headers = {}) {
+    async get(path, query = {}, parts = {}) {
       const target = new URL(path, url)
       for (const [name, value] of Object.entries(query)) if (value !== undefined) target.searchParams.set(name, value)
-      return jsonIn(await request('GET', target, { headers }), advice)
+      return jsonIn(await request('GET', target, parts), advice)
     },
     async send(method, path, body, headers = {}) {
       return jsonIn(await request(method, new URL(path, url), { headers, ...(body !== undefined && { body }) }), advice)
@@ -96,15 +106,29 @@ export function hostApi({ url, key, advice }: HostTarget): HostApi {
   }
 }
 
+/** Yields each page of a listing that is paginated by `cursor`. */
+export async function* pagesOf<Page>(api: HostApi, path: string, query: Query = {}): AsyncIterable<Page> {
+  let cursor: string | undefined
+  do {
+    const page: Page & { readonly cursor?: string } = await api.get(path, { ...query, cursor })
+    yield page as Page
+    cursor = page.cursor
+  } while (cursor !== undefined)
+}
+
 /** Parses an error response. Gateways may also return JSON, so the problem `type` identifies Joinery's errors. */
-export async function refusalIn(response: Response, advice: string): Promise<HostRefusal | UsageError> {
+async function refusalIn(
+  response: Response,
+  advice: string,
+  { mapRefusal = (same) => same }: HostSettings,
+): Promise<Error> {
   const problem = ((await bodyOf(response)) ?? {}) as HostRefusal & Record<'type' | 'detail', string>
   const { code, type } = problem
-  return type === `urn:joinery:error:${code}` ? new HostRefusal(problem) : foreignAnswer(response, advice)
+  return type === `urn:joinery:error:${code}` ? mapRefusal(new HostRefusal(problem)) : foreignAnswer(response, advice)
 }
 
 /** Parses a JSON response. Throws `UsageError` for anything else, such as a proxy's login page. */
-export async function jsonIn<T>(response: Response, advice: string): Promise<T> {
+async function jsonIn<T>(response: Response, advice: string): Promise<T> {
   const isJson = /^application\/json\b/.test(response.headers.get('content-type') ?? '')
   const answer = isJson ? await bodyOf(response) : undefined
   if (answer === undefined) throw foreignAnswer(response, advice)
@@ -123,12 +147,12 @@ function foreignAnswer({ url, status, statusText }: Response, advice: string): U
   return new UsageError(`${new URL(url).origin} did not return a Joinery response: ${answer}`, advice)
 }
 
-async function reach(target: string, advice: string, init: RequestInit): Promise<Response> {
+async function reach(target: string, advice: string, init: RequestInit, settings: HostSettings): Promise<Response> {
   try {
     return await fetch(target, init)
   } catch (cause) {
     if ((cause as Error).name === 'AbortError') throw cause
-    throw new UsageError(`no answer from ${new URL(target).origin}`, advice)
+    throw new UsageError(settings.unreachable ?? `no answer from ${new URL(target).origin}`, advice)
   }
 }
 

@@ -1,6 +1,6 @@
 /** `joinery access person show|erase` and `sign-out`: inspect or erase a person's data, or revoke their tokens. */
 
-import { type AccessOptions, askServer } from './access.ts'
+import { type AccessOptions, serverApi } from './access.ts'
 import { DamagedDataError } from './data/damage.ts'
 import type { Environment } from './environment.ts'
 import { printLine } from './output.ts'
@@ -35,7 +35,7 @@ const pathOf = (who: string): string => `/v1/people/${encodeURIComponent(who)}`
 export async function showPerson(who: string, options: AccessOptions, { stdout }: Environment): Promise<void> {
   let cursor: string | undefined
   do {
-    const page: PersonPage = await askServer(options, (api, headers) => api.get(pathOf(who), { cursor }, headers))
+    const page: PersonPage = await serverApi(options).get(pathOf(who), { cursor })
     if (options.json) printLine(stdout, page)
     else for (const line of linesOf(page, cursor === undefined)) printLine(stdout, line)
     cursor = page.cursor
@@ -60,7 +60,7 @@ export async function erasePerson(who: string, options: AccessOptions, { stdout 
   let cursor: string | undefined
   do {
     const target: string = `${pathOf(who)}${cursor === undefined ? '' : `?${new URLSearchParams({ cursor })}`}`
-    const receipt: Receipt = await askServer(options, (api, headers) => api.send('DELETE', target, undefined, headers))
+    const receipt: Receipt = await serverApi(options).send('DELETE', target)
     cursor = receipt.cursor
     for (const id of receipt.damaged ?? []) damaged.add(JSON.stringify(id))
     if (options.json) {
@@ -90,8 +90,6 @@ export async function signOutPerson(
   { stdout }: Environment,
 ): Promise<void> {
   const path = `${pathOf(who)}/tokens${token === undefined ? '' : `?${new URLSearchParams({ id: token })}`}`
-  const answer: { readonly time: string } = await askServer(options, (api, headers) =>
-    api.send('DELETE', path, undefined, headers),
-  )
+  const answer: { readonly time: string } = await serverApi(options).send('DELETE', path)
   printLine(stdout, options.json ? answer : row('signed out', who, answer.time))
 }

@@ -1,7 +1,8 @@
 /** `joinery access closed|reopen`: manages documents locked because a device re-uploaded them after a restore. */
-import { type AccessOptions, askServer, decide, readRules } from './access.ts'
+import { type AccessOptions, decide, readRules, serverApi } from './access.ts'
 import type { Environment } from './environment.ts'
 import { UsageError } from './failure.ts'
+import { pagesOf } from './host-api.ts'
 import { printLine } from './output.ts'
 import { row } from './printable.ts'
 
@@ -16,19 +17,9 @@ interface ClosedDocument {
   readonly suspended: readonly Grant[]
 }
 
-interface ClosedPage {
-  readonly documents: readonly ClosedDocument[]
-  readonly cursor?: string
-}
-
 async function* closedDocuments(options: AccessOptions, documents: string): AsyncGenerator<ClosedDocument> {
-  let cursor: string | undefined
-  do {
-    const query = { documents, cursor }
-    const page: ClosedPage = await askServer(options, (api, headers) => api.get('/v1/access/closed', query, headers))
-    yield* page.documents
-    cursor = page.cursor
-  } while (cursor !== undefined)
+  const pages = pagesOf<{ documents: ClosedDocument[] }>(serverApi(options), '/v1/access/closed', { documents })
+  for await (const page of pages) yield* page.documents
 }
 
 /** The special `who` value that represents the tenant's rules in a list of suspended roles. */
@@ -111,7 +102,6 @@ async function warnIfAllowed(
 
 function setGrant(id: string, { who, role }: Grant, options: AccessOptions): Promise<unknown> {
   const path = `/v1/docs/${encodeURIComponent(id)}/access/${encodeURIComponent(who)}`
-  return askServer(options, (api, headers) =>
-    role === 'none' ? api.send('DELETE', path, undefined, headers) : api.send('PUT', path, { role }, headers),
-  )
+  const api = serverApi(options)
+  return role === 'none' ? api.send('DELETE', path) : api.send('PUT', path, { role })
 }

@@ -1,7 +1,7 @@
 /** `joinery webhooks add|ls|rm|test|refused|replay`: manages webhooks through the HTTP API of a running server. */
 
 import type { NewWebhook, RefusedDelivery, Webhook, WebhookOptions, WebhookTrial } from '@joinery/server'
-import { type AccessOptions, askServer } from './access.ts'
+import { type AccessOptions, serverApi } from './access.ts'
 import type { Environment } from './environment.ts'
 import { UsageError } from './failure.ts'
 import { printLine } from './output.ts'
@@ -19,33 +19,34 @@ export async function addWebhook(
   environment: Environment,
 ): Promise<void> {
   const { stdout, stderr } = environment
-  const added = await askServer(options, (api, headers) => api.send<NewWebhook>('POST', WEBHOOKS, webhook, headers))
+  const added = await serverApi(options).send<NewWebhook>('POST', WEBHOOKS, webhook)
   printLine(stdout, options.json ? added : added.secret)
   if (options.json) return
   stderr.write(`Added webhook ${added.id}. Save its secret now; it cannot be shown again. Use it to verify events.\n`)
 }
 
 export async function listWebhooks(options: AccessOptions, { stdout }: Environment): Promise<void> {
-  print(await askServer(options, (api, headers) => api.get<Webhooks>(WEBHOOKS, {}, headers)), options, stdout)
+  print(await serverApi(options).get<Webhooks>(WEBHOOKS), options, stdout)
 }
 
 export async function removeWebhook(id: string, options: AccessOptions, { stdout }: Environment): Promise<void> {
   const path = `${WEBHOOKS}?${new URLSearchParams({ id })}`
-  const left = await askServer(options, (api, headers) => api.send<Webhooks>('DELETE', path, undefined, headers))
+  const left = await serverApi(options).send<Webhooks>('DELETE', path)
   print(left, options, stdout)
 }
 
 export async function testWebhook(id: string, options: AccessOptions, { stdout }: Environment): Promise<void> {
   const path = `${WEBHOOKS}/test?${new URLSearchParams({ id })}`
-  const trial = await askServer(options, (api, headers) => api.send<WebhookTrial>('POST', path, undefined, headers))
+  const trial = await serverApi(options).send<WebhookTrial>('POST', path)
   if (options.json) return printLine(stdout, trial)
   if (!trial.delivered) throw new UsageError(`event not delivered: ${trial.reason}`, 'Check the URL and its server.')
   printLine(stdout, `delivered\tstatus ${trial.status}`)
 }
 
 export async function listRefused(id: string, options: AccessOptions, { stdout }: Environment): Promise<void> {
-  const { refused } = await askServer(options, (api, headers) =>
-    api.get<{ readonly refused: readonly RefusedDelivery[] }>(`${WEBHOOKS}/refused`, { id }, headers),
+  const { refused } = await serverApi(options).get<{ readonly refused: readonly RefusedDelivery[] }>(
+    `${WEBHOOKS}/refused`,
+    { id },
   )
   if (options.json) return printLine(stdout, refused)
   for (const { document, type, version, since, next, reason, answer = '' } of refused) {
@@ -61,7 +62,7 @@ export async function replayEvents(
 ): Promise<void> {
   const since = lastMs === undefined ? {} : { since: new Date(nowMs() - lastMs).toISOString() }
   const path = `${WEBHOOKS}/replay?${new URLSearchParams({ id, ...since })}`
-  const begun = await askServer(options, (api, headers) => api.send<Webhooks>('POST', path, undefined, headers))
+  const begun = await serverApi(options).send<Webhooks>('POST', path)
   print(begun, options, stdout)
 }
 

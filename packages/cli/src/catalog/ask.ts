@@ -4,7 +4,7 @@ import type { Applied, DeltaPage } from '@joinery/catalog'
 import type { JsonValue } from '@joinery/core'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
-import { type HostApi, type HostTarget, hostApi, type QueryOptions } from '../host-api.ts'
+import { type HostApi, type HostTarget, hostApi, pagesOf, type QueryOptions } from '../host-api.ts'
 import { objectArgument } from '../json-argument.ts'
 import { printLine } from '../output.ts'
 import { printable } from '../printable.ts'
@@ -34,12 +34,8 @@ export async function printEntries(query: Query, options: QueryOptions, { stdout
 }
 
 export async function* itemsOf(api: HostApi, query: Query): AsyncIterable<Entry> {
-  let cursor: string | undefined
-  do {
-    const page: { items: Entry[]; cursor?: string } = await api.get('/catalog/query', { ...query, limit: PAGE, cursor })
-    yield* page.items
-    cursor = page.cursor
-  } while (cursor !== undefined)
+  for await (const { items } of pagesOf<{ items: Entry[] }>(api, '/catalog/query', { ...query, limit: PAGE }))
+    yield* items
 }
 
 /** @param entry `snapshots/ID` or `images/ID` */
@@ -99,7 +95,7 @@ async function transfer(from: HostApi, to: HostApi): Promise<number> {
   const headers = { 'x-node-id': `sync ${actor.slice(actor.lastIndexOf('~') + 1)}` }
   let count = 0
   for (;;) {
-    const { deltas, version } = await from.get<DeltaPage>('/crdt/delta', { limit: DELTAS }, headers)
+    const { deltas, version } = await from.get<DeltaPage>('/crdt/delta', { limit: DELTAS }, { headers })
     if (deltas.length === 0) return count
     const { waiting, applied } = await to.send<Applied>('POST', '/crdt/delta', { deltas })
     if (waiting.length > 0) {
