@@ -64,3 +64,9 @@ function isNewFile(path: string): boolean {
 function isNewDirectory(path: string): boolean {
   return !existsSync(path) || (statSync(path).isDirectory() && readdirSync(path).length === 0)
 }
+
+/** Passes a store to `run`, and closes it even if `run` throws. */
+export async function withStore<T>(opening: Store | Promise<Store>, run: (store: Store) => Promise<T>): Promise<T> {
+  const store = await opening
+  return await run(store).finally(() => store.close())
+}

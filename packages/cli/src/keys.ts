@@ -11,7 +11,7 @@ import {
 import { formatStoreUrl, parseStoreUrl, type StoreUrl } from '@joinery/storage/url'
 import { requireFinished, type Store } from '@joinery/sync'
 import type { Environment } from './environment.ts'
-import { openExisting, openOrCreate, openOrWarn } from './existing-store.ts'
+import { openExisting, openOrCreate, openOrWarn, withStore } from './existing-store.ts'
 import { UsageError } from './failure.ts'
 import { type Output, printLine } from './output.ts'
 import { printable, row } from './printable.ts'
@@ -97,16 +97,13 @@ async function withKeys(
   }
   const opened = await openOrRunning(url, stderr, () => open(url, stderr))
   if ('running' in opened) return await run(opened.running.keys, 'here')
-  const { store } = opened
-  try {
+  await withStore(opened.store, async (store) => {
     await requireFinished(store)
     const served = url.kind === 'postgres' ? 'perhaps' : 'nowhere'
     // Alert the user, in case their running server uses a different store.
     if (served === 'nowhere') stderr.write(`No server has ${formatStoreUrl(url)} open.\n`)
     await run(keyAdmin(await openKeyRing({ store, random, now: nowMs })), served)
-  } finally {
-    await store.close()
-  }
+  })
 }
 
 function keyLine(key: KeyRecord, nowMs: number): string {

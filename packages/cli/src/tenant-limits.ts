@@ -4,6 +4,7 @@ import { type LimitAdmin, limitNames, openLimitAdmin, type TenantChange, type Te
 import { parseStoreUrl } from '@joinery/storage/url'
 import { requireFinished } from '@joinery/sync'
 import type { Environment } from './environment.ts'
+import { withStore } from './existing-store.ts'
 import { UsageError } from './failure.ts'
 import { printLine } from './output.ts'
 import { row } from './printable.ts'
@@ -58,11 +59,8 @@ async function withLimits(
   }
   const opened = await openOrRunning(url, stderr)
   if ('running' in opened) return await run(opened.running.limits)
-  const { store } = opened
-  try {
+  await withStore(opened.store, async (store) => {
     await requireFinished(store)
     await run(await openLimitAdmin({ store, random, nowMs }))
-  } finally {
-    await store.close()
-  }
+  })
 }

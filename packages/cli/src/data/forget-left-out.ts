@@ -5,18 +5,18 @@
 import { forgetUnnamed } from '@joinery/server/internal'
 import { requireFinished } from '@joinery/sync'
 import type { Environment } from '../environment.ts'
-import { openExisting } from '../existing-store.ts'
+import { openExisting, withStore } from '../existing-store.ts'
 import { printLine } from '../output.ts'
-import { lastingStore, withStores } from './stores.ts'
+import { lastingStore } from './stores.ts'
 
 export async function forgetLeftOut(
   options: { readonly store: string; readonly json: boolean },
   { stdout }: Environment,
 ): Promise<void> {
   const url = lastingStore(options.store)
-  await withStores([() => openExisting(url)], async (store) => {
-    await requireFinished(store!)
-    const wasMarked = await forgetUnnamed(store!)
+  await withStore(openExisting(url), async (store) => {
+    await requireFinished(store)
+    const wasMarked = await forgetUnnamed(store)
     const text = wasMarked
       ? 'Unidentified documents omitted from a backup are no longer closed when re-uploaded. Their grants may be stale.'
       : 'Nothing to do: the store has no record of unidentified documents omitted from a backup.'

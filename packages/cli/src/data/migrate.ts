@@ -4,14 +4,14 @@ import { migrate } from '@joinery/storage/archive'
 import { openStore } from '@joinery/storage/url'
 import { requireFinished, type Store } from '@joinery/sync'
 import type { Environment } from '../environment.ts'
-import { openExisting } from '../existing-store.ts'
+import { openExisting, withStore } from '../existing-store.ts'
 import { warnIfIncomplete } from '../running.ts'
 import { DocumentFiles, type FilesFlag } from './document-files.ts'
 import { filesKnownTo } from './files-source.ts'
 import { interruption } from './interruption.ts'
 import { progress } from './progress.ts'
 import { type ReportFlags, report } from './report.ts'
-import { lastingStore, withStores } from './stores.ts'
+import { lastingStore } from './stores.ts'
 import { webhooksLeftOut } from './webhooks-left-out.ts'
 
 export interface MigrateOptions extends ReportFlags, FilesFlag {
@@ -27,16 +27,16 @@ export async function migrateStore(options: MigrateOptions, environment: Environ
   const said = report(stdout, options)
   const files = new DocumentFiles({ environment, shown, signal })
   const copies = new DocumentFiles({ environment, shown, signal })
-  await withStores([() => openExisting(from)], async (source) => {
-    await requireFinished(source!)
-    await warnIfIncomplete({ store: source! }, stderr)
+  await withStore(openExisting(from), async (source) => {
+    await requireFinished(source)
+    await warnIfIncomplete({ store: source }, stderr)
     const { files: flag } = options
-    const known = await filesKnownTo({ store: source! })
+    const known = await filesKnownTo({ store: source })
     await files.openFrom(from, { ...known, ...(flag === false && { files: flag }) })
     await files.nameOmitted(known)
     await copies.checkTarget(to, options)
     // Open the target only after all checks, so that a rejected migration creates no store.
-    await withStores([() => openStore(to)], (target) => copy(source!, target!))
+    await withStore(openStore(to), (target) => copy(source, target))
   }).finally(async () => {
     await files.close()
     await copies.close()

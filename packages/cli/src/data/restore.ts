@@ -14,7 +14,7 @@ import { requireImportable } from '@joinery/storage/internal'
 import { formatStoreUrl, openStore } from '@joinery/storage/url'
 import { type DocumentKey, requireFinished, type Store } from '@joinery/sync'
 import type { Environment } from '../environment.ts'
-import { isMissing, openIfPresent } from '../existing-store.ts'
+import { isMissing, openIfPresent, withStore } from '../existing-store.ts'
 import { printLine } from '../output.ts'
 import { printable } from '../printable.ts'
 import { warnIfIncomplete } from '../running.ts'
@@ -26,7 +26,7 @@ import { leftOutAdvice, printGuarded, printLeftOut } from './left-out.ts'
 import { progress } from './progress.ts'
 import { type ReportFlags, report } from './report.ts'
 import { restoreWarning } from './restore-warning.ts'
-import { lastingStore, withStores } from './stores.ts'
+import { lastingStore } from './stores.ts'
 import { NO_WEBHOOKS_IN_BACKUPS } from './webhooks-left-out.ts'
 
 export interface RestoreOptions extends ReportFlags, FilesFlag {
@@ -135,19 +135,19 @@ export async function importDocuments(options: ImportOptions, environment: Envir
     if (existing === undefined) await requireImportable(open, { scope, signal })
     return existing ?? (await openStore(url))
   }
-  await withStores([openTarget], async (to) => {
-    await requireFinished(to!)
-    await warnIfIncomplete({ store: to! }, environment.stderr)
-    await files.openFor(to!, url, options)
+  await withStore(openTarget(), async (to) => {
+    await requireFinished(to)
+    await warnIfIncomplete({ store: to }, environment.stderr)
+    await files.openFor(to, url, options)
     if (isNew) environment.stderr.write(`Created the store ${formatStoreUrl(url)}.\n`)
     let leftOut: LeftOut | undefined
     const unnamed: string[] = []
     const ruled: string[] = []
-    const guard = new ImportGuard(to!)
+    const guard = new ImportGuard(to)
     const isInScope = ({ tenant, id }: DocumentKey) => tenant === (scope.tenant ?? tenant) && id === (scope.id ?? id)
     const importing = importArchive({
       open,
-      to: to!,
+      to,
       scope,
       existing,
       guard,
@@ -165,7 +165,7 @@ export async function importDocuments(options: ImportOptions, environment: Envir
       onPieceFound: (piece) => files.note(piece, scope, guard),
       async onAccepted() {
         await guard.markLeftOut([...documentsAmong(leftOut?.records ?? []).filter(isInScope), ...files.documents])
-        if (scope.id === undefined) await markUnnamed(to!, unnamed, scope.tenant)
+        if (scope.id === undefined) await markUnnamed(to, unnamed, scope.tenant)
         await files.announce()
       },
       onPiece: (piece) => files.write(piece, scope, guard),
@@ -177,7 +177,7 @@ export async function importDocuments(options: ImportOptions, environment: Envir
       .finally(() => printGuarded(environment.stderr, guard))
     await files.list(scope)
     await warnOfMissingRules(
-      to!,
+      to,
       ruled.filter((tenant) => tenant === (scope.tenant ?? tenant)),
       environment,
     )
