@@ -1,8 +1,11 @@
 /** Internal exports for the other Joinery packages. This entry point is not published. */
 
 export { RESTORE_AUTHOR } from './causality/reserved-actors.ts'
+export { canonicalJson } from './codec/canonical-json.ts'
 export { type Difference, difference } from './codec/difference.ts'
+export { fnv1a } from './codec/fnv.ts'
 export { isArray, isObject, type JsonObject } from './codec/json-shapes.ts'
+export { readUint32, writeUint32 } from './codec/numbers.ts'
 export { sha256 } from './codec/sha256.ts'
 export { truncate } from './codec/truncate.ts'
 export { isWellFormed, toWellFormed } from './codec/utf8.ts'
@@ -36,11 +39,12 @@ export {
 } from './engine-access.ts'
 export { type Forwarded, forwardEdits } from './forward/forward.ts'
 export { isDropped, isReplaced, listName, watchLists } from './forward/watch.ts'
+export { siftDown, siftUp } from './heap.ts'
 export { unrecorded } from './kernel/container.ts'
 export { matchElements, unmoved } from './kernel/lists/match-elements.ts'
 export { anchoringIn } from './kernel/spec.ts'
 export { dotCounterMax } from './limits.ts'
-export { pushTo } from './lists.ts'
+export { batches, pushTo } from './lists.ts'
 export { isPlain } from './reads/is-plain.ts'
 export { readTools } from './reads/read-tools.ts'
 export { byRootField } from './reads/root-fields.ts'
@@ -56,7 +60,15 @@ export {
 export type { PlannedWrite } from './rich/block-writer.ts'
 export { EMPTY_CONTAINER, isSameHead, sliceRuns, unitsOf } from './rich/blocks.ts'
 export { documentAttributeKey } from './rich/containers.ts'
-export { ascending, type Gap as BlockGap, gapsBetween, removalOf, reordering, withMoves } from './rich/gaps.ts'
+export {
+  ascending,
+  type Gap as BlockGap,
+  gapsBetween,
+  longestCommon,
+  removalOf,
+  reordering,
+  withMoves,
+} from './rich/gaps.ts'
 export { Joins, restoreMarker } from './rich/joins.ts'
 export { resolveRestored } from './rich/restored-cursor.ts'
 export { isInDeletedBlock, reviveBlock } from './rich/revive.ts'

@@ -14,3 +14,15 @@ export function added<T>(list: T[], item: T): T[] {
   list.push(item)
   return list
 }
+
+/** Yields the items in arrays of `size`. The last one may be shorter. */
+export function* batches<T>(all: Iterable<T>, size: number): Generator<T[], undefined> {
+  let batch: T[] = []
+  for (const each of all) {
+    batch.push(each)
+    if (batch.length < size) continue
+    yield batch
+    batch = []
+  }
+  if (batch.length > 0) yield batch
+}

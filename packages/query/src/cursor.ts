@@ -1,6 +1,7 @@
 /** A cursor identifies the last entry of a page, not an offset, so concurrent changes do not shift the next page. */
 import { decodeUtf8, encodeUtf8 } from '@joinery/core'
 import { fromBase64, toBase64 } from '@joinery/core/base64'
+import { fnv1a } from '@joinery/core/internal'
 import type { EntryPlace } from './entry.ts'
 import { QueryError } from './errors.ts'
 
@@ -30,9 +31,7 @@ function parsed(text: string): readonly unknown[] {
 
 /** Returns an FNV-1a checksum. It detects only mistakes; a forged cursor can merely select another page. */
 function markOf(request: string): number {
-  let hash = 0x811c_9dc5
-  for (let i = 0; i < request.length; i += 1) hash = Math.imul(hash ^ request.charCodeAt(i), 0x0100_0193)
-  return hash >>> 0
+  return fnv1a(request)
 }
 
 function refuse(detail: string): never {

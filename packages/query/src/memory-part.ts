@@ -1,4 +1,6 @@
 /** Entries in memory, with their indexes. */
+
+import { pushTo } from '@joinery/core/internal'
 import { Bitset } from './bitset.ts'
 import { comparePlaces, type Entry, type EntryFields, type EntryPlace, fieldOf } from './entry.ts'
 import { type IndexKey, type KeyRange, keysOf, LISTED } from './index-key.ts'
@@ -155,9 +157,7 @@ export class MemoryPart implements Part {
     const groups = new Map<IndexKey, number[]>()
     for (const n of numbers) {
       for (const key of keysOf(fieldOf(this.entry(n), field))) {
-        const group = groups.get(key)
-        if (group === undefined) groups.set(key, [n])
-        else group.push(n)
+        pushTo(groups, key, n)
       }
     }
     return groups

@@ -1,4 +1,6 @@
 /** Merges sorted results lazily, reading only one match ahead in each. */
+
+import { siftDown, siftUp } from '@joinery/core/internal'
 import { comparePlaces } from './entry.ts'
 import type { Match } from './part.ts'
 
@@ -15,7 +17,7 @@ export function mergeSorted(results: readonly Iterator<Match>[], count: number, 
     const first = rest.next()
     if (first.done) continue
     heap.push({ match: first.value, rest })
-    rise(heap, isBefore)
+    siftUp(heap, isBefore)
   }
   const merged: Match[] = []
   while (merged.length < count) {
@@ -29,37 +31,7 @@ export function mergeSorted(results: readonly Iterator<Match>[], count: number, 
       if (last === head) break
       heap[0] = last
     }
-    sink(heap, isBefore)
+    siftDown(heap, isBefore)
   }
   return merged
-}
-
-type IsBefore = (a: Head, b: Head) => boolean
-
-/** Sifts up the last element of a binary heap. */
-function rise(heap: Head[], isBefore: IsBefore): void {
-  for (let at = heap.length - 1; at > 0; ) {
-    const parent = (at - 1) >>> 1
-    if (!swapIf(heap, at, parent, isBefore)) return
-    at = parent
-  }
-}
-
-/** Sifts down the root of a binary heap. */
-function sink(heap: Head[], isBefore: IsBefore): void {
-  for (let at = 0; 2 * at + 1 < heap.length; ) {
-    const left = 2 * at + 1
-    const right = left + 1 < heap.length ? left + 1 : left
-    const child = isBefore(heap[right] as Head, heap[left] as Head) ? right : left
-    if (!swapIf(heap, child, at, isBefore)) return
-    at = child
-  }
-}
-
-function swapIf(heap: Head[], a: number, b: number, isBefore: IsBefore): boolean {
-  const [first, second] = [heap[a] as Head, heap[b] as Head]
-  if (!isBefore(first, second)) return false
-  heap[a] = second
-  heap[b] = first
-  return true
 }

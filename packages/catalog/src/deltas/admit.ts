@@ -14,11 +14,11 @@ import {
   type TypeTable,
   tags,
 } from '@joinery/core'
+import { canonicalJson } from '@joinery/core/internal'
 import { CatalogError, type CatalogErrorCode } from '../errors.ts'
 import type { CatalogLimits } from '../limits.ts'
 import { checkField, checkId } from '../model/checks.ts'
 import { documentOf, type Shard, shardIn } from '../model/shards.ts'
-import { canonicalJson } from './delta.ts'
 import { changeName, deltasOf, type RowEffect, readCatalogChange, stateOf } from './describe.ts'
 
 /** Catalog documents are never deleted and re-created, so their incarnation id is constant. */

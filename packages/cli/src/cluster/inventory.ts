@@ -1,6 +1,7 @@
 /** `joinery cluster import|compare`: imports another system's VM inventory, or compares it with the cluster. */
 
 import { type Comparison, checkRecord, type InventoryRecord, joinRecords, vmNumbers, vmTexts } from '@joinery/cluster'
+import { batches } from '@joinery/core/internal'
 import type { Environment } from '../environment.ts'
 import { type HostTarget, hostApi, type QueryOptions } from '../host-api.ts'
 import { printLine } from '../output.ts'
@@ -40,23 +41,12 @@ async function inventoryOf(file: string): Promise<Iterable<FileRecord>> {
   return records
 }
 
-function* batches<T>(all: Iterable<T>): Generator<T[]> {
-  let batch: T[] = []
-  for (const each of all) {
-    batch.push(each)
-    if (batch.length < BATCH) continue
-    yield batch
-    batch = []
-  }
-  if (batch.length > 0) yield batch
-}
-
 export async function importInventory(file: string, target: HostTarget, { stdout }: Environment): Promise<void> {
   const api = hostApi(target)
   const ids = new Set<string>()
   const records = await inventoryOf(file)
   const jobs = function* (): Generator<WriteJob[]> {
-    for (const batch of batches(records)) {
+    for (const batch of batches(records, BATCH)) {
       const vms = batch.map(vmOf)
       const write = async (): Promise<void> => {
         await api.send('POST', '/v1/vms', { vms })
@@ -85,7 +75,7 @@ export async function compareInventory(
   const records = joinRecords(Array.from(await inventoryOf(file), vmOf))
   let same = 0
   let different = 0
-  for (const vms of batches(records)) {
+  for (const vms of batches(records, BATCH)) {
     const found = await api.send<Comparison>('POST', '/v1/inventory/compare', { vms })
     same += found.same
     different += found.differences.length

@@ -1,5 +1,6 @@
 /** Compares the inventory of another system with the cluster, as a trial before the cluster replaces that system. */
 import type { JsonValue } from '@joinery/core'
+import { canonicalJson } from '@joinery/core/internal'
 import type { Cluster } from '../cluster.ts'
 import type { Vm } from '../model/types.ts'
 import type { InventoryRecord } from './records.ts'
@@ -49,14 +50,5 @@ function differencesOf({ id, metadata = {}, ...fields }: InventoryRecord, vm: Vm
 }
 
 function isSame(a: JsonValue | undefined, b: JsonValue | undefined): boolean {
-  return a === b || (a !== undefined && b !== undefined && canonical(a) === canonical(b))
-}
-
-/** Serializes to JSON with sorted keys. */
-function canonical(value: JsonValue): string {
-  return JSON.stringify(value, (_, member: unknown) =>
-    typeof member === 'object' && member !== null && !Array.isArray(member)
-      ? Object.fromEntries(Object.entries(member).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : member,
-  )
+  return a === b || (a !== undefined && b !== undefined && canonicalJson(a) === canonicalJson(b))
 }

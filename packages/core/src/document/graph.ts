@@ -4,7 +4,7 @@ import { refuse } from '../errors.ts'
 import type { Container } from '../kernel/container.ts'
 import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
-import { requireResettable, type Spec } from '../kernel/spec.ts'
+import { bare, requireResettable, type Spec } from '../kernel/spec.ts'
 import { fill } from '../types/fill.ts'
 import type { ElementJson, InitialValues } from '../types/json-of.ts'
 import { takenIds } from '../types/new-ids.ts'
@@ -74,9 +74,6 @@ interface Parts {
   readonly edge: Spec
   readonly options: GraphOptions
 }
-
-/** Returns a copy of a spec whose handle is the raw container. */
-const bare = (spec: Spec): Spec<Container> => ({ ...spec, handle: (made) => made })
 
 /**
  * @typeParam N the handle of a node's content.

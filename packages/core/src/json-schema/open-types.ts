@@ -7,9 +7,8 @@ import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { JsonArray } from '../codec/json-shapes.ts'
 import { list, lww, orMap, type StructSpec } from '../document/schema.ts'
-import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
-import type { FillingSpec, Spec } from '../kernel/spec.ts'
+import { bare, type FillingSpec, type Spec } from '../kernel/spec.ts'
 import { type List, type Members, memberOf, rewrite, rewriteList } from '../map/rewrite.ts'
 import { fill } from '../types/fill.ts'
 import type { OrMap } from '../types/or-map.ts'
@@ -128,8 +127,6 @@ function split(members: JsonValue, isPlain: (value: JsonValue, name: string) => 
     typed: Object.fromEntries(all.filter(([name, value]) => !isPlain(value, name))),
   }
 }
-
-const bare = (spec: Spec): Spec<Container> => ({ ...spec, handle: (made) => made })
 
 const writing = (spec: Spec, writers: Pick<FillingSpec<unknown>, 'fill' | 'rewrite'>): Spec => ({ ...spec, ...writers })
 

@@ -75,3 +75,6 @@ export type HandleOf<S> = S extends Spec<infer H> ? H : never
 export function requireResettable({ resettable }: Pick<Spec, 'resettable'>): void {
   if (!resettable) refuse('CORE_SCHEMA_INVALID', 'a map cannot hold this type: use orSet or pnCounter')
 }
+
+/** Returns a copy of a spec whose handle is the container itself. */
+export const bare = (spec: Spec): Spec<Container> => ({ ...spec, handle: (made) => made })

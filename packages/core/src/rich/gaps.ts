@@ -49,7 +49,8 @@ export const removalOf = (block: Block, first: number): Gap => ({
 export function gapsBetween(present: readonly string[], wanted: readonly string[]): Gap[] {
   const { start, end } = difference(present, wanted, (a, b) => a === b)
   const [old, fresh] = [present.slice(start, present.length - end), wanted.slice(start, wanted.length - end)]
-  const common = old.length * fresh.length > PAIRS_MAX ? [] : commonBlocks(old, fresh)
+  // Do not match empty blocks: they all look alike.
+  const common = old.length * fresh.length > PAIRS_MAX ? [] : longestCommon(old, fresh, '')
   const gaps: Gap[] = []
   let [i, k] = [0, 0]
   for (const [a, b] of [...common, [old.length, fresh.length] as const]) {
@@ -60,16 +61,19 @@ export function gapsBetween(present: readonly string[], wanted: readonly string[
   return gaps
 }
 
-/** Returns the longest common subsequence of two block lists, as pairs of indices. */
-function commonBlocks(a: readonly string[], b: readonly string[]): (readonly [number, number])[] {
+/** Returns the longest common subsequence of two lists, as pairs of indices. `ignored` matches nothing. */
+export function longestCommon(
+  a: readonly string[],
+  b: readonly string[],
+  ignored?: string,
+): (readonly [number, number])[] {
   const width = b.length + 1
   const lengths = new Uint32Array((a.length + 1) * width)
   for (let i = a.length - 1; i >= 0; i -= 1) {
     for (let k = b.length - 1; k >= 0; k -= 1) {
       const here = i * width + k
-      // Do not match empty blocks: they all look alike.
       lengths[here] =
-        a[i] === b[k] && a[i] !== ''
+        a[i] === b[k] && a[i] !== ignored
           ? (lengths[here + width + 1] as number) + 1
           : Math.max(lengths[here + 1] as number, lengths[here + width] as number)
     }
@@ -77,7 +81,7 @@ function commonBlocks(a: readonly string[], b: readonly string[]): (readonly [nu
   const pairs: (readonly [number, number])[] = []
   for (let i = 0, k = 0; i < a.length && k < b.length; ) {
     const here = i * width + k
-    if (a[i] === b[k] && a[i] !== '') pairs.push([i++, k++])
+    if (a[i] === b[k] && a[i] !== ignored) pairs.push([i++, k++])
     else if ((lengths[here + 1] as number) > (lengths[here + width] as number)) k += 1
     else i += 1
   }

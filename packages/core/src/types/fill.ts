@@ -3,7 +3,7 @@ import { isPlain, type JsonValue, normalizeJson } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
-import type { FillingSpec, Spec, TreeSpec } from '../kernel/spec.ts'
+import { bare, type FillingSpec, type Spec, type TreeSpec } from '../kernel/spec.ts'
 import * as tags from './tag-numbers.ts'
 
 /** The mutators of all types. Their classes are not imported, so that a bundle only holds the types that it uses. */
@@ -29,9 +29,6 @@ interface Nodes {
 }
 
 type Members = Readonly<Record<string, JsonValue | undefined>>
-
-/** Returns a copy of a spec whose handle is the container itself. */
-const bare = (spec: Spec): Spec<Container> => ({ ...spec, handle: (made) => made })
 
 /**
  * Fills a container from data in the form that its `toJSON` returns. Skips undefined members. Throws

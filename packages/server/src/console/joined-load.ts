@@ -1,4 +1,6 @@
 /** Aggregates the load of several servers. */
+
+import { pushTo } from '@joinery/core/internal'
 import type { DocumentType } from '@joinery/sync'
 import type { LoadAnswer, LoadPoint, Quantiles } from './answers.ts'
 import { Histogram } from './histogram.ts'
@@ -22,9 +24,7 @@ export function joinedLoad(own: ServerLoad, others: readonly ServerLoad[] = []):
   const intervals = new Map<number, LoadPart[]>()
   for (const part of all.flatMap(({ parts }) => parts)) {
     const interval = Math.floor(part.startMs / partMs)
-    const parts = intervals.get(interval)
-    if (parts === undefined) intervals.set(interval, [part])
-    else parts.push(part)
+    pushTo(intervals, interval, part)
   }
   const sorted = [...intervals].sort(([a], [b]) => a - b)
   const types = [...new Set(all.flatMap((each) => each.types))].sort()

@@ -2,6 +2,8 @@
  * Parses `Accept` parameters, which select response formats and name the user a request is for. They are carried in
  * `Accept` because older servers ignore them there, and browsers may send that header to any origin.
  */
+
+import { batches } from '@joinery/core/internal'
 import { eachId } from '../documents/ids.ts'
 import { yieldToEventLoop } from '../documents/yield-to-event-loop.ts'
 import { ServerError } from '../errors.ts'
@@ -36,22 +38,11 @@ const PORTION = 10_000
 export function withEachId<B extends object>(body: B): B | ReadableStream<Uint8Array> {
   const { idRuns, ...rest } = body as { readonly idRuns?: readonly IdRun[] }
   if (idRuns === undefined) return body
-  const portions = portionsOf(idRuns)
+  const portions = batches(eachId(idRuns), PORTION)
   const first = portions.next().value ?? []
   const second = portions.next()
   if (second.done) return { ...rest, ids: first } as unknown as B
   return written(`${JSON.stringify(rest).slice(0, -1)},"ids":`, [first, second.value], portions)
-}
-
-function* portionsOf(runs: readonly IdRun[]): Generator<readonly string[], undefined> {
-  let portion: string[] = []
-  for (const id of eachId(runs)) {
-    portion.push(id)
-    if (portion.length < PORTION) continue
-    yield portion
-    portion = []
-  }
-  if (portion.length > 0) yield portion
 }
 
 function written(

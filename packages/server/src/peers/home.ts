@@ -2,13 +2,7 @@
  * Chooses a document's home (the server that stores its writes) by rendezvous hashing of server and document names.
  * Servers with the same member list agree without coordination, and if one stops, only its documents move.
  */
-
-/** Returns the 32-bit FNV-1a hash of a string. */
-function hashOf(text: string): number {
-  let hash = 0x811c9dc5
-  for (let i = 0; i < text.length; i += 1) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193)
-  return hash
-}
+import { fnv1a } from '@joinery/core/internal'
 
 /** Spreads similar hashes evenly: the last step of MurmurHash3. */
 function mixed(hash: number): number {
@@ -19,10 +13,10 @@ function mixed(hash: number): number {
 
 /** Returns the server responsible for a document's writes. Throws if `servers` is empty. */
 export function homeOf(document: string, servers: Iterable<string>): string {
-  const own = mixed(hashOf(document))
+  const own = mixed(fnv1a(document))
   let [home, highest]: [string | undefined, number] = [undefined, -1]
   for (const server of servers) {
-    const hash = mixed(own ^ hashOf(server))
+    const hash = mixed(own ^ fnv1a(server))
     const isHigher = hash > highest || (hash === highest && server > (home ?? ''))
     if (isHigher) [home, highest] = [server, hash]
   }

@@ -1,5 +1,5 @@
 /** Diffs two sequences of keys. Short sequences are diffed exactly, and long ones in roughly linear time. */
-import { unmoved } from '@joinery/core/internal'
+import { difference, longestCommon, unmoved } from '@joinery/core/internal'
 
 export type Pair = readonly [a: number, b: number]
 
@@ -9,10 +9,7 @@ const SPLITS_MAX = 8
 
 /** Returns the index pairs of a common subsequence of `a` and `b`, in ascending order. */
 export function commonPairs(a: readonly string[], b: readonly string[], splits: number = SPLITS_MAX): Pair[] {
-  const most = Math.min(a.length, b.length)
-  let [start, end] = [0, 0]
-  while (start < most && a[start] === b[start]) start += 1
-  while (end < most - start && a.at(-end - 1) === b.at(-end - 1)) end += 1
+  const { start, end } = difference(a, b, (one, other) => one === other)
   const [restA, restB] = [a.slice(start, a.length - end), b.slice(start, b.length - end)]
   const middle = restA.length * restB.length <= CELLS_MAX ? longestCommon(restA, restB) : split(restA, restB, splits)
   return [
@@ -51,23 +48,4 @@ function split(a: readonly string[], b: readonly string[], splits: number): Pair
     ...commonPairs(gap.a, gap.b, splits - 1).map(([i, k]): Pair => [start[0] + i, start[1] + k]),
     ...(next === undefined ? [] : [next]),
   ])
-}
-
-function longestCommon(a: readonly string[], b: readonly string[]): Pair[] {
-  if (a.length === 0 || b.length === 0) return []
-  const width = b.length + 1
-  const lengths = new Uint16Array((a.length + 1) * width)
-  const at = (i: number, k: number): number => lengths[i * width + k] as number
-  for (let i = a.length - 1; i >= 0; i -= 1) {
-    for (let k = b.length - 1; k >= 0; k -= 1) {
-      lengths[i * width + k] = a[i] === b[k] ? at(i + 1, k + 1) + 1 : Math.max(at(i + 1, k), at(i, k + 1))
-    }
-  }
-  const pairs: Pair[] = []
-  for (let i = 0, k = 0; i < a.length && k < b.length; ) {
-    if (a[i] === b[k]) pairs.push([i++, k++])
-    else if (at(i, k + 1) > at(i + 1, k)) k += 1
-    else i += 1
-  }
-  return pairs
 }

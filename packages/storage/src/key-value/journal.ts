@@ -7,6 +7,8 @@
  * Records are written one at a time, so only the last can be incomplete. In that case it was never acknowledged, and
  * the next record overwrites it. Periodically, a `whole` record stores all data and earlier records are removed.
  */
+
+import { fnv1a } from '@joinery/core/internal'
 import { DamagedStoreError, StoreError } from '@joinery/sync'
 import { type Change, decodeChanges, encodeChanges } from './change.ts'
 import type { KeyValueLimits } from './limits.ts'
@@ -157,7 +159,5 @@ export class Journal {
 
 /** 32-bit FNV-1a. Detects accidental corruption, such as a mix of values from two write attempts. */
 function checksum(text: string): string {
-  let hash = 0x811c9dc5
-  for (let i = 0; i < text.length; i += 1) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193)
-  return (hash >>> 0).toString(16)
+  return fnv1a(text).toString(16)
 }

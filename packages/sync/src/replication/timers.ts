@@ -1,6 +1,16 @@
+import { siftDown, siftUp } from '@joinery/core/internal'
+
+interface Timer<T = unknown> {
+  readonly atMs: number
+  readonly order: number
+  readonly task: T
+}
+
+const isBefore = (a: Timer, b: Timer): boolean => a.atMs < b.atMs || (a.atMs === b.atMs && a.order < b.order)
+
 /** A binary heap of tasks, ordered by due time. */
 export class Timers<T> {
-  readonly #heap: { readonly atMs: number; readonly order: number; readonly task: T }[] = []
+  readonly #heap: Timer<T>[] = []
   #order = 0
 
   get size(): number {
@@ -15,12 +25,7 @@ export class Timers<T> {
     const heap = this.#heap
     this.#order += 1
     heap.push({ atMs, order: this.#order, task })
-    for (let i = heap.length - 1; i > 0; ) {
-      const parent = (i - 1) >> 1
-      if (!this.#isBefore(i, parent)) return
-      this.#swap(i, parent)
-      i = parent
-    }
+    siftUp(heap, isBefore)
   }
 
   /** Removes and returns the next task that is due. */
@@ -31,35 +36,8 @@ export class Timers<T> {
     const last = heap.pop()
     if (last !== undefined && heap.length > 0) {
       heap[0] = last
-      this.#sink()
+      siftDown(heap, isBefore)
     }
     return first.task
-  }
-
-  #sink(): void {
-    const { length } = this.#heap
-    for (let i = 0; ; ) {
-      const left = 2 * i + 1
-      const right = left + 1
-      let least = i
-      if (left < length && this.#isBefore(left, least)) least = left
-      if (right < length && this.#isBefore(right, least)) least = right
-      if (least === i) return
-      this.#swap(i, least)
-      i = least
-    }
-  }
-
-  #isBefore(a: number, b: number): boolean {
-    const one = this.#heap[a] as { atMs: number; order: number }
-    const other = this.#heap[b] as { atMs: number; order: number }
-    return one.atMs < other.atMs || (one.atMs === other.atMs && one.order < other.order)
-  }
-
-  #swap(a: number, b: number): void {
-    const heap = this.#heap
-    const one = heap[a] as (typeof heap)[number]
-    heap[a] = heap[b] as (typeof heap)[number]
-    heap[b] = one
   }
 }

@@ -1,5 +1,6 @@
 /** Reference models for sets. */
 import { type GSet, gSet, type JsonValue, type OrSet, orSet, type TwoPhaseSet, twoPhaseSet } from '@joinery/core'
+import { canonicalJson } from '@joinery/core/internal'
 import fc from 'fast-check'
 import { unlessRefused } from '../assert.ts'
 import { seenByAny } from '../oracle/tagged.ts'
@@ -17,20 +18,11 @@ const elements: fc.Arbitrary<JsonValue> = fc.constantFrom<JsonValue[]>(
 )
 
 function unique(values: readonly JsonValue[]): JsonValue {
-  return sortedSet([...new Map(values.map((value) => [keyOf(value), value])).values()])
-}
-
-/** Serialises a value with sorted keys, so that key order does not affect equality. */
-function keyOf(value: JsonValue): string {
-  return JSON.stringify(value, (_, item: JsonValue) =>
-    typeof item === 'object' && item !== null && !Array.isArray(item)
-      ? Object.fromEntries(Object.entries(item).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : item,
-  )
+  return sortedSet([...new Map(values.map((value) => [canonicalJson(value), value])).values()])
 }
 
 const canonical = (json: JsonValue): JsonValue =>
-  sortedSet((json as JsonValue[]).map((elem) => JSON.parse(keyOf(elem))))
+  sortedSet((json as JsonValue[]).map((elem) => JSON.parse(canonicalJson(elem))))
 
 const setModel = { canonical, empty: [], blank: [], identified: true }
 
@@ -73,8 +65,8 @@ export const twoPhaseSetModel: Model<TwoPhaseSet, AddRemove> = {
       return op
     }),
   evaluate: ({ ops }) => {
-    const removed = new Set(ops.filter(({ op }) => op.type === 'remove').map(({ op }) => keyOf(op.elem)))
-    return canonical(unique(ops.map(({ op }) => op.elem).filter((elem) => !removed.has(keyOf(elem)))))
+    const removed = new Set(ops.filter(({ op }) => op.type === 'remove').map(({ op }) => canonicalJson(op.elem)))
+    return canonical(unique(ops.map(({ op }) => op.elem).filter((elem) => !removed.has(canonicalJson(elem)))))
   },
   identified: false,
 }
@@ -97,7 +89,7 @@ export const orSetModel: Model<OrSet, AddRemove> = {
     const live = ops.flatMap((tagged) => {
       const { op } = tagged
       if (op.type !== 'add') return []
-      const later = ops.filter((other) => keyOf(other.op.elem) === keyOf(op.elem))
+      const later = ops.filter((other) => canonicalJson(other.op.elem) === canonicalJson(op.elem))
       return seenByAny(tagged, [...later, ...resets]) ? [] : [op.elem]
     })
     return canonical(unique(live))

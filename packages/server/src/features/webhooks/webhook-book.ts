@@ -2,6 +2,8 @@
  * Stores all tenants' webhooks as store-local values, which backups and copies omit. Otherwise a copy would send its
  * own events as if it were the original. This also keeps the secrets out of backups.
  */
+
+import { pushTo } from '@joinery/core/internal'
 import { ownValuePrefix, type Store } from '@joinery/sync'
 import { SharedValues, type SharedValuesOptions } from '../../values/shared-values.ts'
 import type { RefusedDocument } from './refused-events.ts'
@@ -74,9 +76,7 @@ export class WebhookBook {
       const byTenant = new Map<string, StoredWebhook[]>()
       for (const text of all.values()) {
         const webhook = JSON.parse(text) as StoredWebhook
-        const own = byTenant.get(webhook.tenant)
-        if (own === undefined) byTenant.set(webhook.tenant, [webhook])
-        else own.push(webhook)
+        pushTo(byTenant, webhook.tenant, webhook)
       }
       this.#read = { from: all, byTenant }
     }

@@ -3,6 +3,8 @@
  * ranges and compare them by count and sum. Differing ranges are split recursively, down to single items. The number of
  * rounds is bounded even for sets crafted by a malicious peer.
  */
+
+import { firstWhere } from '@joinery/core/internal'
 import { addHash, type Hash64, sameHash, ZERO } from '../hash64.ts'
 import type { ItemRange, RangesMessage } from '../messages/messages.ts'
 
@@ -87,14 +89,10 @@ function between(items: readonly Hash64[], from: Hash64, end: Hash64 | undefined
 
 /** Returns the index of the first item greater than or equal to the given hash (binary search). */
 function placeOf(items: readonly Hash64[], { high, low }: Hash64): number {
-  let from = 0
-  for (let to = items.length; from < to; ) {
-    const middle = (from + to) >>> 1
-    const item = items[middle] as Hash64
-    if (item.high < high || (item.high === high && item.low < low)) from = middle + 1
-    else to = middle
-  }
-  return from
+  return firstWhere(items.length, (i) => {
+    const item = items[i] as Hash64
+    return item.high > high || (item.high === high && item.low >= low)
+  })
 }
 
 function sumOf(items: readonly Hash64[]): Hash64 {

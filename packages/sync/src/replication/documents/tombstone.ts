@@ -6,9 +6,10 @@
  *     kind (0x1e)  time  actor  signature (if changes are signed)          also deletes unseen changes
  */
 import { type ActorId, CoreError, compareActorIds, limits, Reader, replicaOf, Writer } from '@joinery/core'
+import { readUint32, writeUint32 } from '@joinery/core/internal'
 import type { ReplicationErrorCode } from '../errors.ts'
 import { seenActorsMax } from '../limits.ts'
-import { readActor, readCount, readWord, writeWord } from '../messages/fields.ts'
+import { readActor, readCount } from '../messages/fields.ts'
 import type { FrontierEntry, IncarnationKey } from '../messages/messages.ts'
 import { type Signing, signatureBytes } from '../signing.ts'
 
@@ -43,14 +44,14 @@ function writeSeen(writer: Writer, seen: readonly FrontierEntry[]): void {
   for (const { actor, counter, check } of seen) {
     writer.string(actor)
     writer.varint(counter)
-    writeWord(writer, check)
+    writeUint32(writer, check)
   }
 }
 
 function readSeen(reader: Reader): FrontierEntry[] {
   const seen: FrontierEntry[] = []
   for (let count = readCount(reader, ENTRY_BYTES, seenActorsMax); count > 0; count -= 1) {
-    const entry = { actor: readActor(reader), counter: reader.varint(limits.dotCounterMax), check: readWord(reader) }
+    const entry = { actor: readActor(reader), counter: reader.varint(limits.dotCounterMax), check: readUint32(reader) }
     const last = seen.at(-1)
     if (last !== undefined && compareActorIds(last.actor, entry.actor) >= 0) reader.invalid('actors must be sorted')
     seen.push(entry)

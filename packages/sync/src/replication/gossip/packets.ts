@@ -1,4 +1,6 @@
 /** Packs new parts (changes and snapshots) into size-limited messages, grouped by document and in order. */
+
+import { pushTo } from '@joinery/core/internal'
 import type { StagedPart } from '../documents/parts.ts'
 import type { DocumentReplica } from '../documents/replica.ts'
 import { isTombstone } from '../documents/tombstone.ts'
@@ -65,9 +67,7 @@ export function packetsOf(news: readonly News[]): Packet[] {
 function packetOf(news: readonly News[]): Packet {
   const byReplica = new Map<DocumentReplica, Uint8Array[]>()
   for (const { replica, part } of news) {
-    const parts = byReplica.get(replica)
-    if (parts === undefined) byReplica.set(replica, [part.bytes])
-    else parts.push(part.bytes)
+    pushTo(byReplica, replica, part.bytes)
   }
   const incarnations = [...byReplica].map(([replica, parts]) => {
     const end = parts.filter(isTombstone)

@@ -1,5 +1,6 @@
 /** Codecs of the message bodies in docs/protocol/replication.md. Properties are listed in wire order. */
 import { limits } from '@joinery/core'
+import { readUint32, writeUint32 } from '@joinery/core/internal'
 import { type Hash64, sameHash } from '../hash64.ts'
 import {
   forksPerMessageMax,
@@ -12,7 +13,7 @@ import {
 } from '../limits.ts'
 import { readBoundaries, writeBoundaries } from './boundaries.ts'
 import { actor, bytes, type Codec, counter, flag, hash, key, list, nodeId, record, text, varint } from './codecs.ts'
-import { actorBytesMax, readActor, readWord, writeWord } from './fields.ts'
+import { actorBytesMax, readActor } from './fields.ts'
 import { readProof, writeProof } from './fork-proof.ts'
 import type {
   Cell,
@@ -63,9 +64,9 @@ const entry: Codec<FrontierEntry> = {
   write(writer, value) {
     writer.string(value.actor)
     writer.varint(value.counter)
-    writeWord(writer, value.check)
+    writeUint32(writer, value.check)
   },
-  read: (reader) => ({ actor: readActor(reader), counter: counter.read(reader), check: readWord(reader) }),
+  read: (reader) => ({ actor: readActor(reader), counter: counter.read(reader), check: readUint32(reader) }),
 }
 
 /** Minimum encoded size: an actor with a one-byte name, a counter and a check. */
@@ -88,9 +89,9 @@ const cell: Codec<Cell> = {
   write(writer, { count, sum, check }) {
     signed.write(writer, count)
     hash.write(writer, sum)
-    writeWord(writer, check)
+    writeUint32(writer, check)
   },
-  read: (reader) => ({ count: signed.read(reader), sum: hash.read(reader), check: readWord(reader) }),
+  read: (reader) => ({ count: signed.read(reader), sum: hash.read(reader), check: readUint32(reader) }),
 }
 
 const HASH_BYTES = 8
@@ -187,12 +188,12 @@ export const bodies: { readonly [K in Kind]: Codec<Body<K>> } = {
       writer.byte(message.hops)
       flag.write(writer, message.foreign)
       told.write(writer, message.told)
-      writeWord(writer, message.check)
+      writeUint32(writer, message.check)
       writer.append(message.changes)
     },
     read(reader) {
       const [push, hops, foreign] = [reader.varint(), reader.byte(), flag.read(reader)]
-      const head = { push, hops, foreign, told: told.read(reader), check: readWord(reader) }
+      const head = { push, hops, foreign, told: told.read(reader), check: readUint32(reader) }
       return { ...head, changes: reader.view(reader.remaining) }
     },
   },

@@ -1,7 +1,8 @@
 /** Encodes an actor's history for messages and snapshots, as the last counter and chain check of each change. */
 import { limits, type Reader, type Writer } from '@joinery/core'
+import { readUint32, writeUint32 } from '@joinery/core/internal'
 import { chainChangesMax } from '../limits.ts'
-import { readCount, readWord, writeWord } from './fields.ts'
+import { readCount } from './fields.ts'
 
 /** The last counter of a change and its chain check. Both are 0 before an actor's first change. */
 export interface Boundary {
@@ -16,7 +17,7 @@ export function writeBoundaries(writer: Writer, boundaries: readonly Boundary[])
   let before = 0
   for (const { counter, check } of boundaries) {
     writer.varint(counter - before)
-    writeWord(writer, check)
+    writeUint32(writer, check)
     before = counter
   }
 }
@@ -29,7 +30,7 @@ export function readBoundaries(reader: Reader): readonly Boundary[] {
     const step = reader.varint(limits.dotCounterMax - counter)
     if (step === 0 && boundaries.length > 0) reader.invalid('the counters in an actor history must increase')
     counter += step
-    boundaries.push({ counter, check: readWord(reader) })
+    boundaries.push({ counter, check: readUint32(reader) })
   }
   if (boundaries.length === 0) reader.invalid('an actor history must not be empty')
   return boundaries

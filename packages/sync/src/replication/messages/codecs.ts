@@ -1,8 +1,9 @@
 /** Building blocks of messages. Each codec pairs the writer and the reader for one kind of value. */
 import { type ActorId, limits, type Reader, type Writer } from '@joinery/core'
+import { readUint32, writeUint32 } from '@joinery/core/internal'
 import type { Hash64 } from '../hash64.ts'
 import { documentIdBytesMax, nodeIdBytesMax } from '../limits.ts'
-import { readActor, readCount, readWord, writeWord } from './fields.ts'
+import { readActor, readCount } from './fields.ts'
 import type { IncarnationKey } from './messages.ts'
 
 export interface Codec<T> {
@@ -48,12 +49,12 @@ export const bytes = (max: number): Codec<Uint8Array> => ({
 /** Eight bytes, least significant first. */
 export const hash: Codec<Hash64> = {
   write(writer, { high, low }) {
-    writeWord(writer, low)
-    writeWord(writer, high)
+    writeUint32(writer, low)
+    writeUint32(writer, high)
   },
   read(reader) {
-    const low = readWord(reader)
-    return { high: readWord(reader), low }
+    const low = readUint32(reader)
+    return { high: readUint32(reader), low }
   },
 }
 

@@ -1,5 +1,6 @@
 /** All changes of a signed document, in the order applied. Never compacted, as peers cannot verify a snapshot. */
 import { type ActorId, type Change, type ChangeHeader, openChange } from '@joinery/core'
+import { firstWhere, pushTo } from '@joinery/core/internal'
 import { isVoid } from './void-change.ts'
 
 export interface LogEntry {
@@ -24,9 +25,7 @@ export class SignedLog {
   append({ header, bytes }: { readonly header: ChangeHeader; readonly bytes: Uint8Array }): void {
     const entry = entryOf(header, bytes)
     this.#entries.push(entry)
-    const own = this.#byActor.get(entry.actor)
-    if (own === undefined) this.#byActor.set(entry.actor, [entry])
-    else own.push(entry)
+    pushTo(this.#byActor, entry.actor, entry)
   }
 
   /** Returns an actor's last counter, or 0 if it has no changes. */
@@ -41,13 +40,7 @@ export class SignedLog {
   /** Returns the change that contains a dot. O(log n). */
   at(actor: ActorId, dot: number): LogEntry | undefined {
     const own = this.#byActor.get(actor) ?? []
-    let from = 0
-    for (let to = own.length; from < to; ) {
-      const middle = (from + to) >> 1
-      if ((own[middle] as LogEntry).last < dot) from = middle + 1
-      else to = middle
-    }
-    const entry = own[from]
+    const entry = own[firstWhere(own.length, (i) => (own[i] as LogEntry).last >= dot)]
     return entry !== undefined && entry.first <= dot ? entry : undefined
   }
 

@@ -6,7 +6,7 @@
  * It is an unsigned format 1 change with time 0, no dependencies and no fields.
  */
 import { type ActorId, KIND_CHANGE, limits, Writer } from '@joinery/core'
-import { writeWord } from '../../messages/fields.ts'
+import { writeUint32 } from '@joinery/core/internal'
 
 /** @param check chain check over the change that ends before `first`; 0 if there is none. */
 export function voidChange(incarnation: string, actor: ActorId, first: number, check: number): Uint8Array {
@@ -22,7 +22,7 @@ export function voidChange(incarnation: string, actor: ActorId, first: number, c
   writer.string(actor)
   writer.varint(first)
   writer.varint(limits.dotCounterMax - first + 1)
-  writeWord(writer, check)
+  writeUint32(writer, check)
   writer.varint(noTime)
   writer.varint(noDependencies)
   writer.varint(noFields)

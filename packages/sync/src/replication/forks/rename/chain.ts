@@ -2,6 +2,8 @@
  * The boundaries of an actor's recent changes: the last counter and chain check of each. Two histories of an actor are
  * identical up to their last shared boundary.
  */
+
+import { firstWhere } from '@joinery/core/internal'
 import type { Boundary } from '../../messages/boundaries.ts'
 
 /** Result for a dot that is within an actor's history but is not the end of a change. */
@@ -69,12 +71,7 @@ export class Chain {
   /** Returns the chain check at a dot, `NO_BOUNDARY` if no change ends there, or undefined if unknown. O(log n). */
   at(counter: number): number | undefined {
     if (this.length === 0 || counter < this.first || counter > this.last) return undefined
-    let from = 0
-    for (let to = this.length - 1; from < to; ) {
-      const middle = (from + to) >> 1
-      if ((this.#counters[middle] as number) < counter) from = middle + 1
-      else to = middle
-    }
+    const from = firstWhere(this.length - 1, (i) => (this.#counters[i] as number) >= counter)
     return this.#counters[from] === counter ? this.#checks[from] : NO_BOUNDARY
   }
 
