@@ -97,24 +97,11 @@ class Ring implements KeyRing {
   readonly #mutex = new KeyedMutex()
   #keys: ReadonlyMap<string, StoredKey> = new Map()
   #expiry: NodeJS.Timeout | undefined
-  #changed: string | undefined
+  /** The last marker read. Starts as null to force a load, since a crash can leave keys but no marker. */
+  #changed: string | undefined | null = null
 
   constructor(options: KeyRingOptions) {
     this.#options = options
-  }
-
-  load(): Promise<void> {
-    return this.#mutex.run(LOCK, () => this.#load())
-  }
-
-  async #load(): Promise<void> {
-    const { store } = this.#options
-    // Read the marker before the keys, so that the next refresh detects a change made in between.
-    const changed = await store.value(CHANGED)
-    const keys = (await store.values(PREFIX)).map(({ value }) => JSON.parse(value) as StoredKey)
-    this.#keys = new Map(keys.map((key) => [key.id, key]))
-    this.#changed = changed
-    this.#awaitExpiry()
   }
 
   /** Sets a timer that notifies watchers when the next key expires. */
@@ -230,8 +217,14 @@ class Ring implements KeyRing {
 
   refresh(): Promise<void> {
     return this.#mutex.run(LOCK, async () => {
-      if ((await this.#options.store.value(CHANGED)) === this.#changed) return
-      await this.#load()
+      const { store } = this.#options
+      // Read the marker before the keys, so that the next refresh detects a change made in between.
+      const changed = await store.value(CHANGED)
+      if (changed === this.#changed) return
+      const keys = (await store.values(PREFIX)).map(({ value }) => JSON.parse(value) as StoredKey)
+      this.#keys = new Map(keys.map((key) => [key.id, key]))
+      this.#changed = changed
+      this.#awaitExpiry()
       this.#tell()
     })
   }
@@ -248,7 +241,7 @@ class Ring implements KeyRing {
 
 export async function openKeyRing(options: KeyRingOptions): Promise<KeyRing> {
   const ring = new Ring(options)
-  await ring.load()
+  await ring.refresh()
   return ring
 }
 
