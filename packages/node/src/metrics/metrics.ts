@@ -24,13 +24,13 @@ export function nodeMetrics(): NodeMetrics {
     storeFailed: () => measured.storeFailures.inc(),
     output: (output) => count(measured, output),
     watch(status) {
-      for (const [key, [name, help]] of Object.entries(gauges)) {
+      for (const [name, help, read] of gauges) {
         new Gauge({
           name,
           help,
           registers: [registry],
           collect() {
-            this.set(readers[key as keyof typeof gauges](status()))
+            this.set(read(status()))
           },
         })
       }
@@ -102,30 +102,34 @@ function count(measured: ReturnType<typeof measuredIn>, output: Output): void {
   }
 }
 
-/** Name and help text of each gauge. */
-const gauges = {
-  peers: ['joinery_node_peers', 'Connected peers.'],
-  members: ['joinery_node_members', 'Known nodes that are not marked as gone, including this one.'],
-  lives: ['joinery_node_lives', 'Stored document incarnations, including ended ones.'],
-  unstoredBytes: ['joinery_node_unstored_bytes', 'Bytes of changes waiting to be stored.'],
-  pushes: ['joinery_node_pushes', 'Pushes that have not been acknowledged yet.'],
-  early: ['joinery_node_changes_early', 'Changes waiting for a missing dependency.'],
-  forks: ['joinery_node_forks', 'Actors that this node lists as having two conflicting histories.'],
-  waitingBytes: ['joinery_node_waiting_bytes', 'Bytes waiting to be sent, across all connections.'],
-  droppedMessages: [
+const gauges: readonly [name: string, help: string, read: (status: NodeStatus) => number][] = [
+  ['joinery_node_peers', 'Connected peers.', ({ peers }) => peers.length],
+  [
+    'joinery_node_members',
+    'Known nodes that are not marked as gone, including this one.',
+    ({ members }) => members.filter(({ state }) => state === 'alive' || state === 'suspect').length,
+  ],
+  ['joinery_node_lives', 'Stored document incarnations, including ended ones.', ({ replication }) => replication.lives],
+  [
+    'joinery_node_unstored_bytes',
+    'Bytes of changes waiting to be stored.',
+    ({ replication }) => replication.unstoredBytes,
+  ],
+  ['joinery_node_pushes', 'Pushes that have not been acknowledged yet.', ({ replication }) => replication.pushes],
+  ['joinery_node_changes_early', 'Changes waiting for a missing dependency.', ({ replication }) => replication.early],
+  [
+    'joinery_node_forks',
+    'Actors that this node lists as having two conflicting histories.',
+    ({ forks }) => forks.length,
+  ],
+  [
+    'joinery_node_waiting_bytes',
+    'Bytes waiting to be sent, across all connections.',
+    ({ transport }) => transport.waitingBytes,
+  ],
+  [
     'joinery_node_dropped_messages',
     'Messages dropped since startup because there was no route or no buffer space.',
+    ({ transport }) => transport.droppedMessages,
   ],
-} as const
-
-const readers: Readonly<Record<keyof typeof gauges, (status: NodeStatus) => number>> = {
-  peers: ({ peers }) => peers.length,
-  members: ({ members }) => members.filter(({ state }) => state === 'alive' || state === 'suspect').length,
-  lives: ({ replication }) => replication.lives,
-  unstoredBytes: ({ replication }) => replication.unstoredBytes,
-  pushes: ({ replication }) => replication.pushes,
-  early: ({ replication }) => replication.early,
-  forks: ({ forks }) => forks.length,
-  waitingBytes: ({ transport }) => transport.waitingBytes,
-  droppedMessages: ({ transport }) => transport.droppedMessages,
-}
+]

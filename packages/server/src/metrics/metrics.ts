@@ -16,23 +16,7 @@ export interface RequestMeasure {
   readonly seconds: number
 }
 
-type CurrentName =
-  | 'sockets'
-  | 'subscriptions'
-  | 'streams'
-  | 'requests'
-  | 'unreadBytes'
-  | 'followed'
-  | 'resident'
-  | 'residentBytes'
-  | 'transferBytes'
-  | 'presenceBytes'
-  | 'changesWaiting'
-  | 'pendingBytes'
-  | 'tasksWaiting'
-  | 'compactionsWaiting'
-  | 'heapLimit'
-  | keyof typeof webhookGauges
+type CurrentName = keyof typeof gauges | keyof typeof webhookGauges
 
 /** Reads the current value of each gauge. */
 export type CurrentFigures = Readonly<Record<CurrentName, () => number>>
@@ -84,7 +68,7 @@ export function serverMetrics(): ServerMetrics {
     refused: (door, code) => measured.refusals.inc({ door, code }),
     logLineLeftOut: () => measured.logLinesLeftOut.inc(),
     watch(figures) {
-      for (const [key, [name, help]] of Object.entries(gauges)) {
+      for (const [key, [name, help]] of Object.entries({ ...gauges, ...webhookGauges })) {
         new Gauge({
           name,
           help,
@@ -174,7 +158,8 @@ function measuredOfDamage(counter: Instruments['counter']) {
   }
 }
 
-const gauges: Readonly<Record<CurrentName, readonly [name: string, help: string]>> = {
+/** The name and help text of each gauge. */
+const gauges = {
   sockets: ['joinery_sockets', 'Open WebSocket connections.'],
   subscriptions: ['joinery_subscriptions', 'Documents followed over WebSocket, counted per connection.'],
   streams: ['joinery_http_streams', 'Event streams and long polls that are open.'],
@@ -196,5 +181,4 @@ const gauges: Readonly<Record<CurrentName, readonly [name: string, help: string]
   tasksWaiting: ['joinery_document_tasks_waiting', 'Reads and writes that hold or await a document lock.'],
   compactionsWaiting: ['joinery_compactions_waiting', 'Histories waiting to be compacted, or being compacted.'],
   heapLimit: ['joinery_heap_limit_bytes', 'The V8 heap limit. The process exits if it needs more.'],
-  ...webhookGauges,
-}
+} as const
