@@ -99,12 +99,13 @@ const HEADERS = ['Content-Type', 'X-API-Key', 'X-Request-ID', 'If-Match', 'If-No
 const PREFLIGHT_SECONDS = '600'
 
 export interface CrossOriginOptions {
+  /** The origins that may make cross-origin requests, such as `https://app.example`. */
   readonly allowOrigins: readonly string[]
   /** Additional request headers that CORS allows. */
   readonly headers: readonly string[]
   /** Whether the routes at a path check the origin themselves. CORS then lets any page read the error. */
   readonly explainsOrigin?: (path: string) => boolean
-  /** Whether clients authenticate with cookies. By default they send an API key in a header. */
+  /** Whether clients authenticate with cookies instead of a key. If so, writes need an origin check against CSRF. */
   readonly cookies?: boolean
 }
 

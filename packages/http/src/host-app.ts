@@ -5,7 +5,7 @@ import { getPath } from 'hono/utils/url'
 import { conditionGuard } from './conditions.ts'
 import type { HttpEnv, KeyCheck, Load } from './context.ts'
 import { ConditionError, HttpError, type Refusal } from './errors.ts'
-import { crossOrigin, headersGuard, hostGuard, securityHeaders, writeGuard } from './guard.ts'
+import { type CrossOriginOptions, crossOrigin, headersGuard, hostGuard, securityHeaders, writeGuard } from './guard.ts'
 import { type JournalOptions, journal } from './journal.ts'
 import type { HttpLimits } from './limits.ts'
 import { loadGate } from './load.ts'
@@ -13,17 +13,9 @@ import { belowMount } from './mount.ts'
 import { problemOf } from './problem.ts'
 import { type Site, siteHandler } from './site.ts'
 
-export interface HostAppOptions extends JournalOptions {
+export interface HostAppOptions extends JournalOptions, CrossOriginOptions {
   readonly limits: HttpLimits
   readonly keys: Pick<KeyCheck, 'required'>
-  /** The origins that may make cross-origin requests, such as `https://app.example`. */
-  readonly allowOrigins: readonly string[]
-  /** Additional request headers that CORS allows. */
-  readonly headers: readonly string[]
-  /** Whether the routes at a path check the origin themselves. CORS then lets any page read the error. */
-  readonly explainsOrigin?: (path: string) => boolean
-  /** Whether clients authenticate with cookies. If so, writes need an origin check to prevent CSRF. */
-  readonly cookies?: boolean
   /** The path at which the server is mounted inside another application, such as `/sync`. */
   readonly mountPath?: string | undefined
   /** Whether the server listens only on loopback. If so, and no keys are required, `Host` must be a loopback name. */

@@ -12,17 +12,12 @@ export interface VmFields {
   readonly metadata?: Readonly<Record<string, JsonValue>>
 }
 
-export interface Vm {
+export interface Vm extends Omit<VmFields, 'metadata'> {
   readonly id: string
-  readonly status?: string
   /** The node that the virtual machine is assigned to. */
   readonly nodeId?: string
   /** The region of the assigned node. */
   readonly region?: string
-  readonly cpuCores?: number
-  readonly memoryMb?: number
-  readonly diskGb?: number
-  readonly ipAddress?: string
   /** The creation time in RFC 3339 format. */
   readonly createdAt?: string
   readonly updatedAt?: string
