@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { afterEach } from 'vitest'
 
 /**
@@ -11,9 +14,19 @@ export function cleanUpAfterEach(cleanup: () => unknown): void {
   cleanups.add(cleanup)
 }
 
+const directories: string[] = []
+
+/** Creates a directory that is removed after the current test, once the cleanups have stopped whatever uses it. */
+export function directoryForTest(): string {
+  const directory = mkdtempSync(join(tmpdir(), 'joinery-'))
+  directories.push(directory)
+  return directory
+}
+
 /** For setup files, which are evaluated for each test file. */
 export function registerCleanups(): void {
   afterEach(async () => {
     for (const cleanup of cleanups) await cleanup()
+    for (const directory of directories.splice(0)) rmSync(directory, { recursive: true, force: true })
   })
 }

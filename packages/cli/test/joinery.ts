@@ -1,32 +1,23 @@
 /** Runs the built command in a separate process, with a free port and a temporary directory. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { joineryCommand } from '@joinery/test-servers'
-import { cleanUpAfterEach } from '../../../scripts/vitest/cleanup.ts'
+import { cleanUpAfterEach, directoryForTest } from '../../../scripts/vitest/cleanup.ts'
 import { run } from '../src/program.ts'
 
 export const ROOT: string = fileURLToPath(new URL('../../../', import.meta.url))
 const STOP_MS = 15_000
 
 const running = new Set<ChildProcess>()
-const directories: string[] = []
 
 cleanUpAfterEach(() => {
   for (const child of running) child.kill('SIGKILL')
   running.clear()
-  for (const directory of directories.splice(0)) rmSync(directory, { recursive: true, force: true })
 })
 
-export function temporaryDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'joinery-'))
-  directories.push(directory)
-  return directory
-}
+export const temporaryDirectory: () => string = directoryForTest
 
 export interface Finished {
   readonly code: number | null

@@ -5,7 +5,8 @@ import { seededRandom } from '@joinery/testing'
 import { type KV, Kvm } from '@nats-io/kv'
 import { connect, type NatsConnection } from '@nats-io/transport-node'
 import { pino } from 'pino'
-import { expect } from 'vitest'
+import { expect, vi } from 'vitest'
+import { patienceMs } from '../../../scripts/vitest/patience.ts'
 import { type Agent, type AgentOptions, entriesOf, startAgent } from '../src/index.ts'
 
 export const BUCKET = 'config'
@@ -116,17 +117,8 @@ async function dump({ bucket, metas }: TestSite): Promise<Record<string, string>
 }
 
 /** Waits until a check succeeds. Throws its last error after a timeout. */
-export async function eventually(check: () => Promise<void>, waitMs = 30_000): Promise<void> {
-  const endMs = performance.now() + waitMs
-  for (;;) {
-    try {
-      await check()
-      return
-    } catch (error) {
-      if (performance.now() > endMs) throw error
-      await delay(20)
-    }
-  }
+export function eventually(check: () => Promise<void>, timeout = patienceMs): Promise<void> {
+  return vi.waitFor(check, { timeout, interval: 20 })
 }
 
 /** Waits until both sites have the same keys, values and stamps. */

@@ -1,15 +1,12 @@
 /** Nodes for tests: of one process, over a network in memory or real sockets. */
 import { randomBytes } from 'node:crypto'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import type { Doc } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import { applyToDocument, documentValue, type Operation, type Store } from '@joinery/sync'
 import { memoryNetwork } from '@joinery/transport/memory'
 import type { NodeTransport } from '@joinery/transport/nodes'
 import { nodeScheduler } from '@joinery/transport/scheduler'
-import { cleanUpAfterEach } from '../../../scripts/vitest/cleanup.ts'
+import { cleanUpAfterEach, directoryForTest } from '../../../scripts/vitest/cleanup.ts'
 import { until } from '../../../scripts/vitest/until.ts'
 import { clusterKeys, type JoineryNode, type NodeOptions, startNode } from '../src/index.ts'
 
@@ -19,19 +16,13 @@ export const scheduler = nodeScheduler(() => performance.now())
 
 const running: JoineryNode[] = []
 const stores: Store[] = []
-const directories: string[] = []
 
 cleanUpAfterEach(async () => {
   await Promise.all(running.splice(0).map((node) => node.stop()))
   await Promise.all(stores.splice(0).map((store) => store.close()))
-  for (const directory of directories.splice(0)) rmSync(directory, { recursive: true, force: true })
 })
 
-export function temporaryDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'joinery-node-'))
-  directories.push(directory)
-  return directory
-}
+export const temporaryDirectory: () => string = directoryForTest
 
 export interface TestNodeOptions extends Partial<NodeOptions> {
   readonly node: string
