@@ -90,7 +90,7 @@ function streamWriter(
 ): Output['write'] {
   return (data) => {
     const isUnread = stream.destroyed || stream.writableLength > UNREAD_BYTES_MAX
-    if (isUnread && mayDrop()) onFailure(new Error('the reader has stopped reading'))
+    if (isUnread && mayDrop()) onFailure(new Error('the output pipe is closed or full'))
     else stream.write(data, onFailure)
   }
 }

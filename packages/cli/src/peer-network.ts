@@ -24,7 +24,7 @@ export async function peerNetwork(
   }
   if (url.kind !== 'postgres') {
     const advice = 'Use --store postgres://…, or omit --peer-addr.'
-    throw new UsageError('only servers on one PostgreSQL database can be peers', advice)
+    throw new UsageError('only servers on one PostgreSQL database can use --peer-addr', advice)
   }
   const listen = `tcp://${addressOf(peerAddr)}`
   const scheduler = nodeScheduler(() => performance.now())

@@ -15,7 +15,7 @@ export function fromBase64(text: string): Uint8Array<ArrayBuffer> {
   let length = 0
   for (let i = 0; i < digits.length; i += 1) {
     const digit = BASE64.indexOf(digits[i] as string)
-    if (digit < 0) refuse('CORE_DECODE_INVALID', `invalid base64 at ${i}`)
+    if (digit < 0) refuse('CORE_DECODE_INVALID', `invalid base64 at index ${i}`)
     bits = (bits << 6) | digit
     const rest = i % 4
     if (rest > 0) {

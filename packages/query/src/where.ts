@@ -72,7 +72,7 @@ function comparisonOf(field: string, name: string, value: unknown): Expression {
     case 'not':
       return { type: 'not', part: anyOf(field, value) }
     case 'startsWith':
-      if (typeof value !== 'string') refuse(`startsWith of ${field} needs text`)
+      if (typeof value !== 'string') refuse(`startsWith on ${field} must be a string`)
       return inRanges(field, field === 'id' ? [beginningWith(value)] : textsAndDatesLike(value))
     case 'exists': {
       const part: Expression = field === 'id' ? inRanges(field, [{}]) : { type: 'has', field }

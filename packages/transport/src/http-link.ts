@@ -194,7 +194,7 @@ function problemIn(body: string): { readonly code?: unknown; readonly detail?: u
 }
 
 function unexpected(status: number | undefined): Error {
-  return new Error(`expected frames, got a response with status ${status}`)
+  return new Error(`unexpected sync response: status ${status}`)
 }
 
 /** Dequeues as many frames as fit in one request, but at least one. */

@@ -83,7 +83,7 @@ test.each([
   [500, '', 'the collector responded with status 500'],
   [200, '{"partialSuccess":{"rejectedSpans":"1","errorMessage":"old"}}', 'the collector rejected 1 spans: "old"'],
   [200, '{"partialSuccess":{"errorMessage":"use gzip"}}', 'the collector accepted spans with a warning: "use gzip"'],
-  [200, '<!doctype html>', 'expected a collector, got a web page'],
+  [200, '<!doctype html>', 'expected an OTLP response, got a web page'],
 ])('status %i with %s is reported once, and not retried', async (status, body, message) => {
   const headers = { authorization: 'Bearer k-12345' }
   const { exporter, failures, waits } = exporterWith(responding(status, body), { headers })

@@ -83,7 +83,7 @@ function checkChange(text: string, options: AdmissionOptions): CheckedChange {
   if ((bytes[1] ?? 0) > FLAGS_KNOWN) refuse('MALFORMED', 'the change has flags that this version does not support')
   const change = readCatalogChange(bytes)
   const { shard, header, effects } = change
-  if (header.incarnation !== INCARNATION) refuse('FOREIGN', 'the change belongs to a different catalog incarnation')
+  if (header.incarnation !== INCARNATION) refuse('FOREIGN', 'the change belongs to a document other than this catalog')
   if (header.timeMicros > options.timeMaxMicros) ahead()
   for (const effect of effects) checkEffect(effect, options)
   const clock = new Map([[header.actor as string, header.first + header.length - 1]])

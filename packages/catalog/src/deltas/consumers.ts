@@ -81,7 +81,7 @@ export class Consumer {
     const oldest = this.#pages[0]?.version ?? this.#lastVersion + 1
     const isKnown = Number.isInteger(version) && version >= oldest - 1 && version <= this.#lastVersion
     if (!isKnown)
-      throw new CatalogError('CATALOG_VERSION_UNKNOWN', `version ${version} was not returned to this consumer`)
+      throw new CatalogError('CATALOG_VERSION_UNKNOWN', `version ${version} was never sent to this consumer`)
     const chain = this.#pages.find((page) => page.version === version)?.chain
     const changes = this.#dropPages(version, chain)
     for (const change of changes.values()) this.acknowledged.add(change)

@@ -143,5 +143,5 @@ function readCursor(text: string): { readonly shard: Shard; readonly change: str
   } catch {
     // Rejected below.
   }
-  throw new CatalogError('CATALOG_CURSOR_INVALID', 'this cursor was not returned by GET /crdt/delta')
+  throw new CatalogError('CATALOG_CURSOR_INVALID', 'invalid cursor: expected one returned by GET /crdt/delta')
 }

@@ -193,12 +193,12 @@ export function readContent(reader: Reader, kind: number, depth = 0): JsonValue 
       return true
     case JsonKind.integer: {
       const value = readSigned(reader)
-      if (!isVarint(value)) reader.invalid('not canonical')
+      if (!isVarint(value)) reader.invalid('invalid encoding')
       return value
     }
     case JsonKind.float: {
       const value = readFloat64(reader)
-      if (!Number.isFinite(value) || isVarint(value)) reader.invalid('not canonical')
+      if (!Number.isFinite(value) || isVarint(value)) reader.invalid('invalid encoding')
       return value
     }
     case JsonKind.string:
@@ -208,7 +208,7 @@ export function readContent(reader: Reader, kind: number, depth = 0): JsonValue 
     case JsonKind.object:
       return readObject(reader, depth)
     default:
-      return reader.invalid('unknown kind')
+      return reader.invalid('unknown type')
   }
 }
 

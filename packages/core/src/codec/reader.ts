@@ -73,10 +73,10 @@ export class Reader {
       else high |= (byte & 127) << (shift - 28)
     }
     this.at = at
-    if (byte === 0 || shift === 56) this.invalid('not canonical')
+    if (byte === 0 || shift === 56) this.invalid('invalid encoding')
     if (byte > 127) this.#need(1)
     const value = high === 0 ? low : high * 2 ** 28 + low
-    if (value > max) this.invalid('out of range')
+    if (value > max) this.invalid('value out of range')
     return value
   }
 
@@ -129,6 +129,6 @@ export class Reader {
 
   /** Throws if any bytes are left unread. */
   finish(): void {
-    if (this.at !== this.end) this.invalid('bad length')
+    if (this.at !== this.end) this.invalid('invalid length')
   }
 }

@@ -62,15 +62,15 @@ export function readTexts(reader: Reader, count: number, bytesMax: number): stri
     const head = reader.varint()
     const length = Math.floor(head / 2)
     const times = head % 2 === 0 ? 1 : reader.varint() + 2
-    if (length === before) reader.invalid('not canonical')
-    if (length > bytesMax || times > count - i || length * times > all.length - from) reader.invalid('bad length')
+    if (length === before) reader.invalid('invalid encoding')
+    if (length > bytesMax || times > count - i || length * times > all.length - from) reader.invalid('invalid length')
     before = length
     for (const end = i + times; i < end; i += 1) {
       texts[i] = all.slice(from, from + length)
       from += length
     }
   }
-  if (from !== all.length) reader.invalid('bad length')
+  if (from !== all.length) reader.invalid('invalid length')
   if (all.length !== size) checkTexts(reader, texts, bytesMax)
   return texts
 }

@@ -86,8 +86,8 @@ export function readValues(reader: Reader, count: number): JsonValue[] {
   for (let from = 0; from < count; ) {
     const kind = reader.byte()
     const length = reader.varint() + 1
-    if (kind === before) reader.invalid('not canonical')
-    if (length > count - from) reader.invalid('bad length')
+    if (kind === before) reader.invalid('invalid encoding')
+    if (length > count - from) reader.invalid('invalid length')
     readStretch(reader, kind, values, from, from + length)
     before = kind
     from += length
@@ -102,7 +102,7 @@ function readStretch(reader: Reader, kind: number, values: JsonValue[], from: nu
     return
   }
   for (let i = from; i < to; i += 1) {
-    if (kind >= JsonKind.array && reader.byte() !== kind) reader.invalid('not canonical')
+    if (kind >= JsonKind.array && reader.byte() !== kind) reader.invalid('invalid encoding')
     values[i] = readContent(reader, kind)
   }
 }

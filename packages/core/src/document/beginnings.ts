@@ -60,7 +60,7 @@ function groupsOf(view: DataView, from: number, to: number): number[] {
 
 function lookUp(reader: Reader, view: DataView, known: ActorTable | undefined): Beginning {
   const from = reader.at
-  if (readKind(reader) !== KIND_CHANGE) reader.invalid('wrong kind')
+  if (readKind(reader) !== KIND_CHANGE) reader.invalid('unexpected type')
   const flags = reader.varint()
   if (flags >= REQUIRED_FEATURES) reader.invalid('unknown flags')
   const namesAt = reader.at
@@ -74,7 +74,7 @@ function lookUp(reader: Reader, view: DataView, known: ActorTable | undefined): 
   reader.at = namesAt
   const incarnation = reader.string(limits.incarnationBytesMax)
   const actors = readActors(reader, known)
-  const author = actors[0] ?? reader.invalid('not canonical')
+  const author = actors[0] ?? reader.invalid('invalid encoding')
   const groups = groupsOf(view, from, to)
   const beginning = { bytes: reader.bytes.slice(from, to), groups, start, flags, incarnation, author, actors }
   if (byHash.size === BEGINNINGS_MAX) byHash.clear()

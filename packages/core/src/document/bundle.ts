@@ -38,7 +38,7 @@ export function onlyChangeAt(bytes: Uint8Array): number {
 /** Returns the start and end offset of each change. Creating views would cost more than reading most changes. */
 export function boundsIn(bytes: Uint8Array): Int32Array {
   const reader = new Reader(bytes)
-  if (readKind(reader) !== KIND_BUNDLE) reader.invalid('wrong kind')
+  if (readKind(reader) !== KIND_BUNDLE) reader.invalid('unexpected type')
   const bounds = new Int32Array(2 * reader.count(CHANGE_BYTES_MIN))
   for (let i = 0; i < bounds.length; i += 2) {
     const size = reader.varint(limits.changeBytesMax)

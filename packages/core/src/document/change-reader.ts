@@ -118,7 +118,7 @@ export class ChangeReader {
     this.reader.finish()
     // Reject unused actors, which would fill the bounded table, unless data of unknown types may refer to them.
     const { strangers, opaque } = this.#input
-    if (strangers !== undefined && strangers.size > 0 && !opaque) this.reader.invalid('header has an unused actor')
+    if (strangers !== undefined && strangers.size > 0 && !opaque) this.reader.invalid('unused actor id')
     return apply
   }
 

@@ -110,7 +110,7 @@ export class ChangeWriter {
   #begin(flags: number): Beginning {
     const { site, incarnation } = this.#replica
     const { table } = this.#out
-    if (incarnation === '') refuse('CORE_ID_INVALID', 'the document has no incarnation yet')
+    if (incarnation === '') refuse('CORE_ID_INVALID', 'the document is not loaded yet')
     if (this.#beginning === undefined) parseActorId(site.actors.id(SELF))
     const writer = Writer.take()
     writer.byte(KIND_CHANGE)

@@ -85,7 +85,7 @@ function checkAt(
 }
 
 export function forked(): never {
-  return refuse('CORE_ACTOR_FORKED', 'an actor has two histories')
+  return refuse('CORE_ACTOR_FORKED', 'duplicate actor id with two histories')
 }
 
 export function otherIncarnation(): never {

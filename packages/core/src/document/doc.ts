@@ -88,7 +88,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     }
     site.resuming = false
     site.resumeAfter(this.#replica.past.context.prefix(SELF))
-    if (this.incarnation === '') refuse('CORE_PRECONDITION_FAILED', 'nothing to load')
+    if (this.incarnation === '') refuse('CORE_PRECONDITION_FAILED', 'no snapshot or changes to load')
     return this
   }
 

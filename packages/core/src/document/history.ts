@@ -116,7 +116,7 @@ export class History {
   /** Returns the logged changes in `version`. Throws `CORE_PRECONDITION_FAILED` for a pruned or unknown version. */
   changesUpTo(version: VersionVector): Uint8Array[] {
     for (const [actor, counter] of this.baseVersion.entries()) {
-      if (version.get(actor) < counter) refuse('CORE_PRECONDITION_FAILED', 'the version is not in the log')
+      if (version.get(actor) < counter) refuse('CORE_PRECONDITION_FAILED', 'the version is older than the log')
     }
     for (const [actor, counter] of version.entries()) {
       if (this.#past.known(actor) < counter) refuse('CORE_PRECONDITION_FAILED', 'unknown version')

@@ -112,7 +112,7 @@ export class Replica {
     const bytes = plainBytes(given)
     const { site } = this
     const { actors } = site
-    if (site.open) refuse('CORE_PRECONDITION_FAILED', 'cannot apply inside doc.change()')
+    if (site.open) refuse('CORE_PRECONDITION_FAILED', 'cannot apply changes inside doc.change()')
     if (options?.timeMaxMicros !== undefined) site.timeMax = options.timeMaxMicros
     const known = actors.ids.length
     try {

@@ -96,7 +96,7 @@ interface Preamble {
 
 function readPreamble(bytes: Uint8Array, known?: ActorTable): Preamble {
   const reader = new Reader(bytes)
-  if (readKind(reader) !== KIND_SNAPSHOT) reader.invalid('wrong kind')
+  if (readKind(reader) !== KIND_SNAPSHOT) reader.invalid('unexpected type')
   if (reader.varint() !== 0) reader.invalid('unknown flags')
   const check = readUint32(reader)
   if (checksum32(bytes.subarray(reader.at)) !== check) reader.invalid('damaged snapshot')

@@ -34,7 +34,7 @@ export function specFrom(schema: JsonSchema): Spec {
   if (root.fields === undefined || (!isObject && root.schema.properties === undefined)) {
     const advice =
       schema.$ref?.startsWith('#') === false ? `pass the schema at "${schema.$ref}"` : 'wrap it in an object'
-    refuse('CORE_SCHEMA_INVALID', `#: a document is an object, but this schema is not: ${advice}`)
+    refuse('CORE_SCHEMA_INVALID', `#: expected type "object" (a document is an object): ${advice}`)
   }
   const builder = new Builder(outlines)
   const spec = withPlainValues(builder.specFor(root))

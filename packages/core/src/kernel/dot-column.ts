@@ -52,13 +52,13 @@ export function readDotColumn(input: Decoder, total: number): DotColumn {
   let referenceBefore = -1
   for (let groups = reader.count(3); groups > 0; groups -= 1) {
     const reference = reader.varint(input.actors.length - 1)
-    if (reference <= referenceBefore) reader.invalid('unsorted dots')
+    if (reference <= referenceBefore) reader.invalid('unsorted ids')
     referenceBefore = reference
     const count = reader.count()
-    if (count === 0) reader.invalid('not canonical')
+    if (count === 0) reader.invalid('invalid encoding')
     left -= readGroup(input, input.actors[reference] as number, count, dots, counts)
   }
-  if (left !== 0) reader.invalid('bad length')
+  if (left !== 0) reader.invalid('invalid length')
   return { dots, counts }
 }
 
@@ -74,7 +74,7 @@ function readGroup(input: Decoder, actor: number, count: number, dots: number[],
     if (counter > limits.dotCounterMax) reader.invalid('out of range')
     checkMentioned(input, actor, counter)
     const dot = packDot(actor, counter)
-    if (!claim.has(dot)) reader.invalid('unknown dot')
+    if (!claim.has(dot)) reader.invalid('unknown id')
     const things = more === 0 ? 1 : reader.varint() + 2
     dots.push(dot)
     counts.push(things)

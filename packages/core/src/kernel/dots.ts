@@ -49,7 +49,7 @@ export function checkMentioned(input: Decoder, actor: number, counter: number): 
   if (actor === SELF && counter > input.ownLast) reusedActor()
   input.strangers?.delete(actor)
   if (!input.isDue || counter <= (input.site.context?.prefix(actor) ?? 0)) return
-  if (!input.claim.has(packDot(actor, counter))) input.reader.invalid('unknown dot')
+  if (!input.claim.has(packDot(actor, counter))) input.reader.invalid('unknown id')
 }
 
 /** Reads dots and requires strictly ascending order, which rules out duplicates. */
@@ -58,7 +58,7 @@ export class Ascending {
 
   read(input: Decoder): number {
     const place = readPlace(input)
-    if (place <= this.#last) input.reader.invalid('unsorted dots')
+    if (place <= this.#last) input.reader.invalid('unsorted ids')
     this.#last = place
     return dotOf(input, place)
   }
@@ -70,7 +70,7 @@ export class Ascending {
  */
 export function readOwnDot(input: Decoder, order?: Ascending): number {
   const dot = order === undefined ? readDot(input) : order.read(input)
-  if (!input.claim.has(dot)) input.reader.invalid('unknown dot')
+  if (!input.claim.has(dot)) input.reader.invalid('unknown id')
   return dot
 }
 

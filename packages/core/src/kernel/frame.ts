@@ -103,8 +103,8 @@ export function joinEncoded(container: Encodable, encoded: Uint8Array): void {
   const { site } = container[$.place]
   const reader = new Reader(encoded)
   const kind = readKind(reader)
-  if (kind !== KIND_STATE && kind !== KIND_DELTA) reader.invalid('wrong kind')
-  if (reader.byte() !== container[$.tag]) reader.invalid('wrong kind')
+  if (kind !== KIND_STATE && kind !== KIND_DELTA) reader.invalid('unexpected type')
+  if (reader.byte() !== container[$.tag]) reader.invalid('unexpected type')
   site.settle()
   const known = site.actors.ids.length
   try {

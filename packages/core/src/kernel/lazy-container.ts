@@ -89,7 +89,7 @@ export abstract class LazyContainer extends CausalContainer implements PartReade
     // Never defer an empty value, because deferred content is assumed to be non-empty.
     const isEmpty = reader.bytes.subarray(at, partEnd).every((byte) => byte === 0)
     if (!isEmpty && (isPassed || this[$.pass](input))) {
-      if (!isPassed && reader.at !== partEnd) reader.invalid('bad length')
+      if (!isPassed && reader.at !== partEnd) reader.invalid('invalid length')
       reader.at = partEnd
       return { input, at, end: partEnd }
     }

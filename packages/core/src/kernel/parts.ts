@@ -20,7 +20,7 @@ export function endPart(writer: Writer, body: number): void {
 export function readPart<T>(input: Decoder, content: { [$.read](input: Decoder): T }): T {
   const { reader } = input
   const size = reader.varint()
-  if (size > reader.remaining) reader.invalid('bad length')
+  if (size > reader.remaining) reader.invalid('invalid length')
   input.depth += 1
   if (input.depth > limits.containerDepthMax) reader.invalid('nested too deeply')
   const end = reader.at + size
@@ -29,7 +29,7 @@ export function readPart<T>(input: Decoder, content: { [$.read](input: Decoder):
   const part = content[$.read](input)
   input.partEnd = outer
   input.depth -= 1
-  if (reader.at !== end) reader.invalid('bad length')
+  if (reader.at !== end) reader.invalid('invalid length')
   return part
 }
 

@@ -35,7 +35,7 @@ export function copySequence(it: Copying, tag: number): void {
     writeRuns(it, runs, part.content)
   }
   // A sequence in a document never has pending ids, so both counts must be zero.
-  if (input.reader.byte() + input.reader.byte() > 0) input.reader.invalid('pending ids')
+  if (input.reader.byte() + input.reader.byte() > 0) input.reader.invalid('unknown id')
   out.writer.byte(0)
   out.writer.byte(0)
 }

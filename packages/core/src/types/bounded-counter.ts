@@ -70,7 +70,7 @@ export class BoundedCounter extends Counter {
     if (receiver === SELF) refuse('CORE_PRECONDITION_FAILED', 'cannot transfer to self')
     const pair = packDot(SELF, receiver)
     const total = this.#transferred(pair) + amount
-    if (total > Number.MAX_SAFE_INTEGER) refuse('CORE_LIMIT_EXCEEDED', 'above 2^53 - 1')
+    if (total > Number.MAX_SAFE_INTEGER) refuse('CORE_LIMIT_EXCEEDED', 'counter overflow')
     this[$.touch]()
     site.mark()
     site.mentioned.add(receiver)
@@ -150,7 +150,7 @@ export class BoundedCounter extends Counter {
       const from = input.actor()
       const to = input.actor()
       const amount = reader.varint()
-      if (amount === 0 || from === to) reader.invalid('bad transfer')
+      if (amount === 0 || from === to) reader.invalid('invalid transfer')
       if (author !== undefined && from !== author) reader.invalid('wrong author')
       const pair = packDot(from, to)
       if (from === SELF && this.#mustKnow(site) && amount > this.#transferred(pair)) reusedActor()

@@ -82,7 +82,7 @@ export class SiblingOrder extends Ordered<undefined> {
   readPart(input: Decoder): Apply | undefined {
     const { context, reader } = input
     const head = reader.byte()
-    if (head > 1) reader.invalid('bad tree flag')
+    if (head > 1) reader.invalid('unknown flags')
     if (head === 1) return readPart(input, this)
     return context === undefined || this.isBottom() ? undefined : this[$.read](emptyPart(input))
   }

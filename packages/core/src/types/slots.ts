@@ -180,7 +180,7 @@ export class Slots {
     for (let left = count; left > 0; left -= 1) {
       const key = reader.string(limits.keyBytesMax)
       const tag = reader.byte()
-      if (tag === tags.lww) reader.invalid('bad value type')
+      if (tag === tags.lww) reader.invalid('unexpected type')
       order.pass(key, tag)
       const known = this.get(key, tag)
       const slot = known ?? make(key, tag)

@@ -312,7 +312,7 @@ export class Text extends Ordered<string> {
   /** @internal */
   protected [$.readContent]({ reader }: Decoder, count: number): string {
     const text = reader.string(Number.MAX_SAFE_INTEGER, readWtf8)
-    if (text.length !== count) reader.invalid('bad length')
+    if (text.length !== count) reader.invalid('invalid length')
     return text
   }
 }

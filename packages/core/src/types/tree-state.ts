@@ -269,8 +269,8 @@ export abstract class TreeState extends TreeOperations implements Parent {
   }
 
   #arriving({ reader }: Decoder, key: string, tag: number): Slot | undefined {
-    if (tag !== tags.struct) reader.invalid('bad node type')
-    if (!isNodeId(key)) reader.invalid('bad node id')
+    if (tag !== tags.struct) reader.invalid('unexpected type')
+    if (!isNodeId(key)) reader.invalid('invalid node id')
     const child = this[$.place].site.types?.(tag, this[$.placeOf](key, true))
     return child === undefined ? undefined : new Slot(key, tag, this[$.place].site.made++, child)
   }

@@ -108,10 +108,10 @@ function requireType(type: DocumentType): void {
 
 function requireRoom({ queuedOps, queuedBytes, limits }: Outbox, ops: number, bytes: number): void {
   if (queuedOps + ops > limits.queuedOpsMax) {
-    refuse('CLIENT_QUEUE_FULL', `no room in the queue: ${queuedOps} of ${limits.queuedOpsMax} operations used`)
+    refuse('CLIENT_QUEUE_FULL', `the queue is full: ${queuedOps} of ${limits.queuedOpsMax} operations used`)
   }
   if (queuedBytes + bytes > limits.queuedBytesMax) {
-    refuse('CLIENT_QUEUE_FULL', `no room in the queue: ${queuedBytes} of ${limits.queuedBytesMax} bytes used`)
+    refuse('CLIENT_QUEUE_FULL', `the queue is full: ${queuedBytes} of ${limits.queuedBytesMax} bytes used`)
   }
 }
 

@@ -107,7 +107,7 @@ function checked(body: unknown, { nodeBytesMax, keyBytesMax }: NatsKvLimits, tic
   if (typeof bucket !== 'string') refuse('"bucket" must be a string')
   if (!isName(key, keyBytesMax) || !isKey(key)) refuse(`"key" must be a valid NATS key of at most ${keyBytesMax} bytes`)
   if (!isName(node, nodeBytesMax)) refuse(`"node_id" must be a string of 1 to ${nodeBytesMax} bytes`)
-  if (typeof ts !== 'number' || !Number.isSafeInteger(ts) || ts < 0 || ts > ticksMax) refuse('ts is not a valid time')
+  if (typeof ts !== 'number' || !Number.isSafeInteger(ts) || ts < 0 || ts > ticksMax) refuse('invalid "ts" timestamp')
   if (value !== undefined && typeof value !== 'string') refuse('"value" must be a string')
   return { op, bucket, key, ts, node_id: node, ...(value !== undefined && { value }) }
 }

@@ -170,7 +170,7 @@ function requireUsable(options: TokenOptions): void {
     refuseStart('an issuer with {tenantid} would let users from any directory into the same tenant', advice)
   }
   if (!(backdatedSeconds >= 0 && backdatedSeconds <= backdatedSecondsMax)) {
-    const message = `expected tokens to be backdated by 0 to ${backdatedSecondsMax} seconds, got ${backdatedSeconds}`
+    const message = `the token backdating allowance must be 0 to ${backdatedSecondsMax} seconds, got ${backdatedSeconds}`
     refuseStart(message, 'Specify the number of seconds by which "iat" precedes the sign-in.')
   }
 }

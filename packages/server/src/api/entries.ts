@@ -165,7 +165,7 @@ function changeCopy(caller: Caller, doc: Doc, copy: OfflineCopy, task: Task, mom
 }
 
 function refuseRights(): never {
-  const message = 'with an earlier "since", a bounded counter can only be changed by an operation on its own path'
+  const message = '"since" is outdated: read the document again, or target the bounded counter with "path"'
   throw new OperationError('PRECONDITION_FAILED', message)
 }
 

@@ -99,5 +99,5 @@ function checkNode(node: JsonValue, at: string): void {
 }
 
 function refuse(expected: string, at: string): never {
-  throw new OperationError('VALUE_INVALID', `expected ${expected} as ${at}`)
+  throw new OperationError('VALUE_INVALID', `expected ${at} to be ${expected}`)
 }

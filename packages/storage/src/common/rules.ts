@@ -19,7 +19,7 @@ export function checkCommit(head: HeadState | undefined, commit: Commit): void {
   if (commit.kind === 'begin') {
     if (alive) throw conflict('the document already exists')
     // Reusing a deleted document's incarnation id would resurrect its content.
-    if (head?.incarnation === commit.incarnation) throw conflict('this incarnation was deleted')
+    if (head?.incarnation === commit.incarnation) throw conflict('cannot reuse a deleted incarnation id')
     return
   }
   if (!alive) throw conflict(head ? 'the document was deleted' : 'the document does not exist')

@@ -67,7 +67,7 @@ function applyStored(model: Model, commit: Commit, stored: readonly LogEntry[]):
   const ofTenant = model.entries.filter(({ key }) => key.tenant === commit.key.tenant)
   const last = Math.max(0, ...ofTenant.map(({ position }) => position))
   const positions = stored.map(({ position }) => position)
-  for (const [i, position] of positions.entries()) assert(position > (positions[i - 1] ?? last), 'positions must rise')
+  for (const [i, position] of positions.entries()) assert(position > (positions[i - 1] ?? last), 'positions must grow')
   const { key, incarnation } = commit
   const expected = commit.entries.map(({ change, attributes }, i) => {
     const version = commit.expectedVersion + i + 1
@@ -166,7 +166,7 @@ async function arrived(store: Store, document: StoredDocument, last: number): Pr
   const { key } = document.head
   const tombstone = await store.tombstone(key)
   const log = await store.log(key, { after: 0, limit: 1_000_000 })
-  for (const { position } of [...(tombstone ? [tombstone] : []), ...log]) assert(position > last, 'must arrive last')
+  for (const { position } of [...(tombstone ? [tombstone] : []), ...log]) assert(position > last, 'position too low')
   const positions = log.map(({ position }) => position)
   const placed = document.log.map((entry, i) => ({ ...entry, position: positions[i]! }))
   const end = document.tombstone && tombstone && { ...document.tombstone, position: tombstone.position }

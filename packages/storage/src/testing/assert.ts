@@ -5,11 +5,11 @@ import type { StoreError, StoreErrorCode } from '@joinery/sync'
 /** Throws unless the two values are deeply equal. Byte arrays are compared by content. */
 export function assertEqual<T>(actual: T, expected: T, what: string): void {
   if (isSame(actual, expected)) return
-  throw new Error(`${what}\n  expected: ${show(expected)}\n  actual:   ${show(actual)}`)
+  throw new Error(`store check "${what}" failed\n  expected: ${show(expected)}\n  actual:   ${show(actual)}`)
 }
 
 export function assert(holds: boolean, what: string): void {
-  if (!holds) throw new Error(what)
+  if (!holds) throw new Error(`store check failed: ${what}`)
 }
 
 /** Throws unless the promise rejects with a `StoreError` that has this code. */

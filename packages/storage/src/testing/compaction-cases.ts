@@ -30,10 +30,10 @@ export const compactionCases: readonly StoreCase[] = [
   test('all of the log may be cut, or none of it', async ({ store }) => {
     await beginTen(store)
     await store.compact(doc, snapshotOf(10), 0)
-    assertEqual((await logOf(store, doc)).length, 10, 'nothing cut')
+    assertEqual((await logOf(store, doc)).length, 10, 'log with no entries trimmed')
     await assertCovers(store, 10, 0)
     await store.compact(doc, snapshotOf(10), 10)
-    assertEqual(await logOf(store, doc), [], 'all cut')
+    assertEqual(await logOf(store, doc), [], 'log with all entries trimmed')
     await assertCovers(store, 10, 10)
     await store.commit(append(doc, 10, { changes: ['11'] }))
     assertEqual(await logOf(store, doc), ['11:11'], 'log after a later append')

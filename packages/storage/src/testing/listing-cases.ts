@@ -67,7 +67,7 @@ export const listingCases: readonly StoreCase[] = [
     await beginAll(store, ids)
     const kept = ids.filter((_, i) => i % 3 === 0)
     for (const id of ids) if (!kept.includes(id)) await store.commit(end(docAt(id), 1))
-    assertEqual(await listAll(store, 'tenant', { limit: 4 }), { ids: kept, pages: 3 }, 'living')
+    assertEqual(await listAll(store, 'tenant', { limit: 4 }), { ids: kept, pages: 3 }, 'documents that are not deleted')
     assertEqual(await listAll(store, 'tenant', { limit: 4, deleted: false }), { ids: kept, pages: 3 }, 'explicit flag')
     assertEqual(await listAll(store, 'tenant', { limit: 10, deleted: true }), { ids, pages: 3 }, 'all')
     await store.commit(begin(docAt(ids[1]!), { on: 2, incarnation: 'i2' }))

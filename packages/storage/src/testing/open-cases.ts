@@ -99,7 +99,7 @@ export const reopenCases: readonly StoreCase[] = [
     const other = await openOther()
     assert(store.identity.storeId.length > 0, 'a store must have an id')
     assert(store.identity.storeId !== other.identity.storeId, 'different stores must have different ids')
-    assertEqual([store.identity.continuous, other.identity.continuous], [false, false], 'continuous')
+    assertEqual([store.identity.continuous, other.identity.continuous], [false, false], 'identity.continuous')
   }),
   test('stores at different places share nothing', async ({ store, openOther }) => {
     await fill(store)

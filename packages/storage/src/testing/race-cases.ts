@@ -105,7 +105,7 @@ export const raceCases: readonly StoreCase[] = [
     )
     const positions = stored.flat().map(({ position }) => position)
     assertEqual(new Set(positions).size, 600, 'positions')
-    for (const [a, b, c] of stored) assert(a!.position < b!.position && b!.position < c!.position, 'position order')
+    for (const [a, b, c] of stored) assert(a!.position < b!.position && b!.position < c!.position, 'position too low')
     const log = await store.tenantLog('tenant', { after: 0, limit: 1000 })
     const sorted = [...positions].sort((a, b) => a - b)
     assertEqual(

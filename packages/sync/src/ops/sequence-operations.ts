@@ -85,7 +85,7 @@ function removeId(target: Sequence, id: JsonValue, seen: SeenIds | undefined): v
 }
 
 export function idsOf({ ids }: SeenIds): IdList {
-  if (ids === undefined) throw new OperationError('SINCE_COMPACTED', 'cannot resolve an index without version "since"')
+  if (ids === undefined) throw new OperationError('SINCE_COMPACTED', 'cannot resolve an index: "since" is too old')
   return ids
 }
 

@@ -109,7 +109,7 @@ function countTo(counter: GCounter | PnCounter | BoundedCounter, value: number):
   if (by > 0) counter.increment(by)
   else if (by < 0) {
     if (counter instanceof GCounter) unreachable('a G-Counter cannot decrease')
-    if (counter instanceof BoundedCounter && -by > counter.rights()) unreachable('not enough rights for this decrement')
+    if (counter instanceof BoundedCounter && -by > counter.rights()) unreachable('this replica cannot spend that much')
     counter.decrement(-by)
   }
 }

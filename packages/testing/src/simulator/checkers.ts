@@ -107,7 +107,7 @@ export class Checkers {
       return kind === 'end' && state === 'acknowledged' && names.has(node) && !this.excused.has(node)
     })
     for (const node of nodes) {
-      if (isPromised && !node.hasEnded(shortLived)) this.#fail(`resurrected: ${shortLived.document} at ${node.name}`)
+      if (isPromised && !node.hasEnded(shortLived)) this.#fail(`${shortLived.document} reappeared on ${node.name}`)
       if (!sameBytes(nodes[0]?.disk.parts(shortLived)[0], node.disk.parts(shortLived)[0]) && isPromised)
         this.#fail(`${node.name} and ${nodes[0]?.name} have different tombstones for ${shortLived.document}`)
     }

@@ -93,7 +93,7 @@ const sayable: readonly Bye['code'][] = [
 const known: ReadonlySet<string> = new Set(sayable)
 
 function nonEmpty(reader: Reader, text: string): string {
-  return text === '' ? reader.invalid('the node name must not be empty') : text
+  return text === '' ? reader.invalid('empty node name') : text
 }
 
 function decoding<T>(bytes: Uint8Array, decode: (reader: Reader) => T): T {

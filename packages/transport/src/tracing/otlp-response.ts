@@ -39,7 +39,7 @@ export function failureIn(
     const reason = `the collector responded with status ${status}${detail(message)}`
     return new ExportError(`OTLP_STATUS_${status}`, reason, RETRYABLE.includes(status))
   }
-  if (/^\s*</.test(text)) return new ExportError('OTLP_NOT_COLLECTOR', 'expected a collector, got a web page')
+  if (/^\s*</.test(text)) return new ExportError('OTLP_NOT_COLLECTOR', 'expected an OTLP response, got a web page')
   const rejected = Number(partialSuccess?.rejectedSpans ?? 0)
   const why = detail(partialSuccess?.errorMessage)
   if (rejected > 0) return new ExportError('OTLP_REJECTED', `the collector rejected ${rejected} spans${why}`)

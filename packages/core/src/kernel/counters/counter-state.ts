@@ -155,7 +155,7 @@ export class CounterState<S extends Site = Site, E extends Entry = Entry> {
     for (let count = input.reader.count(2); count > 0; count -= 1) {
       const actor = input.actor()
       const sum = input.reader.varint()
-      if (sum === 0) input.reader.invalid('not canonical')
+      if (sum === 0) input.reader.invalid('invalid encoding')
       entries.push(this.readEntry(input, { actor, sum }))
     }
     return entries

@@ -124,7 +124,7 @@ export class RemovableCounterState extends CounterState<ContainerSite, CutEntry>
     const { reader, author } = input
     const first = reader.varint(limits.dotCounterMax)
     const cut = reader.varint()
-    if (first === 0) reader.invalid('not canonical')
+    if (first === 0) reader.invalid('invalid encoding')
     if (actor === author) checkMentioned(input, actor, first)
     // A change may remove other actors' sums but not raise them.
     return { actor, first, sum: author === undefined || actor === author ? sum : 0, cut }

@@ -36,7 +36,7 @@ export function readMoves(input: Decoder): MoveBlock {
   const deleted = readDots(input)
   if (moves.length > 0) {
     const slots = new Set(moves.map(({ slot }) => slot))
-    if (moves.some(({ element }) => slots.has(element))) reader.invalid('bad move')
+    if (moves.some(({ element }) => slots.has(element))) reader.invalid('invalid move')
   }
   return { moves, deleted }
 }
@@ -52,13 +52,13 @@ export function checkMoves(input: Decoder, { moves, deleted }: MoveBlock, loaded
   const places = new Map<number, number>()
   for (const { slot, element } of moves) {
     // A move's target position cannot be in the sequence unless the moved element is too.
-    if (here(slot) && !here(element)) reader.invalid('bad move')
+    if (here(slot) && !here(element)) reader.invalid('invalid move')
     const known = places.get(element) ?? Number(shows(element))
     places.set(element, known + Number(shows(slot)))
   }
   for (const element of deleted) {
-    if (!places.has(element)) reader.invalid('bad move')
-    if (places.get(element) !== 0) reader.invalid('bad move')
+    if (!places.has(element)) reader.invalid('invalid move')
+    if (places.get(element) !== 0) reader.invalid('invalid move')
   }
-  for (const count of places.values()) if (count > 1) reader.invalid('bad move')
+  for (const count of places.values()) if (count > 1) reader.invalid('invalid move')
 }

@@ -34,7 +34,7 @@ export function readDelta<C>(input: Decoder, readContent: ReadContent<C>): reado
   if (run !== undefined) return [{ run, content }]
   input.reader.at = from
   const { ordered, circular } = orderRuns(readEntries(input, readContent))
-  if (circular.length > 0) input.reader.invalid('not a tree')
+  if (circular.length > 0) input.reader.invalid('invalid encoding')
   return ordered
 }
 
@@ -49,7 +49,7 @@ export function readPart<C>(input: Decoder, readContent: ReadContent<C>): Part<C
   if (shown === 0) return undefined
   const content = readContent(input, shown - 1)
   const runs = readColumns(input)
-  if (runs.shown !== shown - 1) input.reader.invalid('bad length')
+  if (runs.shown !== shown - 1) input.reader.invalid('invalid length')
   return { runs, content }
 }
 
@@ -59,7 +59,7 @@ export function loadRuns(input: Decoder, runs: RunColumns): Sequence {
     return Sequence.load(runs, input.site.actors.compare)
   } catch {
     // Reported as a decoding error, with its position.
-    return input.reader.invalid('not a tree')
+    return input.reader.invalid('invalid encoding')
   }
 }
 

@@ -184,7 +184,7 @@ export function readColumns(input: Decoder): RunColumns {
     const counter = counters[i] as number
     const { parentActor, parentCounter, side } = readParent(input, actor, counter)
     const continues = parentActor === actor && parentCounter === counter - 1 && side === 1
-    if (continues && i > 0 && actors[i - 1] === actor && gaps[i] === 0) reader.invalid('not canonical')
+    if (continues && i > 0 && actors[i - 1] === actor && gaps[i] === 0) reader.invalid('invalid encoding')
     runs.parentActors.push(parentActor)
     runs.parentCounters.push(parentCounter)
     runs.sides.push(side)
@@ -197,21 +197,21 @@ function checkIds(input: Decoder, actor: number, counter: number, count: number)
   if (counter + count - 1 > limits.dotCounterMax) input.reader.invalid('out of range')
   checkMentioned(input, actor, counter + count - 1)
   if (!input.claim.covers(packDot(actor, counter), count)) {
-    input.reader.invalid('unknown dot')
+    input.reader.invalid('unknown id')
   }
 }
 
 function readGroups(input: Decoder, actors: number[]): void {
   const { reader } = input
   const groups = reader.count(2)
-  if (groups === 0) reader.invalid('not canonical')
+  if (groups === 0) reader.invalid('invalid encoding')
   const listed = groups > 1 ? new Set<number>() : undefined
   for (let left = groups; left > 0; left -= 1) {
     const actor = input.actor()
     if (listed?.has(actor)) reader.invalid('duplicate id')
     listed?.add(actor)
     const count = reader.count(3)
-    if (count === 0) reader.invalid('not canonical')
+    if (count === 0) reader.invalid('invalid encoding')
     for (let i = 0; i < count; i += 1) actors.push(actor)
   }
 }
@@ -225,7 +225,7 @@ function readParent(input: Decoder, actor: number, counter: number): Placement {
     if (rest >= input.actors.length) reader.invalid('out of range')
     const parentActor = input.actors[rest] as number
     const parentCounter = reader.varint(limits.dotCounterMax)
-    if (parentCounter === 0 || parentActor === actor) reader.invalid('not canonical')
+    if (parentCounter === 0 || parentActor === actor) reader.invalid('invalid encoding')
     checkMentioned(input, parentActor, parentCounter)
     return { parentActor, parentCounter, side }
   }
@@ -238,17 +238,17 @@ function readParent(input: Decoder, actor: number, counter: number): Placement {
 function readStretches(input: Decoder, runs: RunColumns, ids: number): void {
   const { reader } = input
   const count = reader.count()
-  if (count % 2 === 1) reader.invalid('not canonical')
+  if (count % 2 === 1) reader.invalid('invalid encoding')
   let sum = 0
   let deleted = 0
   for (let i = 0; i < count; i += 1) {
     const length = reader.varint()
-    if (length === 0 && i > 0) reader.invalid('not canonical')
+    if (length === 0 && i > 0) reader.invalid('invalid encoding')
     sum += length
     if (i % 2 === 1) deleted += length
     runs.stretches.push(length)
   }
-  if (sum > ids) reader.invalid('bad length')
+  if (sum > ids) reader.invalid('invalid length')
   runs.shown = ids - deleted
 }
 

@@ -68,5 +68,5 @@ export class KeyedRegisterState implements RegisterState {
 }
 
 function byItsMap(): never {
-  return refuse('CORE_PRECONDITION_FAILED', 'call this on the map')
+  return refuse('CORE_PRECONDITION_FAILED', 'call this on the map, not a field')
 }

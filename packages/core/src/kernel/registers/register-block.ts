@@ -45,14 +45,14 @@ export function readRegister(input: Decoder): RegisterDelta {
   const { reader } = input
   const head = reader.varint()
   const count = Math.floor(head / 2)
-  if (count * 4 > reader.remaining) reader.invalid('bad length')
+  if (count * 4 > reader.remaining) reader.invalid('invalid length')
   const writes: Write[] = []
   const order = count > 1 ? new Ascending() : undefined
   for (let i = 0; i < count; i += 1) {
     const dot = readOwnDot(input, order)
     const flags = reader.byte()
     if (flags > (HAS_TIME | HAS_REPLICA)) reader.invalid('unknown flags')
-    if ((flags & HAS_TIME) === 0 && input.author === undefined) reader.invalid('not canonical')
+    if ((flags & HAS_TIME) === 0 && input.author === undefined) reader.invalid('invalid encoding')
     const time = flags & HAS_TIME ? input.site.believed(reader.varint()) : input.time
     const by = flags & HAS_REPLICA ? reader.string(limits.replicaIdBytesMax) : undefined
     writes.push({ dot, time, by, value: readJson(reader) })

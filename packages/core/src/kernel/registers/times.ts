@@ -29,7 +29,7 @@ export function writeTime(writer: Writer, time: number, before: number, count: n
 /** Reads the time of one write. */
 export function readTime(reader: Reader, before: number): number {
   const head = reader.varint()
-  if (head % 2 === MORE) reader.invalid('bad length')
+  if (head % 2 === MORE) reader.invalid('invalid length')
   return follow(reader, head, before)
 }
 
@@ -47,9 +47,9 @@ export function readTimes(reader: Reader, before: number, total: number): TimeCo
     const head = reader.varint()
     const last = times.length === 0 ? before : (times[times.length - 1] as number)
     const time = follow(reader, head, last)
-    if (times.length > 0 && time === last) reader.invalid('not canonical')
+    if (times.length > 0 && time === last) reader.invalid('invalid encoding')
     const count = head % 2 === MORE ? reader.varint() + 2 : 1
-    if (count > left) reader.invalid('bad length')
+    if (count > left) reader.invalid('invalid length')
     times.push(time)
     counts.push(count)
     left -= count
@@ -67,6 +67,6 @@ function follow(reader: Reader, head: number, before: number): number {
   if (step > before) reader.invalid('out of range')
   if (step > 0) return before - step
   const time = reader.varint()
-  if (Math.abs(time - before) < STEP_LIMIT) reader.invalid('not canonical')
+  if (Math.abs(time - before) < STEP_LIMIT) reader.invalid('invalid encoding')
   return time
 }

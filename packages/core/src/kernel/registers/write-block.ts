@@ -183,13 +183,13 @@ function readReplicas(reader: Reader, count: number): Replicas {
   for (let stretches = reader.count(2); stretches > 0; stretches -= 1) {
     const name = reader.string(limits.replicaIdBytesMax)
     const length = reader.varint() + 1
-    if (name === names[names.length - 1] || length > left) reader.invalid('bad length')
+    if (name === names[names.length - 1] || length > left) reader.invalid('invalid length')
     names.push(name)
     counts.push(length)
     left -= length
   }
   if (names.length === 0) return { names: [''], counts: [count] }
-  if (left > 0 || (names.length === 1 && names[0] === '')) reader.invalid('bad length')
+  if (left > 0 || (names.length === 1 && names[0] === '')) reader.invalid('invalid length')
   return { names, counts }
 }
 

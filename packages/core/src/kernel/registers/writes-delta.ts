@@ -67,7 +67,7 @@ function readRemovals(input: Decoder, count: number, keys: readonly string[]): R
     const key = place === 0 ? reader.string(limits.keyBytesMax) : (keys[place - 1] as string)
     if (whole && i > 0 && key <= (removed[i - 1] as Removal).key) reader.invalid('unsorted keys')
     const dots = readDots(input)
-    if (dots.length === 0) reader.invalid('empty removal')
+    if (dots.length === 0) reader.invalid('invalid length')
     removed.push({ key, dots })
   }
   if (!whole && count > 1 && new Set(removed.map(({ key }) => key)).size !== count) reader.invalid('duplicate key')

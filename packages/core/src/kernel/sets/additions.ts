@@ -29,7 +29,7 @@ export function readAdditions<T extends JsonValue>(input: Decoder): Additions<T>
   if (count === 0) return NO_ADDITIONS
   if (count === 1) return { dots: [readOwnDot(input)], elems: [readJson(reader) as T] }
   const { dots } = readDotColumn(input, count)
-  if (dots.length !== count) reader.invalid('bad dot count')
+  if (dots.length !== count) reader.invalid('invalid length')
   return { dots, elems: readValues(reader, count) as T[] }
 }
 

@@ -69,7 +69,7 @@ function parseSeen(text: string): FileUpload['seen'] {
   try {
     return z.record(z.string(), z.int().nonnegative()).parse(JSON.parse(text))
   } catch (cause) {
-    throw new ServerError('BODY_INVALID', 'expected `seen` to be a JSON object of counters by actor', { cause })
+    throw new ServerError('BODY_INVALID', 'expected `seen` to be a JSON map of actor ids to counters', { cause })
   }
 }
 

@@ -53,7 +53,7 @@ function readSeen(reader: Reader): FrontierEntry[] {
   for (let count = readCount(reader, ENTRY_BYTES, seenActorsMax); count > 0; count -= 1) {
     const entry = { actor: readActor(reader), counter: reader.varint(limits.dotCounterMax), check: readUint32(reader) }
     const last = seen.at(-1)
-    if (last !== undefined && compareActorIds(last.actor, entry.actor) >= 0) reader.invalid('actors must be sorted')
+    if (last !== undefined && compareActorIds(last.actor, entry.actor) >= 0) reader.invalid('unsorted actor ids')
     seen.push(entry)
   }
   return seen

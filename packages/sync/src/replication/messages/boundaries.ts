@@ -28,10 +28,10 @@ export function readBoundaries(reader: Reader): readonly Boundary[] {
   let counter = 0
   for (let count = readCount(reader, BOUNDARY_BYTES, chainChangesMax); count > 0; count -= 1) {
     const step = reader.varint(limits.dotCounterMax - counter)
-    if (step === 0 && boundaries.length > 0) reader.invalid('the counters in an actor history must increase')
+    if (step === 0 && boundaries.length > 0) reader.invalid('unsorted counters in an actor history')
     counter += step
     boundaries.push({ counter, check: readUint32(reader) })
   }
-  if (boundaries.length === 0) reader.invalid('an actor history must not be empty')
+  if (boundaries.length === 0) reader.invalid('empty actor history')
   return boundaries
 }

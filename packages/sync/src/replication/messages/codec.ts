@@ -89,12 +89,12 @@ function decodeBody(bytes: Uint8Array, compression: Compression | undefined): En
 
 function inflated(head: Reader, given: Compression | undefined): Uint8Array {
   const length = head.varint(replicationLimits.inflatedBytesMax)
-  const compression = given ?? head.invalid('compression is not configured, but found a compressed body')
+  const compression = given ?? head.invalid('compressed body (compression is not configured)')
   try {
     const body = compression.inflate(head.view(head.remaining), length)
     if (body.length === length) return body
   } catch (cause) {
     throw new ReplicationError('REPLICATION_MALFORMED', 'cannot decompress the message', { cause })
   }
-  return head.invalid('the decompressed size must match the declared size')
+  return head.invalid('wrong decompressed size')
 }

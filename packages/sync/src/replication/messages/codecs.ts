@@ -32,7 +32,7 @@ export const flag: Codec<boolean> = {
   write: (writer, value) => writer.byte(value ? 1 : 0),
   read(reader) {
     const byte = reader.byte()
-    if (byte > 1) reader.invalid('a flag must be 0 or 1')
+    if (byte > 1) reader.invalid('expected a flag of 0 or 1')
     return byte === 1
   },
 }
@@ -71,7 +71,7 @@ export const key: Codec<IncarnationKey> = {
     const document = reader.string(documentIdBytesMax)
     const incarnation = reader.string(limits.incarnationBytesMax)
     const isValid = incarnation !== '' && !incarnation.includes('\n')
-    return isValid ? { document, incarnation } : reader.invalid('an incarnation name must be one non-empty line')
+    return isValid ? { document, incarnation } : reader.invalid('empty or multi-line incarnation name')
   },
 }
 

@@ -190,7 +190,7 @@ export class RemoteDocument {
     this.#sender.begin(session, frame.handle)
     if (this.#doc !== undefined && frame.incarnation !== '' && frame.incarnation !== this.#doc.incarnation) {
       this.#isLost = frame.isLacking === true || this.#log.isLacking
-      this.fail('incarnation_mismatch', 'the server has another incarnation of this document')
+      this.fail('incarnation_mismatch', 'the document was replaced on the server')
       return true
     }
     if (frame.incarnation === '' && this.#doc === undefined) {
