@@ -70,12 +70,10 @@ export function hostApi({ url, key, advice }: HostTarget, settings: HostSettings
   ): Promise<Response> => {
     const response = await fetchWrite((to, init: RequestInit) => reach(to, advice, init, settings), target.href, {
       method,
-      // A redirected write may become a GET, whose response says nothing about the write.
-      redirect: method === 'GET' ? 'follow' : 'manual',
       headers: {
         ...settings.headers,
         ...headers,
-        ...(key !== undefined && { 'x-api-key': key }),
+        ...(key !== undefined && { 'X-API-Key': key }),
         ...(body !== undefined && { 'content-type': 'application/json' }),
       },
       ...(body !== undefined && { body: JSON.stringify(body) }),
