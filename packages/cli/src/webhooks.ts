@@ -38,9 +38,9 @@ export async function removeWebhook(id: string, options: AccessOptions, { stdout
 export async function testWebhook(id: string, options: AccessOptions, { stdout }: Environment): Promise<void> {
   const path = `${WEBHOOKS}/test?${new URLSearchParams({ id })}`
   const trial = await serverApi(options).send<WebhookTrial>('POST', path)
-  if (options.json) return printLine(stdout, trial)
+  if (options.json) printLine(stdout, trial)
   if (!trial.delivered) throw new UsageError(`event not delivered: ${trial.reason}`, 'Check the URL and its server.')
-  printLine(stdout, `delivered\tstatus ${trial.status}`)
+  if (!options.json) printLine(stdout, `delivered\tstatus ${trial.status}`)
 }
 
 export async function listRefused(id: string, options: AccessOptions, { stdout }: Environment): Promise<void> {

@@ -36,6 +36,9 @@ test('add, test, list and remove', async () => {
   expect((await webhooks('ls')).stdout).toBe(`${id}\t${address}\tplans/*\tok\n`)
   expect(await webhooks('rm', id)).toMatchObject({ code: 0, stdout: '' })
   expect(await webhooks('rm', id)).toMatchObject({ code: 2, stderr: expect.stringContaining('WEBHOOK_UNKNOWN') })
+  const failing = JSON.parse((await webhooks('add', `${server.url}/nowhere`, '--json')).stdout)
+  const failed = await webhooks('test', failing.id, '--json')
+  expect([failed.code, JSON.parse(failed.stdout).delivered]).toEqual([2, false])
   expect(await server.stop()).toBe(0)
 }, 60_000)
 
