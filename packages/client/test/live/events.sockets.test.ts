@@ -151,18 +151,3 @@ test('presence.update keeps the other properties', async () => {
   doc.presence.set('text')
   expect(() => doc.presence.update({ name: 'Ann' })).toThrow('only objects')
 })
-
-test('a tab that got its storage late forwards the events of other tabs once', async () => {
-  const { at, join } = await start()
-  const origin = newOrigin(at.url)
-  onTestFinished(() => origin.close())
-  let hasStorage = false
-  const first = origin.openTab({ auth: 'ann', hasStorage: () => hasStorage })
-  await visit(first)
-  hasStorage = true
-  await until(() => first.status.storage.durable, 'stored')
-  const [second, ben] = [await visit(origin.openTab({ auth: 'ann' })), await join('ben')]
-  for (const data of ['one', 'two']) await second.send(data)
-  await expect.poll(ben.data).toContain('two')
-  expect(ben.data()).toEqual(['one', 'two'])
-})

@@ -2,8 +2,9 @@
 import { defineSchema, orSet } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import { type DocumentKey, StoreError } from '@joinery/sync'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { startPeople } from '../../../server/test/live/people.ts'
+import { TabLeader } from '../../src/tabs/tab-leader.ts'
 import { newOrigin, type Origin } from './origin.ts'
 import { until } from './support.ts'
 
@@ -153,3 +154,20 @@ it('says in every tab that edits wait for a limit, and sends them when it is rai
   await docs[1]?.saved()
   await until(() => errors().every((code) => code === undefined), 'both are well again')
 }, 20_000)
+
+it('closes the first leader of a tab that gets its storage late, and serves other tabs', async () => {
+  // A leftover leader has no followers, so other tabs cannot notice it. It would keep observing every edit.
+  const close = vi.spyOn(TabLeader.prototype, 'close')
+  onTestFinished(() => close.mockRestore())
+  let hasStorage = false
+  const one = origin.openTab({ hasStorage: () => hasStorage })
+  const doc = one.open('doc', schema)
+  await doc.ready
+  doc.change((root) => root.tags.add('early'))
+  hasStorage = true
+  await until(() => one.status.storage.durable, 'stored')
+  const other = origin.openTab().open('doc', schema)
+  await other.ready
+  expect(other.toJSON()).toEqual({ tags: ['early'] })
+  expect(close).toHaveBeenCalledOnce()
+})
