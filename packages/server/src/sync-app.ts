@@ -7,6 +7,7 @@ import { accessByKey } from './access/by-key.ts'
 import type { AppOptions } from './app.ts'
 import { createApp } from './app.ts'
 import type { DocumentService } from './document-service.ts'
+import { webhookFigures } from './features/webhooks/metrics.ts'
 import type { App } from './http/app.ts'
 import { syncEndpoint } from './http/sync-endpoint.ts'
 import { refreshKeys } from './keys-refresh.ts'
@@ -94,7 +95,6 @@ function figuresOf({ service, sockets, app, connections }: FiguresOptions): Curr
     tasksWaiting: () => service.backlog.tasks,
     compactionsWaiting: () => service.backlog.compactions,
     heapLimit: () => getHeapStatistics().heap_size_limit,
-    webhookWaitSeconds: () => (service.webhooks?.load.waitingMs ?? 0) / 1000,
-    webhooksDisabled: () => service.webhooks?.load.disabled ?? 0,
+    ...webhookFigures(service),
   }
 }
