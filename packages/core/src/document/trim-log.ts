@@ -32,6 +32,13 @@ export function trimLog(doc: SchemaDoc, snapshot: Uint8Array, chain: Chain): num
   return later.reduce((sum, { length }) => sum + length, 0)
 }
 
+/** Like `doc.compact()`, but returns the byte size of the snapshot that replaces the log. */
+export function dropLog(doc: SchemaDoc): number {
+  const snapshot = doc.snapshot()
+  doc[$.replica].history.restart(snapshot)
+  return snapshot.length
+}
+
 function isLogged({ history, site }: Replica, chain: Chain): boolean {
   return chain.every(({ actor, counter, check }) => {
     if (counter === history.baseVersion.get(actor)) return true

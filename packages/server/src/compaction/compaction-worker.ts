@@ -1,4 +1,4 @@
-/** The entry point of the compaction thread. It handles one job at a time, and asks for the log page by page. */
+/** The entry point of the compaction thread. Each job has its own port, on which it asks for the log page by page. */
 import { once } from 'node:events'
 import { type MessagePort, parentPort } from 'node:worker_threads'
 import type { LogEntry, Store, StoredSnapshot } from '@joinery/sync'
@@ -9,16 +9,11 @@ export type WorkerMessage =
   | { readonly kind: 'done'; readonly snapshot: StoredSnapshot | undefined }
   | { readonly kind: 'failed' }
 
-const port = parentPort as MessagePort
-
-const receive = async <T>(): Promise<T> => (await once(port, 'message'))[0]
-
-const log: Store['log'] = (_key, range) => {
-  port.postMessage({ kind: 'read', range } satisfies WorkerMessage)
-  return receive<readonly LogEntry[]>()
-}
-
-async function run(job: SnapshotJob): Promise<WorkerMessage> {
+async function run(job: SnapshotJob, port: MessagePort): Promise<WorkerMessage> {
+  const log: Store['log'] = async (_key, range) => {
+    port.postMessage({ kind: 'read', range } satisfies WorkerMessage)
+    return (await once(port, 'message'))[0] as readonly LogEntry[]
+  }
   try {
     return { kind: 'done', snapshot: await snapshotAt(job, log) }
   } catch {
@@ -27,4 +22,4 @@ async function run(job: SnapshotJob): Promise<WorkerMessage> {
   }
 }
 
-for (;;) port.postMessage(await run(await receive<SnapshotJob>()))
+parentPort?.on('message', async ([job, port]: [SnapshotJob, MessagePort]) => port.postMessage(await run(job, port)))

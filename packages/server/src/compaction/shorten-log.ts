@@ -1,6 +1,6 @@
-/** After a compaction, frees the changes that the document in memory no longer needs. */
-import type { Doc } from '@joinery/core'
-import { trimLog } from '@joinery/core/internal'
+/** Frees the changes that a document in memory no longer needs. */
+import { CoreError, type Doc } from '@joinery/core'
+import { dropLog, trimLog } from '@joinery/core/internal'
 import type { StoredSnapshot } from '@joinery/sync'
 import { compactionThreadBytesMin } from '../documents/limits.ts'
 import { EMPTY_BYTES, type ExistingDocument } from '../documents/loaded-document.ts'
@@ -9,15 +9,35 @@ import { readSnapshotChain } from '../documents/snapshot-attributes.ts'
 /** The typical encoded length of one arrival record in a snapshot's attributes, such as `[123,4567],`. */
 const ARRIVAL_LENGTH = 11
 
+/** Encoding a larger document would block the event loop for too long. */
+const DROP_BYTES_MAX = 1_048_576
+
+/** Frees what a newly stored snapshot replaces. Steps that are linear in the document size wait until it doubles. */
 export function shortenLog(loaded: ExistingDocument, snapshot: StoredSnapshot): ExistingDocument {
-  const { head, doc, arrivals } = loaded
+  const { head, doc } = loaded
+  const isWorthPruning = loaded.arrivals.size > 2 * neededArrivals(loaded, snapshot)
+  const arrivals = isWorthPruning ? loaded.arrivals.pruned(doc.tags(), snapshot.version) : loaded.arrivals
   const keptBytes = adopt(doc, snapshot)
-  const bytes = EMPTY_BYTES + snapshot.bytes.length + (keptBytes ?? 0)
-  // The remaining steps are linear in the document size, so skip them until memory use has doubled.
-  if (loaded.bytes < 2 * bytes) return loaded
-  if (keptBytes === undefined) doc.compact()
-  const isWorthPruning = keptBytes === undefined || arrivals.size > 2 * neededArrivals(loaded, snapshot)
-  return { head, doc, arrivals: isWorthPruning ? arrivals.pruned(doc.tags(), snapshot.version) : arrivals, bytes }
+  const baseBytes = EMPTY_BYTES + snapshot.bytes.length
+  if (keptBytes === undefined) {
+    if (loaded.bytes < 2 * baseBytes) return { ...loaded, arrivals }
+    doc.compact()
+  }
+  return { head, doc, arrivals, bytes: baseBytes + (keptBytes ?? 0), baseBytes }
+}
+
+/** Drops a document's log from memory if it is larger than the rest. The stored log is not affected. */
+export function dropLongLog(loaded: ExistingDocument): ExistingDocument {
+  const { doc, arrivals, bytes, baseBytes = EMPTY_BYTES } = loaded
+  if (bytes < 2 * baseBytes || bytes > DROP_BYTES_MAX) return loaded
+  try {
+    const left = EMPTY_BYTES + dropLog(doc) + ARRIVAL_LENGTH * arrivals.size
+    return { ...loaded, bytes: left, baseBytes: left }
+  } catch (error) {
+    if (!(error instanceof CoreError)) throw error
+    // A document with unknown types has no snapshot and needs its log. Compaction reports that.
+    return { ...loaded, baseBytes: bytes }
+  }
 }
 
 /** Estimates how many `arrivals` records would survive pruning, without traversing the document. */

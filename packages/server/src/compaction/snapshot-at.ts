@@ -15,12 +15,29 @@ export interface SnapshotJob {
   readonly erased: string | undefined
 }
 
+type JobInput = Omit<SnapshotJob, 'erased'>
+
+/** The assumed size of one change, based on a small edit such as adding a map key. */
+const CHANGE_BYTES = 64
+const PAGES_PER_LOG = 16
+const LONG_PAGE_ENTRIES = 1000
+
+const changeCount = ({ head, stored, version }: JobInput): number =>
+  version - (stored?.version ?? head.compactedVersion)
+
+/** Estimates the size of the stored snapshot and the changes that a job adds to it. */
+export const inputBytes = (job: JobInput): number => (job.stored?.bytes.length ?? 0) + CHANGE_BYTES * changeCount(job)
+
+/** Returns how many entries to read per event loop turn. A long log gets long pages, or writes would outpace reads. */
+export function pageLength(entries: number): number {
+  return Math.min(LONG_PAGE_ENTRIES, Math.max(compactionPageEntriesMax, Math.ceil(entries / PAGES_PER_LOG)))
+}
+
 /** Builds the snapshot at `job.version`. Resolves to undefined if that version can no longer be rebuilt. */
 export async function snapshotAt(job: SnapshotJob, log: Store['log']): Promise<StoredSnapshot | undefined> {
   const { head, stored, version, erased } = job
-  const inPages: Store['log'] = (key, { after, limit }) =>
-    log(key, { after, limit: Math.min(limit, compactionPageEntriesMax) })
-  const loader = new PastLoader({ log: inPages, snapshot: async () => stored }, new HybridClock(Date.now))
+  const page = pageLength(changeCount(job))
+  const loader = new PastLoader({ log, snapshot: async () => stored }, new HybridClock(Date.now), page)
   const past = await loader.at(head, version)
   if (past?.doc === undefined) return undefined
   if (erased !== undefined) past.arrivals.forget(erased)

@@ -247,7 +247,7 @@ export class Committer {
     for (const [i, entry] of stored.entries()) noteArrival(arrivals, entry, headers?.[i])
     const added = stored.reduce((sum, { change }) => sum + change.length, 0)
     hooks.notify('afterResize', tenant, { documents: before === undefined ? 1 : 0, bytes: added })
-    registry.keep({ head, doc, arrivals, bytes: added + (before?.bytes ?? 0) })
+    registry.committed({ head, doc, arrivals, bytes: added + (before?.bytes ?? 0), baseBytes: before?.baseBytes })
     compactor.consider(head)
   }
 

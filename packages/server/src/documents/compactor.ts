@@ -1,11 +1,8 @@
-/**
- * Compacts old history into snapshots in the background, one document at a time. The durability of acknowledged changes
- * does not depend on it.
- */
-
+/** Compacts old history into snapshots in the background. Acknowledged changes are durable without it. */
 import type { DocumentHead, DocumentKey, Store, StoredSnapshot } from '@joinery/sync'
+import { CompactionQueue } from '../compaction/queue.ts'
 import { rememberedLog } from '../compaction/remembered-log.ts'
-import { type SnapshotBuilder, snapshotAt } from '../compaction/snapshot-at.ts'
+import { inputBytes, type SnapshotBuilder, snapshotAt } from '../compaction/snapshot-at.ts'
 import { documentAttributes } from './attributes.ts'
 import { labelOf, nameOf } from './document-name.ts'
 import type { Cut, KeptVersions } from './kept-versions.ts'
@@ -38,13 +35,17 @@ const SNAPSHOT_BEHIND = 1000
 /** An attempt conflicts only when a concurrent write or compaction succeeded. */
 const FOLD_ATTEMPTS_MAX = 5
 
+/** Only compactions with at most this much input overlap with later ones, which bounds their memory. */
+const OVERLAP_BYTES_MAX = 1_048_576
+
 /** The number of versions to keep in the log. */
 type Kept = number | 'all'
 
-/** The reason for a compaction. Both fields are absent if an operator requested it. */
+/** The reason for a compaction. All fields are absent if an operator requested it. */
 interface Cause {
   readonly isBackground?: boolean
   readonly erased?: string
+  readonly allowOverlap?: () => void
 }
 
 export class Compactor {
@@ -56,12 +57,13 @@ export class Compactor {
   readonly #putOff = new Map<string, DocumentHead>()
   /** Documents queued for compaction. One entry covers all writes made before the compaction starts. */
   readonly #queued = new Set<string>()
-  #queue: Promise<void> = Promise.resolve()
-  #waiting = 0
+  readonly #queue = new CompactionQueue()
+  /** Set at shutdown. Background compactions that have not started by this time are skipped. */
+  #deadlineMs = Number.POSITIVE_INFINITY
 
   /** The number of queued and running compactions. */
   get waiting(): number {
-    return this.#waiting
+    return this.#queue.size
   }
 
   constructor(options: CompactorOptions) {
@@ -82,32 +84,37 @@ export class Compactor {
   /** Compacts a document in the background if its history is long enough. */
   consider(head: DocumentHead): void {
     const { key } = head
-    const kept = this.#keepsAll ? SNAPSHOT_BEHIND : this.#keptVersions(key)
-    const length = head.version - (this.#keepsAll ? Math.max(beginOf(head), head.snapshotVersion) : beginOf(head))
-    if (length < 2 * kept) return
+    if (!this.#hasReached(head, 2)) return
     const name = nameOf(key)
     if (this.#queued.has(name)) return
     const dueMs = this.#dueMs.get(name)
-    if (dueMs !== undefined && this.#options.nowMs() < dueMs && length < LONG * kept) this.#putOff.set(name, head)
+    if (dueMs !== undefined && this.#options.nowMs() < dueMs && !this.#hasReached(head, LONG))
+      this.#putOff.set(name, head)
     else void this.#foldBeside(name, key)
+  }
+
+  /** Returns whether a log has reached a multiple of the retained length. */
+  #hasReached(head: DocumentHead, multiple: number): boolean {
+    const kept = this.#keepsAll ? SNAPSHOT_BEHIND : this.#keptVersions(head.key)
+    const begin = this.#keepsAll ? Math.max(beginOf(head), head.snapshotVersion) : beginOf(head)
+    return head.version - begin >= multiple * kept
   }
 
   #foldBeside(name: string, key: DocumentKey): Promise<unknown> {
     this.#putOff.delete(name)
     this.#queued.add(name)
     const { nowMs, limits } = this.#options
-    return this.#inLine(async () => {
+    const task = async (allowOverlap: () => void): Promise<void> => {
       this.#queued.delete(name)
       const begunMs = nowMs()
+      if (begunMs > this.#deadlineMs) return
       const soonestMs = begunMs + limits.compactionMsMin
       this.#rest(name, soonestMs)
-      const isFolded = await this.#foldNow(key, this.#keepsAll ? 'all' : this.#keptVersions(key), {
-        isBackground: true,
-      })
+      await this.#foldNow(key, this.#keepsAll ? 'all' : this.#keptVersions(key), { isBackground: true, allowOverlap })
       const endedMs = nowMs()
       this.#rest(name, Math.max(soonestMs, endedMs + REST * (endedMs - begunMs)))
-      return isFolded
-    }).catch((cause) => this.#failed(key, cause))
+    }
+    return this.#queue.run(name, task).catch((cause) => this.#failed(key, cause))
   }
 
   /** Postpones a document's next compaction until `untilMs`, and drops expired postponements. */
@@ -122,33 +129,20 @@ export class Compactor {
    * errors are propagated.
    */
   fold(key: DocumentKey, kept: number): Promise<boolean> {
-    return this.#inLine(() => this.#foldNow(key, kept))
+    return this.#queue.run(nameOf(key), () => this.#foldNow(key, kept))
   }
 
   /** Compacts a document's entire history and removes `subject` from its recorded authors. */
   forget(key: DocumentKey, subject: string): Promise<boolean> {
-    return this.#inLine(() => this.#foldNow(key, 0, { erased: subject }))
-  }
-
-  /** Runs tasks one after the other, even if one fails. */
-  #inLine(task: () => Promise<boolean>): Promise<boolean> {
-    this.#waiting += 1
-    const folding = this.#queue.then(task).finally(() => {
-      this.#waiting -= 1
-    })
-    this.#queue = folding.then(
-      () => {},
-      () => {
-        // The caller gets the error from `folding`.
-      },
-    )
-    return folding
+    return this.#queue.run(nameOf(key), () => this.#foldNow(key, 0, { erased: subject }))
   }
 
   async #foldNow(key: DocumentKey, kept: Kept, cause: Cause = {}): Promise<boolean> {
     for (let attempt = 1; ; attempt += 1) {
       const head = await this.#options.store.head(key)
       if (head === undefined || head.deleted) return false
+      // Writes during the previous compaction saw the uncut log, and may have queued this one needlessly.
+      if (cause.isBackground && !this.#hasReached(head, 2)) return false
       try {
         return await this.#fold(head, kept, cause)
       } catch (error) {
@@ -162,22 +156,19 @@ export class Compactor {
     for (const head of [...this.#putOff.values()]) this.consider(head)
   }
 
-  /**
-   * Compacts postponed documents until the time limit, to speed up the next start. Resolves when no compaction is in
-   * progress.
-   */
+  /** Runs queued and postponed compactions until the time limit. Resolves when none is in progress. */
   async finish(): Promise<void> {
     const { nowMs, limits } = this.#options
-    const until = nowMs() + limits.lastFoldsMsMax
-    await this.#queue
+    this.#deadlineMs = nowMs() + limits.lastFoldsMsMax
+    await this.#queue.idle()
     for (const [name, head] of [...this.#putOff]) {
-      if (nowMs() >= until) break
+      if (nowMs() >= this.#deadlineMs) break
       await this.#foldBeside(name, head.key)
     }
     await this.#builder.stop?.()
   }
 
-  async #fold(head: DocumentHead, kept: Kept, { isBackground, erased }: Cause): Promise<boolean> {
+  async #fold(head: DocumentHead, kept: Kept, { isBackground, erased, allowOverlap }: Cause): Promise<boolean> {
     const { store, keptVersions, onDone } = this.#options
     const { key } = head
     const version = head.version - (kept === 'all' ? SNAPSHOT_BEHIND : kept)
@@ -185,6 +176,7 @@ export class Compactor {
     // The snapshot may contain an erased user's name, so an erasure rewrites it even if there is nothing to compact.
     if (isDone && erased === undefined) return false
     const stored = await store.snapshot(key)
+    if (inputBytes({ head, stored, version }) <= OVERLAP_BYTES_MAX) allowOverlap?.()
     const log = rememberedLog(store, version)
     const snapshotAt: Cut['snapshotAt'] = (at, earlier) =>
       this.#builder.build({ head, stored: earlier ?? stored, version: at, erased }, log)

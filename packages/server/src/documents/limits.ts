@@ -15,7 +15,7 @@ export const serviceLimits = {
   historyVersionsMin: 1000,
   /** Minimum interval between a document's compactions. Extended after a slow one, and ignored for a very long log. */
   compactionMsMin: 5_000,
-  /** Time allowed for running postponed compactions at shutdown, so that the next start has less to read. */
+  /** Time allowed for queued and postponed compactions at shutdown, so that the next start has less to read. */
   lastFoldsMsMax: 2_000,
   /** Maximum number of operations in one request. Each becomes a change, and all are stored in one commit. */
   requestOpsMax: 1000,
@@ -57,7 +57,7 @@ export const commitGatherMsMax = 5
 export const vectorCatchUpBytesMax = 4_194_304
 /** Compaction runs in a worker thread if the snapshot and later changes total at least this size. */
 export const compactionThreadBytesMin = 16_384
-/** Number of log entries that a compaction reads at a time. Each read delays edits by about half a millisecond. */
+/** Log entries that a compaction reads at a time, in about half a millisecond. More if it has fallen behind. */
 export const compactionPageEntriesMax = 64
 /** Size of the log entries that a compaction caches for its checkpoints. Entries beyond it are read twice. */
 export const compactionLogBytesMax = 8_388_608

@@ -32,6 +32,8 @@ export interface LoadedDocument {
   readonly arrivals: Arrivals
   /** The approximate size in memory, estimated from the encoded snapshot and changes. */
   readonly bytes: number
+  /** The part of `bytes` that remains if the log in memory is dropped, if known. */
+  readonly baseBytes?: number | undefined
 }
 
 /** A document that is not deleted. */
@@ -67,8 +69,10 @@ export class PastLoader {
   readonly #store: Pick<Store, 'log' | 'snapshot'>
   /** A placeholder actor for past states, which are read-only. */
   readonly #reader: Actor
+  readonly #page: number
 
-  constructor(store: Pick<Store, 'log' | 'snapshot'>, clock: Actor['clock']) {
+  constructor(store: Pick<Store, 'log' | 'snapshot'>, clock: Actor['clock'], page: number = PAGE) {
+    this.#page = page
     this.#store = store
     this.#reader = { id: actorId(replicaId('reader'), new Uint8Array(12)), clock }
   }
@@ -101,15 +105,16 @@ export class PastLoader {
 
   /** Advances a state returned by `at` to a later version, in place. Returns undefined if the changes are gone. */
   async advance({ head, doc, arrivals, bytes }: LoadedDocument, version: number): Promise<LoadedDocument | undefined> {
+    const turn = this.#page > PAGE ? this.#page : TURN
     let size = bytes
-    for (let after = head.version; after < version; after += PAGE) {
-      const entries = await readLog(this.#store, head, { after, upTo: Math.min(version, after + PAGE) })
+    for (let after = head.version; after < version; after += this.#page) {
+      const entries = await readLog(this.#store, head, { after, upTo: Math.min(version, after + this.#page) })
       if (entries === undefined) return undefined
       for (const [i, entry] of entries.entries()) {
         doc?.apply(entry.change)
         noteArrival(arrivals, entry)
         size += entry.change.length
-        if (i % TURN === TURN - 1) await yieldToEventLoop()
+        if (i % turn === turn - 1) await yieldToEventLoop()
       }
     }
     return { head: { ...head, version }, doc, arrivals, bytes: size }
@@ -154,7 +159,7 @@ export class DocumentLoader extends PastLoader {
     const options = { actor: this.actors.of(head), ...RESIDENT }
     const doc = blocks.length === 0 ? new Doc({ incarnation, ...options }) : Doc.load(blocks, options)
     const bytes = blocks.reduce((sum, block) => sum + block.length, EMPTY_BYTES)
-    return { head, doc, arrivals, bytes }
+    return { head, doc, arrivals, bytes, baseBytes: snapshot?.bytes.length }
   }
 }
 

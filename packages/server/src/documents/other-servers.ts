@@ -136,12 +136,13 @@ interface Missed {
   readonly entries: readonly LogEntry[]
 }
 
-function apply({ doc, arrivals, bytes }: ExistingDocument, head: DocumentHead, { registry, entries }: Missed): void {
+function apply(loaded: ExistingDocument, head: DocumentHead, { registry, entries }: Missed): void {
+  const { doc, arrivals, bytes } = loaded
   for (const entry of entries) {
     doc.apply(entry.change)
     noteArrival(arrivals, entry)
   }
-  registry.renew({ head, doc, arrivals, bytes: entries.reduce((sum, { change }) => sum + change.length, bytes) })
+  registry.renew({ ...loaded, head, bytes: entries.reduce((sum, { change }) => sum + change.length, bytes) })
 }
 
 /**

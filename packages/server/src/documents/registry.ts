@@ -4,18 +4,21 @@
  */
 
 import type { DocumentHead, DocumentKey, DocumentType, StoredSnapshot } from '@joinery/sync'
-import { shortenLog } from '../compaction/shorten-log.ts'
+import { dropLongLog, shortenLog } from '../compaction/shorten-log.ts'
 import { documentAttributes } from './attributes.ts'
 import type { ServiceContext } from './context.ts'
 import { labelOf, nameOf, prefixOf } from './document-name.ts'
 import { LiveDocument, type LiveDocumentOptions } from './live-document.ts'
-import type { DocumentLoader, FoundDocument, LoadedDocument } from './loaded-document.ts'
+import type { DocumentLoader, ExistingDocument, FoundDocument, LoadedDocument } from './loaded-document.ts'
 import { RecentlyUsed } from './recently-used.ts'
 
 export interface RegistryOptions extends ServiceContext {
   readonly loader: DocumentLoader
   readonly live: Omit<LiveDocumentOptions, 'key' | 'handle' | 'head' | 'find' | 'onIdle'>
 }
+
+/** The share of `residentBytesMax` above which documents drop their logs. */
+const NEARLY_FULL = 0.75
 
 export class DocumentRegistry {
   readonly #options: RegistryOptions
@@ -165,6 +168,12 @@ export class DocumentRegistry {
   /** Caches a document's new state, and evicts the least recently used documents if the cache is over its limits. */
   keep(loaded: LoadedDocument): void {
     this.#loaded.set(nameOf(loaded.head.key), loaded, loaded.bytes)
+  }
+
+  /** Like `keep`, but drops the document's log if the cache is nearly full. That costs far less than a reload. */
+  committed(loaded: ExistingDocument): void {
+    const isNearlyFull = this.loadedBytes > NEARLY_FULL * this.#options.limits.residentBytesMax
+    this.keep(isNearlyFull ? dropLongLog(loaded) : loaded)
   }
 
   /** Caches a state written by another server without marking it as used, so that it can still expire. */

@@ -12,6 +12,7 @@ type Listener = (event: ValueEvent) => void
 const REST = 4
 
 export class ValueStream implements Follower {
+  readonly needsAfter: number = Number.POSITIVE_INFINITY
   readonly #read: () => Promise<DocumentValue>
   readonly #scheduler: Scheduler
   readonly #listeners = new Set<Listener>()

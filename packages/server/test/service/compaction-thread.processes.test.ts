@@ -45,6 +45,18 @@ test.each([OF_LIBRARY, 'cli/dist/compaction-worker.js'])('%s builds the same sna
   expect(onMainThread).not.toHaveBeenCalled()
 })
 
+test('overlapping jobs get their own results, although one of them fails', async () => {
+  const { job, log, expected, thread, onMainThread } = await prepare()
+  const earlier = await thread.build({ ...job, version: 100 }, log)
+  const results = await Promise.allSettled([
+    thread.build(job, log),
+    thread.build(job, () => Promise.reject(new StoreError('STORE_BUSY', 'busy'))),
+    thread.build({ ...job, version: 100 }, log),
+  ])
+  expect(results).toMatchObject([{ value: expected }, { reason: { code: 'STORE_BUSY' } }, { value: earlier }])
+  expect(onMainThread).not.toHaveBeenCalled()
+})
+
 test('a small document stays on the main thread', async () => {
   const { job, log, thread, onMainThread } = await prepare(OF_LIBRARY, 10)
   await thread.build({ ...job, version: 100 }, log)

@@ -29,6 +29,25 @@ describe('a server', () => {
     return Object.assign(document, { catchUp })
   }
 
+  it('caches an update only until every follower has been sent it', async () => {
+    const host = new TestHost()
+    const { feed } = hosted(host, [])
+    const { say, heard } = await host.connect()
+    say(subscribe('d'))
+    const leave = feed.follow({ needsAfter: 31, wake() {}, ended() {} })
+    const publish = async (version: number): Promise<void> => {
+      feed.add([{ change, source: undefined }])
+      await turn()
+      expect(heard.at(-1)).toMatchObject({ kind: 'update', version })
+    }
+    await turn()
+    for (const version of [31, 32]) await publish(version)
+    expect([feed.after(30), feed.after(31)?.to]).toEqual([undefined, 32])
+    leave()
+    await publish(33)
+    expect(feed.byteLength).toBe(0)
+  })
+
   it('says "synced" when all has been sent that was there', async () => {
     const host = new TestHost()
     const asked: From[] = []

@@ -1,8 +1,8 @@
 /** Creates checkpoints from the log entries that a compaction is about to remove, and thins out stored ones. */
 import { type DocumentHead, readLog, type Store, type StoredSnapshot } from '@joinery/sync'
+import { pageLength } from '../../compaction/snapshot-at.ts'
 import { documentAttributes } from '../../documents/attributes.ts'
 import type { Cut } from '../../documents/kept-versions.ts'
-import { compactionPageEntriesMax } from '../../documents/limits.ts'
 import { yieldToEventLoop } from '../../documents/yield-to-event-loop.ts'
 import type { HistoryLimits } from './limits.ts'
 import { isLost } from './lost-versions.ts'
@@ -58,8 +58,9 @@ async function candidatesOf(cut: Cut, after: number): Promise<Checkpoint[]> {
   const begin = Math.max(after, head.compactedVersion, documentAttributes(head).base)
   let last: { readonly version: number; readonly atMs: number } | undefined
   let authors: VersionAuthor[] = []
-  for (let from = begin; from <= keepAfter; from += compactionPageEntriesMax) {
-    const upTo = Math.min(keepAfter + 1, from + compactionPageEntriesMax)
+  const page = pageLength(keepAfter - begin)
+  for (let from = begin; from <= keepAfter; from += page) {
+    const upTo = Math.min(keepAfter + 1, from + page)
     const log = await readLog(cut, head, { after: from, upTo })
     // Another server has already compacted the log.
     if (log === undefined) return []

@@ -75,6 +75,10 @@ export class Channel implements Follower {
     return this.document.handle
   }
 
+  get needsAfter(): number {
+    return this.#version
+  }
+
   /** Whether an update with this source came from this channel's client. */
   isSource(source: object | undefined): boolean {
     return source === this

@@ -22,6 +22,8 @@ export interface FeedEntry {
 }
 
 export interface Follower {
+  /** The version after which the follower still needs updates. If absent, they are cached up to the size limits. */
+  readonly needsAfter?: number
   /** Called when the feed has new updates. */
   wake(): void
   /** Called when the document, or this incarnation of it, is no longer available. */
@@ -103,6 +105,7 @@ export class Feed {
     this.#soon(() => {
       this.#scheduled = false
       this.flush()
+      this.#soon(() => this.#dropSent())
     })
   }
 
@@ -130,12 +133,26 @@ export class Feed {
     const update = { from, to: this.#version, payload, source: same ? source : undefined }
     this.#updates.set(from, update)
     this.#account(costOf(update))
-    for (const [oldest, kept] of this.#updates) {
+    for (const oldest of this.#updates.values()) {
       // Always keep the newest update, unless it is a recovery snapshot, which can be read from the log.
-      if (!this.#isFull || (oldest === from && !isSnapshot(payload))) break
-      this.#updates.delete(oldest)
-      this.#account(-costOf(kept))
+      if (!this.#isFull || (oldest === update && !isSnapshot(payload))) break
+      this.#drop(oldest)
     }
+  }
+
+  /** Drops the updates that no follower needs, before the garbage collector moves them to the old generation. */
+  #dropSent(): void {
+    let needed = this.#version
+    for (const { needsAfter = 0 } of this.#followers) needed = Math.min(needed, needsAfter)
+    for (const oldest of this.#updates.values()) {
+      if (oldest.to > needed) break
+      this.#drop(oldest)
+    }
+  }
+
+  #drop(update: FeedUpdate): void {
+    this.#updates.delete(update.from)
+    this.#account(-costOf(update))
   }
 
   get #isFull(): boolean {

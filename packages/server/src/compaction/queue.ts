@@ -1,0 +1,63 @@
+/**
+ * Starts compactions in order, normally one at a time. Each needs dozens of event loop turns, which are long on a busy
+ * server, so logs would grow faster than they are compacted. Small compactions therefore overlap during a backlog.
+ */
+import { KeyedMutex } from '@joinery/sync/keyed-mutex'
+
+/** One more task may run for this many unfinished tasks. */
+const BACKLOG_PER_TASK = 8
+const RUNNING_MAX = 16
+
+/** @param allowOverlap lets the next task start before this one ends. */
+type Task<A> = (allowOverlap: () => void) => Promise<A>
+
+export class CompactionQueue {
+  readonly #documents = new KeyedMutex()
+  readonly #starts: (() => void)[] = []
+  #running = 0
+  /** The document whose task is running and has not allowed overlap. */
+  #blocking: string | undefined
+
+  /** The number of queued and running tasks. */
+  get size(): number {
+    return this.#documents.tasks
+  }
+
+  /** Queues a task. Tasks for the same document never overlap. */
+  run<A>(name: string, task: Task<A>): Promise<A> {
+    const unblock = (): void => {
+      if (this.#blocking === name) this.#blocking = undefined
+      this.#startNext()
+    }
+    return this.#documents.run(name, async () => {
+      await this.#turnOf(name)
+      try {
+        return await task(unblock)
+      } finally {
+        this.#running -= 1
+        unblock()
+      }
+    })
+  }
+
+  /** Resolves when no task is queued or running. */
+  idle(): Promise<void> {
+    return this.#documents.idle()
+  }
+
+  #turnOf(name: string): Promise<void> {
+    return new Promise((resolve) => {
+      this.#starts.push(() => {
+        this.#running += 1
+        this.#blocking = name
+        resolve()
+      })
+      this.#startNext()
+    })
+  }
+
+  #startNext(): void {
+    const allowed = Math.min(RUNNING_MAX, (this.#running + this.#starts.length) / BACKLOG_PER_TASK)
+    if (this.#blocking === undefined && this.#running < allowed) this.#starts.shift()?.()
+  }
+}
