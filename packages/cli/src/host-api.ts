@@ -70,10 +70,12 @@ export function hostApi({ url, key, advice }: HostTarget, settings: HostSettings
   ): Promise<Response> => {
     const response = await fetchWrite((to, init: RequestInit) => reach(to, advice, init, settings), target.href, {
       method,
+      // A redirected write may become a GET, whose response says nothing about the write.
+      redirect: method === 'GET' ? 'follow' : 'manual',
       headers: {
         ...settings.headers,
         ...headers,
-        ...(key !== undefined && { 'X-API-Key': key }),
+        ...(key !== undefined && { 'x-api-key': key }),
         ...(body !== undefined && { 'content-type': 'application/json' }),
       },
       ...(body !== undefined && { body: JSON.stringify(body) }),

@@ -75,13 +75,3 @@ test('an event stream ends with an error when the host is silent for too long', 
   await expect(listening).rejects.toThrow(`http://127.0.0.1:${port} has stopped answering`)
   expect(heard).toEqual(['reset'])
 })
-
-test('the API key does not follow a redirect to another origin', async () => {
-  const location = await gateway(200, 'application/json', '{}')
-  const server = createServer((_, answer) => answer.writeHead(307, { location }).end())
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  ends.push(() => server.close().closeAllConnections())
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
-  expect(await hostApi({ url, key: undefined, advice: '' }).get('/')).toEqual({})
-  await expect(hostApi({ url, key: 'secret', advice: '' }).get('/')).rejects.toThrow('307')
-})

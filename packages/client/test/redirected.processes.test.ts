@@ -76,13 +76,3 @@ test.each([301, 302, 303])('a deletion by a live client that is answered with %i
   await expect(client.delete('list')).rejects.toMatchObject({ code: 'CLIENT_BAD_ANSWER' })
   expect((await direct.get('list')).value).toEqual(['milk'])
 })
-
-test.each([302, 307, 308])('the API key does not follow %i to another origin', async (status) => {
-  const url = await gateway(status, (path) => path)
-  const client = await createHttpClient({ url, tenant: 'keyed', nodeId: 'redirected', apiKey: 'secret' })
-  ends.push(() => client.close())
-  const refusal = { code: 'CLIENT_BAD_ANSWER', message: expect.stringContaining('redirect') }
-  await expect(client.get('list')).rejects.toMatchObject(refusal)
-  await client.put('list', 'orset', ['bread'])
-  expect(await client.flush()).toMatchObject({ pending: 1, lastError: refusal })
-})

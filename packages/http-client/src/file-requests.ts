@@ -38,6 +38,7 @@ type FetchBytes = (
     readonly headers: Record<string, string>
     readonly body?: Blob
     readonly signal: AbortSignal
+    readonly redirect?: 'manual'
     readonly cache?: 'no-store'
   },
 ) => Promise<Response>
@@ -69,6 +70,7 @@ export async function sendPart(
         'Content-Range': `bytes ${range}/${size}`,
       },
       signal,
+      redirect: 'manual',
       ...(part && { body: part.content }),
     })
     return accept(answer, await answer.text(), answerBytesMax) as unknown as Received
@@ -85,7 +87,7 @@ export async function readPart(
   options: DocumentRequestOptions,
 ): Promise<Blob> {
   return await withDeadline(options, async (signal) => {
-    const answer = await fetchWrite(options.fetch as unknown as FetchBytes, urlOf(file, options), {
+    const answer = await (options.fetch as unknown as FetchBytes)(urlOf(file, options), {
       method: 'GET',
       headers: { ...callerHeaders(options), ...(to > from && { Range: `bytes=${from}-${to - 1}` }) },
       signal,

@@ -8,7 +8,7 @@ export type Fetch = (
     readonly headers: Record<string, string>
     readonly body?: string
     readonly signal: AbortSignal
-    /** Set because `fetch` would turn some redirected writes into a GET, and send the API key to any origin. */
+    /** Set for writes, because `fetch` turns some redirects into a GET, whose success would not confirm the write. */
     readonly redirect?: 'manual'
   },
 ) => Promise<FetchAnswer>

@@ -130,14 +130,13 @@ class HttpLink implements WebSocketLike {
     const frames = takeSome(this.#queue)
     const first = this.#name === undefined
     this.#brought += first ? 0 : 1
-    const init: Parameters<FetchFrames>[1] = {
+    const answer = await fetchWrite(this.#fetch, this.#url, {
       method: 'POST',
       headers: { 'Content-Type': 'application/octet-stream', ...this.#named(this.#brought) },
       body: joinFrames(frames),
+      redirect: 'manual',
       signal: this.#leave.signal,
-    }
-    // Every request has credentials: the key in the first frame, and then the name of the link.
-    const answer = await fetchWrite(this.#fetch, this.#url, init, true)
+    })
     if (!answer.ok) return this.#refused(await answer.text(), answer)
     for (const frame of frames) this.bufferedAmount -= frame.length
     if (!first) return

@@ -6,9 +6,9 @@ import { openDocument } from './origin.ts'
 import type { KeptFile } from './storage.ts'
 import { isAnswered, watchDocuments } from './watch-documents.ts'
 
-/** Whether a role or the server's support for files is missing. `refusal` is a `ClientError` or its stored form. */
+/** @param refusal a `ClientError` or its stored form. */
 const isDenied = (refusal: unknown): boolean =>
-  ['PERMISSION_DENIED', 'FILES_DISABLED'].includes((refusal as Partial<ClientError> | undefined)?.problem?.code ?? '')
+  (refusal as Pick<ClientError, 'problem'> | undefined)?.problem?.code === 'PERMISSION_DENIED'
 
 /** Requeues uploads that were denied, if their documents are now writable. */
 export async function requeuePermitted(

@@ -2,8 +2,6 @@
 import { mkdtempSync, openAsBlob, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { defineSchema } from '@joinery/core'
-import { memoryStore } from '@joinery/storage/memory'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { startPeople } from '../../../server/test/live/people.ts'
 import { memoryFileStorage } from '../../src/files/storage.ts'
@@ -99,24 +97,4 @@ test('a refusal that cannot be stored is tried again', async () => {
   await files.add('not/an id\n', content)
   await expect(files.saved()).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
   expect(failures).toBe(-1)
-})
-
-test('a server without files refuses a file, which is kept and sent once the server has files', async () => {
-  const [store, storage, schema] = [memoryStore(), memoryFileStorage(), defineSchema({})]
-  const without = await startPeople({ store })
-  await without.call('ann', 'PUT', 'docs/plan', { type: 'doc', value: {} })
-  const files = openFiles(without.client('ann'), { storage })
-  const file = await files.add('plan', content)
-  const refusal = { code: 'CLIENT_REFUSED', problem: { code: 'FILES_DISABLED' } }
-  await expect(files.saved()).rejects.toMatchObject(refusal)
-  await expect(openFiles(without.client('ann')).read('plan', file)).rejects.toMatchObject(refusal)
-  await files.close()
-  await without.sync.close()
-
-  const server = await startPeople({ store, files: 'memory:' })
-  const client = server.client('ann')
-  openFiles(client, { storage })
-  client.open('plan', schema)
-  const read = await openFiles(server.client('ann')).read('plan', file)
-  expect(new Uint8Array(await read.arrayBuffer())).toEqual(content)
 })

@@ -47,6 +47,7 @@ export async function exchange(
     headers,
     signal,
     ...(body !== undefined && { body }),
+    ...(method !== 'GET' && { redirect: 'manual' }),
   })
   return { answer, text: await answer.text() }
 }
@@ -64,23 +65,23 @@ export function callerHeaders({
 
 /** Encodes a header value as UTF-8 with one character per byte, because `fetch` treats headers as Latin-1. */
 function headerOf(value: string): string {
-  return String.fromCharCode(...encodeUtf8(value))
+  return Array.from(encodeUtf8(value), (byte) => String.fromCharCode(byte)).join('')
 }
 
 /** Parses a response. Throws `CLIENT_REFUSED`, `CLIENT_OFFLINE` or `CLIENT_BAD_ANSWER`. */
 export function accept({ status }: Pick<FetchAnswer, 'status'>, text: string, bytesMax: number): JsonObject {
-  const json = text.length <= bytesMax && parseObject(text)
-  if (status >= 200 && status < 300 && json && isOurs(json)) return json
-  const problem = status >= 400 && json && problemIn(json, status)
-  if (problem) {
+  const json = text.length <= bytesMax ? parseObject(text) : undefined
+  if (status >= 200 && status < 300 && json !== undefined && isOurs(json)) return json
+  const problem = status >= 400 && json !== undefined ? problemIn(json, status) : undefined
+  if (problem !== undefined) {
     if (isPermanent(problem)) throw refusedError(problem)
     const message = `${problem.code}: ${problem.detail ?? problem.title ?? 'later'}`
     throw new ClientError('CLIENT_OFFLINE', message, { problem })
   }
   // The response came from a proxy, captive portal or unrelated server. Browsers report redirects as status 0.
   const what =
-    status === 0 || (status >= 300 && status < 400)
-      ? 'refused a redirect: use its URL'
+    status < 400 && (status === 0 || status >= 300)
+      ? 'writes do not follow redirects: use the target URL'
       : `expected a Joinery response, got status ${status}`
   throw new ClientError('CLIENT_BAD_ANSWER', what)
 }
@@ -98,8 +99,8 @@ function problemIn(json: JsonObject, status: number): Problem | undefined {
 
 function parseObject(text: string): JsonObject | undefined {
   try {
-    // Other JSON values become objects that lack the fields of a response.
-    return Object(JSON.parse(text))
+    const value: unknown = JSON.parse(text)
+    return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as JsonObject) : undefined
   } catch {
     // Not JSON, so not from the sync server. The caller reports this.
     return undefined

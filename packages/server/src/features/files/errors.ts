@@ -7,11 +7,6 @@ export const fileErrors = {
     title: 'The document has no such file',
     advice: 'Try again later: the upload may not be complete yet. Unused files are eventually removed.',
   },
-  FILES_DISABLED: {
-    status: 404,
-    title: 'The server does not store files',
-    advice: 'Ask the server operator to set the option `files`, then try again.',
-  },
   UPLOAD_ELSEWHERE: {
     status: 409,
     title: 'The upload cannot resume at this offset',

@@ -16,15 +16,10 @@ export const filesFeature: Feature<{ files?: FileOptions | undefined }, { files?
     const files = fileService(options.files, { ...parts, keptVersions: parts.hooks.keptVersions })
     return { api: { files }, afterRemove: files.removed, close: () => within(LAST_FILES_MS, files.close) }
   },
-  http: ({ files }) => ({
-    routes(to) {
-      if (files) return addFileRoutes({ ...to, errors: fileErrors }, files)
-      // Clients would retry `ROUTE_UNKNOWN` forever, since it usually means a misconfigured proxy.
-      to.app.all('/v1/docs/:docID/files/:hash', () => {
-        throw new FileError('FILES_DISABLED', 'files are turned off on this server')
-      })
+  http: ({ files }) =>
+    files && {
+      routes: (to) => addFileRoutes({ ...to, errors: fileErrors }, files),
+      asRefusal: (cause) =>
+        isDamagedFile(cause) ? new FileError('FILE_DAMAGED', 'the stored file is damaged', { cause }) : undefined,
     },
-    asRefusal: (cause) =>
-      isDamagedFile(cause) ? new FileError('FILE_DAMAGED', 'the stored file is damaged', { cause }) : undefined,
-  }),
 }
