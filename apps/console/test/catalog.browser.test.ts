@@ -170,7 +170,7 @@ it('adds, changes and removes an entry, and shows errors of the node', async () 
   await form.getByLabel('Value of another field, 2').fill('1.10')
   await accessible(page)
   await form.getByRole('button', { name: 'Add' }).click()
-  await form.getByText(/it takes 1 to 512/).waitFor()
+  await form.getByText(/must be 1 to 512/).waitFor()
   await form.getByLabel('Id').fill('own/image')
   await form.getByRole('button', { name: 'Add' }).click()
   const own = { kind: 'images', id: 'own/image' } as const

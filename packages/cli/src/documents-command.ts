@@ -46,7 +46,7 @@ function optionsOf(flags: TenantFlags, environment: Environment): AccessOptions 
   const { url } = options
   if (!/^https?:\/\//.test(url) || !URL.canParse(url)) {
     throw new UsageError(
-      `${JSON.stringify(url)} is not the address of a server`,
+      `${JSON.stringify(url)} is not a valid server URL`,
       'Use an address such as http://127.0.0.1:8080.',
     )
   }

@@ -101,7 +101,7 @@ export function hostApi({ url, key, advice }: HostTarget, settings: HostSettings
       } catch (cause) {
         if (signal.aborted) throw cause
       }
-      throw new UsageError(`${new URL(url).origin} has stopped answering`, advice)
+      throw new UsageError(`${new URL(url).origin} stopped responding`, advice)
     },
   }
 }

@@ -93,7 +93,7 @@ async function withKeys(
 ): Promise<void> {
   const url = parseStoreUrl(options.store)
   if (url.kind === 'memory') {
-    throw new UsageError('keys in a memory store would be lost at once', 'Set --store to the store the server uses.')
+    throw new UsageError('keys in a memory store would be lost on exit', 'Set --store to the store the server uses.')
   }
   const opened = await openOrRunning(url, stderr, () => open(url, stderr))
   if ('running' in opened) return await run(opened.running.keys, 'here')

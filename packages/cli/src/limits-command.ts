@@ -39,7 +39,7 @@ export function addLimits(program: Command, environment: Environment): void {
         operationsPerSecond: settingOf(operations),
       }
       if (Object.values(settings).every((value) => value === undefined)) {
-        throw new UsageError('there is no limit to set', 'Specify --documents, --bytes, --connections or --operations.')
+        throw new UsageError('no limit was specified', 'Specify --documents, --bytes, --connections or --operations.')
       }
       await (await load()).setLimits({ tenant, settings }, flags, environment)
     })

@@ -73,7 +73,7 @@ export function defined<T extends object>(members: T): Defined<T> {
 /** Parses a non-negative integer. */
 export function wholeNumber(option: string, text: string): number {
   if (/^\d{1,15}$/.test(text)) return Number(text)
-  throw new UsageError(`${option} is ${JSON.stringify(text)}, which is invalid`, 'Expected a non-negative integer.')
+  throw new UsageError(`${option} is ${JSON.stringify(text)}, not a whole number`, 'Expected a non-negative integer.')
 }
 
 const UNITS_BYTES = { '': 1, KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30 } as const

@@ -20,11 +20,11 @@ export async function peerNetwork(
 ): Promise<PeerNetwork | undefined> {
   if (peerAddr === undefined && peerSecretFile === undefined) return undefined
   if (peerAddr === undefined || peerSecretFile === undefined) {
-    throw new UsageError('--peer-addr and --peer-secret go together', 'Specify both options on every server.')
+    throw new UsageError('--peer-addr and --peer-secret must be used together', 'Specify both on every server.')
   }
   if (url.kind !== 'postgres') {
     const advice = 'Use --store postgres://…, or omit --peer-addr.'
-    throw new UsageError('only servers on one PostgreSQL database can use --peer-addr', advice)
+    throw new UsageError('--peer-addr requires a shared PostgreSQL store', advice)
   }
   const listen = `tcp://${addressOf(peerAddr)}`
   const scheduler = nodeScheduler(() => performance.now())

@@ -132,7 +132,7 @@ function demoPeopleOf(options: ServeOptions, { random, nowMs }: Environment): De
   if (!options.demo) throw new UsageError('--demo-people needs --demo', 'Add --demo.')
   if (options.insecure || options.jwks !== undefined || options.jwtSecretFile !== undefined) {
     throw new UsageError(
-      '--demo-people lets everybody be anybody, so it is only for local demonstrations',
+      '--demo-people allows signing in as any user without a password, so it is for local demos only',
       'Do not combine it with --insecure, --jwks or --jwt-secret-file.',
     )
   }

@@ -12,7 +12,7 @@ export interface TlsOptions {
 export async function readTls({ tlsCert, tlsKey }: TlsOptions): Promise<TlsIdentity | undefined> {
   if (tlsCert === undefined && tlsKey === undefined) return undefined
   if (tlsCert === undefined || tlsKey === undefined) {
-    throw new UsageError('--tls-cert and --tls-key go together', 'Specify both options or neither.')
+    throw new UsageError('--tls-cert and --tls-key must be used together', 'Specify both options or neither.')
   }
   const read = async (path: string): Promise<Uint8Array> => {
     try {

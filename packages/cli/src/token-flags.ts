@@ -58,12 +58,12 @@ export async function readTokenOptions(flags: TokenFlags): Promise<TokenOptions 
   }
   if (jwks !== undefined && file !== undefined) {
     throw new UsageError(
-      '--jwks and --jwt-secret-file exclude each other',
+      '--jwks and --jwt-secret-file cannot be used together',
       'Specify only the one that your identity provider uses.',
     )
   }
   if (issuer === undefined || audience === undefined) {
-    throw new UsageError('tokens need --jwt-issuer and --jwt-audience', 'Set them to the "iss" and "aud" claims.')
+    throw new UsageError('JWTs require --jwt-issuer and --jwt-audience', 'Set them to the "iss" and "aud" claims.')
   }
   return {
     jwks,

@@ -116,7 +116,7 @@ function generalHeaders(otel: OtelVariables): Readonly<Record<string, string>> {
   const headers = pairsIn(otel.text('OTEL_EXPORTER_OTLP_HEADERS') ?? '')
   if (headers !== undefined) return headers
   throw new UsageError(
-    'OTEL_EXPORTER_OTLP_HEADERS cannot be read',
+    'cannot parse OTEL_EXPORTER_OTLP_HEADERS',
     'Use name=value,name=value, with %20 for a space and %25 for a percent sign.',
   )
 }

@@ -44,5 +44,5 @@ test('who gives whom which permission is on record, and a changed record is noti
   writeFileSync(file, text.replace('"writer"', '"reader"'))
   expect(await joineryHere(['audit', file])).toMatchObject({ code: 1, stdout: expect.stringContaining('line 3 ') })
   const refused = await joineryHere(['serve', ...store, '--addr', '127.0.0.1:0', '--audit', file])
-  expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining('was changed: line 3') })
+  expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining('has been modified: line 3') })
 })

@@ -172,8 +172,8 @@ test('an embedded server says where its files are, or that only its program can 
   const directory = temporaryDirectory()
   const store = `sqlite:${join(directory, 'app.sqlite')}`
   const places = [
-    [await openFileStore({ kind: 'memory' }), 2, 'kept by a program'],
-    ['memory:', 2, 'in the memory of its server'],
+    [await openFileStore({ kind: 'memory' }), 2, 'known only to the application'],
+    ['memory:', 2, 'in memory only'],
     [`folder:${join(directory, 'pictures')}`, 0, `there is no folder ${join(directory, 'pictures')}`],
   ] as const
   for (const [i, [files, code, stderr]] of places.entries()) {

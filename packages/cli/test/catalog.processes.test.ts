@@ -214,12 +214,12 @@ async function equal(a: Serving, b: Serving): Promise<void> {
 
 describe('reports errors with advice', () => {
   test.each([
-    [['serve'], 'the node needs a name'],
-    [['serve', '--node-id', '', '--store', 'memory:'], 'the node needs a name'],
+    [['serve'], 'a node name is required'],
+    [['serve', '--node-id', '', '--store', 'memory:'], 'a node name is required'],
     [['serve', '--node-id', 'a', '--peers', `tcp://${closedAddress}`], '--peers needs a way to authenticate nodes'],
-    [['serve', '--node-id', 'a', '--data', 'x', '--store', 'memory:'], 'exclude each other'],
+    [['serve', '--node-id', 'a', '--data', 'x', '--store', 'memory:'], 'cannot be used together'],
     [['serve', '--node-id', 'a', '--store', 'nothing'], 'is not a store'],
-    [['get', 'volumes/x'], 'is not the name of an entry'],
+    [['get', 'volumes/x'], 'is not a valid entry name'],
     [['add', 'images/x', '[1]'], 'metadata is a JSON object'],
     [['ls', '--peer', 'nowhere'], 'is not a URL'],
     [['ls', '--peer', closedUrl], `no answer from ${closedUrl}`],

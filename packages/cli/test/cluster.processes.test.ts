@@ -81,12 +81,12 @@ test.each<[string, (response: ServerResponse) => void]>([
   expect(await joineryHere(['cluster', 'watch', '--url', url])).toEqual({
     code: 2,
     stdout: 'vm  {}\n',
-    stderr: expect.stringContaining(`joinery: ${url} has stopped answering`),
+    stderr: expect.stringContaining(`joinery: ${url} stopped responding`),
   })
   host.close()
 })
 
-test('an interrupted import reports which records are written', async () => {
+test('an interrupted import reports which records were written', async () => {
   let batches = 0
   const host = createServer((request, response) => {
     request.resume().on('end', () => {
@@ -109,8 +109,8 @@ test('an interrupted import reports which records are written', async () => {
   const { code, stderr } = await joineryHere(['cluster', 'import', file, '--url', url])
   expect([code, stderr]).toEqual([
     1,
-    'joinery: too busy: 500 records are written, up to line 1000; not confirmed: line 501 to 1000\n' +
-      '  Try again. Then run the same command again: writing a record twice does no harm.\n',
+    'joinery: too busy: 500 records were written, up to line 1000; unconfirmed lines: 501 to 1000\n' +
+      '  Try again. Then run the same command again: it is safe to write a record twice.\n',
   ])
   host.close()
 })
@@ -126,7 +126,7 @@ test('commands report errors', async () => {
   expect((await problem('vms', '--url', 'nonsense'))[0]).toBe(2)
   expect(await problem('demo', '--regions', '1')).toEqual([2, 'joinery: --regions is out of range'])
   expect(await problem('demo', '--vms', '9')).toEqual([2, 'joinery: --vms is out of range'])
-  expect(await problem('start', '--store', 'memory:')).toEqual([2, 'joinery: the node needs a name'])
+  expect(await problem('start', '--store', 'memory:')).toEqual([2, 'joinery: a node name is required'])
   expect((await problem('import', join(directory, 'none'), ...nowhere))[1]).toMatch(/cannot read/)
   const file = join(directory, 'inventory')
   writeFileSync(file, '{"id":"a"}\n{"name":"b"}\n')

@@ -96,7 +96,7 @@ describe('joinery serve --demo-people', () => {
 
   test.each([
     ['--demo-people needs --demo', ['--demo-people']],
-    ['--demo-people lets everybody be anybody', ['--demo', '--demo-people', '--insecure']],
+    ['--demo-people allows signing in as any user', ['--demo', '--demo-people', '--insecure']],
   ])('%s', async (message, flags) => {
     const { code, stderr } = await joinery(['serve', '--store', 'memory:', ...flags])
     expect([code, stderr]).toEqual([2, expect.stringContaining(message)])

@@ -72,6 +72,6 @@ test('an event stream ends with an error when the host is silent for too long', 
   const listening = (async () => {
     for await (const { event } of api.events('/v1/watch', new AbortController().signal, 200)) heard.push(event)
   })()
-  await expect(listening).rejects.toThrow(`http://127.0.0.1:${port} has stopped answering`)
+  await expect(listening).rejects.toThrow(`http://127.0.0.1:${port} stopped responding`)
   expect(heard).toEqual(['reset'])
 })

@@ -155,7 +155,7 @@ describe('keys', () => {
   })
 
   test.each([
-    [['create', '--store', 'memory:', '--tenant', 'a'], 'lost at once'],
+    [['create', '--store', 'memory:', '--tenant', 'a'], 'lost on exit'],
     [['create', '--store', 'sqlite:x.sqlite'], '--tenant'],
     [['create', '--store', 'sqlite:x.sqlite', '--operator', '--tenant', 'a'], '--operator was given together'],
     [['create', '--store', 'sqlite:x.sqlite', '--tenant', ''], '--tenant is malformed'],

@@ -34,7 +34,7 @@ test('limits are set, listed and shown, and a running server follows at once', a
 }, 60_000)
 
 test.each([
-  [['set', 'acme'], 'there is no limit to set'],
+  [['set', 'acme'], 'no limit was specified'],
   [['set', 'acme', '--documents', 'many'], '--documents is "many"'],
   [['set', 'acme', '--bytes', '5TB'], '--bytes is "5TB"'],
   [['ls', '--store', 'memory:'], 'would be lost'],

@@ -49,16 +49,16 @@ describe('joinery node', () => {
     const key = join(directory, 'key')
     expect((await joineryHere(['node', 'keygen', '--key', key])).stdout).toMatch(/^ed25519:[\w-]{43}\n$/)
     expect((await problem(['keygen', '--key', key]))[1]).toMatch(/EEXIST.*NODE_KEY_FILE/)
-    expect(await problem(['keygen'])).toEqual([2, 'joinery: give either --key or --secret'])
+    expect(await problem(['keygen'])).toEqual([2, 'joinery: exactly one of --key and --secret is required'])
     const control = ['--store', 'memory:', '--control', join(directory, 'control')]
-    expect(await problem(['start', ...control])).toEqual([2, 'joinery: the node needs a name'])
+    expect(await problem(['start', ...control])).toEqual([2, 'joinery: a node name is required'])
     expect(await problem(['start', '--name', 'a', ...control])).toEqual([
       2,
-      'joinery: the node has no way to authenticate others',
+      'joinery: peer authentication is not configured',
     ])
     expect(await problem(['start', '--name', 'a', '--key', key, ...control])).toEqual([
       2,
-      'joinery: --key and --nodes go together',
+      'joinery: --key and --nodes must be used together',
     ])
     expect((await problem(['start', '--name', 'a', '--store', 'memory:', '--key', key]))[0]).toBe(2)
     const secret = join(directory, 'secret')
@@ -70,7 +70,7 @@ describe('joinery node', () => {
     )
     expect((await problem([...start, '--listen', 'tcp://192.0.2.1:1']))[1]).toMatch(/TRANSPORT_UNAVAILABLE/)
     expect((await problem([...start, '--log-level', 'loud']))[0]).toBe(2)
-    expect(await problem([...start, '--sign'])).toEqual([2, 'joinery: --sign needs the key of the node'])
+    expect(await problem([...start, '--sign'])).toEqual([2, 'joinery: --sign requires a node key'])
     expect((await problem(['status', ...control]))[1]).toMatch(/NODE_NOT_RUNNING/)
     expect((await problem(['set', 'page', '{no', ...control]))[0]).toBe(2)
   })

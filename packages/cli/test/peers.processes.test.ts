@@ -30,8 +30,8 @@ function secretFile(secret = 'a secret of at least thirty-two bytes'): string {
 const database = `postgres://nobody@${closedAddress}/none`
 
 test.each([
-  [['--store', database, '--peer-addr', ':0'], 'go together'],
-  [['--store', 'memory:', '--peer-addr', ':0', '--peer-secret', 'SECRET'], 'only servers on one PostgreSQL'],
+  [['--store', database, '--peer-addr', ':0'], 'must be used together'],
+  [['--store', 'memory:', '--peer-addr', ':0', '--peer-secret', 'SECRET'], 'requires a shared PostgreSQL'],
   [['--store', database, '--peer-addr', '0.0.0.0:7420', '--peer-secret', 'SECRET'], 'where others reach this server'],
   [['--store', database, '--peer-addr', 'somewhere', '--peer-secret', 'SECRET'], 'Use HOST:PORT'],
   [['--store', database, '--peer-addr', ':0', '--peer-secret-file', '/nowhere/secret'], '/nowhere/secret'],

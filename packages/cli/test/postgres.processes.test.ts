@@ -124,8 +124,8 @@ describe('the address', () => {
   })
 
   test.each([
-    ['postgres:host', 2, 'cannot be read'],
-    [`postgres://u:${secret}@host:port/d`, 2, 'cannot be read'],
+    ['postgres:host', 2, 'invalid PostgreSQL URL'],
+    [`postgres://u:${secret}@host:port/d`, 2, 'invalid PostgreSQL URL'],
     [`postgres://u:${secret}@${closedAddress}/d`, 1, 'STORE_IO'],
     [`${withPassword}?schema=Not%20One`, 1, 'STORE_ARGUMENT'],
     [withPassword.replace(/\/postgres$/, '/nowhere'), 1, 'database "nowhere" does not exist'],

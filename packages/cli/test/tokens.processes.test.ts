@@ -31,8 +31,8 @@ test('accepts tokens, and nobody without', async () => {
 
 test.each([
   [named, 'need keys'],
-  [['--jwks', 'keys.json'], 'tokens need --jwt-issuer'],
-  [['--jwks', 'keys.json', '--jwt-secret-file', 'secret', ...named], 'exclude each other'],
+  [['--jwks', 'keys.json'], 'JWTs require --jwt-issuer'],
+  [['--jwks', 'keys.json', '--jwt-secret-file', 'secret', ...named], 'cannot be used together'],
   [['--jwks', '/nowhere/keys.json', ...named], 'cannot use the key set /nowhere/keys.json'],
   [['--jwt-secret-file', '/nowhere/secret', ...named], 'cannot read /nowhere/secret'],
 ])('%j is refused', async (args, message) => {

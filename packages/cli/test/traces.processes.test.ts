@@ -56,7 +56,7 @@ test('secrets in the wrong place are refused, and not repeated', async () => {
   expect(withPassword).not.toContain('secret')
   for (const headers of ['secret', 'authorization=secret%']) {
     const message = await refusal(['--otlp-endpoint', endpoint], { OTEL_EXPORTER_OTLP_HEADERS: headers })
-    expect(message).toContain('OTEL_EXPORTER_OTLP_HEADERS cannot be read')
+    expect(message).toContain('cannot parse OTEL_EXPORTER_OTLP_HEADERS')
     expect(message).not.toContain('secret')
   }
 })

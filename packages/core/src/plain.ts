@@ -55,7 +55,7 @@ function readFields(input: Decoder): PlainEffect[] {
     const field = reader.string(limits.keyBytesMax)
     const tag = reader.byte()
     order.pass(field, tag)
-    if (tag !== tags.ormap) reader.invalid('another type')
+    if (tag !== tags.ormap) reader.invalid('unexpected type')
     for (const effect of readPart(input, { [$.read]: () => readMap(input, field) })) effects.push(effect)
   }
   return effects
@@ -63,7 +63,7 @@ function readFields(input: Decoder): PlainEffect[] {
 
 function readMap(input: Decoder, field: string): PlainEffect[] {
   const delta = readWrites(input)
-  if (input.reader.count(4) > 0) input.reader.invalid('another type')
+  if (input.reader.count(4) > 0) input.reader.invalid('unexpected type')
   const { site } = input
   const removed = new Map(delta.removed.map(({ key, dots }) => [key, dots.map((dot) => dotOf(site, dot))]))
   const effects: PlainEffect[] = []

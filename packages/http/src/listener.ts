@@ -124,7 +124,7 @@ function secure(options: object, { cert, key }: TlsIdentity, listener: ReturnTyp
 
 function refusalOf(error: NodeJS.ErrnoException, headersBytesMax: number): HttpError {
   if (error.code === 'HPE_HEADER_OVERFLOW') {
-    const detail = `the request line and headers take more than ${headersBytesMax} bytes`
+    const detail = `the request line and headers exceed ${headersBytesMax} bytes`
     return new HttpError('HEADERS_TOO_LARGE', detail, { cause: error })
   }
   if (error.code === 'ERR_HTTP_REQUEST_TIMEOUT') {

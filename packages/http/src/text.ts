@@ -48,7 +48,7 @@ export function isUsableText(value: string, bytesMax: number): boolean {
 
 function checkText(value: string, { name, bytesMax, code = 'ID_INVALID' }: TextRule): string {
   const bytes = Buffer.byteLength(value)
-  if (bytes < 1 || bytes > bytesMax) throw new HttpError(code, `${name} has ${bytes} bytes; it takes 1 to ${bytesMax}`)
+  if (bytes < 1 || bytes > bytesMax) throw new HttpError(code, `${name} must be 1 to ${bytesMax} bytes, got ${bytes}`)
   if (control.test(value)) throw new HttpError(code, `${name} must not contain control characters`)
   return value
 }

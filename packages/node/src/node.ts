@@ -373,7 +373,7 @@ function refusalOf(cause: StoreError): ReplicationError {
   const why =
     cause.code === 'STORE_FULL'
       ? 'the disk is full: free up space, then check whether the change was stored'
-      : 'the store has to be opened again after a failure: restart the node'
+      : 'the store must be reopened after a failure: restart the node'
   return new ReplicationError('REPLICATION_STORE', why, { cause })
 }
 

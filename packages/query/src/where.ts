@@ -49,7 +49,7 @@ export function expressionOf(where: unknown, limits: ParseLimits): Expression | 
 }
 
 function conditionsOf(conditions: unknown): Expression[] {
-  if (typeof conditions !== 'object' || conditions === null) refuse('it is neither text nor an object')
+  if (typeof conditions !== 'object' || conditions === null) refuse('expected a string or an object')
   return Object.entries(conditions).flatMap(([field, condition]: [string, unknown]) =>
     condition === undefined ? [] : conditionOf(field, condition),
   )

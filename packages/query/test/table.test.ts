@@ -67,7 +67,7 @@ test('pages continue after the last entry, whatever has changed since', () => {
 })
 
 test.each<[string, unknown]>([
-  ['neither text nor an object', 7],
+  ['expected a string or an object', 7],
   ['unknown comparison "beneath"', { size: { beneath: 3 } }],
   ['before of size needs text or a number', { size: { before: null } }],
   ['can only be compared with', { size: [{}] }],

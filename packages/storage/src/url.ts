@@ -50,7 +50,7 @@ export function parseStoreUrl(text: string): StoreUrl {
     case 'postgresql':
       return parsePostgres(text)
     default:
-      throw new StoreUrlError(`there is no store of kind ${JSON.stringify(scheme)}`)
+      throw new StoreUrlError(`unknown store URL scheme ${JSON.stringify(scheme)}`)
   }
 }
 
@@ -58,7 +58,7 @@ export function parseStoreUrl(text: string): StoreUrl {
 function parsePostgres(text: string): StoreUrl {
   const url = URL.canParse(text) ? new URL(text) : undefined
   if (!url || !/^postgres(ql)?:\/\//.test(text)) {
-    throw new StoreUrlError('the PostgreSQL URL cannot be read: expected postgres://USER@HOST/DATABASE')
+    throw new StoreUrlError('invalid PostgreSQL URL: expected postgres://USER@HOST/DATABASE')
   }
   const schema = url.searchParams.get('schema')
   url.searchParams.delete('schema')

@@ -47,7 +47,7 @@ describe('a failing history', () => {
     const subject = { ...honest, model: { ...honest.model, evaluate: () => 0 } }
     testLattice('gcounter', { runner, subject, runs: 20 })
     expect(errors).toHaveLength(1)
-    expect(String(errors[0])).toContain('is not what its definition says')
+    expect(String(errors[0])).toContain('differs from the reference model')
   })
 
   test('of a type that only grows under whole states makes the suite fail', () => {

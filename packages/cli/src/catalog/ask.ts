@@ -42,7 +42,7 @@ export async function* itemsOf(api: HostApi, query: Query): AsyncIterable<Entry>
 function pathOf(entry: string, action = ''): string {
   const [, type, id] = /^(snapshots|images)\/(.+)$/s.exec(entry) ?? []
   if (type === undefined || id === undefined) {
-    throw new UsageError(`${JSON.stringify(entry)} is not the name of an entry`, 'Use snapshots/ID or images/ID.')
+    throw new UsageError(`${JSON.stringify(entry)} is not a valid entry name`, 'Use snapshots/ID or images/ID.')
   }
   return `/${type}/${action}${encodeURIComponent(id)}`
 }

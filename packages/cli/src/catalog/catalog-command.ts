@@ -59,7 +59,7 @@ function addServe(catalog: Command, environment: Environment, done: (status: num
 /** Picks the store. Precedence: the `--data` or `--store` flag, then the STORE variable, then the DATA variable. */
 function storeOf({ data, store }: ServeFlags, command: Command): string {
   const [hasData, hasStore] = ['data', 'store'].map((name) => command.getOptionValueSource(name) === 'cli')
-  if (hasData && hasStore) throw new UsageError('--data and --store exclude each other', 'Use only one of them.')
+  if (hasData && hasStore) throw new UsageError('--data and --store cannot be used together', 'Use only one of them.')
   return hasData || store === undefined ? `leveldb:${data}` : store
 }
 

@@ -65,9 +65,9 @@ export function lastingFiles(text: string): FilesUrl {
 /** Resolves a store's file location. Throws `UsageError` if only the server process can access it. */
 export function placeOfFiles(store: StoreUrl, place: string | undefined, advice: string): FilesUrl {
   if (place === UNKNOWN_FILES_PLACE) {
-    throw new UsageError('the files of this store are kept by a program that embeds the server', advice)
+    throw new UsageError('the file location is known only to the application that embeds the server', advice)
   }
-  if (place === 'memory:') throw new UsageError('the files of this store are only in the memory of its server', advice)
+  if (place === 'memory:') throw new UsageError('the server for this store keeps its files in memory only', advice)
   return place === undefined ? filesBeside(store) : lastingFiles(place)
 }
 

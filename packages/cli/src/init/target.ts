@@ -14,7 +14,7 @@ export async function checkTarget(target: string, own?: string): Promise<void> {
   if (!(await stat(target)).isDirectory()) throw new UsageError(`${target} is a file`, 'Use another name.')
   // A folder that contains only `.git` counts as empty.
   const first = (await readdir(target)).find((entry) => entry !== '.git' && entry !== own)
-  if (first !== undefined) throw new UsageError(`${target} is not empty: it contains ${first}`, 'Use a new folder.')
+  if (first !== undefined) throw new UsageError(`${target} is not empty: it contains ${first}`, 'Use an empty folder.')
 }
 
 function checkName(name: string): void {

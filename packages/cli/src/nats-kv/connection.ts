@@ -52,7 +52,7 @@ function checkedUrls(urls: string): string[] {
     const text = url.trim()
     if (text.includes('@')) {
       throw new UsageError(
-        '--nats-url contains a secret',
+        '--nats-url must not contain credentials',
         'Use --creds or --nkey, or set NATS_USER and NATS_PASSWORD, or NATS_TOKEN.',
       )
     }

@@ -25,7 +25,7 @@ export function controlPathOf({ store, control }: NodeTarget): string {
   const file = storePath(parseStoreUrl(store))
   const path = file === undefined ? undefined : controlSocketPath(file)
   if (path === undefined) {
-    throw new UsageError('cannot place the control socket next to this store', 'Specify a short path with --control.')
+    throw new UsageError('cannot derive a control socket path from this store', 'Specify a short path with --control.')
   }
   return path
 }

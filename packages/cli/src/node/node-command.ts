@@ -26,7 +26,7 @@ function addKeygen(node: Command, environment: Environment): void {
     .action(async ({ key, secret }: { readonly key?: string; readonly secret?: string }) => {
       if ((key === undefined) === (secret === undefined)) {
         throw new UsageError(
-          'give either --key or --secret',
+          'exactly one of --key and --secret is required',
           'Use --key FILE for a node, or --secret FILE for a cluster.',
         )
       }

@@ -68,5 +68,5 @@ export function peeringFlags(command: Command, defaultStore: string): Command {
 /** Returns the node name, or throws a `UsageError` that mentions `option` if it is missing. */
 export function requireName(name: string | undefined, option = '--name'): string {
   if (name !== undefined && name !== '') return name
-  throw new UsageError('the node needs a name', `Specify ${option}, or set NODE.`)
+  throw new UsageError('a node name is required', `Specify ${option}, or set NODE.`)
 }

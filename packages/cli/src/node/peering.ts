@@ -94,13 +94,13 @@ function trustOf({ key, nodes, secret, sign, signers }: PeeringOptions, logger: 
       ...(sign && { signing: { identity, signers: signers === undefined ? allow : listed(signers) } }),
     }
   }
-  if (sign) throw new UsageError('--sign needs the key of the node', 'Specify --key and --nodes as well.')
+  if (sign) throw new UsageError('--sign requires a node key', 'Specify --key and --nodes as well.')
   if (key !== undefined || nodes !== undefined) {
-    throw new UsageError('--key and --nodes go together', 'Specify both, or use --secret instead.')
+    throw new UsageError('--key and --nodes must be used together', 'Specify both, or use --secret instead.')
   }
   if (secret === undefined) {
     const advice = 'Specify --secret, or both --key and --nodes. Create secrets and keys with joinery node keygen.'
-    throw new UsageError('the node has no way to authenticate others', advice)
+    throw new UsageError('peer authentication is not configured', advice)
   }
   return {
     authentication: secretAuthentication(readSecretFile(secret)),

@@ -40,8 +40,8 @@ function stopped(cause: unknown, { written, failed, last }: Outcome): Error {
   const { message, advice = '' } = cause as { readonly message: string; readonly advice?: string }
   const lines = ranges(failed.map(({ line }) => line))
   const error = new StoppedError(
-    `${message}: ${written} records are written, up to line ${last}; not confirmed: line ${lines}`,
-    `${advice} Then run the same command again: writing a record twice does no harm.`.trim(),
+    `${message}: ${written} records were written, up to line ${last}; unconfirmed lines: ${lines}`,
+    `${advice} Then run the same command again: it is safe to write a record twice.`.trim(),
   )
   error.cause = cause
   return error

@@ -70,7 +70,7 @@ export class Documents {
     if (seed !== undefined && seed.schema !== schema) refuse('CLIENT_ARGUMENT', 'the seed was made for another schema')
     const last = options.migrations?.at(-1)
     if (last !== undefined && last.to !== schema)
-      refuse('CLIENT_ARGUMENT', 'the migrations lead to another schema object')
+      refuse('CLIENT_ARGUMENT', 'the last migration must use this schema')
     let opened = this.#documents.get(id)
     if (opened !== undefined && !isOpenWith(opened, schema as Schema, seed)) {
       if (opened.count > 0) refuse('CLIENT_ARGUMENT', `"${id}" is open with another schema or seed`)

@@ -131,7 +131,7 @@ it('migrations to another schema are refused', () => {
   const other = defineSchema({ notes: text() })
   expect(() =>
     client(`http://127.0.0.1:${at.server.port}`, 'a').open('board', other, { migrations: [toTexts] }),
-  ).toThrow('lead to another schema')
+  ).toThrow('must use this schema')
 })
 
 const third = defineSchema({ summary: lww<string>() })

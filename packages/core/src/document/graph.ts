@@ -108,7 +108,7 @@ export class Graph<N, E> extends Handle {
    */
   create(values?: InitialValues<N>, { id = this.#newId() }: { readonly id?: string } = {}): N {
     if (!isGraphId(id)) refuse('CORE_VALUE_INVALID', 'a node id must be a string without "/"')
-    if (this.#nodes.has(id)) refuse('CORE_PRECONDITION_FAILED', `there is a node "${id}" already`)
+    if (this.#nodes.has(id)) refuse('CORE_PRECONDITION_FAILED', `node "${id}" already exists`)
     return this.#make(this.#nodes, this.#nodeSpec, id, values as JsonValue | undefined) as N
   }
 
@@ -131,11 +131,11 @@ export class Graph<N, E> extends Handle {
    * `CORE_PRECONDITION_FAILED` for a duplicate edge in a `simple` graph or a cycle in an `acyclic` graph.
    */
   connect(from: string, to: string, values?: InitialValues<E>): Edge<E> {
-    for (const end of [from, to]) if (!this.#nodes.has(end)) refuse('CORE_POSITION_INVALID', `no node "${end}"`)
+    for (const end of [from, to]) if (!this.#nodes.has(end)) refuse('CORE_POSITION_INVALID', `unknown node "${end}"`)
     const id = edgeId(from, to, this.#options.simple === true ? undefined : this.#newId())
-    if (this.#edges.has(id)) refuse('CORE_PRECONDITION_FAILED', `there is an edge from "${from}" to "${to}" already`)
+    if (this.#edges.has(id)) refuse('CORE_PRECONDITION_FAILED', `edge from "${from}" to "${to}" already exists`)
     if (this.#options.acyclic === true && this.#index.leads(to, from)) {
-      refuse('CORE_PRECONDITION_FAILED', `cycle: "${to}" leads to "${from}" already`)
+      refuse('CORE_PRECONDITION_FAILED', `edge from "${from}" to "${to}" would form a cycle`)
     }
     checkKey(id)
     const value = this.#make(this.#edges, this.#edgeSpec, id, values as JsonValue | undefined) as E

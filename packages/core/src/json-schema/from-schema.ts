@@ -79,7 +79,7 @@ class Builder {
     const { type, 'x-joinery': name } = schema
     if (name === 'tree') return this.#tree(outline)
     if (name !== undefined) {
-      if (!Object.hasOwn(plainTypes, name)) refuse('CORE_SCHEMA_INVALID', `${path}: no type "${name}" exists`)
+      if (!Object.hasOwn(plainTypes, name)) refuse('CORE_SCHEMA_INVALID', `${path}: unknown type "${name}"`)
       return (plainTypes[name] as () => Spec)()
     }
     if (fields !== undefined) return this.#record(outline, fields)

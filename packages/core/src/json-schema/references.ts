@@ -46,7 +46,7 @@ export class References {
     const resource = uri === '' ? (this.#locations.get(schema)?.resource ?? this.#root) : this.#resourceAt(uri)
     if (resource === undefined) return undefined
     const found = this.#find(resource, fragment) ?? this.#find(this.#root, fragment)
-    return found ?? refuse('CORE_SCHEMA_INVALID', `${this.pathOf(schema)}: $ref finds nothing at "${schema.$ref}"`)
+    return found ?? refuse('CORE_SCHEMA_INVALID', `${this.pathOf(schema)}: cannot resolve $ref "${schema.$ref}"`)
   }
 
   /** Finds the schema whose `$id` matches `uri`. Either one may be a relative URI. */

@@ -99,15 +99,15 @@ test('what cannot be drawn is refused, and says why', () => {
     tasks.connect('a', 'b')
     tasks.connect('b', 'c')
   })
-  expect(refusal((tasks) => tasks.create(undefined, { id: 'a' }))).toMatch('there is a node "a"')
+  expect(refusal((tasks) => tasks.create(undefined, { id: 'a' }))).toMatch('node "a" already exists')
   expect(refusal((tasks) => tasks.create(undefined, { id: 'a/b' }))).toMatch('without "/"')
   expect(refusal((tasks) => tasks.create({ title: 1 } as never, { id: 'd' }))).toBeUndefined()
   expect(refusal((tasks) => tasks.create({ name: 'x' } as never, { id: 'e' }))).toMatch('the schema has no "name"')
   expect(doc.root.tasks.has('e')).toBe(false)
-  expect(refusal((tasks) => tasks.connect('a', 'nobody'))).toMatch('no node "nobody"')
-  expect(refusal((tasks) => tasks.connect('a', 'b'))).toMatch('there is an edge')
-  expect(refusal((tasks) => tasks.connect('c', 'a'))).toMatch('"a" leads to "c" already')
-  expect(refusal((tasks) => tasks.connect('a', 'a'))).toMatch('"a" leads to "a" already')
+  expect(refusal((tasks) => tasks.connect('a', 'nobody'))).toMatch('unknown node "nobody"')
+  expect(refusal((tasks) => tasks.connect('a', 'b'))).toMatch('already exists')
+  expect(refusal((tasks) => tasks.connect('c', 'a'))).toMatch('"c" to "a" would form a cycle')
+  expect(refusal((tasks) => tasks.connect('a', 'a'))).toMatch('"a" to "a" would form a cycle')
   expect(() => doc.root.tasks.create()).toThrow('outside of doc.change')
 })
 
@@ -286,7 +286,7 @@ test('random histories: all replicas show the same, without circles or loose end
               try {
                 tasks.connect(one, other)
               } catch (error) {
-                expect((error as Error).message).toMatch('already')
+                expect((error as Error).message).toMatch(/already exists|cycle/)
               }
             }
           })

@@ -68,7 +68,7 @@ describe('plainEffects', () => {
     const a = doc('a')
     const register = a.change(() => a.field('title', lww<string>()).set('x')) as Uint8Array
     const nested = a.change(({ one }) => one.open('k', orMap()).setLww('deep', 1)) as Uint8Array
-    for (const bytes of [register, nested]) expect(() => plainEffects(openChange(bytes))).toThrow('another type')
+    for (const bytes of [register, nested]) expect(() => plainEffects(openChange(bytes))).toThrow('unexpected type')
   })
 
   test('damaged bytes are refused or read as other effects, and nothing worse', () => {

@@ -34,7 +34,7 @@ export async function openAuditFile(options: AuditFileOptions): Promise<AuditFil
     const complete = end === 0 ? Readable.from([]) : createReadStream(path, { end: end - 1 })
     const { last, lines, isBroken } = await checkChain(complete)
     if (isBroken || !(await isUnfinishedEntry(file, end))) {
-      throw new Error(`there is no audit log in ${path}, or it was changed: line ${lines + 1} breaks the hash chain`)
+      throw new Error(`${path} is not an audit log or has been modified: line ${lines + 1} breaks the hash chain`)
     }
     await file.truncate(end)
     if (lines > 0) await keepLastHash(path, last)

@@ -22,7 +22,7 @@ export function checkAuthor(change: Change, { node, subject }: Principal, arriva
   const { actor } = change.header
   if (isReservedActor(actor)) {
     if (!isSeed(change) && !isMigration(change))
-      refuse('this actor id is reserved: nothing but a seed or a migration may use it')
+      refuse('this actor id is reserved for seeds and migrations')
     return
   }
   if (replicaOf(actor) !== node) refuse('a change must be sent by the node that made it')

@@ -72,7 +72,7 @@ export class CatchUps {
       throw new SessionRefusal('incarnation_mismatch', 'the document has been replaced by a new incarnation')
     }
     if (await isMigratedAgain(from, found)) {
-      throw new SessionRefusal('incarnation_mismatch', 'the document has been migrated again')
+      throw new SessionRefusal('incarnation_mismatch', 'the document has a conflicting migration')
     }
     if (from.by === 'vector') return (await this.#sinceVector(from, found)) ?? this.#snapshot(found, 0)
     if (from.storeId !== this.#store.identity.storeId || from.version > head.version) return this.#snapshot(found, 0)

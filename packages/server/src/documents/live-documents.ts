@@ -106,7 +106,7 @@ export class LiveDocuments implements SessionDocuments {
       throw new SessionRefusal('schema_mismatch', `unknown document type "${type}"`)
     }
     if (actor !== '' && replicaOf(actorOf(actor)) !== caller.node) {
-      throw new SessionRefusal('permission_denied', 'the actor belongs to another node')
+      throw new SessionRefusal('permission_denied', 'the actor id belongs to another node')
     }
     const refusal = await this.refusal(caller, id, 'session')
     if (refusal !== undefined) throw refusal

@@ -103,7 +103,7 @@ export function recover(doc: Doc, snapshot: Uint8Array, { type, timeMaxMicros }:
     if (last > known) arrived.push([actor, known + 1, last])
   }
   const authors = arrived.map(([actor]) => actor)
-  if (hasRivalMigration(doc, authors)) throw new SessionRefusal('forked', 'the document has been migrated again')
+  if (hasRivalMigration(doc, authors)) throw new SessionRefusal('forked', 'the document has a conflicting migration')
   // Skip a snapshot with nothing new, because applying it costs as much as loading the document.
   if (arrived.length > 0) doc.apply(snapshot, { timeMaxMicros })
   return arrived

@@ -17,7 +17,7 @@ export function snapshotOf({ head, doc }: ExistingDocument, storeId: string): Re
 
 export function refuseSince(code: ServerErrorCode, existing: ExistingDocument, storeId: string): never {
   const { head } = existing
-  throw new ServerError(code, `the document is at version ${head.version} of incarnation ${head.incarnation}`, {
+  throw new ServerError(code, `unusable "since": latest is version ${head.version}, incarnation ${head.incarnation}`, {
     extra: snapshotOf(existing, storeId),
   })
 }

@@ -135,7 +135,7 @@ export function liveSessions(options: SessionsOptions): Sessions {
     },
     drain() {
       const retry = { retryAfterMs: 0, windowMs: limits.reconnectWindowMs }
-      for (const session of sessions.keys()) session.end(1001, 'shutting_down', 'the server stops', retry)
+      for (const session of sessions.keys()) session.end(1001, 'shutting_down', 'server shutting down', retry)
     },
   }
 }
@@ -279,7 +279,7 @@ async function principalOf(
   sender: Sender,
   { access, limits, load }: SessionsOptions,
 ): Promise<Principal> {
-  if (load.draining) throw new SessionRefusal('shutting_down', 'the server stops', { retryAfterMs: 1000 })
+  if (load.draining) throw new SessionRefusal('shutting_down', 'server shutting down', { retryAfterMs: 1000 })
   if (!isUsableText(tenant, limits.tenantIdBytesMax) || !isUsableText(node, limits.nodeIdBytesMax)) {
     throw new SessionRefusal('malformed', 'tenant and node must each be 1 to 128 bytes of printable text')
   }

@@ -95,12 +95,12 @@ function wrongType(target: Container, type: ContentType): never {
 function applyToStruct(target: Container, type: ContentType, op: Operation, context: WriteContext): Operation {
   if (!(target instanceof Struct) || (isRichText(target) && type === 'record')) wrongType(target, type)
   const { type: kind, path: _, of: __, ...members } = op
-  if (kind !== 'set') refuse('OP_INVALID', `"${kind}" is not an operation of the type "${type}"`)
+  if (kind !== 'set') refuse('OP_INVALID', `"${kind}" is not a valid operation for type "${type}"`)
   if (type === 'record') {
     onlyMembers(op, 'values', 'types')
     patchRecord(target, fieldsIn(member(op, 'values')), Shape.of(target, context, fieldsIn(op.types ?? {})), context)
   } else if (isContent(members)) patchRichText(target, members, context)
-  else refuse('OP_INVALID', 'expected one of "markdown", "html" and "prosemirror"')
+  else refuse('OP_INVALID', 'expected one of "markdown", "html" or "prosemirror"')
   return op
 }
 

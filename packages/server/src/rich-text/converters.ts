@@ -85,7 +85,7 @@ function checkNode(node: JsonValue, at: string): void {
     refuse('an object with a "type" that begins with a letter', at)
   }
   const unknown = Object.keys(node).find((name) => !NODE_MEMBERS.includes(name))
-  if (unknown !== undefined) refuse(`one of ${NODE_MEMBERS.join(', ')}`, `a property name in ${at}, found "${unknown}"`)
+  if (unknown !== undefined) refuse(`one of ${NODE_MEMBERS.join(', ')}`, `the property name "${unknown}" in ${at}`)
   if (node.attrs !== undefined && !isObject(node.attrs)) refuse('an object', `${at}.attrs`)
   if (node.type === 'text' && typeof node.text !== 'string') refuse('a string', `${at}.text`)
   for (const member of ['content', 'marks']) {

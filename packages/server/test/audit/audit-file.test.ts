@@ -35,7 +35,7 @@ it.each(['notes', 'notes\nmore notes', 'notes\n', '{"time":"x"}\nnotes'])(
   'leaves a file with %j as it is',
   async (text) => {
     writeFileSync(path, text)
-    await expect(record('one')).rejects.toThrow('is no audit log')
+    await expect(record('one')).rejects.toThrow('is not an audit log')
     expect(readFileSync(path, 'utf8')).toBe(text)
   },
 )

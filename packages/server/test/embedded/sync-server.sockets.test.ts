@@ -370,7 +370,7 @@ describe('close', () => {
     await doc.saved()
     expect(await sync.close()).toBe(true)
     expect(await sync.close()).toBe(true)
-    await expect.poll(() => client.status.lastError?.message).toBe('the server stops')
+    await expect.poll(() => client.status.lastError?.message).toBe('server shutting down')
     expect((await fetch(`${url}/v1/docs`, { headers: who })).status).toBe(503)
     expect((await store.head({ tenant: 'home', id: 'cake' }))?.version).toBe(1)
   })

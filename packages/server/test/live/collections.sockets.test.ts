@@ -348,7 +348,7 @@ describe('a list of documents', () => {
     expect((await get({})).json.items).toHaveLength(3)
     for (const [query, detail] of [
       [{ ...asked, where: '{"title":"x"}' }, 'the list has no field "title"'],
-      [{ ...asked, where: '{"status":' }, 'begins like JSON'],
+      [{ ...asked, where: '{"status":' }, 'cannot parse `where`'],
       [{ ...asked, where: '"open' }, 'a quotation mark is not closed'],
       [{ ...asked, sort: 'due' }, 'the list has no field "due"'],
     ] as const) {
@@ -375,7 +375,7 @@ describe('a list of documents', () => {
     ['the tenant has more than 1 documents in card/', { directoryDocumentsMax: 1 }],
     ['the list has more than 1 documents', { listedDocumentsMax: 1 }],
     ['show at most 2 different fields', { collectionFieldsMax: 2 }],
-    ['have lists of 0 prefixes open', { collectionsTenantMax: 0 }],
+    ['at most 0 prefixes', { collectionsTenantMax: 0 }],
   ])('is refused where %s', async (reason, serviceLimits) => {
     const at = await startPeople({ serviceLimits })
     for (const id of ['1', '2']) await at.call('anna', 'PUT', `docs/card%2F${id}`, { type: 'doc', value: {} })

@@ -74,7 +74,7 @@ test('only owners invite, and nobody learns whether a document is there', async 
   const [known, unknown] = [await accept(at, 'cleo', 'x'), await accept(at, 'cleo', 'x', 'docs/none')]
   expect(unknown).toMatchObject(refused)
   expect(unknown.json.detail).toBe(known.json.detail)
-  expect((await accept(at, 'backend', token)).json.detail).toBe('sign in first: an invitation is for a person')
+  expect((await accept(at, 'backend', token)).json.detail).toBe('only a signed-in user can accept an invitation')
 })
 
 test('is kept in the store, also where the tenant itself invites and the document grants nothing yet', async () => {

@@ -89,6 +89,6 @@ it('a snapshot with another migration is refused, and changes nothing', () => {
   }) as [Doc, Doc]
   const unchanged = here.snapshot()
   const rules = { type: 'doc', timeMaxMicros: Number.MAX_SAFE_INTEGER } as const
-  expect(() => recover(here, there.snapshot(), rules)).toThrow('migrated again')
+  expect(() => recover(here, there.snapshot(), rules)).toThrow('conflicting migration')
   expect(here.snapshot()).toEqual(unchanged)
 })

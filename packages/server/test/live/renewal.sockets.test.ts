@@ -38,10 +38,10 @@ describe('a credential after the greeting', () => {
     const { wsUrl, login } = await started()
     const early = await openRaw(wsUrl)
     early.send(greeting, subscribe('plan'))
-    expect(await early.next('goodbye')).toMatchObject({ code: 'malformed', message: 'auth follows hello' })
+    expect(await early.next('goodbye')).toMatchObject({ code: 'malformed', message: 'expected the auth frame' })
     const first = await openRaw(wsUrl)
     first.send({ kind: 'auth', credential: await login.sign('anna') })
-    expect(await first.next('goodbye')).toMatchObject({ code: 'malformed', message: 'the first frame is hello' })
+    expect(await first.next('goodbye')).toMatchObject({ code: 'malformed', message: 'expected the hello frame' })
   })
 
   test.each([

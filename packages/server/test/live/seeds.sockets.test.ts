@@ -81,7 +81,7 @@ test('nothing else is written under the name of a seed, also not by its own node
     const raw = await follow(people, 'anna', node)
     expect(await sendTo(raw, 1, [seed.change(incarnation)])).toBeUndefined()
     for (const [i, change] of [forged, later, unnamed].entries()) {
-      expect(await sendTo(raw, i + 2, [change])).toMatch('nothing but a seed')
+      expect(await sendTo(raw, i + 2, [change])).toMatch('reserved for seeds')
     }
   }
 })

@@ -119,7 +119,7 @@ describe('the list of shared documents', () => {
 
   test.each([
     ['the tenant has more than 1 documents', { directoryDocumentsMax: 1 }],
-    ['you may open more than 1 documents', { listedDocumentsMax: 1 }],
+    ['exceeds the limit of 1 documents', { listedDocumentsMax: 1 }],
   ])('is refused where %s', async (reason, serviceLimits) => {
     const at = await startPeople({ serviceLimits })
     for (const id of ['a', 'b']) await make(at, 'backend', id)

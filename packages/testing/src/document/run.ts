@@ -180,7 +180,7 @@ export class DocumentPlay {
     const known = this.known(doc)
     const ops = this.ops.filter(({ id }) => known.has(id))
     const expected = this.model.evaluate({ ops, resets: [], removable: false })
-    assertEqual(this.#shown(doc.toJSON()), expected, `${this.model.name} ${when} is not what its definition says`)
+    assertEqual(this.#shown(doc.toJSON()), expected, `${this.model.name} ${when} differs from the reference model`)
   }
 
   compareMirror({ doc, mirror }: Replica): void {

@@ -146,7 +146,7 @@ export class LatticePlay {
     assertEqual(
       model.canonical(replica.value.toJSON()),
       expected,
-      `${model.name} ${when} is not what its definition says`,
+      `${model.name} ${when} differs from the reference model`,
     )
   }
 

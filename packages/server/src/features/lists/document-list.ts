@@ -94,7 +94,7 @@ export class DocumentList implements HostedList {
         news.push(document)
       }
       if (this.#told.size > documentsMax) {
-        const message = `the list is too long (you may open more than ${documentsMax} documents): use GET /v1/docs`
+        const message = `the list exceeds the limit of ${documentsMax} documents: use GET /v1/docs`
         this.#refuse(new SessionRefusal('payload_too_large', message))
       } else if (this.#changed.size > 0) await pause()
     }

@@ -58,7 +58,7 @@ function conditionsOf(where: string | undefined): unknown {
   try {
     return JSON.parse(where)
   } catch (cause) {
-    throw new ServerError('BODY_INVALID', '`where` begins like JSON but is not valid JSON', { cause })
+    throw new ServerError('BODY_INVALID', 'cannot parse `where` as JSON', { cause })
   }
 }
 

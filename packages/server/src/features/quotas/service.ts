@@ -17,7 +17,7 @@ export function tenantQuotas(quotas: Quotas, { permissions, gate }: TenantQuotas
     async show(caller) {
       // The document count would reveal documents that the caller may not read.
       requireNone(
-        permissions.administers(caller) ? undefined : 'only owners of all documents of the tenant may see its limits',
+        permissions.administers(caller) ? undefined : 'viewing limits requires the tenant-wide owner role',
       )
       await gate.require(reading(caller, EVERYBODY, 'http'))
       return quotas.admin.show(caller.tenant)

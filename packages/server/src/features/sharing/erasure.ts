@@ -79,7 +79,7 @@ export async function erasePerson(
   const { tenant } = caller
   requirePerson(who)
   requireNone(
-    permissions.administers(caller) ? undefined : 'only owners of all documents of the tenant may erase people',
+    permissions.administers(caller) ? undefined : 'erasing a user requires the tenant-wide owner role',
   )
   await gate.require(ruling(caller, { documents: EVERYTHING, who, role: 'none' }))
   await requireOtherOwners(options, tenant, who)

@@ -119,7 +119,7 @@ export class InvitationEditor implements DocumentInvitations {
   /** Grants the invitation's role. A caller already granted at least that role keeps it without consuming a use. */
   async accept(caller: Caller, id: string, token: string): Promise<GrantAnswer> {
     const who = ownNameOf(caller)
-    if (who === undefined) throw new ServerError('PERMISSION_DENIED', 'sign in first: an invitation is for a person')
+    if (who === undefined) throw new ServerError('PERMISSION_DENIED', 'only a signed-in user can accept an invitation')
     let accepted: Pick<GrantAnswer, 'role'> | undefined
     const state = await this.#change(caller, id, (existing) => {
       accepted = undefined

@@ -29,7 +29,7 @@ export async function findPerson(
   const { store, permissions, reader, hooks } = options
   requirePerson(who)
   const isAllowed = who === ownNameOf(caller) || permissions.administers(caller)
-  requireNone(isAllowed ? undefined : 'only owners of all documents of the tenant may look up another person')
+  requireNone(isAllowed ? undefined : 'looking up another user requires the tenant-wide owner role')
   const page = await reader.list(caller, query)
   const named = { who, rules: rulesNaming(options, caller.tenant, who), keys: keysNaming(options, caller.tenant, who) }
   const documents: PersonDocument[] = []

@@ -92,7 +92,7 @@ export class RuleEditor implements TenantAccess {
 
   async closed(caller: Caller, { documents = '*', cursor }: ClosedQuery): Promise<ClosedAnswer> {
     const { store, gate, permissions } = this.#options
-    requireNone(permissions.administers(caller) ? undefined : 'only owners of all documents may list closed documents')
+    requireNone(permissions.administers(caller) ? undefined : 'only tenant-wide owners may list closed documents')
     await gate.require(reading(caller, EVERYBODY, 'http'))
     const page = await store.documents(caller.tenant, { limit: PAGE, ...(cursor !== undefined && { cursor }) })
     const closed = page.items.flatMap((head) => {
@@ -108,7 +108,7 @@ export class RuleEditor implements TenantAccess {
 
   #requireAdministrator(caller: Caller): void {
     const isAllowed = this.#options.permissions.administers(caller)
-    requireNone(isAllowed ? undefined : 'only owners of all documents of the tenant may see and change its rules')
+    requireNone(isAllowed ? undefined : 'managing access rules requires the tenant-wide owner role')
   }
 
   async explain(caller: Caller, request: ExplainRequest): Promise<Explanation> {

@@ -32,7 +32,7 @@ export async function signOutPerson(
   }
   if (who !== ownNameOf(caller)) {
     const isAllowed = permissions.administers(caller)
-    requireNone(isAllowed ? undefined : 'only owners of all documents of the tenant may sign others out')
+    requireNone(isAllowed ? undefined : 'signing out another user requires the tenant-wide owner role')
     await gate.require(ruling(caller, { documents: '*', who, role: 'none' }))
   }
   if (signOuts === undefined)

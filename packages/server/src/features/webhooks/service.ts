@@ -30,7 +30,7 @@ export function tenantWebhooks(
   /** Requires access to all documents, because events can reveal any of them. Returns the tenant. */
   const require = async (caller: Caller): Promise<string> => {
     const isAllowed = permissions.administers(caller)
-    requireNone(isAllowed ? undefined : 'only owners of all documents of the tenant may manage its webhooks')
+    requireNone(isAllowed ? undefined : 'managing webhooks requires the tenant-wide owner role')
     await gate.require(reading(caller, EVERYBODY, 'http'))
     return caller.tenant
   }

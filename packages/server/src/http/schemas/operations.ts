@@ -192,7 +192,7 @@ const setRichText = z
   })
   .refine(
     (op) => [op.markdown, op.html, op.prosemirror].filter((content) => content !== undefined).length === 1,
-    'must have exactly one of "markdown", "html" and "prosemirror"',
+    'must have exactly one of "markdown", "html" or "prosemirror"',
   )
   .openapi('SetRichTextOperation', {
     description:

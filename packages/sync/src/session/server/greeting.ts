@@ -51,7 +51,7 @@ export class Greeting {
     const version = Math.min(max, this.#newest)
     const known = version >= protocolVersions.auth ? features.auth : features.none
     if (min > this.#newest || max < oldest || (hello.features & ~known) !== 0) {
-      throw new SessionRefusal('unsupported_version', `this server speaks versions ${oldest} to ${this.#newest}`)
+      throw new SessionRefusal('unsupported_version', `expected protocol version ${oldest} to ${this.#newest}`)
     }
     this.#version = version
     if ((hello.features & features.auth) === 0) this.#credential = hello.credential

@@ -162,7 +162,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     if (this.#hasEnded) return false
     this.#heardMs = this.scheduler.nowMs()
     const retryAfterMs = this.#frames.take(this.#heardMs)
-    if (retryAfterMs > 0) this.fail(new SessionRefusal('rate_limited', 'too many frames', { retryAfterMs }))
+    if (retryAfterMs > 0) this.fail(new SessionRefusal('rate_limited', 'frame rate exceeded', { retryAfterMs }))
     return !this.#hasEnded
   }
 
@@ -187,7 +187,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     const { principal } = this
     const { awaited } = this.#greeting
     if (awaited !== undefined && frame.kind !== awaited) {
-      throw new SessionRefusal('malformed', awaited === 'hello' ? 'the first frame is hello' : 'auth follows hello')
+      throw new SessionRefusal('malformed', `expected the ${awaited} frame`)
     }
     switch (frame.kind) {
       case 'hello':
