@@ -5,6 +5,7 @@ import { UsageError } from './failure.ts'
 import { type HostApi, type HostRefusal, hostApi } from './host-api.ts'
 import { printLine } from './output.ts'
 import { row } from './printable.ts'
+import type { Explanation, RuleKey } from '@joinery/server/internal'
 
 export interface AccessOptions {
   readonly url: string
@@ -12,11 +13,6 @@ export interface AccessOptions {
   /** The API key. Read only from the environment, because other users of the machine can see command lines. */
   readonly key: string | undefined
   readonly json: boolean
-}
-
-interface RuleKey {
-  readonly documents: string
-  readonly who: string
 }
 
 interface Rule extends RuleKey {
@@ -34,11 +30,6 @@ interface Question {
   readonly document: string
   readonly groups: string | undefined
   readonly field: string | undefined
-}
-
-interface Decision {
-  readonly allowed: boolean
-  readonly reason: string
 }
 
 const RULES = '/v1/access/rules'
@@ -60,8 +51,8 @@ export async function removeRule(key: RuleKey, options: AccessOptions, { stdout 
   print(await serverApi(options).send<Rules>('DELETE', path), options, stdout)
 }
 
-export function decide(question: Question, options: AccessOptions): Promise<Decision> {
-  return serverApi(options).get<Decision>('/v1/access/explain', { ...question })
+export function decide(question: Question, options: AccessOptions): Promise<Explanation> {
+  return serverApi(options).get<Explanation>('/v1/access/explain', { ...question })
 }
 
 export async function explain(question: Question, options: AccessOptions, { stdout }: Environment): Promise<void> {

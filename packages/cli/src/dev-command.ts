@@ -1,17 +1,12 @@
 /** The options of `joinery dev`, which runs a sync server and the dev server of an application together. */
 import type { Command } from 'commander'
 import type { Environment } from './environment.ts'
-import { type LogLevel, logLevel, logLevels } from './options.ts'
+import { logLevel, logLevels } from './options.ts'
+import type { ServeOptions } from './serve.ts'
 
 /** Port 0 picks a free port. The child command receives the address in JOINERY_URL. */
 const ADDRESS = '127.0.0.1:0'
 const STORE = 'sqlite:.joinery/dev.sqlite'
-
-interface DevFlags {
-  readonly addr: string
-  readonly store: string
-  readonly logLevel: LogLevel
-}
 
 export function addDev(program: Command, environment: Environment, done: (status: number) => void): void {
   program
@@ -21,7 +16,7 @@ export function addDev(program: Command, environment: Environment, done: (status
     .option('--addr <address>', 'HOST:PORT to listen on', ADDRESS)
     .option('--store <url>', 'where the server keeps its documents; see joinery serve --help', STORE)
     .option('--log-level <level>', logLevels.join(', '), logLevel, 'warn')
-    .action(async (command: string[], flags: DevFlags) => {
+    .action(async (command: string[], flags: Pick<ServeOptions, 'addr' | 'store' | 'logLevel'>) => {
       const { serve } = await import('./serve.ts')
       done(await serve({ ...flags, command, allowOrigin: [], insecure: false, demo: false }, environment))
     })

@@ -5,24 +5,7 @@ import type { Environment } from './environment.ts'
 import { type HostApi, pagesOf } from './host-api.ts'
 import { printLine } from './output.ts'
 import { printable } from './printable.ts'
-
-interface DocumentState {
-  readonly id: string
-  readonly type: string
-  readonly version: number
-}
-
-interface LoggedOperation {
-  readonly version: number
-  readonly node: string
-  readonly time: string
-  readonly op: unknown
-}
-
-interface OperationPage {
-  readonly ops: readonly LoggedOperation[]
-  readonly next?: number
-}
+import type { DocumentState, LogAnswer, LoggedOperation } from '@joinery/server'
 
 /** Long-poll timeout. The server responds within 30 s, so this much silence means the connection is lost. */
 const POLL_MS_MAX = 60_000
@@ -52,7 +35,7 @@ export async function diffDocument(
   { stdout }: Environment,
 ): Promise<void> {
   for (let since: number | undefined = from; since !== undefined && since < to; ) {
-    const page: OperationPage = await apiOf(options).get(`${pathOf(id)}/ops?since=${since}&limit=1000`)
+    const page: LogAnswer = await apiOf(options).get(`${pathOf(id)}/ops?since=${since}&limit=1000`)
     for (const logged of page.ops) if (logged.version <= to) printLine(stdout, lineOf(logged, options))
     since = page.next
   }
@@ -68,7 +51,7 @@ export async function tailDocument(id: string, options: AccessOptions, environme
     try {
       const target = `${pathOf(id)}/ops?since=${version}&limit=1000&wait=30`
       const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(POLL_MS_MAX)])
-      const page = await apiOf(options).get<OperationPage>(target, {}, { signal })
+      const page = await apiOf(options).get<LogAnswer>(target, {}, { signal })
       for (const logged of page.ops) printLine(environment.stdout, lineOf(logged, options))
       version = page.ops.at(-1)?.version ?? version
     } catch (error) {

@@ -162,11 +162,10 @@ async function* watched(
   silence: AbortController,
   silentMs: number,
 ): AsyncIterable<Uint8Array> {
-  let timer = setTimeout(() => silence.abort(), silentMs)
+  const timer = setTimeout(() => silence.abort(), silentMs)
   try {
     for await (const chunk of chunks) {
-      clearTimeout(timer)
-      timer = setTimeout(() => silence.abort(), silentMs)
+      timer.refresh()
       yield chunk
     }
   } finally {

@@ -4,8 +4,8 @@ import type { Role } from '@joinery/sync'
 import type { Command } from 'commander'
 import type { Environment } from './environment.ts'
 import { UsageError } from './failure.ts'
-import type { CreateKeyOptions, KeysOptions } from './keys.ts'
-import { choice, collect, durationMs } from './options.ts'
+import type { CreateKeyOptions } from './keys.ts'
+import { choice, collect, durationMs, type StoreFlags } from './options.ts'
 
 const TENANT_BYTES_MAX = 128
 const NAME_BYTES_MAX = 256
@@ -49,10 +49,10 @@ export function addKeys(program: Command, environment: Environment): void {
   command('list', 'list keys, including revoked and expired ones')
     .alias('ls')
     .option('--tenant <id>', 'list only the keys of this tenant')
-    .action(async (flags: KeysOptions & { readonly tenant?: string }) => (await load()).listKeys(flags, environment))
+    .action(async (flags: StoreFlags & { readonly tenant?: string }) => (await load()).listKeys(flags, environment))
   command('revoke', 'revoke a key')
     .argument('<id>', 'the id that joinery keys list prints')
-    .action(async (id: string, flags: KeysOptions) => (await load()).revokeKey({ ...flags, id }, environment))
+    .action(async (id: string, flags: StoreFlags) => (await load()).revokeKey({ ...flags, id }, environment))
 }
 
 type CreateFlags = Omit<CreateKeyOptions, 'tenant' | 'isOperator'> & {

@@ -16,6 +16,7 @@ import { UsageError } from './failure.ts'
 import { type Output, printLine } from './output.ts'
 import { printable, row } from './printable.ts'
 import { openOrRunning } from './running.ts'
+import type { StoreFlags } from './options.ts'
 
 /** Whether a server is using the store. `here`: we are connected to it. `perhaps`: unknown, as with PostgreSQL. */
 type Served = 'here' | 'perhaps' | 'nowhere'
@@ -30,12 +31,7 @@ const EFFECT: Readonly<Record<Served, string>> = {
   nowhere: 'A server started on this store will require an API key for its tenant with every request.\n',
 }
 
-export interface KeysOptions {
-  readonly store: string
-  readonly json: boolean
-}
-
-export interface CreateKeyOptions extends KeysOptions, Omit<KeyOptions, 'expiresAt'> {
+export interface CreateKeyOptions extends StoreFlags, Omit<KeyOptions, 'expiresAt'> {
   /** The key's lifetime in milliseconds. */
   readonly expires?: number
 }
@@ -58,7 +54,7 @@ export async function createKey(options: CreateKeyOptions, environment: Environm
 }
 
 export async function listKeys(
-  options: KeysOptions & { readonly tenant?: string },
+  options: StoreFlags & { readonly tenant?: string },
   environment: Environment,
 ): Promise<void> {
   await withKeys(options, environment, openOrWarn, async (keys) => {
@@ -70,7 +66,7 @@ export async function listKeys(
 }
 
 export async function revokeKey(
-  options: KeysOptions & { readonly id: string },
+  options: StoreFlags & { readonly id: string },
   environment: Environment,
 ): Promise<void> {
   await withKeys(options, environment, openExisting, async (keys, served) => {
@@ -86,7 +82,7 @@ export async function revokeKey(
 }
 
 async function withKeys(
-  options: KeysOptions,
+  options: StoreFlags,
   { random, nowMs, stderr }: Environment,
   open: (url: StoreUrl, stderr: Output) => Promise<Store>,
   run: (keys: KeyAdmin, served: Served) => Promise<void>,

@@ -4,10 +4,9 @@ import { defaultStoreUrl } from '@joinery/storage/url'
 import type { Command } from 'commander'
 import type { Environment } from './environment.ts'
 import { UsageError } from './failure.ts'
-import { bytes, wholeNumber } from './options.ts'
-import type { LimitsOptions } from './tenant-limits.ts'
+import { bytes, wholeNumber, type StoreFlags } from './options.ts'
 
-interface Flags extends LimitsOptions {
+interface Flags extends StoreFlags {
   readonly documents?: Given
   readonly bytes?: Given
   readonly connections?: Given

@@ -9,6 +9,12 @@ export const STDOUT = '-'
 export const logLevels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const
 export type LogLevel = (typeof logLevels)[number]
 
+/** The options of every command that works on a store. */
+export interface StoreFlags {
+readonly store: string
+readonly json: boolean
+}
+
 export function logLevel(value: string): LogLevel {
   return choice('--log-level (LOG_LEVEL)', value, logLevels)
 }

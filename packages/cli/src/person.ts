@@ -5,37 +5,14 @@ import { DamagedDataError } from './data/damage.ts'
 import type { Environment } from './environment.ts'
 import { printLine } from './output.ts'
 import { printable, row } from './printable.ts'
-
-interface PersonPage {
-  readonly rules: readonly { readonly documents: string; readonly role: string }[]
-  readonly keys: readonly { readonly id: string; readonly revokedAt?: string }[]
-  readonly documents: readonly PersonDocument[]
-  readonly cursor?: string
-}
-
-interface PersonDocument {
-  readonly id: string
-  readonly role: string
-  readonly suspendedRole?: string
-  readonly wrote: boolean
-  readonly firstChange?: string
-  readonly lastChange?: string
-}
-
-interface Receipt {
-  readonly erased: Readonly<Record<string, number>>
-  readonly remains: readonly string[]
-  readonly damaged?: readonly string[]
-  readonly audit?: string
-  readonly cursor?: string
-}
+import type { ErasureReceipt, PersonAnswer, SignedOut } from '@joinery/server/internal'
 
 const pathOf = (who: string): string => `/v1/people/${encodeURIComponent(who)}`
 
 export async function showPerson(who: string, options: AccessOptions, { stdout }: Environment): Promise<void> {
   let cursor: string | undefined
   do {
-    const page: PersonPage = await serverApi(options).get(pathOf(who), { cursor })
+    const page: PersonAnswer = await serverApi(options).get(pathOf(who), { cursor })
     if (options.json) printLine(stdout, page)
     else for (const line of linesOf(page, cursor === undefined)) printLine(stdout, line)
     cursor = page.cursor
@@ -43,7 +20,7 @@ export async function showPerson(who: string, options: AccessOptions, { stdout }
 }
 
 /** Formats a page. Every page repeats the rules and keys, so they are printed only for the first. */
-function linesOf({ rules, keys, documents }: PersonPage, isFirst: boolean): string[] {
+function linesOf({ rules, keys, documents }: PersonAnswer, isFirst: boolean): string[] {
   return [
     ...(isFirst ? rules.map((rule) => row('rule', rule.documents, rule.role)) : []),
     ...(isFirst ? keys.map(({ id, revokedAt }) => `key\t${id}\t${revokedAt === undefined ? 'valid' : 'revoked'}`) : []),
@@ -60,7 +37,7 @@ export async function erasePerson(who: string, options: AccessOptions, { stdout 
   let cursor: string | undefined
   do {
     const target: string = `${pathOf(who)}${cursor === undefined ? '' : `?${new URLSearchParams({ cursor })}`}`
-    const receipt: Receipt = await serverApi(options).send('DELETE', target)
+    const receipt: ErasureReceipt = await serverApi(options).send('DELETE', target)
     cursor = receipt.cursor
     for (const id of receipt.damaged ?? []) damaged.add(JSON.stringify(id))
     if (options.json) {
@@ -90,6 +67,6 @@ export async function signOutPerson(
   { stdout }: Environment,
 ): Promise<void> {
   const path = `${pathOf(who)}/tokens${token === undefined ? '' : `?${new URLSearchParams({ id: token })}`}`
-  const answer: { readonly time: string } = await serverApi(options).send('DELETE', path)
+  const answer: SignedOut = await serverApi(options).send('DELETE', path)
   printLine(stdout, options.json ? answer : row('signed out', who, answer.time))
 }

@@ -5,20 +5,17 @@ import { UsageError } from './failure.ts'
 import { pagesOf } from './host-api.ts'
 import { printLine } from './output.ts'
 import { row } from './printable.ts'
+import type { ClosedAnswer } from '@joinery/server/internal'
 
 interface Grant {
   readonly who: string
   readonly role: string
 }
 
-interface ClosedDocument {
-  readonly id: string
-  readonly grants: readonly Grant[]
-  readonly suspended: readonly Grant[]
-}
+type ClosedDocument = ClosedAnswer['documents'][number]
 
 async function* closedDocuments(options: AccessOptions, documents: string): AsyncGenerator<ClosedDocument> {
-  const pages = pagesOf<{ documents: ClosedDocument[] }>(serverApi(options), '/v1/access/closed', { documents })
+  const pages = pagesOf<ClosedAnswer>(serverApi(options), '/v1/access/closed', { documents })
   for await (const page of pages) yield* page.documents
 }
 

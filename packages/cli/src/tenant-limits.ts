@@ -9,20 +9,16 @@ import { UsageError } from './failure.ts'
 import { printLine } from './output.ts'
 import { row } from './printable.ts'
 import { openOrRunning } from './running.ts'
+import type { StoreFlags } from './options.ts'
 
-export interface LimitsOptions {
-  readonly store: string
-  readonly json: boolean
-}
-
-export async function setLimits(change: TenantChange, options: LimitsOptions, environment: Environment): Promise<void> {
+export async function setLimits(change: TenantChange, options: StoreFlags, environment: Environment): Promise<void> {
   await withLimits(options, environment, async (limits) => {
     const now = await limits.set(change)
     printLine(environment.stdout, options.json ? now : lineOf(now))
   })
 }
 
-export async function listLimits(options: LimitsOptions, environment: Environment): Promise<void> {
+export async function listLimits(options: StoreFlags, environment: Environment): Promise<void> {
   await withLimits(options, environment, async (limits) => {
     const all = await limits.list()
     if (options.json) return printLine(environment.stdout, all)
@@ -31,7 +27,7 @@ export async function listLimits(options: LimitsOptions, environment: Environmen
   })
 }
 
-export async function showLimits(tenant: string, options: LimitsOptions, environment: Environment): Promise<void> {
+export async function showLimits(tenant: string, options: StoreFlags, environment: Environment): Promise<void> {
   await withLimits(options, environment, async (admin) => {
     const quota = await admin.show(tenant)
     if (options.json) return printLine(environment.stdout, quota)
@@ -49,7 +45,7 @@ function lineOf({ tenant = '(all others)', settings }: TenantSettings): string {
 }
 
 async function withLimits(
-  { store: address }: LimitsOptions,
+  { store: address }: StoreFlags,
   { random, nowMs, stderr }: Environment,
   run: (limits: LimitAdmin) => Promise<void>,
 ): Promise<void> {

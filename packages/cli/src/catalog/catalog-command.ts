@@ -9,6 +9,7 @@ import { collect, collectAll, STDOUT } from '../options.ts'
 import type { Query } from './ask.ts'
 import { gossipFlags } from './gossip-flags.ts'
 import type { CatalogServeOptions } from './serve.ts'
+import type { ExportOptions } from './export.ts'
 
 const DEFAULT_ADDRESS = ':8080'
 const DEFAULT_DATA = 'joinery-catalog'
@@ -127,8 +128,8 @@ function addQueries(catalog: Command, environment: Environment, done: (status: n
     .argument('[file]', `the file to create, or ${STDOUT} for standard output`, STDOUT)
     .option('--format <format>', 'jsonl, json or csv (default: inferred from the file name, otherwise jsonl)')
     .option('--type <type>', 'export only this type: snapshots or images')
-    .action(async (file: string, { type, format, ...flags }: QueryFlags & ExportFlags) =>
-      (await import('./export.ts')).exportEntries({ file, type, format, ...query(flags) }, environment),
+    .action(async (file: string, flags: QueryFlags & Pick<ExportOptions, 'type' | 'format'>) =>
+      (await import('./export.ts')).exportEntries({ ...flags, ...query(flags), file }, environment),
     )
   command('sync', 'transfer changes between two nodes, in both directions, until they converge')
     .argument('<other>', 'HTTP API of the other node')
@@ -140,9 +141,4 @@ function addQueries(catalog: Command, environment: Environment, done: (status: n
     .action(async (other: string, flags: QueryFlags) =>
       done(await (await ask()).verifyNodes({ ...query(flags), other }, environment)),
     )
-}
-
-interface ExportFlags {
-  readonly type?: string
-  readonly format?: string
 }

@@ -1,9 +1,9 @@
 /** Gossip protocols through which the nodes of a catalog find each other and announce changes: Serf and libp2p. */
 import type { JoineryNode } from '@joinery/node'
-import type { Scheduler } from '@joinery/sync'
 import type { GossipBridge, GossipBridgeOptions } from '@joinery/transport/serf'
 import type { Logger } from 'pino'
 import { DEFAULT_CLUSTER } from '../node/peering-flags.ts'
+import type { HostParts } from '../node/run-host.ts'
 
 export interface Gossip {
   /** The name of the command-line option that enables this protocol. */
@@ -20,18 +20,10 @@ export interface GossipStartOptions extends GossipBridgeOptions {
   readonly logger: Logger
 }
 
-export interface GossipParts {
-  readonly cluster: string
-  readonly node: JoineryNode
-  readonly logger: Logger
-  readonly scheduler: Scheduler
-  readonly randomBytes: (count: number) => Uint8Array
-}
-
 /** Starts a bridge for each gossip protocol. Returns a function that stops all bridges. */
 export async function startGossips(
   gossips: readonly Gossip[],
-  { cluster, node, logger, scheduler, randomBytes }: GossipParts,
+  { cluster, node, logger, scheduler, randomBytes }: HostParts & { readonly cluster: string; readonly node: JoineryNode },
 ): Promise<() => Promise<void>> {
   const { node: name, address } = node.status()
   const options: GossipStartOptions = {

@@ -127,6 +127,6 @@ function addQueries(cluster: Command, environment: Environment, done: (status: n
     .argument('<file>', 'the inventory of the other system, or - for standard input')
     .option('--mirror', 'apply the differences to the cluster', false)
     .action(async (file: string, { mirror, ...flags }: QueryFlags & { readonly mirror: boolean }) =>
-      done(await (await inventory()).compareInventory(file, { mirror }, query(flags), environment)),
+      done(await (await inventory()).compareInventory(file, { ...query(flags), mirror }, environment)),
     )
 }

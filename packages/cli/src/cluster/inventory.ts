@@ -59,16 +59,10 @@ export async function importInventory(file: string, target: HostTarget, { stdout
   printLine(stdout, `${ids.size} virtual machines written`)
 }
 
-export interface CompareOptions {
-  /** Update the cluster to match the file wherever they differ. */
-  readonly mirror: boolean
-}
-
 /** Compares an inventory file with the cluster. Returns exit status 1 if they differ and `mirror` is off. */
 export async function compareInventory(
   file: string,
-  { mirror }: CompareOptions,
-  { json, ...target }: QueryOptions,
+  { mirror, json, ...target }: QueryOptions & { readonly mirror: boolean },
   { stdout }: Environment,
 ): Promise<number> {
   const api = hostApi(target)

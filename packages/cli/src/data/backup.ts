@@ -12,7 +12,7 @@ import { DocumentFiles, type FilesFlag } from './document-files.ts'
 import { filesKnownTo } from './files-source.ts'
 import { interruption } from './interruption.ts'
 import { printLeftOut } from './left-out.ts'
-import { type Progress, progress } from './progress.ts'
+import { progress } from './progress.ts'
 import { type ReportFlags, report } from './report.ts'
 import { lastingStore } from './stores.ts'
 import { webhooksLeftOut } from './webhooks-left-out.ts'
@@ -69,8 +69,13 @@ async function write(
     if (selection.content === 'everything') environment.stderr.write(await webhooksLeftOut(opened))
     const { total, chunks } = await archiveOf(opened, { ...selection, damage }, environment)
     const all = (await files.areThere(selection.scope)) ? archiveWithFiles(chunks, files.read(selection.scope)) : chunks
-    const checks = { signal, onDocument: counted(shown, total, said.onHash) }
-    const totals = await writeArchive(all, { path: file, gzip, ...checks }, environment).finally(shown.end)
+    let done = 0
+const onDocument: typeof said.onHash = (key, hash) => {
+done += 1
+shown.update('writing', done, total)
+said.onHash(key, hash)
+}
+    const totals = await writeArchive(all, { path: file, gzip, signal, onDocument }, environment).finally(shown.end)
     said.end(totals, files.count)
     printLeftOut(environment.stderr, damage)
     files.requireIntact()
@@ -128,17 +133,4 @@ function encoded(store: Store, { content, scope, values, damage }: Reading, nowM
   )
   const noted = content === 'everything' ? withLeftOut(items, damage, nowMs) : items
   return encodeArchive(header, noted, values ? { show: documentShown } : {})
-}
-
-function counted<Arguments extends unknown[]>(
-  shown: Progress,
-  total: number | undefined,
-  then: (...parameters: Arguments) => void,
-): (...parameters: Arguments) => void {
-  let done = 0
-  return (...parameters) => {
-    done += 1
-    shown.update('writing', done, total)
-    then(...parameters)
-  }
 }

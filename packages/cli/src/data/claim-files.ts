@@ -8,15 +8,10 @@ import { printLine } from '../output.ts'
 import { openOrRunning } from '../running.ts'
 import { filesKnownTo, openPlace, placeOfFiles } from './files-source.ts'
 import { lastingStore } from './stores.ts'
-
-export interface ClaimFilesOptions {
-  readonly store: string
-  readonly files?: string
-  readonly json: boolean
-}
+import type { StoreFlags } from '../options.ts'
 
 export async function claimFilesFor(
-  options: ClaimFilesOptions,
+  options: StoreFlags & { readonly files?: string },
   { stdout, stderr, variables }: Environment,
 ): Promise<void> {
   const url = lastingStore(options.store)

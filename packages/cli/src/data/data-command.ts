@@ -2,7 +2,7 @@
 import { defaultStoreUrl } from '@joinery/storage/url'
 import type { Command } from 'commander'
 import type { Environment } from '../environment.ts'
-import { choice, STDOUT, wholeNumber } from '../options.ts'
+import { choice, STDOUT, wholeNumber, type StoreFlags } from '../options.ts'
 import type { FilesFlag } from './document-files.ts'
 import { type ScopeFlags, scopeOf } from './scope.ts'
 
@@ -12,10 +12,8 @@ const FILES_SOURCE = 'location of document files, if the server does not report 
 const FILES_TARGET = 'where to write document files, if not next to the store'
 const KEEP_VERSIONS = '1000'
 
-interface Flags extends ScopeFlags, FilesFlag {
-  readonly store: string
-  readonly hashes: boolean
-  readonly json: boolean
+interface Flags extends StoreFlags, ScopeFlags, FilesFlag {
+readonly hashes: boolean
 }
 
 interface FileFlags extends Flags {
@@ -78,7 +76,7 @@ function addMarkRestored(program: Command, environment: Environment): void {
   storeFlag(program.command('mark-restored'), 'the store that was rolled back; stop its servers first')
     .description('assign a new id to a store that was restored from a file copy, a dump or a disk snapshot')
     .option('--json', 'print JSON', false)
-    .action(async (flags: { readonly store: string; readonly json: boolean }) => {
+    .action(async (flags: StoreFlags) => {
       const { markRestored } = await import('./mark-restored.ts')
       return markRestored(flags, environment)
     })
@@ -88,7 +86,7 @@ function addForgetLeftOut(program: Command, environment: Environment): void {
   storeFlag(program.command('forget-left-out'), 'the restored store; stop its server first, unless it is PostgreSQL')
     .description('stop closing documents that may be among the unidentified ones omitted from a backup')
     .option('--json', 'print JSON', false)
-    .action(async (flags: { readonly store: string; readonly json: boolean }) => {
+    .action(async (flags: StoreFlags) => {
       const { forgetLeftOut } = await import('./forget-left-out.ts')
       return forgetLeftOut(flags, environment)
     })
@@ -112,7 +110,7 @@ function addClaimFiles(program: Command, environment: Environment): void {
     .description('make a store the sole owner of its file location, so that its servers remove unused files there')
     .option('--files <url>', `${FILES_SOURCE}: folder:PATH, postgres://USER@HOST/DATABASE or s3://BUCKET/PREFIX`)
     .option('--json', 'print JSON', false)
-    .action(async (flags: { readonly store: string; readonly files?: string; readonly json: boolean }) => {
+    .action(async (flags: StoreFlags & { readonly files?: string }) => {
       const { claimFilesFor } = await import('./claim-files.ts')
       return claimFilesFor(flags, environment)
     })

@@ -8,9 +8,10 @@ import type { Environment } from '../environment.ts'
 import { openExisting, withStore } from '../existing-store.ts'
 import { printLine } from '../output.ts'
 import { lastingStore } from './stores.ts'
+import type { StoreFlags } from '../options.ts'
 
 export async function forgetLeftOut(
-  options: { readonly store: string; readonly json: boolean },
+  options: StoreFlags,
   { stdout }: Environment,
 ): Promise<void> {
   const url = lastingStore(options.store)

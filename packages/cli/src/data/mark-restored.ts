@@ -6,13 +6,14 @@ import { openExisting } from '../existing-store.ts'
 import { printLine } from '../output.ts'
 import { restoreWarning } from './restore-warning.ts'
 import { lastingStore } from './stores.ts'
+import type { StoreFlags } from '../options.ts'
 
 const NEXT = `Start or restart all servers of this store.
 If documents have files, run joinery claim-files: until then, no unused files are removed.
 `
 
 export async function markRestored(
-  options: { readonly store: string; readonly json: boolean },
+  options: StoreFlags,
   { stdout, stderr }: Environment,
 ): Promise<void> {
   const url = lastingStore(options.store)

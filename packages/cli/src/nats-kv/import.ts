@@ -1,6 +1,6 @@
 /** `joinery nats-kv import`: writes the records from a file to a bucket. */
 import type { JsonValue } from '@joinery/core'
-import { openBucket, withConnection } from '@joinery/nats-kv'
+import { openBucket, withConnection, type BucketWrite } from '@joinery/nats-kv'
 import type { NatsConnection } from '@nats-io/transport-node'
 import type { Environment } from '../environment.ts'
 import { printLine } from '../output.ts'
@@ -18,15 +18,9 @@ const shape: RecordShape = {
   table: { numbers: [], texts: ['value', 'encoding'], othersAreMetadata: false, areCellsExact: true },
 }
 
-interface Write {
-  readonly key: string
-  /** Null to delete the key. */
-  readonly value: string | Uint8Array | null
-}
-
 /** Converts a record that `check` has already validated into a write. */
-function writeOf({ fields }: FileRecord): Write {
-  const { key, value, encoding } = fields as unknown as Write & { readonly encoding?: string }
+function writeOf({ fields }: FileRecord): BucketWrite {
+  const { key, value, encoding } = fields as unknown as BucketWrite & { readonly encoding?: string }
   return { key, value: encoding === BASE64 && value !== null ? Buffer.from(value as string, BASE64) : value }
 }
 
@@ -83,7 +77,7 @@ export async function importFile(options: BucketOptions, file: string, { stdout 
   await withConnection(options.connection, async (site) => {
     const bucket = await openBucket(site, options.bucket)
     checkSizes(records, await valueBytesMax(site, bucket))
-    const write = ({ key, value }: Write): Promise<unknown> =>
+    const write = ({ key, value }: BucketWrite): Promise<unknown> =>
       value === null ? bucket.delete(key) : bucket.put(key, value)
     const groups = function* () {
       for (const group of concurrentGroups(records, (record) => writeOf(record).key, WRITES_AT_ONCE)) {

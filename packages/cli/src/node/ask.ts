@@ -30,14 +30,18 @@ export function controlPathOf({ store, control }: NodeTarget): string {
   return path
 }
 
-function node(target: NodeTarget): NodeControlClient {
+export function nodeAt(target: NodeTarget): NodeControlClient {
   const places = target.control === undefined ? pathsOf(parseStoreUrl(target.store)) : []
   const found = places.flatMap((place) => controlSocketPath(place) ?? []).find((path) => existsSync(path))
   return nodeControlClient(found ?? controlPathOf(target))
 }
 
-export async function printStatus(target: NodeTarget, json: boolean, { stdout }: Environment): Promise<void> {
-  const status = await node(target).status()
+export interface RequestFlags extends NodeTarget {
+readonly json: boolean
+}
+
+export async function printStatus({ json, ...target }: RequestFlags, { stdout }: Environment): Promise<void> {
+  const status = await nodeAt(target).status()
   printLine(stdout, json ? status : statusText(status))
 }
 
@@ -77,31 +81,18 @@ function statusText({
     .join('\n')
 }
 
-export async function printMetrics(target: NodeTarget, { stdout }: Environment): Promise<void> {
-  stdout.write(await node(target).metrics())
-}
-
-export async function joinNode(address: string, target: NodeTarget): Promise<void> {
-  await node(target).join(address)
-}
-
-export async function leaveCluster(target: NodeTarget, force: boolean): Promise<void> {
-  await node(target).leave({ force })
-}
-
-export async function listDocuments(target: NodeTarget, json: boolean, { stdout }: Environment): Promise<void> {
-  const documents = await node(target).documents()
+export async function listDocuments({ json, ...target }: RequestFlags, { stdout }: Environment): Promise<void> {
+  const documents = await nodeAt(target).documents()
   if (json) printLine(stdout, documents)
   else for (const document of documents) printLine(stdout, printable(document))
 }
 
 export async function getDocument(
   document: string,
-  target: NodeTarget,
-  json: boolean,
+  { json, ...target }: RequestFlags,
   { stdout }: Environment,
 ): Promise<void> {
-  const value = await node(target).get(document)
+  const value = await nodeAt(target).get(document)
   printLine(stdout, `${JSON.stringify(value, undefined, json ? undefined : 2)}`)
 }
 
@@ -114,7 +105,7 @@ export interface SetOptions {
 }
 
 export async function setDocument({ document, operations, replicated }: SetOptions, target: NodeTarget): Promise<void> {
-  await node(target).set(document, operations.map(parsed), { replicated })
+  await nodeAt(target).set(document, operations.map(parsed), { replicated })
 }
 
 function parsed(text: string): Operation {
@@ -124,8 +115,4 @@ function parsed(text: string): Operation {
     // Rounding this nanosecond timestamp is harmless, because it is stored with microsecond precision.
     mayBeRounded: ([name]) => name === 'ts_unix_ns',
   }) as Operation
-}
-
-export async function deleteDocument(document: string, target: NodeTarget): Promise<void> {
-  await node(target).delete(document)
 }

@@ -2,7 +2,7 @@
 import type { Command } from 'commander'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
-import type { NodeTarget } from './ask.ts'
+import type { RequestFlags } from './ask.ts'
 import { peeringFlags, requireName } from './peering-flags.ts'
 import type { StartOptions } from './start.ts'
 
@@ -46,10 +46,6 @@ function addStart(node: Command, environment: Environment, done: (status: number
     })
 }
 
-interface RequestFlags extends NodeTarget {
-  readonly json: boolean
-}
-
 /** The commands that send a request to the running node. */
 function addRequests(node: Command, environment: Environment): void {
   const command = (name: string, description: string): Command =>
@@ -60,25 +56,26 @@ function addRequests(node: Command, environment: Environment): void {
       .option('--control <path>', 'control socket of the node, if it is not next to the store (env CONTROL)')
       .option('--json', 'print JSON', false)
   const ask = () => import('./ask.ts')
+const running = async (flags: RequestFlags) => (await ask()).nodeAt(flags)
   command('status', 'show the state of the node and of the cluster').action(async (flags: RequestFlags) =>
-    (await ask()).printStatus(flags, flags.json, environment),
+    (await ask()).printStatus(flags, environment),
   )
   command('metrics', 'print metrics in the Prometheus text format').action(async (flags: RequestFlags) =>
-    (await ask()).printMetrics(flags, environment),
+    environment.stdout.write(await (await running(flags)).metrics()),
   )
   command('join', 'connect the running node to another one')
     .argument('<address>')
-    .action(async (address: string, flags: RequestFlags) => (await ask()).joinNode(address, flags))
+    .action(async (address: string, flags: RequestFlags) => (await running(flags)).join(address))
   command('leave', 'hand over all data, leave the cluster permanently, and stop the node')
     .option('--force', 'leave even if no other node has all the data', false)
-    .action(async (flags: RequestFlags & { readonly force: boolean }) => (await ask()).leaveCluster(flags, flags.force))
+    .action(async (flags: RequestFlags & { readonly force: boolean }) => (await running(flags)).leave(flags))
   command('ls', 'list documents').action(async (flags: RequestFlags) =>
-    (await ask()).listDocuments(flags, flags.json, environment),
+    (await ask()).listDocuments(flags, environment),
   )
   command('get', 'print a document')
     .argument('<document>')
     .action(async (document: string, flags: RequestFlags) =>
-      (await ask()).getDocument(document, flags, flags.json, environment),
+      (await ask()).getDocument(document, flags, environment),
     )
   command('set', 'change or create a document; all operations are applied as a single change')
     .argument('<document>')
@@ -92,5 +89,5 @@ function addRequests(node: Command, environment: Environment): void {
     )
   command('rm', 'delete a document on all nodes; it is kept if another node changes it concurrently')
     .argument('<document>')
-    .action(async (document: string, flags: RequestFlags) => (await ask()).deleteDocument(document, flags))
+    .action(async (document: string, flags: RequestFlags) => (await running(flags)).delete(document))
 }

@@ -1,7 +1,8 @@
 /** Reads records in JSON: one per line, an array, or a sequence of objects that span several lines. */
 import type { JsonValue } from '@joinery/core'
 import { InexactNumberError, jsonFault, parseExactJson } from '@joinery/sync/exact-json'
-import { type Fields, type FileRecord, isFields, type RecordShape, refuseLine } from './record.ts'
+import { type Fields, type FileRecord, type RecordShape, refuseLine } from './record.ts'
+import { isObject } from '@joinery/core/internal'
 
 /** The start and end offsets of a JSON value in the input. */
 interface Span {
@@ -36,7 +37,7 @@ function* recordsOf(text: string, spans: Iterable<Span>, shape: RecordShape): Ge
   for (const span of spans) {
     const fields = parseAt(text, span, shape)
     const line = lineAt(span.from)
-    if (!isFields(fields)) {
+    if (!isObject(fields)) {
       refuseLine(line, `${JSON.stringify(fields).slice(0, 40)} is not a JSON object`, adviceOf(shape))
     }
     if (typeof fields[shape.key] !== 'string') refuseLine(line, missingKey(fields, shape), adviceOf(shape))

@@ -4,10 +4,6 @@ import { UsageError } from '../failure.ts'
 
 export type Fields = Readonly<Record<string, JsonValue>>
 
-export function isFields(value: JsonValue): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-}
-
 export interface FileRecord {
   readonly fields: Fields
   /** The line on which the record starts; the first line is 1. */
