@@ -1,7 +1,6 @@
 /** A catalog shards its entries over 256 replicated documents, indexes them for queries, and exchanges deltas. */
 import type { ChangeHeader, Doc, SchemaDoc } from '@joinery/core'
 import { type JoineryNode, type NodeOptions, type NodeStatus, type StopOptions, startNode } from '@joinery/node'
-import type { Scheduler, Store } from '@joinery/sync'
 import type { ReplicationLimits } from '@joinery/sync/replication'
 import { type Applied, DeltaApplier } from './deltas/apply.ts'
 import { type Clearing, Consumers } from './deltas/consumers.ts'
@@ -138,15 +137,12 @@ function checkIndexed(indexed: readonly string[], limits: CatalogLimits): void {
   for (const field of indexed) checkField(field, limits)
 }
 
-interface RunningOptions {
+interface RunningOptions extends Pick<NodeOptions, 'store' | 'scheduler' | 'wallMs'> {
   readonly node: JoineryNode
   readonly table: Table
   readonly consumers: Consumers
   readonly limits: CatalogLimits
-  readonly store: Store
-  readonly scheduler: Scheduler
-  readonly wallMs: () => number
-}
+  }
 
 class RunningCatalog implements Catalog {
   readonly node: JoineryNode

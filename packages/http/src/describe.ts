@@ -3,6 +3,7 @@ import { createRoute, type RouteConfig, z } from '@hono/zod-openapi'
 import type { JsonValue } from '@joinery/core'
 import type { ErrorEntry } from './errors.ts'
 import { problem } from './schemas.ts'
+import { pushTo } from '@joinery/core/internal'
 
 export interface EndpointDescription<Query, Body> {
   readonly method: 'get' | 'put' | 'post' | 'delete'
@@ -69,10 +70,7 @@ function refusalsOf<Code extends string>(
   table: Readonly<Record<Code, ErrorEntry>>,
 ): RouteConfig['responses'] {
   const byStatus = new Map<number, Code[]>()
-  for (const code of new Set(codes)) {
-    const { status } = table[code]
-    byStatus.set(status, [...(byStatus.get(status) ?? []), code])
-  }
+  for (const code of new Set(codes)) pushTo(byStatus, table[code].status, code)
   return Object.fromEntries(
     [...byStatus].map(([status, names]) => [
       status,

@@ -61,24 +61,22 @@ export function readSite(options: SiteOptions, siteBytesMax: number, place = '/'
   const { folder, index = 'index.html', pages, made, below = {} } = options
   const files = new Map<string, SiteFile>()
   let bytes = 0
-  for (const [at, from, page] of [
-    [place, folder, index],
-    ...Object.entries(below).map((each) => [...each, 'index.html']),
-  ]) {
-    for (const path of pathsIn(from as string)) {
+  const others = Object.entries(below).map(([at, from]) => [at, from, 'index.html'] as const)
+for (const [at, from, page] of [[place, folder, index] as const, ...others]) {
+    for (const path of pathsIn(from)) {
       const body = new Uint8Array(readFileSync(path))
       bytes += body.length
-      if (bytes > siteBytesMax) invalid(from as string, `exceeds the limit of ${siteBytesMax} bytes`)
+      if (bytes > siteBytesMax) invalid(from, `exceeds the limit of ${siteBytesMax} bytes`)
       const name =
         at +
-        relative(from as string, path)
+        relative(from, path)
           .split(sep)
           .join('/')
       files.set(name, siteFile(name, body))
     }
     const found = files.get(`${at}${page}`)
-    if (found === undefined) return invalid(from as string, `has no ${page}`)
-    files.set(at as string, found)
+    if (found === undefined) return invalid(from, `has no ${page}`)
+    files.set(at, found)
   }
   return { files, pages, made, others: Object.keys(below) }
 }

@@ -3,6 +3,7 @@ import { type AddressInfo, createServer, type Server } from 'node:net'
 import { formatOrigin, isLoopbackHost, type ListenAddress, parseAddress } from './address.ts'
 import type { Listener } from './listener.ts'
 import { StartError } from './start-error.ts'
+import { once } from 'node:events'
 
 export interface ChosenAddress extends ListenAddress {
   /** Whether the address is reachable only from this machine. */
@@ -91,26 +92,20 @@ export async function listenOn(listener: Listener, address: ChosenAddress, tls: 
  */
 const BACKLOG = 4096
 
-function listen(listener: Server, { host, port }: ListenAddress): Promise<AddressInfo> {
-  return new Promise((resolve, reject) => {
-    listener.once('error', (cause: NodeJS.ErrnoException) => {
-      const taken = cause.code === 'EADDRINUSE'
-      reject(
-        new StartError(
+async function listen(listener: Server, { host, port }: ListenAddress): Promise<AddressInfo> {
+listener.listen({ port, backlog: BACKLOG, ...(host !== undefined && { host: host.toLowerCase() }) })
+await once(listener, 'listening').catch((cause: NodeJS.ErrnoException) => {
+const taken = cause.code === 'EADDRINUSE'
+throw new StartError(
           'START_ADDRESS_UNAVAILABLE',
           `cannot listen on ${host ?? ''}:${port}: ${taken ? 'the port is already in use' : cause.message}`,
           taken
             ? 'Stop the process that is using the port, or choose another port with --addr.'
             : 'Choose another address with --addr.',
           { cause },
-        ),
-      )
-    })
-    listener.listen({ port, backlog: BACKLOG, ...(host !== undefined && { host: host.toLowerCase() }) }, () => {
-      listener.removeAllListeners('error')
-      resolve(listener.address() as AddressInfo)
-    })
-  })
+        )
+})
+return listener.address() as AddressInfo
 }
 
 function isWildcard(host: string): boolean {

@@ -5,6 +5,7 @@
 import type { IncarnationKey } from '@joinery/sync/replication'
 import { NodeError } from './errors.ts'
 import { documentNameBytesMax } from './limits.ts'
+import { isWellFormed } from '@joinery/core/internal'
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: this pattern is meant to match control characters.
 const control = /[\u0000-\u001f\u007f-\u009f]/
@@ -17,10 +18,6 @@ export function checkDocumentName(document: string): void {
     const message = `a document name must be 1 to ${documentNameBytesMax} bytes with no control characters`
     throw new NodeError('NODE_DOCUMENT_INVALID', message)
   }
-}
-
-function isWellFormed(text: string): boolean {
-  return (text as unknown as { isWellFormed(): boolean }).isWellFormed()
 }
 
 interface Last {

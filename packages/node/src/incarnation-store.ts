@@ -19,6 +19,7 @@ import { pages } from '@joinery/sync/internal'
 import type { IncarnationKey, IncarnationWrite, StoredIncarnation } from '@joinery/sync/replication'
 import { NodeError } from './errors.ts'
 import type { NodeLimits } from './limits.ts'
+import { batches } from '@joinery/core/internal'
 
 const TENANT = 'node'
 /** Separates document name and incarnation in a store key. Document names cannot contain it. */
@@ -47,8 +48,7 @@ export class IncarnationStore {
     const onDamaged = ({ record }: DamagedRecordError): void => void damaged.add(record.id)
     const listing = { limit: this.#limits.startPageLivesMax, deleted: true, onDamaged }
     for await (const page of pages(listing, (next) => this.#store.documents(TENANT, next))) {
-      for (let at = 0; at < page.items.length; at += this.#limits.startReadsMax) {
-        const heads = page.items.slice(at, at + this.#limits.startReadsMax)
+      for (const heads of batches(page.items, this.#limits.startReadsMax)) {
         incarnations.push(...(await Promise.all(heads.map((head) => this.#stored(head)))))
       }
     }

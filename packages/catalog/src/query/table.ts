@@ -6,8 +6,7 @@ import type { CatalogLimits } from '../limits.ts'
 import { type EntryKey, type Kind, kinds } from '../model/kinds.ts'
 import type { Row } from '../model/rows.ts'
 import { type Shard, shardOf } from '../model/shards.ts'
-
-type Metadata = Readonly<Record<string, JsonValue>>
+import type { Metadata } from '../model/checks.ts'
 
 export interface Entry extends EntryKey {
   readonly metadata: Metadata
@@ -137,18 +136,12 @@ export class Table {
     const before = table.get(id)
     let isAdded = before !== undefined && !unadded.has(id)
     const metadata = { ...before }
-    let size = Object.keys(metadata).length
     for (const { field, value } of rows) {
       if (field === '') isAdded = value !== undefined
-      else if (value === undefined) {
-        if (Object.hasOwn(metadata, field)) size -= 1
-        delete metadata[field]
-      } else {
-        if (!Object.hasOwn(metadata, field)) size += 1
-        define(metadata, field, value)
-      }
+      else if (value === undefined) delete metadata[field]
+else define(metadata, field, value)
     }
-    const exists = isAdded || size > 0
+    const exists = isAdded || Object.keys(metadata).length > 0
     if (exists && !isAdded) unadded.add(id)
     else unadded.delete(id)
     if (!exists) return table.delete(id)

@@ -20,6 +20,7 @@ import { SHARDS, shardName, shardOf } from '../model/shards.ts'
 import type { Conflict } from '../model/types.ts'
 import { conflictOf } from './conflicts.ts'
 import { isBusy, readOr } from './missing-documents.ts'
+import { pushTo } from '@joinery/core/internal'
 
 /** A record's values, keyed by field name. */
 export type Row = Readonly<Record<string, JsonValue>>
@@ -140,10 +141,7 @@ export class Records {
     options: EditOptions,
   ): Promise<void> {
     const byDocument = new Map<string, string[]>()
-    for (const id of ids) {
-      const document = this.#documentOf(id)
-      byDocument.set(document, [...(byDocument.get(document) ?? []), id])
-    }
+    for (const id of ids) pushTo(byDocument, this.#documentOf(id), id)
     const { node } = this.#options
     await Promise.all(
       [...byDocument].map(([document, some]) => node.edit(document, (doc) => this.#write(doc, some, write), options)),

@@ -65,7 +65,7 @@ export async function openSite({ connection: options, closing, ...given }: OpenS
   }
 }
 
-async function connected(options: NodeConnectionOptions): ReturnType<typeof connect> {
+export async function connected(options: NodeConnectionOptions): ReturnType<typeof connect> {
   try {
     return await connect(options)
   } catch (error) {

@@ -4,7 +4,7 @@ import { natsKvLimits } from '../limits.ts'
 import type { Meta } from '../merge/ports.ts'
 import { ANOTHER_BUCKET, type Past, type Replica } from '../merge/replica.ts'
 import { readAhead } from './consume-limits.ts'
-import { Follower } from './follower.ts'
+import { Follower, type FollowerOptions } from './follower.ts'
 import { KV_OPERATION, keyOf, metaBucket, REVISION, streamOf, subjectOf } from './names.ts'
 import { decodeOperation } from './operation-codec.ts'
 import type { OperationStream } from './operation-stream.ts'
@@ -111,15 +111,8 @@ async function* unacknowledged(
   }
 }
 
-interface Replayed {
-  readonly stream: string
-  readonly subject: string
-  /** The first sequence number to read. Default: read only the last message of each subject. */
-  readonly from?: number
-}
-
 /** Yields the messages currently in a stream, without waiting for new ones. */
-async function* replay(site: Site, replayed: Replayed): AsyncGenerator<JsMsg> {
+async function* replay(site: Site, replayed: Pick<FollowerOptions, 'stream' | 'subject' | 'from'>): AsyncGenerator<JsMsg> {
   const { stream: client, manager, connection, limits } = site
   const ahead = readAhead(connection, { bytesMax: limits.readAheadBytes, messagesMax: REPLAY_MESSAGES_MAX })
   const follower = new Follower({ ...replayed, client, manager, readAhead: ahead })

@@ -3,7 +3,7 @@
  * always travel as operations, so that they reach every site even if a link breaks.
  */
 import type { Msg, Subscription } from '@nats-io/transport-node'
-import { differingRanges, type Row, rowsIn } from '../merge/comparison.ts'
+import { differingRanges, type Row, rowsIn, type Differences, differencesOf } from '../merge/comparison.ts'
 import { type KeyTable, RANGES, rangeOf } from '../merge/key-table.ts'
 import type { Replica } from '../merge/replica.ts'
 import { agentSubject } from '../nats/clock-store.ts'
@@ -80,13 +80,7 @@ export class AgentRequests {
   }
 }
 
-/** The keys that each site has in the ranges whose checksums differ. */
-export interface Compared {
-  readonly ours: readonly Row[]
-  readonly theirs: readonly Row[]
-}
-
-export async function compareWith({ connection }: Site, instance: string, table: KeyTable): Promise<Compared> {
+export async function compareWith({ connection }: Site, instance: string, table: KeyTable): Promise<Differences> {
   const theirs: Row[] = []
   const ranges = new Set<number>()
   const sums = table.sums()
@@ -98,7 +92,7 @@ export async function compareWith({ connection }: Site, instance: string, table:
     for (const range of page.ranges) ranges.add(range)
     from = page.next
   }
-  return { ours: rowsIn(table, ranges), theirs }
+  return differencesOf(rowsIn(table, ranges), theirs)
 }
 
 /** Asks a peer to republish its entries for the given keys, and waits until it has done so. */

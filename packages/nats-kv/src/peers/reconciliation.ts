@@ -3,7 +3,7 @@
  * they differ only if log entries expired, the sites cannot fetch from each other, or another program wrote stamps.
  */
 import { setTimeout as delay } from 'node:timers/promises'
-import { type Differences, differencesOf, stillDiffering } from '../merge/comparison.ts'
+import { stillDiffering } from '../merge/comparison.ts'
 import type { Replica } from '../merge/replica.ts'
 import type { Site } from '../nats/site.ts'
 import type { Reconciled } from '../status.ts'
@@ -19,10 +19,7 @@ export async function reconcile(
   replica: Replica,
 ): Promise<Reconciled> {
   const beganMs = performance.now()
-  const compare = async (): Promise<Differences> => {
-    const { ours, theirs } = await compareWith(site, peer.instance, replica.table)
-    return differencesOf(ours, theirs)
-  }
+  const compare = () => compareWith(site, peer.instance, replica.table)
   let found = await compare()
   if (found.ours.length + found.theirs.length > 0) {
     await delay(TRANSIT_MS)

@@ -1,6 +1,6 @@
-import { connect, type NatsConnection, type NodeConnectionOptions } from '@nats-io/transport-node'
+import type { NatsConnection, NodeConnectionOptions } from '@nats-io/transport-node'
 import { isForbidden } from '../nats/nats-errors.ts'
-import { refused, unreachable } from '../nats/open-site.ts'
+import { refused, connected } from '../nats/open-site.ts'
 import { whilePermitted } from '../nats/permissions.ts'
 
 /** Runs `work` on a temporary connection. Throws `NATS_KV_UNREACHABLE` or `NATS_KV_FORBIDDEN`. */
@@ -8,9 +8,7 @@ export async function withConnection<Result>(
   options: NodeConnectionOptions,
   work: (connection: NatsConnection) => Promise<Result>,
 ): Promise<Result> {
-  const connection = await connect(options).catch((error) => {
-    throw unreachable(error)
-  })
+  const connection = await connected(options)
   try {
     return await whilePermitted(connection, work(connection))
   } catch (error) {

@@ -2,11 +2,11 @@
  * Revokes tokens before they expire: a single token, or all of a user's tokens up to a given time. Tokens expire within
  * a day, so each sign-out is removed soon after that. The store holds only hashes of the affected users.
  */
-import { createHash } from 'node:crypto'
 import type { Principal, Store } from '@joinery/sync'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { FutureTokens } from './future-tokens.ts'
 import { tokenLifeMsMax } from './token-life.ts'
+import { sha256 } from '../sha256.ts'
 
 /** The target of a sign-out: a user and, if only one token is revoked, the id of that token. */
 export interface SignOut {
@@ -154,9 +154,7 @@ function nameOf({
   who,
   token,
 }: Omit<SignOut, 'token'> & { readonly token?: string | number | undefined }): string {
-  return createHash('sha256')
-    .update(JSON.stringify([tenant, who, token]))
-    .digest('base64url')
+  return sha256('base64url', JSON.stringify([tenant, who, token]))
 }
 
 export async function openSignOuts(options: SignOutsOptions): Promise<SignOuts> {

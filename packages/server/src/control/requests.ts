@@ -83,9 +83,7 @@ const schema: z.ZodType<ControlRequest> = z.union([
     tenant: tenant.optional(),
     settings: limitSettings,
   }),
-  z.strictObject({ command: z.literal('files.deletions'), ...part }).refine(isPart),
-  z.strictObject({ command: z.literal('files.listed'), ...part }).refine(isPart),
-  z.strictObject({ command: z.literal('files.expected'), ...part }).refine(isPart),
+  z.strictObject({ command: z.literal(['files.listed', 'files.expected', 'files.deletions']), ...part }).refine(isPart),
   z.strictObject({ command: z.literal('limits.show'), tenant }),
   z.strictObject({
     command: z.literal('keys.create'),

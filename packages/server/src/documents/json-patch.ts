@@ -1,6 +1,6 @@
 /** Computes the difference between two JSON values as a JSON Patch (RFC 6902). */
-import type { JsonValue } from '@joinery/core'
-import { isObject } from '@joinery/core/internal'
+import { type JsonValue, isSameJson } from '@joinery/core'
+import { isObject, difference, type JsonObject } from '@joinery/core/internal'
 import type { JsonPatchOperation } from '../types.ts'
 
 /** Replaces `count` UTF-16 code units at `index` with `value`. This is an extension to RFC 6902. */
@@ -11,8 +11,6 @@ export interface TextSplice {
   readonly count: number
   readonly value: string
 }
-
-type JsonObject = { readonly [name: string]: JsonValue }
 
 /** Returns a patch from `before` to `after`, in time linear in their size. Common prefixes and suffixes are kept. */
 export function diffJson(before: JsonValue, after: JsonValue): JsonPatchOperation[]
@@ -37,13 +35,7 @@ function spliced(whole: JsonValue, operation: JsonPatchOperation): JsonPatchOper
   const { value: after } = operation
   const before = valueAt(whole, path)
   if (typeof before !== 'string') return operation
-  let index = 0
-  while (index < before.length && before.charCodeAt(index) === after.charCodeAt(index)) index += 1
-  let tail = 0
-  const most = Math.min(before.length, after.length) - index
-  while (tail < most && before.charCodeAt(before.length - tail - 1) === after.charCodeAt(after.length - tail - 1)) {
-    tail += 1
-  }
+  const { start: index, end: tail } = difference(before, after, (one, other) => one === other)
   const value = after.slice(index, after.length - tail)
   // Replace the whole string if the splice would contain a lone surrogate.
   if (/\p{Cs}/u.test(value)) return operation
@@ -84,27 +76,12 @@ function compareLists(
   after: readonly JsonValue[],
   into: JsonPatchOperation[],
 ): void {
-  let from = 0
-  while (from < before.length && from < after.length && isSame(before[from], after[from])) from += 1
-  let [oldEnd, newEnd] = [before.length, after.length]
-  while (oldEnd > from && newEnd > from && isSame(before[oldEnd - 1], after[newEnd - 1])) {
-    oldEnd -= 1
-    newEnd -= 1
-  }
+  const { start: from, end } = difference(before, after, isSameJson)
+const [oldEnd, newEnd] = [before.length - end, after.length - end]
   const both = Math.min(oldEnd, newEnd)
   for (let i = from; i < both; i += 1) compare(`${path}/${i}`, before[i] as JsonValue, after[i] as JsonValue, into)
   for (let i = oldEnd - 1; i >= both; i -= 1) into.push({ op: 'remove', path: `${path}/${i}` })
   for (let i = both; i < newEnd; i += 1) into.push({ op: 'add', path: `${path}/${i}`, value: after[i] as JsonValue })
-}
-
-function isSame(a: JsonValue | undefined, b: JsonValue | undefined): boolean {
-  if (a === b) return true
-  if (Array.isArray(a) && Array.isArray(b)) return a.length === b.length && a.every((value, i) => isSame(value, b[i]))
-  if (!isObject(a) || !isObject(b)) return false
-  const names = Object.keys(a)
-  return (
-    names.length === Object.keys(b).length && names.every((name) => Object.hasOwn(b, name) && isSame(a[name], b[name]))
-  )
 }
 
 function escaped(name: string): string {

@@ -1,9 +1,10 @@
 /** Groups log entries into history entries for display. An author's edits under a minute apart form one entry. */
-import { isReservedActor, isSnapshot, openChange, type Patch } from '@joinery/core'
+import { isReservedActor, isSnapshot, openChange, type Patch, isSameJson } from '@joinery/core'
 import type { LogEntry } from '@joinery/sync'
 import { authorOf } from '../../documents/attributes.ts'
 import type { HistoryEntry, IdRange } from './types.ts'
 import type { VersionAuthor } from './version-types.ts'
+import { hasAuthor } from './thinning.ts'
 
 /** Consecutive entries of the log that are shown as one. */
 export interface EntryGroup {
@@ -49,7 +50,7 @@ function overlapOf(groups: readonly EntryGroup[], next: Shown): number | undefin
   for (let i = groups.length - 1; i >= Math.max(0, groups.length - OVERLAPPING_MAX); i -= 1) {
     const { shown } = groups[i] as EntryGroup
     if (shown.message !== undefined || Date.parse(next.time) - Date.parse(shown.time) >= OVERLAP_MS) break
-    if (authorsOf(shown).some((author) => isSameAuthor(author, next))) return i
+    if (hasAuthor(authorsOf(shown), next)) return i
   }
   return undefined
 }
@@ -60,7 +61,7 @@ function append(group: OpenGroup, later: EntryGroup): void {
   const before = authorsOf(group.shown)
   const authors = [
     ...before,
-    ...authorsOf(later.shown).filter((one) => !before.some((other) => isSameAuthor(one, other))),
+    ...authorsOf(later.shown).filter((one) => !hasAuthor(before, one)),
   ]
   const changes = group.log.length
   group.shown = { ...later.shown, madeAt: group.shown.madeAt, changes, ...(authors.length > 1 && { authors }) }
@@ -69,9 +70,6 @@ function append(group: OpenGroup, later: EntryGroup): void {
 function authorsOf({ authors, who, node }: Shown): readonly VersionAuthor[] {
   return authors ?? [{ ...(who !== undefined && { who }), node }]
 }
-
-const isSameAuthor = (one: VersionAuthor, other: VersionAuthor): boolean =>
-  one.who === other.who && one.node === other.node
 
 function describe(entry: LogEntry): Shown {
   const { author, node, time } = authorOf(entry)
@@ -116,15 +114,11 @@ export function joinPatches(patches: readonly Patch[]): readonly Patch[] {
   const joined: Patch[] = []
   for (const patch of patches) {
     const last = joined.at(-1)
-    const both = last && isSamePlace(last, patch) ? join(last, patch) : undefined
+    const both = last?.type === patch.type && isSameJson(last.path, patch.path) ? join(last, patch) : undefined
     if (both === undefined) joined.push(patch)
     else joined[joined.length - 1] = both
   }
   return joined
-}
-
-function isSamePlace({ type, path }: Patch, other: Patch): boolean {
-  return type === other.type && path.length === other.path.length && path.every((step, i) => step === other.path[i])
 }
 
 function join(first: Patch, second: Patch): Patch | undefined {

@@ -2,7 +2,7 @@
 import type { Doc } from '@joinery/core'
 import { readHeads } from '@joinery/storage/archive'
 import type { DocumentHead, DocumentKey, OnDamaged, Store } from '@joinery/sync'
-import { companionTenant, isCompanionTenant, ownerOf } from '@joinery/sync/internal'
+import { companionTenant, isCompanionTenant, ownerOf, pages } from '@joinery/sync/internal'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { unlessDamaged } from '../../damage/watched-store.ts'
 import { labelOf, nameOf } from '../../documents/document-name.ts'
@@ -208,10 +208,8 @@ async function* ownersIn(store: Store, tenant: string, onDamaged?: OnDamaged): A
 
 /** Yields the hidden tenants that store saved versions. They sort before all others, so the scan can stop early. */
 async function* companionTenants(store: Store): AsyncGenerator<string> {
-  let cursor: string | undefined
-  do {
-    const page = await store.tenants({ limit: TENANTS_PAGE, ...(cursor !== undefined && { cursor }) })
-    yield* page.items.filter(isCompanionTenant)
-    cursor = page.items.every(isCompanionTenant) ? page.cursor : undefined
-  } while (cursor !== undefined)
+  for await (const { items } of pages({ limit: TENANTS_PAGE }, (next) => store.tenants(next))) {
+yield* items.filter(isCompanionTenant)
+if (!items.every(isCompanionTenant)) return
+}
 }

@@ -49,12 +49,6 @@ const versionQuery = z.strictObject({
 })
 
 export function addVersionRoutes(to: Endpoints, versions: DocumentVersions): void {
-  addList(to, versions)
-  addName(to, versions)
-  addDelete(to, versions)
-}
-
-function addList(to: Endpoints, versions: DocumentVersions): void {
   addEndpoint(to, {
     method: 'get',
     path: VERSIONS,
@@ -66,9 +60,6 @@ function addList(to: Endpoints, versions: DocumentVersions): void {
     refusals: ['NOT_FOUND', 'GONE'],
     handle: async ({ caller, document }) => ({ status: 200, body: await versions.list(caller, document) }),
   })
-}
-
-function addName(to: Endpoints, versions: DocumentVersions): void {
   addEndpoint(to, {
     method: 'post',
     path: VERSIONS,
@@ -93,9 +84,6 @@ function addName(to: Endpoints, versions: DocumentVersions): void {
       body: await versions.name(caller, document, { ...body, precondition: preconditionOf(conditions) }),
     }),
   })
-}
-
-function addDelete(to: Endpoints, versions: DocumentVersions): void {
   addEndpoint(to, {
     method: 'delete',
     path: VERSIONS,

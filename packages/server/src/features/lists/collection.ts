@@ -1,7 +1,7 @@
 /** Tracks the documents with a given id prefix, and the field values that lists display for them. */
 
 import { type DocumentKey, type ListQuery, type Scheduler, SessionRefusal, type Store } from '@joinery/sync'
-import { currentListing, type ListedFields } from '../../documents/attributes.ts'
+import { currentListing } from '../../documents/attributes.ts'
 import { describe } from '../../documents/describe.ts'
 import { labelOf } from '../../documents/document-name.ts'
 import type { ServiceLimits } from '../../documents/limits.ts'
@@ -12,6 +12,7 @@ import { askAll } from '../../policy/ask-all.ts'
 import type { Directories } from './directories.ts'
 import type { Directory, Known } from './directory.ts'
 import { type Row, SharedQuery } from './shared-query.ts'
+import { isSameJson } from '@joinery/core'
 
 export interface CollectionOptions {
   readonly store: Store
@@ -177,7 +178,7 @@ export class Collection {
     const fields = this.#fields.size === 0 ? {} : currentListing(head)
     const isComplete = fields !== undefined && [...this.#fields].every((name) => Object.hasOwn(fields, name))
     // Keep showing the stale row until its fields have been reloaded.
-    const row = fields === undefined || isSame(fields, known?.row?.fields) ? known?.row : { id, fields }
+    const row = fields === undefined || isSameJson(known?.row?.fields, fields) ? known?.row : { id, fields }
     const read = { head, row, isComplete }
     this.#rows.set(id, read)
     return read
@@ -226,13 +227,4 @@ export class Collection {
       directories.note(head)
     })
   }
-}
-
-function isSame(one: ListedFields, other: ListedFields | undefined): boolean {
-  const names = Object.keys(one)
-  return (
-    other !== undefined &&
-    names.length === Object.keys(other).length &&
-    names.every((name) => one[name] === other[name])
-  )
 }

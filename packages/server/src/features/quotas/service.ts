@@ -1,18 +1,12 @@
 /** Exposes tenant limits to HTTP requests and sync sessions. */
-import type { Permissions } from '../../permissions/permissions.ts'
 import { requireNone } from '../../permissions/require.ts'
 import { EVERYBODY } from '../../permissions/who.ts'
-import type { Gate } from '../../policy/gate.ts'
 import { reading } from '../../policy/requests.ts'
 import type { Quotas } from './open-quotas.ts'
 import type { TenantQuotas } from './types.ts'
+import type { ServiceParts } from '../../api/assemble.ts'
 
-interface TenantQuotasOptions {
-  readonly permissions: Permissions
-  readonly gate: Gate
-}
-
-export function tenantQuotas(quotas: Quotas, { permissions, gate }: TenantQuotasOptions): TenantQuotas {
+export function tenantQuotas(quotas: Quotas, { permissions, gate }: ServiceParts): TenantQuotas {
   return {
     async show(caller) {
       // The document count would reveal documents that the caller may not read.
