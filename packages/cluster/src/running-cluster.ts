@@ -14,13 +14,10 @@ import { encodeHeartbeat } from './view/heartbeats.ts'
 import { isNodeField, Nodes } from './view/nodes.ts'
 import { Records, type RecordsOptions } from './view/records.ts'
 import { isResourceField, resourceOf } from './view/resources.ts'
-import { isVmField, vmOf } from './view/vms.ts'
+import { isVmField, vmOf, type VmSources } from './view/vms.ts'
 
-export interface RunningCluster {
+export interface RunningCluster extends VmSources {
   readonly node: JoineryNode
-  readonly vms: Records
-  readonly assignments: Records
-  readonly nodeRecords: Records
   readonly resources: Records
   readonly allRecords: readonly Records[]
   readonly nodes: Nodes

@@ -2,9 +2,7 @@
 import { jetstream, jetstreamManager, type StreamInfo } from '@nats-io/jetstream'
 import { Kvm } from '@nats-io/kv'
 import { connect, type NatsConnection, type NodeConnectionOptions } from '@nats-io/transport-node'
-import type { Logger } from 'pino'
 import { NatsKvError } from '../errors.ts'
-import type { NatsKvLimits } from '../limits.ts'
 import { Health } from './health.ts'
 import { clockBucket, metaBucket } from './names.ts'
 import { isForbidden } from './nats-errors.ts'
@@ -29,12 +27,8 @@ const reconnecting = {
   ignoreAuthErrorAbort: true,
 }
 
-export interface OpenSiteOptions {
+export interface OpenSiteOptions extends Pick<Site, 'bucket' | 'node' | 'limits' | 'logger'> {
   readonly connection: NodeConnectionOptions
-  readonly bucket: string
-  readonly node: string
-  readonly limits: NatsKvLimits
-  readonly logger: Logger
   readonly closing: AbortSignal
 }
 

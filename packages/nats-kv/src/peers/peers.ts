@@ -32,9 +32,7 @@ export class Peers {
   readonly #presence: PresenceTable
   /** Tasks run one after the other: concurrent changes to the operation stream would undo each other. */
   #work: Promise<void> = Promise.resolve()
-  #timer: ReturnType<typeof setInterval> | undefined
-  #sourcesTimer: ReturnType<typeof setInterval> | undefined
-  #quietTimer: ReturnType<typeof setInterval> | undefined
+  readonly #timers: NodeJS.Timeout[] = []
   /** Per peer whose bucket differs: both checksums, and the number of consecutive checks without a change. */
   #differing = new Map<string, { readonly sums: string; readonly checks: number }>()
   #isStopped = false
@@ -53,19 +51,17 @@ export class Peers {
 
   start(): void {
     this.#presence.start()
-    this.#sourcesTimer = setInterval(() => this.#enqueue(() => this.#fetchFromSilentSources()), SOURCES_CHECK_MS)
+    this.#timers.push(setInterval(() => this.#enqueue(() => this.#fetchFromSilentSources()), SOURCES_CHECK_MS))
     const { everyMs } = this.#options.reconcile
     if (everyMs === 0) return
-    this.#timer = setInterval(() => this.#compareAll(), everyMs)
-    this.#quietTimer = setInterval(() => this.#compareQuiet(), QUIET_MS)
+    this.#timers.push(setInterval(() => this.#compareAll(), everyMs))
+    this.#timers.push(setInterval(() => this.#compareQuiet(), QUIET_MS))
   }
 
   /** Stops, but waits for the current task, which may have temporarily removed the stream's sources. */
   async stop(): Promise<void> {
     this.#isStopped = true
-    clearInterval(this.#timer)
-    clearInterval(this.#sourcesTimer)
-    clearInterval(this.#quietTimer)
+    for (const timer of this.#timers) clearInterval(timer)
     this.#presence.stop()
     await this.#work
   }

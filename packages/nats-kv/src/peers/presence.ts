@@ -31,13 +31,10 @@ export interface Peer {
 /** Why a peer is reported: it is new, back after a disconnection, or has restarted. */
 export type Arrival = 'new' | 'returned' | 'restarted'
 
-export interface PresenceEvents {
+export interface PresenceOptions {
   readonly onArrival: (peer: Presence, arrival: Arrival) => void
   /** Called when another agent that started earlier has the same node name. */
   readonly onNameTaken: (peer: Presence) => void
-}
-
-export interface PresenceOptions extends PresenceEvents {
   readonly own: () => Presence
   readonly nowMs: () => number
 }

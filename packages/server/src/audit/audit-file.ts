@@ -4,7 +4,7 @@ import { type FileHandle, open, readFile, writeFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { Readable } from 'node:stream'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
-import type { AuditEntry, AuditLog } from './audit.ts'
+import type { AuditLog } from './audit.ts'
 import { BEGINNING, checkChain, hashOf } from './audit-chain.ts'
 
 export interface AuditFile extends AuditLog {
@@ -57,10 +57,6 @@ class ChainedFile implements AuditFile {
     this.#previous = previous
   }
 
-  record(entry: AuditEntry): Promise<string> {
-    return this.#write(entry)
-  }
-
   close(): Promise<void> {
     return this.#mutex.run(LOCK, async () => {
       this.#isClosed = true
@@ -68,7 +64,7 @@ class ChainedFile implements AuditFile {
     })
   }
 
-  #write(entry: object): Promise<string> {
+  record(entry: object): Promise<string> {
     return this.#mutex.run(LOCK, async () => {
       if (this.#isClosed) throw new Error('the audit log is closed')
       clearTimeout(this.#retry)
@@ -87,7 +83,7 @@ class ChainedFile implements AuditFile {
   }
 
   #resume(): void {
-    this.#write({ event: 'log resumed' }).catch(() => {
+    this.record({ event: 'log resumed' }).catch(() => {
       // The error is exposed through `failure`, and the next attempt is already scheduled.
     })
   }

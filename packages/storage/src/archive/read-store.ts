@@ -1,16 +1,5 @@
 /** Reads all items of a store in the canonical order used for hashing. */
-import {
-  DamagedRecordError,
-  DamagedStoreError,
-  type DocumentHead,
-  type DocumentKey,
-  type OnDamaged,
-  ownValuePrefix,
-  type Page,
-  type PageOptions,
-  type Receipt,
-  type Store,
-} from '@joinery/sync'
+import { DamagedRecordError, DamagedStoreError, type DocumentHead, type DocumentKey, type OnDamaged, ownValuePrefix, type Receipt, type Store } from '@joinery/sync'
 import { companionPrefix, companionTenant, pages } from '@joinery/sync/internal'
 import { documentBytes } from '../common/stored-document.ts'
 import { structureOf } from '../common/structure.ts'
@@ -99,7 +88,8 @@ export async function* readHeads(
     return
   }
   for await (const tenant of tenantsIn(store, scope, { pageItemsMax })) {
-    for await (const page of headsOf(store, tenant, { limit: pageItemsMax, onDamaged })) yield* page
+    const listing = { limit: pageItemsMax, deleted: true, onDamaged }
+for await (const page of pages(listing, (next) => store.documents(tenant, next))) yield* page.items
   }
 }
 
@@ -132,15 +122,7 @@ async function* tenantsIn(
   { pageItemsMax }: Pick<ArchiveLimits, 'pageItemsMax'>,
 ): AsyncGenerator<string> {
   if (tenant !== undefined) yield tenant
-  else for await (const page of batches((options) => store.tenants(options), pageItemsMax)) yield* page
-}
-
-function headsOf(
-  store: Store,
-  tenant: string,
-  { limit, onDamaged }: PageOptions,
-): AsyncGenerator<readonly DocumentHead[]> {
-  return batches((options) => store.documents(tenant, { ...options, deleted: true, onDamaged }), limit)
+  else for await (const page of pages({ limit: pageItemsMax }, (next) => store.tenants(next))) yield* page.items
 }
 
 async function* keysIn(store: Store, tenant: string, reading: Reading): AsyncGenerator<DocumentKey> {
@@ -149,7 +131,8 @@ async function* keysIn(store: Store, tenant: string, reading: Reading): AsyncGen
     yield { tenant, id: scope.id }
     return
   }
-  for await (const heads of headsOf(store, tenant, { limit: limits.pageItemsMax, onDamaged })) {
+  const listing = { limit: limits.pageItemsMax, deleted: true, onDamaged }
+for await (const { items: heads } of pages(listing, (next) => store.documents(tenant, next))) {
     for await (const key of wants ? wantedOf(heads, wants, limits) : keysOf(heads)) {
       if (signal?.aborted) throw interrupted()
       yield key
@@ -161,8 +144,8 @@ async function* keysIn(store: Store, tenant: string, reading: Reading): AsyncGen
 async function* companionsIn(store: Store, tenant: string, reading: Reading): AsyncGenerator<DocumentKey> {
   const { scope, signal, limits, onDamaged } = reading
   const prefix = scope?.id === undefined ? '' : companionPrefix(scope.id)
-  const list = (options: PageOptions) => store.documents(companionTenant(tenant), { ...options, prefix, onDamaged })
-  for await (const heads of batches(list, limits.pageItemsMax)) {
+  const listing = { limit: limits.pageItemsMax, prefix, onDamaged }
+for await (const { items: heads } of pages(listing, (next) => store.documents(companionTenant(tenant), next))) {
     if (signal?.aborted) throw interrupted()
     yield* keysOf(heads)
   }
@@ -219,12 +202,9 @@ async function* receiptsIn(
 ): AsyncGenerator<Receipt> {
   const isKept = ({ expiresAtMs }: Receipt) =>
     expiresAtMs === undefined || expiredMs === undefined || expiresAtMs > expiredMs
-  for await (const page of batches(
-    (options) => store.receipts(tenant, { ...options, onDamaged }),
-    limits.pageItemsMax,
-  )) {
+  for await (const page of pages({ limit: limits.pageItemsMax, onDamaged }, (next) => store.receipts(tenant, next))) {
     if (signal?.aborted) throw interrupted()
-    for (const receipt of page) if (isKept(receipt)) yield receipt
+    for (const receipt of page.items) if (isKept(receipt)) yield receipt
   }
 }
 
@@ -241,8 +221,4 @@ export function interrupted(): DataError {
 function notFound({ tenant, id }: Scope): DataError {
   const what = id === undefined ? 'no data' : `no document ${JSON.stringify(id)}`
   return new DataError('DATA_NOT_FOUND', `tenant ${JSON.stringify(tenant)} has ${what}`)
-}
-
-async function* batches<T>(list: (options: PageOptions) => Promise<Page<T>>, limit: number) {
-  for await (const { items } of pages({ limit }, list)) yield items
 }

@@ -7,6 +7,7 @@ import { closeQuietly, reach } from '../postgres/connect.ts'
 import { connectionPool } from '../postgres/connection-pool.ts'
 import { isRefusedStatement, stateOf, storeFailure } from '../postgres/failure.ts'
 import { defaultPostgresLimits } from '../postgres/limits.ts'
+import { batches } from '@joinery/core/internal'
 
 export interface PostgresFilesOptions {
   /** The connection URL, as for `postgresStore`. */
@@ -93,9 +94,8 @@ export async function postgresFiles({ url, schema = 'joinery' }: PostgresFilesOp
       return row?.bytes
     },
     async remove(names) {
-      for (let at = 0; at < names.length; at += PAGE) {
-        await query('DELETE FROM file_pieces WHERE name = ANY($1)', [names.slice(at, at + PAGE)])
-      }
+      for (const some of batches(names, PAGE)) 
+        await query('DELETE FROM file_pieces WHERE name = ANY($1)', [some])
     },
     async *list(folder) {
       // `0` is the character after `/` in ASCII, so this is the upper bound for names in the folder.

@@ -26,10 +26,8 @@ export class PendingHandshakes {
     this.#connections.add(connection)
     if (this.#connections.size <= this.#limits.handshakesMax) return
     // Honest peers finish the handshake quickly, so the oldest connection is the least likely to matter.
-    for (const oldest of this.#connections) {
-      oldest.cut({ code: 'TRANSPORT_FULL', detail: 'too many connections are being opened' })
-      return
-    }
+    const [oldest] = this.#connections
+oldest?.cut({ code: 'TRANSPORT_FULL', detail: 'too many connections are being opened' })
   }
 
   remove(connection: NodeConnection): void {

@@ -5,6 +5,7 @@ import { TransportError } from './errors.ts'
 import { type HostPort, parseHostPort } from './host-port.ts'
 import { addressBytesMax } from './limits.ts'
 import type { Wire } from './wire.ts'
+import { once } from 'node:events'
 
 const SCHEME = 'tcp://'
 
@@ -33,23 +34,11 @@ export function tcpWire(listen: string | undefined): Wire {
 }
 
 /** Starts a server and resolves once it is listening. Rejects with `TRANSPORT_UNAVAILABLE`. */
-export function listening(
-  server: Server,
-  { host, port }: { host: string; port: number },
-  onError?: (error: Error) => void,
-): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const failed = (cause: Error): void =>
-      reject(
-        new TransportError('TRANSPORT_UNAVAILABLE', `cannot listen on ${host}:${port}: ${cause.message}`, { cause }),
-      )
-    server.once('error', failed)
-    server.listen({ host, port, backlog: BACKLOG }, () => {
-      server.off('error', failed)
-      server.on('error', (error) => onError?.(error))
-      resolve()
-    })
-  })
+export async function listening(server: Server, { host, port }: HostPort, onError?: (error: Error) => void): Promise<void> {
+await once(server.listen({ host, port, backlog: BACKLOG }), 'listening').catch((cause: Error) => {
+throw new TransportError('TRANSPORT_UNAVAILABLE', `cannot listen on ${host}:${port}: ${cause.message}`, { cause })
+})
+server.on('error', (error) => onError?.(error))
 }
 
 /** Formats an address for dialling. Returns an empty string for a wildcard host. */

@@ -1,29 +1,21 @@
 /** Tracks the documents with a given id prefix, and the field values that lists display for them. */
 
-import { type DocumentKey, type ListQuery, type Scheduler, SessionRefusal, type Store } from '@joinery/sync'
+import { type DocumentKey, type ListQuery, SessionRefusal } from '@joinery/sync'
 import { currentListing } from '../../documents/attributes.ts'
 import { describe } from '../../documents/describe.ts'
 import { labelOf } from '../../documents/document-name.ts'
-import type { ServiceLimits } from '../../documents/limits.ts'
-import type { DocumentLoader } from '../../documents/loaded-document.ts'
 import { describedHead } from '../../documents/outcome.ts'
-import type { DocumentRegistry } from '../../documents/registry.ts'
 import { askAll } from '../../policy/ask-all.ts'
 import type { Directories } from './directories.ts'
 import type { Directory, Known } from './directory.ts'
 import { type Row, SharedQuery } from './shared-query.ts'
 import { isSameJson } from '@joinery/core'
+import type { ServiceParts } from '../../api/assemble.ts'
 
-export interface CollectionOptions {
-  readonly store: Store
-  readonly registry: DocumentRegistry
-  readonly loader: DocumentLoader
+export interface CollectionOptions extends Pick<ServiceParts, 'store' | 'registry' | 'loader' | 'limits' | 'scheduler' | 'onWarning'> {
   readonly directories: Directories
-  readonly limits: ServiceLimits
-  readonly scheduler: Scheduler
   readonly tenant: string
   readonly prefix: string
-  readonly onWarning?: ((message: string, cause: unknown) => void) | undefined
 }
 
 interface Read {

@@ -1,23 +1,11 @@
 /** Manages the live document lists sent to clients, and the per-tenant document indexes behind them. */
-import {
-  type DocumentHead,
-  type DocumentKey,
-  type HostedList,
-  type Principal,
-  type Scheduler,
-  SessionRefusal,
-  type TellDocuments,
-} from '@joinery/sync'
-import type { ServiceContext } from '../../documents/context.ts'
+import { type DocumentHead, type DocumentKey, type HostedList, type Principal, SessionRefusal, type TellDocuments } from '@joinery/sync'
 import { labelOf, nameOf } from '../../documents/document-name.ts'
-import type { Gate } from '../../policy/gate.ts'
 import { Directory } from './directory.ts'
 import { DocumentList } from './document-list.ts'
+import type { ServiceParts } from '../../api/assemble.ts'
 
-export interface DirectoriesOptions extends Pick<ServiceContext, 'store' | 'mutex' | 'permissions' | 'limits'> {
-  readonly gate: Gate
-  readonly scheduler: Scheduler
-  readonly onWarning?: ((message: string, cause: unknown) => void) | undefined
+export interface DirectoriesOptions extends Pick<ServiceParts, 'store' | 'mutex' | 'permissions' | 'limits' | 'gate' | 'scheduler' | 'onWarning'> {
 }
 
 const RETRY_MS = 1_000

@@ -1,35 +1,16 @@
 /** One client's live document list: the results of a query, filtered to the documents it may read. */
-import {
-  type Budget,
-  type CatchUp,
-  encodeListUpdate,
-  Feed,
-  type HostedDocument,
-  type ListQuery,
-  type ListUpdate,
-  type ListValues,
-  PresenceBoard,
-  type Principal,
-  type Scheduler,
-  type SessionLimits,
-  SessionRefusal,
-  type Verdict,
-} from '@joinery/sync'
+import { type CatchUp, encodeListUpdate, Feed, type HostedDocument, type ListQuery, type ListUpdate, type ListValues, PresenceBoard, type Principal, SessionRefusal, type Verdict } from '@joinery/sync'
 import type { ListedFields } from '../../documents/attributes.ts'
-import type { ServiceLimits } from '../../documents/limits.ts'
 import type { ListAnswer } from '../../session-documents.ts'
 import { type ReadableOptions, readable } from './readable.ts'
 import type { QueryListener, SharedQuery } from './shared-query.ts'
+import type { ServiceParts } from '../../api/assemble.ts'
 
-export interface LiveListOptions extends ReadableOptions {
+export interface LiveListOptions extends ReadableOptions, Pick<ServiceParts, 'scheduler' | 'limits' | 'sessionLimits' | 'presence'> {
   readonly query: ListQuery
   readonly principal: Principal
   readonly handle: number
-  readonly scheduler: Scheduler
-  readonly limits: ServiceLimits
-  readonly sessionLimits: SessionLimits
   /** The memory budget for presence, shared by all documents. */
-  readonly presence: Budget
   readonly release: () => void
 }
 

@@ -11,15 +11,11 @@ import { entryOf } from '../../api/entries.ts'
 import type { Erased } from '../../audit/audit.ts'
 import { auditedRevocation, callerOfEntry, entryBy, recordOrDefer } from '../../audit/audit.ts'
 import { documentAttributes, grantsOf, suspendedOf } from '../../documents/attributes.ts'
-import type { Committer } from '../../documents/commit.ts'
-import type { Compactor } from '../../documents/compactor.ts'
 import { forgetReceipts } from '../../documents/receipts.ts'
-import type { DocumentRegistry } from '../../documents/registry.ts'
 import { ServerError } from '../../errors.ts'
 import { defaultServerLimits } from '../../limits.ts'
 import { requireNone } from '../../permissions/require.ts'
 import type { RuleBook } from '../../permissions/rule-book.ts'
-import type { Gate } from '../../policy/gate.ts'
 import { granting, ruling } from '../../policy/requests.ts'
 import type { Caller } from '../../types.ts'
 import { ErasureDamage } from './erasure-damage.ts'
@@ -28,16 +24,13 @@ import type { ErasureReceipt } from './people.ts'
 import { CHANGES_MAX, keysNaming, type PersonSearchOptions, requirePerson, rulesNaming } from './person-search.ts'
 import type { RuleEditor } from './rules.ts'
 import { tracesOf } from './traces.ts'
+import type { ServiceParts } from '../../api/assemble.ts'
 
-export interface ErasureOptions extends PersonSearchOptions {
-  readonly gate: Gate
-  readonly registry: DocumentRegistry
-  readonly compactor: Compactor
+export interface ErasureOptions extends PersonSearchOptions, Pick<ServiceParts, 'gate' | 'registry' | 'compactor' | 'committer'> {
   readonly invitations: InvitationEditor
   readonly rules: RuleEditor | undefined
   readonly ruleBook: Pick<RuleBook, 'refresh'> | undefined
   readonly signOuts: SignOuts | undefined
-  readonly committer: Committer
 }
 
 type Counts = { -readonly [Kind in keyof Erased]: number }

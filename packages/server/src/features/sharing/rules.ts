@@ -1,35 +1,28 @@
 /** Reads and edits a tenant's access rules, and explains why a request is allowed or denied. */
 import { isDeepStrictEqual } from 'node:util'
-import { includesRole, type Principal, type Role, type Store } from '@joinery/sync'
-import { type AuditLog, audited, auditedRevocation, entryBy, type PermissionEvent } from '../../audit/audit.ts'
+import { includesRole, type Principal, type Role } from '@joinery/sync'
+import { audited, auditedRevocation, entryBy, type PermissionEvent } from '../../audit/audit.ts'
 import { unlessDamaged } from '../../damage/watched-store.ts'
 import { grantsOf, suspendedOf } from '../../documents/attributes.ts'
-import type { DocumentRegistry } from '../../documents/registry.ts'
 import { ServerError } from '../../errors.ts'
 import { describeSource } from '../../permissions/describe.ts'
 import { matchesPattern } from '../../permissions/document-pattern.ts'
 import { denial, type Permission, writeDenial } from '../../permissions/permission.ts'
-import type { Permissions } from '../../permissions/permissions.ts'
 import { requireNone } from '../../permissions/require.ts'
 import type { RuleBook } from '../../permissions/rule-book.ts'
 import type { RuleKey, TenantRule } from '../../permissions/tenant-rules.ts'
 import { EVERYBODY, isWho } from '../../permissions/who.ts'
 import { askAll } from '../../policy/ask-all.ts'
-import type { Gate } from '../../policy/gate.ts'
 import { reading, ruling } from '../../policy/requests.ts'
 import type { Caller } from '../../types.ts'
 import { grantListOf, listOf } from './grants.ts'
 import type { InvitationEditor } from './invitations.ts'
 import type { ClosedAnswer, ClosedQuery, ExplainRequest, Explanation, TenantAccess } from './types.ts'
+import type { ServiceParts } from '../../api/assemble.ts'
 
-export interface RuleEditorOptions {
-  readonly store: Store
+export interface RuleEditorOptions extends Pick<ServiceParts, 'store' | 'permissions' | 'registry' | 'gate' | 'audit'> {
   readonly rules: RuleBook
-  readonly permissions: Permissions
-  readonly registry: DocumentRegistry
-  readonly gate: Gate
   readonly invitations: Pick<InvitationEditor, 'removeOrphaned'>
-  readonly audit: AuditLog | undefined
 }
 
 /** The role required for each action other than `write`, where the role depends on the field. */

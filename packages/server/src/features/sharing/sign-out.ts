@@ -1,21 +1,16 @@
 /** Revokes a person's tokens: either one token, or all issued so far. */
 import type { SignOuts } from '../../access/sign-outs.ts'
-import { type AuditLog, auditedRevocation, entryBy } from '../../audit/audit.ts'
-import type { ServiceContext } from '../../documents/context.ts'
-import type { DocumentRegistry } from '../../documents/registry.ts'
+import { auditedRevocation, entryBy } from '../../audit/audit.ts'
 import { ServerError } from '../../errors.ts'
 import { requireNone } from '../../permissions/require.ts'
 import { ownNameOf } from '../../permissions/who.ts'
-import type { Gate } from '../../policy/gate.ts'
 import { ruling } from '../../policy/requests.ts'
 import type { Caller } from '../../types.ts'
 import type { SignedOut } from './people.ts'
+import type { ServiceParts } from '../../api/assemble.ts'
 
-export interface SignOutOptions extends Pick<ServiceContext, 'permissions' | 'onWarning'> {
+export interface SignOutOptions extends Pick<ServiceParts, 'permissions' | 'gate' | 'registry' | 'audit' | 'onWarning'> {
   readonly signOuts: SignOuts | undefined
-  readonly gate: Gate
-  readonly registry: DocumentRegistry
-  readonly audit: AuditLog | undefined
 }
 
 /** @param token the `jti` of a single token to revoke. If undefined, all tokens are revoked. */

@@ -2,16 +2,9 @@
 import type { DocumentHead, Role, Store } from '@joinery/sync'
 import { authorOf, documentAttributes } from '../../documents/attributes.ts'
 import { yieldToEventLoop } from '../../documents/yield-to-event-loop.ts'
+import type { PersonDocument } from './people.ts'
 
-export interface Traces {
-  readonly role: Role
-  readonly suspendedRole?: Role
-  /** The number of open invitations that the person created. */
-  readonly invitations: number
-  readonly wrote: boolean
-  /** When the person's first and last changes still in the log were stored. */
-  readonly firstChange?: string
-  readonly lastChange?: string
+export interface Traces extends Omit<PersonDocument, 'id' | 'type'> {
   /** Whether the log or snapshot mentions the person, as an author or otherwise. */
   readonly isInHistory: boolean
 }

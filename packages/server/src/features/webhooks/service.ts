@@ -1,19 +1,12 @@
 /** Manages a tenant's webhooks. Only owners of all the tenant's documents have access. */
-import { type AuditEntry, type AuditLog, audited, auditedRevocation, entryBy } from '../../audit/audit.ts'
-import type { Permissions } from '../../permissions/permissions.ts'
+import { type AuditEntry, audited, auditedRevocation, entryBy } from '../../audit/audit.ts'
 import { requireNone } from '../../permissions/require.ts'
 import { EVERYBODY } from '../../permissions/who.ts'
-import type { Gate } from '../../policy/gate.ts'
 import { reading } from '../../policy/requests.ts'
 import type { Caller } from '../../types.ts'
 import type { Webhooks } from './open-webhooks.ts'
 import type { TenantWebhooks, Webhook } from './types.ts'
-
-interface TenantWebhooksOptions {
-  readonly permissions: Permissions
-  readonly gate: Gate
-  readonly audit: AuditLog | undefined
-}
+import type { ServiceParts } from '../../api/assemble.ts'
 
 function entryAbout(
   caller: Caller,
@@ -25,7 +18,7 @@ function entryAbout(
 
 export function tenantWebhooks(
   webhooks: Webhooks,
-  { permissions, gate, audit }: TenantWebhooksOptions,
+  { permissions, gate, audit }: ServiceParts,
 ): TenantWebhooks {
   /** Requires access to all documents, because events can reveal any of them. Returns the tenant. */
   const require = async (caller: Caller): Promise<string> => {
