@@ -4,12 +4,13 @@
  *
  * Revoked and expired keys keep their records. Otherwise removing the last key would turn off authentication.
  */
-import { createHash, timingSafeEqual } from 'node:crypto'
+import { timingSafeEqual } from 'node:crypto'
 import type { Store } from '@joinery/sync'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import type { KeyRecord, KeyScope } from './access/key-record.ts'
 import { type AuditedCaller, type AuditLog, audited, auditedRevocation } from './audit/audit.ts'
 import { unlessDamaged } from './damage/watched-store.ts'
+import { sha256 } from './sha256.ts'
 
 export interface KeyOptions extends KeyScope {
   /** Empty for operator keys. */
@@ -111,10 +112,7 @@ class Ring implements KeyRing {
     const nextMs = Math.min(...[...this.#keys.values()].map(expiryMs).filter((ms) => ms > nowMs))
     if (nextMs === Number.POSITIVE_INFINITY) return
     this.#expiry = setTimeout(
-      () => {
-        this.#awaitExpiry()
-        this.#tell()
-      },
+      () => this.#keysChanged(),
       Math.min(nextMs - nowMs, TIMER_MS_MAX),
     ).unref()
   }
@@ -148,7 +146,7 @@ class Ring implements KeyRing {
   #find(presented: string | undefined): StoredKey | undefined {
     const id = presented === undefined ? undefined : shape.exec(presented)?.[1]
     const known = id === undefined ? undefined : this.#keys.get(id)
-    const [hash, expected] = [hashOf(presented ?? ''), known?.limitedHash ?? known?.hash ?? NO_HASH]
+    const [hash, expected] = [sha256('hex', presented ?? ''), known?.limitedHash ?? known?.hash ?? NO_HASH]
     const same = timingSafeEqual(Buffer.from(hash, 'hex'), Buffer.from(expected, 'hex'))
     return same && known !== undefined && this.#isLive(known) ? known : undefined
   }
@@ -170,7 +168,7 @@ class Ring implements KeyRing {
     const isLimited = (role ?? documents ?? node ?? expiresAt) !== undefined
     const stored: StoredKey = {
       ...{ id, tenant, name, createdAt, role, documents, node, expiresAt, isOperator },
-      ...(isLimited ? { hash: NO_HASH, limitedHash: hashOf(key) } : { hash: hashOf(key) }),
+      ...(isLimited ? { hash: NO_HASH, limitedHash: sha256('hex', key) } : { hash: sha256('hex', key) }),
     }
     await this.#change('key created', stored, by)
     return { ...recordOf(stored), key }
@@ -206,8 +204,7 @@ class Ring implements KeyRing {
     const { store, random } = this.#options
     await store.setValue(PREFIX + key.id, JSON.stringify(key))
     this.#keys = new Map(this.#keys).set(key.id, key)
-    this.#awaitExpiry()
-    this.#tell()
+    this.#keysChanged()
     await store.setValue(CHANGED, Buffer.from(random(ID_BYTES)).toString('hex'))
   }
 
@@ -224,8 +221,7 @@ class Ring implements KeyRing {
       const keys = (await store.values(PREFIX)).map(({ value }) => JSON.parse(value) as StoredKey)
       this.#keys = new Map(keys.map((key) => [key.id, key]))
       this.#changed = changed
-      this.#awaitExpiry()
-      this.#tell()
+      this.#keysChanged()
     })
   }
 
@@ -234,7 +230,8 @@ class Ring implements KeyRing {
     return () => this.#watchers.delete(onChange)
   }
 
-  #tell(): void {
+  #keysChanged(): void {
+this.#awaitExpiry()
     for (const onChange of this.#watchers) onChange()
   }
 }
@@ -248,10 +245,6 @@ export async function openKeyRing(options: KeyRingOptions): Promise<KeyRing> {
 /** Returns a key's expiry time, or infinity if it has none. An unparsable time counts as expired. */
 function expiryMs({ expiresAt }: KeyScope): number {
   return expiresAt === undefined ? Number.POSITIVE_INFINITY : Date.parse(expiresAt) || 0
-}
-
-function hashOf(key: string): string {
-  return createHash('sha256').update(key).digest('hex')
 }
 
 function recordOf({ hash: _hash, limitedHash: _limitedHash, ...record }: StoredKey): KeyRecord {

@@ -45,6 +45,7 @@ export interface ServiceParts extends ServiceContext {
   readonly unobservedStore: Store
   readonly scheduler: Scheduler
   readonly sessionLimits: SessionLimits
+  /** The memory budget for presence, shared by all documents. */
   readonly presence: Budget
   readonly gate: Gate
   readonly loader: DocumentLoader

@@ -1,6 +1,6 @@
 /** Adds repairs to a commit whose changes edited a rich text concurrently with an HTTP request. */
 import { type ActorId, type ChangeHeader, Doc, isSnapshot, type Struct } from '@joinery/core'
-import type { LogEntry, Store } from '@joinery/sync'
+import type { LogEntry } from '@joinery/sync'
 import { isOfServer } from '../documents/attributes.ts'
 import { labelOf } from '../documents/document-name.ts'
 import type { Repairs } from '../documents/inbox.ts'
@@ -15,15 +15,13 @@ import { withRepairs } from './entries.ts'
 import { tailBefore } from './log-tail.ts'
 import { applyLate } from './repair.ts'
 import { RichTextWatch } from './watch.ts'
+import type { ServiceContext } from '../documents/context.ts'
 
 /** The maximum number of repairs per commit. Each loads an earlier document version while other writes wait. */
 const RUNS_MAX = 16
 
-export interface LateChangesOptions {
-  readonly store: Pick<Store, 'log'>
-  readonly pasts: PastStates
-  readonly nowMs: () => number
-  readonly onWarning: ((message: string, cause: unknown) => void) | undefined
+export interface LateChangesOptions extends Pick<ServiceContext, 'store' | 'nowMs' | 'onWarning'> {
+readonly pasts: PastStates
 }
 
 /** A sequence of changes that one author made without receiving anyone else's changes in between. */

@@ -30,10 +30,7 @@ const isOwnFailure = ({ code }: SessionRefusal): boolean =>
 export class GuestChanges {
   readonly #options: GuestChangesOptions
   readonly #opening = new Map<string, Promise<LiveDocument>>()
-  readonly #guests = new RefCounted((name: string) => {
-    const [server, source] = JSON.parse(name) as RemoteSource
-    return new Guest([server, source])
-  })
+  readonly #guests = new RefCounted((name: string) => new Guest(JSON.parse(name) as RemoteSource))
 
   constructor(options: GuestChangesOptions) {
     this.#options = options

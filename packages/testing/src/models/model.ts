@@ -33,12 +33,7 @@ export type AnyModel = Model<any, any>
 
 export const same = (json: JsonValue): JsonValue => json
 
-/** Returns a string by which canonical values are sorted. */
-export function sortKey(json: JsonValue): string {
-  return JSON.stringify(json)
-}
-
 /** Sorts a set's JSON array into an order that depends only on its elements. */
 export function sortedSet(json: JsonValue): JsonValue {
-  return [...(json as readonly JsonValue[])].sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1))
+  return [...(json as readonly JsonValue[])].sort((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1))
 }

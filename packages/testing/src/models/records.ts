@@ -4,8 +4,7 @@ import fc from 'fast-check'
 import { comparePresence, narrow, type Stamped, type Tagged, type Timed, type View } from '../oracle/tagged.ts'
 import type { AnyModel, Model } from './model.ts'
 import { liveWrites, lwwModel, stampOf, timed, unseenWrites, type Write } from './registers.ts'
-
-type JsonObject = { readonly [key: string]: JsonValue }
+import type { JsonObject } from '@joinery/core/internal'
 
 export interface FieldOp {
   readonly field: string

@@ -107,16 +107,18 @@ export interface Switch {
   readonly on: boolean
 }
 
+function performSwitch(flag: EnableWinsFlag | DisableWinsFlag, op: Switch): Switch {
+if (op.on) flag.enable()
+else flag.disable()
+return op
+}
+
 export const ewFlagModel: Model<EnableWinsFlag, Switch> = {
   ...lwwModel,
   name: 'ewflag',
   spec: ewFlag(),
   ops: fc.record({ on: fc.boolean() }),
-  perform: (flag, op) => {
-    if (op.on) flag.enable()
-    else flag.disable()
-    return op
-  },
+  perform: performSwitch,
   evaluate: ({ ops, resets }) => unseenWrites(ops, resets).some(({ op }) => op.on),
   empty: false,
   blank: false,
@@ -126,11 +128,7 @@ export const dwFlagModel: Model<DisableWinsFlag, Switch> = {
   ...ewFlagModel,
   name: 'dwflag',
   spec: dwFlag(),
-  perform: (flag, op) => {
-    if (op.on) flag.enable()
-    else flag.disable()
-    return op
-  },
+  perform: performSwitch,
   evaluate: (view) => {
     const live = unseenWrites(view.ops, view.resets)
     return live.length > 0 && live.every(({ op }) => op.on)

@@ -33,10 +33,12 @@ function performMove(rga: Rga<unknown>, op: MoveOp): MoveOp | undefined {
 }
 
 /** Adjusts a deletion to fit the sequence. Returns undefined if there is nothing to delete. */
-function inRange<Op extends { at: number; count: number }>(op: Op, length: number): Op | undefined {
-  if (length === 0) return undefined
-  const at = op.at % length
-  return { ...op, at, count: Math.min(op.count, length - at) }
+function performDelete<Op extends { at: number; count: number }>(from: Rga<unknown> | Text, op: Op): Op | undefined {
+if (from.length === 0) return undefined
+const at = op.at % from.length
+const count = Math.min(op.count, from.length - at)
+from.delete(at, count)
+return { ...op, at, count }
 }
 
 function shape(op: ListOp): SequenceOp {
@@ -71,11 +73,7 @@ export const listModel: Model<Rga, ListOp> = {
   ),
   perform: (rga, op) => {
     if (op.type === 'move') return performMove(rga as Rga<unknown>, op)
-    if (op.type === 'delete') {
-      const done = inRange(op, rga.length)
-      if (done !== undefined) rga.delete(done.at, done.count)
-      return done
-    }
+    if (op.type === 'delete') return performDelete(rga, op)
     const at = op.at % (rga.length + 1)
     rga.insert(at, ...op.values)
     return { ...op, at }
@@ -118,11 +116,7 @@ export const textModel: Model<Text, TextOp> = {
   // A position inside a surrogate pair is refused.
   perform: (value, op) =>
     unlessRefused(['CORE_POSITION_INVALID'], () => {
-      if (op.type === 'delete') {
-        const done = inRange(op, value.length)
-        if (done !== undefined) value.delete(done.at, done.count)
-        return done
-      }
+      if (op.type === 'delete') return performDelete(value, op)
       const at = op.at % (value.length + 1)
       value.insert(at, op.text)
       return { ...op, at }
@@ -161,11 +155,7 @@ export function listOf(inner: AnyModel): Model<Rga<unknown>, NestedOp<unknown>> 
     ),
     perform: (rga, op) => {
       if (op.type === 'move') return performMove(rga, op)
-      if (op.type === 'delete') {
-        const done = inRange(op, rga.length)
-        if (done !== undefined) rga.delete(done.at, done.count)
-        return done
-      }
+      if (op.type === 'delete') return performDelete(rga, op)
       const at = op.at % (op.type === 'create' ? rga.length + 1 : Math.max(1, rga.length))
       if (op.type === 'create') {
         rga.create(at)

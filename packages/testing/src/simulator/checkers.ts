@@ -158,11 +158,11 @@ export class Checkers {
   /** Checks that stored changes are signed, all nodes know the same forks, and no honest node is accused of one. */
   signed(nodes: readonly SimNode[], signing: Signing): void {
     for (const node of nodes) {
-      for (const { ended, ...incarnation } of node.disk.incarnations()) {
+      for (const { ended, document, incarnation } of node.disk.incarnations()) {
         if (!ended)
           this.#signedIncarnation(
             node,
-            { document: incarnation.document, incarnation: incarnation.incarnation },
+            { document, incarnation },
             signing,
           )
       }

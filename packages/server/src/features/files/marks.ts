@@ -2,8 +2,8 @@
  * Ownership marks, which record the stores that have written files to a folder, table or bucket. They are kept in a
  * subfolder, because a top-level entry would make the collector of earlier releases remove every file.
  */
-import { createHash } from 'node:crypto'
 import type { FileStore } from '@joinery/sync'
+import { digest } from './pieces.ts'
 
 /**
  * A store's relation to a file store. The `owner` wrote first or has claimed it. A `guest` has added files without
@@ -24,9 +24,6 @@ const MARK = /^joinery-stores\/(owner|guest|fork)-[0-9a-f]{32}$/
 const TOKEN = /^joinery-stores\/token-[0-9a-f]{32}$/
 
 export const isMark = (name: string): boolean => MARK.test(name) || TOKEN.test(name) || name === GIVEN_UP
-
-/** Hashes a store id, which may contain characters that are not allowed in piece names. */
-const digest = (storeId: string): string => createHash('sha256').update(storeId).digest('hex').slice(0, 32)
 
 export const isMarkOf = ({ name }: Mark, storeId: string): boolean => name.endsWith(digest(storeId))
 

@@ -40,7 +40,7 @@ export function endOf(pieces: readonly Piece[]): number {
 }
 
 /** Hashes an id for use as a folder name, because ids can be 256 bytes long and contain any character. */
-const digest = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 32)
+export const digest = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 32)
 
 export const folderOfTenant = (tenant: string): string => `${digest(tenant)}/`
 

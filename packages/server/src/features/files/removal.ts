@@ -5,6 +5,7 @@ import type { ServiceObserver } from '../../metrics/observer.ts'
 import type { Renew } from './file-locks.ts'
 import type { StoredFile } from './stored-files.ts'
 import type { FileUsage } from './usage.ts'
+import { batches } from '@joinery/core/internal'
 
 /**
  * - `unused`: the file was unreferenced for `filesKeptMs`.
@@ -45,8 +46,7 @@ export async function removeListed(
   logger?.info({ tenant: key?.tenant, document: key?.id, hash, folder, bytes, reason }, 'removing a file')
   observer?.fileRemoved?.(reason, bytes)
   if (record !== undefined) await files.remove([record.name])
-  for (let at = 0; at < pieces.length; at += BATCH) {
-    const batch = pieces.slice(at, at + BATCH)
+  for (const batch of batches(pieces, BATCH)) {
     await renew()
     await files.remove(batch.map(({ name }) => name))
     for (const piece of batch) usage.removed(folder, piece.bytes)

@@ -18,11 +18,6 @@ const FILE = '/v1/docs/{docID}/files/{hash}'
 const READ_AHEAD_BYTES = 65_536
 
 export function addFileRoutes(to: Endpoints<FileErrorCode>, files: DocumentFiles): void {
-  addPut(to, files)
-  addGet(to, files)
-}
-
-function addPut(to: Endpoints<FileErrorCode>, files: DocumentFiles): void {
   addEndpoint(to, {
     method: 'put',
     path: FILE,
@@ -63,33 +58,6 @@ function addPut(to: Endpoints<FileErrorCode>, files: DocumentFiles): void {
       return { status: 200, body: await files.upload(caller, document, file) }
     },
   })
-}
-
-function parseSeen(text: string): FileUpload['seen'] {
-  try {
-    return z.record(z.string(), z.int().nonnegative()).parse(JSON.parse(text))
-  } catch (cause) {
-    throw new ServerError('BODY_INVALID', 'expected `seen` to be a JSON map of actor ids to counters', { cause })
-  }
-}
-
-/** Returns an upload's offset and file size from `Content-Range`, or from `Content-Length` for a whole file. */
-function rangeSent(header: Input<unknown, unknown>['header']): Pick<FileUpload, 'from' | 'size'> {
-  const encoding = header('content-encoding')
-  if (encoding !== undefined && encoding.toLowerCase() !== 'identity') {
-    throw new ServerError('MEDIA_TYPE', `Content-Encoding ${encoding.slice(0, 100)} is not supported for uploads`)
-  }
-  const range = header('content-range')
-  const length = header('content-length')
-  if (range === undefined && length !== undefined) return { from: 0, size: Number(length) }
-  const [, first, last, size] = /^bytes (?:(\d{1,15})-(\d{1,15})|\*)\/(\d{1,15})$/.exec(range ?? '') ?? []
-  const isRange = first === undefined || (Number(first) <= Number(last) && Number(last) < Number(size))
-  if (size !== undefined && isRange)
-    return { from: first === undefined ? undefined : Number(first), size: Number(size) }
-  throw new ServerError('BODY_INVALID', 'a partial upload requires a Content-Range such as "bytes 0-999/5000"')
-}
-
-function addGet(to: Endpoints<FileErrorCode>, files: DocumentFiles): void {
   addEndpoint(to, {
     method: 'get',
     path: FILE,
@@ -129,6 +97,30 @@ function addGet(to: Endpoints<FileErrorCode>, files: DocumentFiles): void {
       }
     },
   })
+}
+
+function parseSeen(text: string): FileUpload['seen'] {
+  try {
+    return z.record(z.string(), z.int().nonnegative()).parse(JSON.parse(text))
+  } catch (cause) {
+    throw new ServerError('BODY_INVALID', 'expected `seen` to be a JSON map of actor ids to counters', { cause })
+  }
+}
+
+/** Returns an upload's offset and file size from `Content-Range`, or from `Content-Length` for a whole file. */
+function rangeSent(header: Input<unknown, unknown>['header']): Pick<FileUpload, 'from' | 'size'> {
+  const encoding = header('content-encoding')
+  if (encoding !== undefined && encoding.toLowerCase() !== 'identity') {
+    throw new ServerError('MEDIA_TYPE', `Content-Encoding ${encoding.slice(0, 100)} is not supported for uploads`)
+  }
+  const range = header('content-range')
+  const length = header('content-length')
+  if (range === undefined && length !== undefined) return { from: 0, size: Number(length) }
+  const [, first, last, size] = /^bytes (?:(\d{1,15})-(\d{1,15})|\*)\/(\d{1,15})$/.exec(range ?? '') ?? []
+  const isRange = first === undefined || (Number(first) <= Number(last) && Number(last) < Number(size))
+  if (size !== undefined && isRange)
+    return { from: first === undefined ? undefined : Number(first), size: Number(size) }
+  throw new ServerError('BODY_INVALID', 'a partial upload requires a Content-Range such as "bytes 0-999/5000"')
 }
 
 /** Returns headers that prevent an uploaded file from running as a page of this origin. */

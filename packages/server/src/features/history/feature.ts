@@ -5,10 +5,11 @@ import type { Feature } from '../../feature.ts'
 import { measure } from '../../metrics/measure.ts'
 import { addHistoryRoute } from './history-route.ts'
 import type { KeptHistory } from './open-history.ts'
-import { documentHistory } from './read-history.ts'
+import { readPage } from './read-history.ts'
 import { addVersionRoutes } from './routes.ts'
 import type { DocumentHistory } from './types.ts'
 import type { DocumentVersions } from './version-types.ts'
+import { readStored } from '../../api/read-stored.ts'
 
 export const historyFeature: Feature<
   { openHistory?: (parts: ServiceParts) => KeptHistory },
@@ -16,9 +17,8 @@ export const historyFeature: Feature<
 > = {
   attach(parts, { openHistory }) {
     const kept = openHistory?.(parts)
-    const log = documentHistory(parts)
-    const history: DocumentHistory = { read: (...asked) => measure(parts, 'log', () => log.read(...asked)) }
-    return { ...kept, api: { ...kept?.api, history } }
+    const read: DocumentHistory['read'] = (caller, id, query) => measure(parts, 'log', () => readStored(parts, caller, id, (head) => readPage(parts, head, query)))
+    return { ...kept, api: { ...kept?.api, history: { read } } }
   },
   http: ({ history, versions }) => ({
     routes(to) {

@@ -1,23 +1,19 @@
 /** Reads a document's edit history, newest first. */
 import type { Patch } from '@joinery/core'
 import { type DocumentHead, type LogEntry, readLog, type Store } from '@joinery/sync'
-import { readStored, type StoredReading } from '../../api/read-stored.ts'
+import type { StoredReading } from '../../api/read-stored.ts'
 import { documentAttributes, stateOf } from '../../documents/attributes.ts'
 import { yieldToEventLoop } from '../../documents/yield-to-event-loop.ts'
 import { type EntryGroup, groupEntries, idsOf, joinPatches } from './entries.ts'
-import type { DocumentHistory, HistoryAnswer, HistoryEntry, HistoryQuery } from './types.ts'
+import type { HistoryAnswer, HistoryEntry, HistoryQuery } from './types.ts'
 
 /** The initial and maximum number of versions read per page. An entry is split only if it exceeds the maximum. */
 const [VERSIONS_STEP, VERSIONS_MAX] = [1_000, 10_000]
 /** The maximum size of the changes on a page. A page with a single entry may exceed it. */
 const BYTES_MAX = 1_048_576
 
-export function documentHistory(options: StoredReading): DocumentHistory {
-  return { read: (caller, id, query) => readStored(options, caller, id, (head) => readPage(options, head, query)) }
-}
-
 /** Reads one page of history. Returns undefined if the log was compacted concurrently. */
-async function readPage(
+export async function readPage(
   { store, loader }: StoredReading,
   head: DocumentHead,
   { before = head.version + 1, limit, ids = false, together = false }: HistoryQuery,

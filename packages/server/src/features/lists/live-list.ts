@@ -10,7 +10,6 @@ export interface LiveListOptions extends ReadableOptions, Pick<ServiceParts, 'sc
   readonly query: ListQuery
   readonly principal: Principal
   readonly handle: number
-  /** The memory budget for presence, shared by all documents. */
   readonly release: () => void
 }
 
