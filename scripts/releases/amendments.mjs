@@ -20,9 +20,29 @@ const awaitingCompaction = (file) => ({
   ],
 })
 
+/** @param {string} file @param {...[from: string | RegExp, to: string]} phrases @returns {Amendment} */
+const reworded = (file, ...phrases) => ({
+  reason: 'An error message is worded differently. Its code and exit status are the same.',
+  edits: phrases.map(([from, to]) => [file, from, to]),
+})
+
 /** @type {Record<string, Amendment[]>} */
 const amendments = {
-  ab281bc: [awaitingCompaction('packages/cli/test/compact.test.ts')],
+  ab281bc: [
+    awaitingCompaction('packages/cli/test/compact.test.ts'),
+    reworded('packages/cli/test/documents.test.ts', ['not the address', 'not a valid server URL']),
+    reworded('packages/cli/test/postgres.test.ts', [/cannot be read/g, 'invalid PostgreSQL URL']),
+    reworded(
+      'packages/cli/test/serve.test.ts',
+      ['go together', 'must be used together'],
+      ['there is no store of kind', 'unknown store URL scheme'],
+    ),
+    reworded('packages/core/test/document/plain.test.ts', ['another type', 'unexpected type']),
+    reworded('packages/testing/test/suites.test.ts', [
+      'is not what its definition says',
+      'differs from the reference model',
+    ]),
+  ],
   '6d19412f': [
     {
       reason: 'An async function in `change` compiles again, as in the first release.',
@@ -82,6 +102,102 @@ const amendments = {
         ],
       ],
     },
+    reworded('packages/cli/test/audit.processes.test.ts', ['was changed: line', 'has been modified: line']),
+    reworded(
+      'packages/cli/test/backup-files.processes.test.ts',
+      ['kept by a program', 'known only to the application'],
+      ['in the memory of its server', 'in memory only'],
+    ),
+    reworded(
+      'packages/cli/test/catalog.processes.test.ts',
+      ['exclude each other', 'cannot be used together'],
+      ['not the name of an entry', 'not a valid entry name'],
+      [/the node needs a name/g, 'a node name is required'],
+    ),
+    reworded(
+      'packages/cli/test/cluster.processes.test.ts',
+      ['has stopped answering', 'stopped responding'],
+      ['the node needs a name', 'a node name is required'],
+      [/records are written/g, 'records were written'],
+      ['not confirmed: line', 'unconfirmed lines:'],
+      ['writing a record twice does no harm', 'it is safe to write a record twice'],
+    ),
+    reworded('packages/cli/test/demo.processes.test.ts', [
+      'lets everybody be anybody',
+      'allows signing in as any user',
+    ]),
+    reworded('packages/cli/test/documents.processes.test.ts', ['not the address', 'not a valid server URL']),
+    reworded('packages/cli/test/keys.processes.test.ts', ['lost at once', 'lost on exit']),
+    reworded('packages/cli/test/limits.processes.test.ts', ['there is no limit to set', 'no limit was specified']),
+    reworded('packages/cli/test/nats-kv.processes.test.ts', ['contains a secret', 'must not contain credentials']),
+    reworded(
+      'packages/cli/test/nodes.processes.test.ts',
+      ['go together', 'must be used together'],
+      ['give either --key or --secret', 'exactly one of --key and --secret is required'],
+      ['the node needs a name', 'a node name is required'],
+      ['needs the key of the node', 'requires a node key'],
+      ['the node has no way to authenticate others', 'peer authentication is not configured'],
+    ),
+    reworded(
+      'packages/cli/test/peers.processes.test.ts',
+      ['go together', 'must be used together'],
+      ['only servers on one PostgreSQL', 'requires a shared PostgreSQL'],
+    ),
+    reworded('packages/cli/test/postgres.processes.test.ts', [/cannot be read/g, 'invalid PostgreSQL URL']),
+    reworded(
+      'packages/cli/test/serve.processes.test.ts',
+      ['go together', 'must be used together'],
+      ['there is no store of kind', 'unknown store URL scheme'],
+    ),
+    reworded(
+      'packages/cli/test/tokens.processes.test.ts',
+      ['exclude each other', 'cannot be used together'],
+      ['tokens need --jwt', 'JWTs require --jwt'],
+    ),
+    reworded('packages/cli/test/traces.processes.test.ts', [
+      'OTEL_EXPORTER_OTLP_HEADERS cannot be read',
+      'cannot parse OTEL_EXPORTER_OTLP_HEADERS',
+    ]),
+    reworded('packages/client/test/live/migrations.sockets.test.ts', [
+      'lead to another schema',
+      'must use this schema',
+    ]),
+    reworded(
+      'packages/core/test/document/graph.test.ts',
+      ['there is a node "a"', 'node "a" already exists'],
+      ['no node "nobody"', 'unknown node "nobody"'],
+      ['there is an edge', 'already exists'],
+      ['"a" leads to "c" already', '"c" to "a" would form a cycle'],
+      ['"a" leads to "a" already', '"a" to "a" would form a cycle'],
+      ["toMatch('already')", 'toMatch(/already|cycle/)'],
+    ),
+    reworded('packages/core/test/document/plain.test.ts', ['another type', 'unexpected type']),
+    reworded(
+      'packages/core/test/json-schema.test.ts',
+      ['no type "tekst"', 'unknown type "tekst"'],
+      ['nothing at "', 'cannot resolve $ref "'],
+    ),
+    reworded('packages/query/test/table.test.ts', ['neither text nor an object', 'expected a string or an object']),
+    reworded('packages/server/test/audit/audit-file.test.ts', ['is no audit log', 'is not an audit log']),
+    reworded('packages/server/test/embedded/sync-server.sockets.test.ts', ['the server stops', 'server shutting down']),
+    reworded('packages/server/test/live/invitations.sockets.test.ts', [
+      'sign in first: an invitation is for a person',
+      'only a signed-in user can accept an invitation',
+    ]),
+    reworded(
+      'packages/server/test/live/renewal.sockets.test.ts',
+      ['auth follows hello', 'expected the auth frame'],
+      ['the first frame is hello', 'expected the hello frame'],
+    ),
+    reworded('packages/server/test/live/seeds.sockets.test.ts', ['nothing but a seed', 'reserved for seeds']),
+    reworded('packages/testing/test/suites.test.ts', [
+      'is not what its definition says',
+      'differs from the reference model',
+    ]),
+    reworded('docs/guides/http-api.md', [
+      'the document is at version 3 of',
+      'unusable \\"since\\": latest is version 3,',
+    ]),
   ],
 }
 

@@ -77,7 +77,9 @@ describe('joinery docs', () => {
     expect(await wrong(docs('get', 'nowhere'))).toContain('NOT_FOUND')
     expect(await wrong(docs('diff', 'title', '--from', 'x'))).toContain('not a version')
     expect(await wrong(joineryHere(['docs', 'ls', '--url', server.url]))).toContain('--tenant')
-    expect(await wrong(joineryHere(['docs', 'ls', '--url', 'ftp://x', '--tenant', 'a']))).toContain('not a valid server URL')
+    expect(await wrong(joineryHere(['docs', 'ls', '--url', 'ftp://x', '--tenant', 'a']))).toContain(
+      'not a valid server URL',
+    )
     await server.stop()
     expect(await wrong(docs('ls'))).toContain('no server answers')
   })

@@ -170,7 +170,11 @@ describe('flags', () => {
     ['no truth', ['--node-id', 'a', '--announce-on-start=yes'], '--announce-on-start is "yes"'],
     ['a wildcard', ['--node-id', 'a', '--rep-subj', 'rep.>'], '--rep-subj is "rep.>"'],
     ['a bucket that is none', ['--node-id', 'a', '--bucket', 'a.b'], '--bucket is "a.b"'],
-    ['a secret in the address', ['--node-id', 'a', '--nats-url', 'nats://me:secret@SERVER'], 'must not contain credentials'],
+    [
+      'a secret in the address',
+      ['--node-id', 'a', '--nats-url', 'nats://me:secret@SERVER'],
+      'must not contain credentials',
+    ],
     ['too large a batch', ['--node-id', 'a', '--fetch-batch', '10001'], '--fetch-batch is 10001'],
   ])('are rejected with %s, with exit status 2', async (_, args, message) => {
     const given = args.map((arg) => arg.replace('SERVER', server.address))

@@ -102,7 +102,11 @@ function tagsOf({ tag, inner = [] }: Tagged): unknown {
 
 test.each<[string, JsonSchema, string]>([
   ['no object', { type: 'string' }, 'a document is an object'],
-  ['an unknown type', { properties: { a: { 'x-joinery': 'tekst' as 'text' } } }, '#/properties/a: unknown type "tekst"'],
+  [
+    'an unknown type',
+    { properties: { a: { 'x-joinery': 'tekst' as 'text' } } },
+    '#/properties/a: unknown type "tekst"',
+  ],
   ['a broken $ref', { properties: { a: { $ref: '#/$defs/b' } } }, '#/properties/a: cannot resolve $ref "#/$defs/b"'],
   ['a tree of texts', { properties: { a: { 'x-joinery': 'tree', items: {} } } }, 'the items of a tree'],
 ])('%s is refused, and the message says where', (_, schema, message) => {

@@ -21,8 +21,7 @@ import { hasRivalMigration } from './lost-migrations.ts'
 export function checkAuthor(change: Change, { node, subject }: Principal, arrivals: Arrivals): void {
   const { actor } = change.header
   if (isReservedActor(actor)) {
-    if (!isSeed(change) && !isMigration(change))
-      refuse('this actor id is reserved for seeds and migrations')
+    if (!isSeed(change) && !isMigration(change)) refuse('this actor id is reserved for seeds and migrations')
     return
   }
   if (replicaOf(actor) !== node) refuse('a change must be sent by the node that made it')
