@@ -142,7 +142,7 @@ interface RunningOptions extends Pick<NodeOptions, 'store' | 'scheduler' | 'wall
   readonly table: Table
   readonly consumers: Consumers
   readonly limits: CatalogLimits
-  }
+}
 
 class RunningCatalog implements Catalog {
   readonly node: JoineryNode

@@ -1,11 +1,11 @@
 /** `joinery access set|ls|rm|explain`: manages a tenant's access rules through the HTTP API of a running server. */
 
+import type { Explanation, RuleKey } from '@joinery/server/internal'
 import type { Environment } from './environment.ts'
 import { UsageError } from './failure.ts'
 import { type HostApi, type HostRefusal, hostApi } from './host-api.ts'
 import { printLine } from './output.ts'
 import { row } from './printable.ts'
-import type { Explanation, RuleKey } from '@joinery/server/internal'
 
 export interface AccessOptions {
   readonly url: string

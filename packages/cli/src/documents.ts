@@ -1,11 +1,11 @@
 /** `joinery docs ls|get|diff|tail`: reads documents from a running server over its HTTP API. */
 
+import type { DocumentState, LogAnswer, LoggedOperation } from '@joinery/server'
 import { type AccessOptions, serverApi } from './access.ts'
 import type { Environment } from './environment.ts'
 import { type HostApi, pagesOf } from './host-api.ts'
 import { printLine } from './output.ts'
 import { printable } from './printable.ts'
-import type { DocumentState, LogAnswer, LoggedOperation } from '@joinery/server'
 
 /** Long-poll timeout. The server responds within 30 s, so this much silence means the connection is lost. */
 const POLL_MS_MAX = 60_000

@@ -13,10 +13,10 @@ import { requireFinished, type Store } from '@joinery/sync'
 import type { Environment } from './environment.ts'
 import { openExisting, openOrCreate, openOrWarn, withStore } from './existing-store.ts'
 import { UsageError } from './failure.ts'
+import type { StoreFlags } from './options.ts'
 import { type Output, printLine } from './output.ts'
 import { printable, row } from './printable.ts'
 import { openOrRunning } from './running.ts'
-import type { StoreFlags } from './options.ts'
 
 /** Whether a server is using the store. `here`: we are connected to it. `perhaps`: unknown, as with PostgreSQL. */
 type Served = 'here' | 'perhaps' | 'nowhere'

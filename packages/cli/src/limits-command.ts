@@ -4,7 +4,7 @@ import { defaultStoreUrl } from '@joinery/storage/url'
 import type { Command } from 'commander'
 import type { Environment } from './environment.ts'
 import { UsageError } from './failure.ts'
-import { bytes, wholeNumber, type StoreFlags } from './options.ts'
+import { bytes, type StoreFlags, wholeNumber } from './options.ts'
 
 interface Flags extends StoreFlags {
   readonly documents?: Given

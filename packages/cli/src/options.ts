@@ -11,8 +11,8 @@ export type LogLevel = (typeof logLevels)[number]
 
 /** The options of every command that works on a store. */
 export interface StoreFlags {
-readonly store: string
-readonly json: boolean
+  readonly store: string
+  readonly json: boolean
 }
 
 export function logLevel(value: string): LogLevel {

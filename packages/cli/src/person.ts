@@ -1,11 +1,11 @@
 /** `joinery access person show|erase` and `sign-out`: inspect or erase a person's data, or revoke their tokens. */
 
+import type { ErasureReceipt, PersonAnswer, SignedOut } from '@joinery/server/internal'
 import { type AccessOptions, serverApi } from './access.ts'
 import { DamagedDataError } from './data/damage.ts'
 import type { Environment } from './environment.ts'
 import { printLine } from './output.ts'
 import { printable, row } from './printable.ts'
-import type { ErasureReceipt, PersonAnswer, SignedOut } from '@joinery/server/internal'
 
 const pathOf = (who: string): string => `/v1/people/${encodeURIComponent(who)}`
 

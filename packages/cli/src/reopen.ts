@@ -1,11 +1,12 @@
 /** `joinery access closed|reopen`: manages documents locked because a device re-uploaded them after a restore. */
+
+import type { ClosedAnswer } from '@joinery/server/internal'
 import { type AccessOptions, decide, readRules, serverApi } from './access.ts'
 import type { Environment } from './environment.ts'
 import { UsageError } from './failure.ts'
 import { pagesOf } from './host-api.ts'
 import { printLine } from './output.ts'
 import { row } from './printable.ts'
-import type { ClosedAnswer } from '@joinery/server/internal'
 
 interface Grant {
   readonly who: string

@@ -6,10 +6,10 @@ import { requireFinished } from '@joinery/sync'
 import type { Environment } from './environment.ts'
 import { withStore } from './existing-store.ts'
 import { UsageError } from './failure.ts'
+import type { StoreFlags } from './options.ts'
 import { printLine } from './output.ts'
 import { row } from './printable.ts'
 import { openOrRunning } from './running.ts'
-import type { StoreFlags } from './options.ts'
 
 export async function setLimits(change: TenantChange, options: StoreFlags, environment: Environment): Promise<void> {
   await withLimits(options, environment, async (limits) => {

@@ -14,7 +14,7 @@ import { encodeHeartbeat } from './view/heartbeats.ts'
 import { isNodeField, Nodes } from './view/nodes.ts'
 import { Records, type RecordsOptions } from './view/records.ts'
 import { isResourceField, resourceOf } from './view/resources.ts'
-import { isVmField, vmOf, type VmSources } from './view/vms.ts'
+import { isVmField, type VmSources, vmOf } from './view/vms.ts'
 
 export interface RunningCluster extends VmSources {
   readonly node: JoineryNode

@@ -1,9 +1,9 @@
 /** The description of an endpoint in `/openapi.json`. */
 import { createRoute, type RouteConfig, z } from '@hono/zod-openapi'
 import type { JsonValue } from '@joinery/core'
+import { pushTo } from '@joinery/core/internal'
 import type { ErrorEntry } from './errors.ts'
 import { problem } from './schemas.ts'
-import { pushTo } from '@joinery/core/internal'
 
 export interface EndpointDescription<Query, Body> {
   readonly method: 'get' | 'put' | 'post' | 'delete'

@@ -62,16 +62,12 @@ export function readSite(options: SiteOptions, siteBytesMax: number, place = '/'
   const files = new Map<string, SiteFile>()
   let bytes = 0
   const others = Object.entries(below).map(([at, from]) => [at, from, 'index.html'] as const)
-for (const [at, from, page] of [[place, folder, index] as const, ...others]) {
+  for (const [at, from, page] of [[place, folder, index] as const, ...others]) {
     for (const path of pathsIn(from)) {
       const body = new Uint8Array(readFileSync(path))
       bytes += body.length
       if (bytes > siteBytesMax) invalid(from, `exceeds the limit of ${siteBytesMax} bytes`)
-      const name =
-        at +
-        relative(from, path)
-          .split(sep)
-          .join('/')
+      const name = at + relative(from, path).split(sep).join('/')
       files.set(name, siteFile(name, body))
     }
     const found = files.get(`${at}${page}`)

@@ -1,9 +1,10 @@
 /** Chooses and binds the listen address: loopback until API keys exist, unless `insecure` is set. */
+
+import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server } from 'node:net'
 import { formatOrigin, isLoopbackHost, type ListenAddress, parseAddress } from './address.ts'
 import type { Listener } from './listener.ts'
 import { StartError } from './start-error.ts'
-import { once } from 'node:events'
 
 export interface ChosenAddress extends ListenAddress {
   /** Whether the address is reachable only from this machine. */
@@ -93,19 +94,19 @@ export async function listenOn(listener: Listener, address: ChosenAddress, tls: 
 const BACKLOG = 4096
 
 async function listen(listener: Server, { host, port }: ListenAddress): Promise<AddressInfo> {
-listener.listen({ port, backlog: BACKLOG, ...(host !== undefined && { host: host.toLowerCase() }) })
-await once(listener, 'listening').catch((cause: NodeJS.ErrnoException) => {
-const taken = cause.code === 'EADDRINUSE'
-throw new StartError(
-          'START_ADDRESS_UNAVAILABLE',
-          `cannot listen on ${host ?? ''}:${port}: ${taken ? 'the port is already in use' : cause.message}`,
-          taken
-            ? 'Stop the process that is using the port, or choose another port with --addr.'
-            : 'Choose another address with --addr.',
-          { cause },
-        )
-})
-return listener.address() as AddressInfo
+  listener.listen({ port, backlog: BACKLOG, ...(host !== undefined && { host: host.toLowerCase() }) })
+  await once(listener, 'listening').catch((cause: NodeJS.ErrnoException) => {
+    const taken = cause.code === 'EADDRINUSE'
+    throw new StartError(
+      'START_ADDRESS_UNAVAILABLE',
+      `cannot listen on ${host ?? ''}:${port}: ${taken ? 'the port is already in use' : cause.message}`,
+      taken
+        ? 'Stop the process that is using the port, or choose another port with --addr.'
+        : 'Choose another address with --addr.',
+      { cause },
+    )
+  })
+  return listener.address() as AddressInfo
 }
 
 function isWildcard(host: string): boolean {

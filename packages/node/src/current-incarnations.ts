@@ -2,10 +2,11 @@
  * Tracks the current incarnation of each document. Incarnations are numbered from 1, and each follows the deletion of
  * the previous one. Partitioned nodes that create the same document thus share an incarnation, and their changes merge.
  */
+
+import { isWellFormed } from '@joinery/core/internal'
 import type { IncarnationKey } from '@joinery/sync/replication'
 import { NodeError } from './errors.ts'
 import { documentNameBytesMax } from './limits.ts'
-import { isWellFormed } from '@joinery/core/internal'
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: this pattern is meant to match control characters.
 const control = /[\u0000-\u001f\u007f-\u009f]/

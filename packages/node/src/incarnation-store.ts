@@ -3,6 +3,8 @@
  * incarnation coexists with its successor. Its parts are the snapshot, if any, and the log after it. The summary that
  * the engine needs at startup is stored with the last part written.
  */
+
+import { batches } from '@joinery/core/internal'
 import {
   blocksOf,
   DamagedRecordError,
@@ -19,7 +21,6 @@ import { pages } from '@joinery/sync/internal'
 import type { IncarnationKey, IncarnationWrite, StoredIncarnation } from '@joinery/sync/replication'
 import { NodeError } from './errors.ts'
 import type { NodeLimits } from './limits.ts'
-import { batches } from '@joinery/core/internal'
 
 const TENANT = 'node'
 /** Separates document name and incarnation in a store key. Document names cannot contain it. */

@@ -111,10 +111,7 @@ class Ring implements KeyRing {
     const nowMs = this.#options.now()
     const nextMs = Math.min(...[...this.#keys.values()].map(expiryMs).filter((ms) => ms > nowMs))
     if (nextMs === Number.POSITIVE_INFINITY) return
-    this.#expiry = setTimeout(
-      () => this.#keysChanged(),
-      Math.min(nextMs - nowMs, TIMER_MS_MAX),
-    ).unref()
+    this.#expiry = setTimeout(() => this.#keysChanged(), Math.min(nextMs - nowMs, TIMER_MS_MAX)).unref()
   }
 
   #isLive(key: StoredKey): boolean {
@@ -231,7 +228,7 @@ class Ring implements KeyRing {
   }
 
   #keysChanged(): void {
-this.#awaitExpiry()
+    this.#awaitExpiry()
     for (const onChange of this.#watchers) onChange()
   }
 }

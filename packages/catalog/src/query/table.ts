@@ -3,10 +3,10 @@ import type { JsonValue } from '@joinery/core'
 import { createTable, type Table as EntryTable } from '@joinery/query'
 import type { IndexedChange, PackedKinds } from '../index/index-values.ts'
 import type { CatalogLimits } from '../limits.ts'
+import type { Metadata } from '../model/checks.ts'
 import { type EntryKey, type Kind, kinds } from '../model/kinds.ts'
 import type { Row } from '../model/rows.ts'
 import { type Shard, shardOf } from '../model/shards.ts'
-import type { Metadata } from '../model/checks.ts'
 
 export interface Entry extends EntryKey {
   readonly metadata: Metadata
@@ -139,7 +139,7 @@ export class Table {
     for (const { field, value } of rows) {
       if (field === '') isAdded = value !== undefined
       else if (value === undefined) delete metadata[field]
-else define(metadata, field, value)
+      else define(metadata, field, value)
     }
     const exists = isAdded || Object.keys(metadata).length > 0
     if (exists && !isAdded) unadded.add(id)

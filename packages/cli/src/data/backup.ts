@@ -70,11 +70,11 @@ async function write(
     const { total, chunks } = await archiveOf(opened, { ...selection, damage }, environment)
     const all = (await files.areThere(selection.scope)) ? archiveWithFiles(chunks, files.read(selection.scope)) : chunks
     let done = 0
-const onDocument: typeof said.onHash = (key, hash) => {
-done += 1
-shown.update('writing', done, total)
-said.onHash(key, hash)
-}
+    const onDocument: typeof said.onHash = (key, hash) => {
+      done += 1
+      shown.update('writing', done, total)
+      said.onHash(key, hash)
+    }
     const totals = await writeArchive(all, { path: file, gzip, signal, onDocument }, environment).finally(shown.end)
     said.end(totals, files.count)
     printLeftOut(environment.stderr, damage)

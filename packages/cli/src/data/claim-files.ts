@@ -4,11 +4,11 @@ import { giveUpMissingFiles } from '@joinery/server/internal'
 import { formatFilesUrl } from '@joinery/storage/files'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
+import type { StoreFlags } from '../options.ts'
 import { printLine } from '../output.ts'
 import { openOrRunning } from '../running.ts'
 import { filesKnownTo, openPlace, placeOfFiles } from './files-source.ts'
 import { lastingStore } from './stores.ts'
-import type { StoreFlags } from '../options.ts'
 
 export async function claimFilesFor(
   options: StoreFlags & { readonly files?: string },

@@ -2,7 +2,7 @@
 import { defaultStoreUrl } from '@joinery/storage/url'
 import type { Command } from 'commander'
 import type { Environment } from '../environment.ts'
-import { choice, STDOUT, wholeNumber, type StoreFlags } from '../options.ts'
+import { choice, STDOUT, type StoreFlags, wholeNumber } from '../options.ts'
 import type { FilesFlag } from './document-files.ts'
 import { type ScopeFlags, scopeOf } from './scope.ts'
 
@@ -13,7 +13,7 @@ const FILES_TARGET = 'where to write document files, if not next to the store'
 const KEEP_VERSIONS = '1000'
 
 interface Flags extends StoreFlags, ScopeFlags, FilesFlag {
-readonly hashes: boolean
+  readonly hashes: boolean
 }
 
 interface FileFlags extends Flags {

@@ -6,14 +6,11 @@ import { forgetUnnamed } from '@joinery/server/internal'
 import { requireFinished } from '@joinery/sync'
 import type { Environment } from '../environment.ts'
 import { openExisting, withStore } from '../existing-store.ts'
+import type { StoreFlags } from '../options.ts'
 import { printLine } from '../output.ts'
 import { lastingStore } from './stores.ts'
-import type { StoreFlags } from '../options.ts'
 
-export async function forgetLeftOut(
-  options: StoreFlags,
-  { stdout }: Environment,
-): Promise<void> {
+export async function forgetLeftOut(options: StoreFlags, { stdout }: Environment): Promise<void> {
   const url = lastingStore(options.store)
   await withStore(openExisting(url), async (store) => {
     await requireFinished(store)

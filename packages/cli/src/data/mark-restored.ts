@@ -3,19 +3,16 @@ import { discardIdentity } from '@joinery/storage/internal'
 import { formatStoreUrl } from '@joinery/storage/url'
 import type { Environment } from '../environment.ts'
 import { openExisting } from '../existing-store.ts'
+import type { StoreFlags } from '../options.ts'
 import { printLine } from '../output.ts'
 import { restoreWarning } from './restore-warning.ts'
 import { lastingStore } from './stores.ts'
-import type { StoreFlags } from '../options.ts'
 
 const NEXT = `Start or restart all servers of this store.
 If documents have files, run joinery claim-files: until then, no unused files are removed.
 `
 
-export async function markRestored(
-  options: StoreFlags,
-  { stdout, stderr }: Environment,
-): Promise<void> {
+export async function markRestored(options: StoreFlags, { stdout, stderr }: Environment): Promise<void> {
   const url = lastingStore(options.store)
   const before = await openExisting(url)
   await discardIdentity(url).finally(() => before.close())

@@ -1,6 +1,6 @@
 /** `joinery nats-kv import`: writes the records from a file to a bucket. */
 import type { JsonValue } from '@joinery/core'
-import { openBucket, withConnection, type BucketWrite } from '@joinery/nats-kv'
+import { type BucketWrite, openBucket, withConnection } from '@joinery/nats-kv'
 import type { NatsConnection } from '@nats-io/transport-node'
 import type { Environment } from '../environment.ts'
 import { printLine } from '../output.ts'

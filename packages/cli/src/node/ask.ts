@@ -37,7 +37,7 @@ export function nodeAt(target: NodeTarget): NodeControlClient {
 }
 
 export interface RequestFlags extends NodeTarget {
-readonly json: boolean
+  readonly json: boolean
 }
 
 export async function printStatus({ json, ...target }: RequestFlags, { stdout }: Environment): Promise<void> {

@@ -56,7 +56,7 @@ function addRequests(node: Command, environment: Environment): void {
       .option('--control <path>', 'control socket of the node, if it is not next to the store (env CONTROL)')
       .option('--json', 'print JSON', false)
   const ask = () => import('./ask.ts')
-const running = async (flags: RequestFlags) => (await ask()).nodeAt(flags)
+  const running = async (flags: RequestFlags) => (await ask()).nodeAt(flags)
   command('status', 'show the state of the node and of the cluster').action(async (flags: RequestFlags) =>
     (await ask()).printStatus(flags, environment),
   )
@@ -69,14 +69,10 @@ const running = async (flags: RequestFlags) => (await ask()).nodeAt(flags)
   command('leave', 'hand over all data, leave the cluster permanently, and stop the node')
     .option('--force', 'leave even if no other node has all the data', false)
     .action(async (flags: RequestFlags & { readonly force: boolean }) => (await running(flags)).leave(flags))
-  command('ls', 'list documents').action(async (flags: RequestFlags) =>
-    (await ask()).listDocuments(flags, environment),
-  )
+  command('ls', 'list documents').action(async (flags: RequestFlags) => (await ask()).listDocuments(flags, environment))
   command('get', 'print a document')
     .argument('<document>')
-    .action(async (document: string, flags: RequestFlags) =>
-      (await ask()).getDocument(document, flags, environment),
-    )
+    .action(async (document: string, flags: RequestFlags) => (await ask()).getDocument(document, flags, environment))
   command('set', 'change or create a document; all operations are applied as a single change')
     .argument('<document>')
     .argument(

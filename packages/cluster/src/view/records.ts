@@ -12,6 +12,7 @@ import {
   type Patch,
   type SchemaDoc,
 } from '@joinery/core'
+import { pushTo } from '@joinery/core/internal'
 import { sortIds } from '@joinery/http'
 import type { DocumentEvent, EditOptions, JoineryNode } from '@joinery/node'
 import type { Scheduler } from '@joinery/sync'
@@ -20,7 +21,6 @@ import { SHARDS, shardName, shardOf } from '../model/shards.ts'
 import type { Conflict } from '../model/types.ts'
 import { conflictOf } from './conflicts.ts'
 import { isBusy, readOr } from './missing-documents.ts'
-import { pushTo } from '@joinery/core/internal'
 
 /** A record's values, keyed by field name. */
 export type Row = Readonly<Record<string, JsonValue>>

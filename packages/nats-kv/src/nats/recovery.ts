@@ -112,7 +112,10 @@ async function* unacknowledged(
 }
 
 /** Yields the messages currently in a stream, without waiting for new ones. */
-async function* replay(site: Site, replayed: Pick<FollowerOptions, 'stream' | 'subject' | 'from'>): AsyncGenerator<JsMsg> {
+async function* replay(
+  site: Site,
+  replayed: Pick<FollowerOptions, 'stream' | 'subject' | 'from'>,
+): AsyncGenerator<JsMsg> {
   const { stream: client, manager, connection, limits } = site
   const ahead = readAhead(connection, { bytesMax: limits.readAheadBytes, messagesMax: REPLAY_MESSAGES_MAX })
   const follower = new Follower({ ...replayed, client, manager, readAhead: ahead })

@@ -3,7 +3,7 @@
  * always travel as operations, so that they reach every site even if a link breaks.
  */
 import type { Msg, Subscription } from '@nats-io/transport-node'
-import { differingRanges, type Row, rowsIn, type Differences, differencesOf } from '../merge/comparison.ts'
+import { type Differences, differencesOf, differingRanges, type Row, rowsIn } from '../merge/comparison.ts'
 import { type KeyTable, RANGES, rangeOf } from '../merge/key-table.ts'
 import type { Replica } from '../merge/replica.ts'
 import { agentSubject } from '../nats/clock-store.ts'

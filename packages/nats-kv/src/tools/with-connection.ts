@@ -1,6 +1,6 @@
 import type { NatsConnection, NodeConnectionOptions } from '@nats-io/transport-node'
 import { isForbidden } from '../nats/nats-errors.ts'
-import { refused, connected } from '../nats/open-site.ts'
+import { connected, refused } from '../nats/open-site.ts'
 import { whilePermitted } from '../nats/permissions.ts'
 
 /** Runs `work` on a temporary connection. Throws `NATS_KV_UNREACHABLE` or `NATS_KV_FORBIDDEN`. */

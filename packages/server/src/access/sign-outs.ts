@@ -4,9 +4,9 @@
  */
 import type { Principal, Store } from '@joinery/sync'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
+import { sha256 } from '../sha256.ts'
 import { FutureTokens } from './future-tokens.ts'
 import { tokenLifeMsMax } from './token-life.ts'
-import { sha256 } from '../sha256.ts'
 
 /** The target of a sign-out: a user and, if only one token is revoked, the id of that token. */
 export interface SignOut {

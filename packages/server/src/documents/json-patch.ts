@@ -1,6 +1,6 @@
 /** Computes the difference between two JSON values as a JSON Patch (RFC 6902). */
-import { type JsonValue, isSameJson } from '@joinery/core'
-import { isObject, difference, type JsonObject } from '@joinery/core/internal'
+import { isSameJson, type JsonValue } from '@joinery/core'
+import { difference, isObject, type JsonObject } from '@joinery/core/internal'
 import type { JsonPatchOperation } from '../types.ts'
 
 /** Replaces `count` UTF-16 code units at `index` with `value`. This is an extension to RFC 6902. */
@@ -77,7 +77,7 @@ function compareLists(
   into: JsonPatchOperation[],
 ): void {
   const { start: from, end } = difference(before, after, isSameJson)
-const [oldEnd, newEnd] = [before.length - end, after.length - end]
+  const [oldEnd, newEnd] = [before.length - end, after.length - end]
   const both = Math.min(oldEnd, newEnd)
   for (let i = from; i < both; i += 1) compare(`${path}/${i}`, before[i] as JsonValue, after[i] as JsonValue, into)
   for (let i = oldEnd - 1; i >= both; i -= 1) into.push({ op: 'remove', path: `${path}/${i}` })

@@ -2,6 +2,7 @@
 import { type ActorId, type ChangeHeader, Doc, isSnapshot, type Struct } from '@joinery/core'
 import type { LogEntry } from '@joinery/sync'
 import { isOfServer } from '../documents/attributes.ts'
+import type { ServiceContext } from '../documents/context.ts'
 import { labelOf } from '../documents/document-name.ts'
 import type { Repairs } from '../documents/inbox.ts'
 import type { ExistingDocument, LoadedDocument } from '../documents/loaded-document.ts'
@@ -15,13 +16,12 @@ import { withRepairs } from './entries.ts'
 import { tailBefore } from './log-tail.ts'
 import { applyLate } from './repair.ts'
 import { RichTextWatch } from './watch.ts'
-import type { ServiceContext } from '../documents/context.ts'
 
 /** The maximum number of repairs per commit. Each loads an earlier document version while other writes wait. */
 const RUNS_MAX = 16
 
 export interface LateChangesOptions extends Pick<ServiceContext, 'store' | 'nowMs' | 'onWarning'> {
-readonly pasts: PastStates
+  readonly pasts: PastStates
 }
 
 /** A sequence of changes that one author made without receiving anyone else's changes in between. */

@@ -1,5 +1,14 @@
 /** Reads all items of a store in the canonical order used for hashing. */
-import { DamagedRecordError, DamagedStoreError, type DocumentHead, type DocumentKey, type OnDamaged, ownValuePrefix, type Receipt, type Store } from '@joinery/sync'
+import {
+  DamagedRecordError,
+  DamagedStoreError,
+  type DocumentHead,
+  type DocumentKey,
+  type OnDamaged,
+  ownValuePrefix,
+  type Receipt,
+  type Store,
+} from '@joinery/sync'
 import { companionPrefix, companionTenant, pages } from '@joinery/sync/internal'
 import { documentBytes } from '../common/stored-document.ts'
 import { structureOf } from '../common/structure.ts'
@@ -89,7 +98,7 @@ export async function* readHeads(
   }
   for await (const tenant of tenantsIn(store, scope, { pageItemsMax })) {
     const listing = { limit: pageItemsMax, deleted: true, onDamaged }
-for await (const page of pages(listing, (next) => store.documents(tenant, next))) yield* page.items
+    for await (const page of pages(listing, (next) => store.documents(tenant, next))) yield* page.items
   }
 }
 
@@ -132,7 +141,7 @@ async function* keysIn(store: Store, tenant: string, reading: Reading): AsyncGen
     return
   }
   const listing = { limit: limits.pageItemsMax, deleted: true, onDamaged }
-for await (const { items: heads } of pages(listing, (next) => store.documents(tenant, next))) {
+  for await (const { items: heads } of pages(listing, (next) => store.documents(tenant, next))) {
     for await (const key of wants ? wantedOf(heads, wants, limits) : keysOf(heads)) {
       if (signal?.aborted) throw interrupted()
       yield key
@@ -145,7 +154,7 @@ async function* companionsIn(store: Store, tenant: string, reading: Reading): As
   const { scope, signal, limits, onDamaged } = reading
   const prefix = scope?.id === undefined ? '' : companionPrefix(scope.id)
   const listing = { limit: limits.pageItemsMax, prefix, onDamaged }
-for await (const { items: heads } of pages(listing, (next) => store.documents(companionTenant(tenant), next))) {
+  for await (const { items: heads } of pages(listing, (next) => store.documents(companionTenant(tenant), next))) {
     if (signal?.aborted) throw interrupted()
     yield* keysOf(heads)
   }

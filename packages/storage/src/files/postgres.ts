@@ -1,4 +1,6 @@
 /** Stores file content in a PostgreSQL table shared by all servers. The table is created on the first write. */
+
+import { batches } from '@joinery/core/internal'
 import { type FileStore, type StoredPiece, StoreError } from '@joinery/sync'
 import type { QueryResultRow } from 'pg'
 import { loadDriver } from '../common/driver.ts'
@@ -7,7 +9,6 @@ import { closeQuietly, reach } from '../postgres/connect.ts'
 import { connectionPool } from '../postgres/connection-pool.ts'
 import { isRefusedStatement, stateOf, storeFailure } from '../postgres/failure.ts'
 import { defaultPostgresLimits } from '../postgres/limits.ts'
-import { batches } from '@joinery/core/internal'
 
 export interface PostgresFilesOptions {
   /** The connection URL, as for `postgresStore`. */
@@ -94,8 +95,7 @@ export async function postgresFiles({ url, schema = 'joinery' }: PostgresFilesOp
       return row?.bytes
     },
     async remove(names) {
-      for (const some of batches(names, PAGE)) 
-        await query('DELETE FROM file_pieces WHERE name = ANY($1)', [some])
+      for (const some of batches(names, PAGE)) await query('DELETE FROM file_pieces WHERE name = ANY($1)', [some])
     },
     async *list(folder) {
       // `0` is the character after `/` in ASCII, so this is the upper bound for names in the folder.

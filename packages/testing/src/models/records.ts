@@ -1,10 +1,10 @@
 /** Reference models for structs and maps. */
 import { type FieldSpecs, type Fields, type JsonValue, type OrMap, orMap, struct } from '@joinery/core'
+import type { JsonObject } from '@joinery/core/internal'
 import fc from 'fast-check'
 import { comparePresence, narrow, type Stamped, type Tagged, type Timed, type View } from '../oracle/tagged.ts'
 import type { AnyModel, Model } from './model.ts'
 import { liveWrites, lwwModel, stampOf, timed, unseenWrites, type Write } from './registers.ts'
-import type { JsonObject } from '@joinery/core/internal'
 
 export interface FieldOp {
   readonly field: string

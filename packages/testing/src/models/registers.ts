@@ -108,9 +108,9 @@ export interface Switch {
 }
 
 function performSwitch(flag: EnableWinsFlag | DisableWinsFlag, op: Switch): Switch {
-if (op.on) flag.enable()
-else flag.disable()
-return op
+  if (op.on) flag.enable()
+  else flag.disable()
+  return op
 }
 
 export const ewFlagModel: Model<EnableWinsFlag, Switch> = {

@@ -32,13 +32,13 @@ function performMove(rga: Rga<unknown>, op: MoveOp): MoveOp | undefined {
   return done
 }
 
-/** Adjusts a deletion to fit the sequence. Returns undefined if there is nothing to delete. */
+/** Performs a deletion, adjusted to fit the sequence. Returns undefined if there is nothing to delete. */
 function performDelete<Op extends { at: number; count: number }>(from: Rga<unknown> | Text, op: Op): Op | undefined {
-if (from.length === 0) return undefined
-const at = op.at % from.length
-const count = Math.min(op.count, from.length - at)
-from.delete(at, count)
-return { ...op, at, count }
+  if (from.length === 0) return undefined
+  const at = op.at % from.length
+  const count = Math.min(op.count, from.length - at)
+  from.delete(at, count)
+  return { ...op, at, count }
 }
 
 function shape(op: ListOp): SequenceOp {

@@ -159,12 +159,7 @@ export class Checkers {
   signed(nodes: readonly SimNode[], signing: Signing): void {
     for (const node of nodes) {
       for (const { ended, document, incarnation } of node.disk.incarnations()) {
-        if (!ended)
-          this.#signedIncarnation(
-            node,
-            { document, incarnation },
-            signing,
-          )
+        if (!ended) this.#signedIncarnation(node, { document, incarnation }, signing)
       }
     }
     const known = nodes.map(forksAt)

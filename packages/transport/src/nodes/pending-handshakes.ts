@@ -27,7 +27,7 @@ export class PendingHandshakes {
     if (this.#connections.size <= this.#limits.handshakesMax) return
     // Honest peers finish the handshake quickly, so the oldest connection is the least likely to matter.
     const [oldest] = this.#connections
-oldest?.cut({ code: 'TRANSPORT_FULL', detail: 'too many connections are being opened' })
+    oldest?.cut({ code: 'TRANSPORT_FULL', detail: 'too many connections are being opened' })
   }
 
   remove(connection: NodeConnection): void {

@@ -1,11 +1,12 @@
 /** Connections over TCP: `tcp://HOST:PORT`. */
+
+import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, isIPv6, type Server } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { TransportError } from './errors.ts'
 import { type HostPort, parseHostPort } from './host-port.ts'
 import { addressBytesMax } from './limits.ts'
 import type { Wire } from './wire.ts'
-import { once } from 'node:events'
 
 const SCHEME = 'tcp://'
 
@@ -34,11 +35,15 @@ export function tcpWire(listen: string | undefined): Wire {
 }
 
 /** Starts a server and resolves once it is listening. Rejects with `TRANSPORT_UNAVAILABLE`. */
-export async function listening(server: Server, { host, port }: HostPort, onError?: (error: Error) => void): Promise<void> {
-await once(server.listen({ host, port, backlog: BACKLOG }), 'listening').catch((cause: Error) => {
-throw new TransportError('TRANSPORT_UNAVAILABLE', `cannot listen on ${host}:${port}: ${cause.message}`, { cause })
-})
-server.on('error', (error) => onError?.(error))
+export async function listening(
+  server: Server,
+  { host, port }: HostPort,
+  onError?: (error: Error) => void,
+): Promise<void> {
+  await once(server.listen({ host, port, backlog: BACKLOG }), 'listening').catch((cause: Error) => {
+    throw new TransportError('TRANSPORT_UNAVAILABLE', `cannot listen on ${host}:${port}: ${cause.message}`, { cause })
+  })
+  server.on('error', (error) => onError?.(error))
 }
 
 /** Formats an address for dialling. Returns an empty string for a wildcard host. */

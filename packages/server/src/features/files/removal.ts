@@ -1,11 +1,12 @@
 /** The only code that removes content from a file store. Every removal is logged and counted. */
+
+import { batches } from '@joinery/core/internal'
 import type { DocumentKey, FileStore } from '@joinery/sync'
 import type { Logger } from 'pino'
 import type { ServiceObserver } from '../../metrics/observer.ts'
 import type { Renew } from './file-locks.ts'
 import type { StoredFile } from './stored-files.ts'
 import type { FileUsage } from './usage.ts'
-import { batches } from '@joinery/core/internal'
 
 /**
  * - `unused`: the file was unreferenced for `filesKeptMs`.

@@ -1,10 +1,10 @@
 /** Groups log entries into history entries for display. An author's edits under a minute apart form one entry. */
-import { isReservedActor, isSnapshot, openChange, type Patch, isSameJson } from '@joinery/core'
+import { isReservedActor, isSameJson, isSnapshot, openChange, type Patch } from '@joinery/core'
 import type { LogEntry } from '@joinery/sync'
 import { authorOf } from '../../documents/attributes.ts'
+import { hasAuthor } from './thinning.ts'
 import type { HistoryEntry, IdRange } from './types.ts'
 import type { VersionAuthor } from './version-types.ts'
-import { hasAuthor } from './thinning.ts'
 
 /** Consecutive entries of the log that are shown as one. */
 export interface EntryGroup {
@@ -59,10 +59,7 @@ function append(group: OpenGroup, later: EntryGroup): void {
   for (const entry of later.log) group.log.push(entry)
   group.bytes += later.bytes
   const before = authorsOf(group.shown)
-  const authors = [
-    ...before,
-    ...authorsOf(later.shown).filter((one) => !hasAuthor(before, one)),
-  ]
+  const authors = [...before, ...authorsOf(later.shown).filter((one) => !hasAuthor(before, one))]
   const changes = group.log.length
   group.shown = { ...later.shown, madeAt: group.shown.madeAt, changes, ...(authors.length > 1 && { authors }) }
 }

@@ -1,6 +1,7 @@
 /** Shows who changed a document and, with `openHistory`, keeps past versions after its log is compacted. */
 
 import type { ServiceParts } from '../../api/assemble.ts'
+import { readStored } from '../../api/read-stored.ts'
 import type { Feature } from '../../feature.ts'
 import { measure } from '../../metrics/measure.ts'
 import { addHistoryRoute } from './history-route.ts'
@@ -9,7 +10,6 @@ import { readPage } from './read-history.ts'
 import { addVersionRoutes } from './routes.ts'
 import type { DocumentHistory } from './types.ts'
 import type { DocumentVersions } from './version-types.ts'
-import { readStored } from '../../api/read-stored.ts'
 
 export const historyFeature: Feature<
   { openHistory?: (parts: ServiceParts) => KeptHistory },
@@ -17,7 +17,8 @@ export const historyFeature: Feature<
 > = {
   attach(parts, { openHistory }) {
     const kept = openHistory?.(parts)
-    const read: DocumentHistory['read'] = (caller, id, query) => measure(parts, 'log', () => readStored(parts, caller, id, (head) => readPage(parts, head, query)))
+    const read: DocumentHistory['read'] = (caller, id, query) =>
+      measure(parts, 'log', () => readStored(parts, caller, id, (head) => readPage(parts, head, query)))
     return { ...kept, api: { ...kept?.api, history: { read } } }
   },
   http: ({ history, versions }) => ({

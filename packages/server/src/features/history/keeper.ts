@@ -209,7 +209,7 @@ async function* ownersIn(store: Store, tenant: string, onDamaged?: OnDamaged): A
 /** Yields the hidden tenants that store saved versions. They sort before all others, so the scan can stop early. */
 async function* companionTenants(store: Store): AsyncGenerator<string> {
   for await (const { items } of pages({ limit: TENANTS_PAGE }, (next) => store.tenants(next))) {
-yield* items.filter(isCompanionTenant)
-if (!items.every(isCompanionTenant)) return
-}
+    yield* items.filter(isCompanionTenant)
+    if (!items.every(isCompanionTenant)) return
+  }
 }

@@ -1,6 +1,8 @@
 /** Tracks the documents with a given id prefix, and the field values that lists display for them. */
 
+import { isSameJson } from '@joinery/core'
 import { type DocumentKey, type ListQuery, SessionRefusal } from '@joinery/sync'
+import type { ServiceParts } from '../../api/assemble.ts'
 import { currentListing } from '../../documents/attributes.ts'
 import { describe } from '../../documents/describe.ts'
 import { labelOf } from '../../documents/document-name.ts'
@@ -9,10 +11,9 @@ import { askAll } from '../../policy/ask-all.ts'
 import type { Directories } from './directories.ts'
 import type { Directory, Known } from './directory.ts'
 import { type Row, SharedQuery } from './shared-query.ts'
-import { isSameJson } from '@joinery/core'
-import type { ServiceParts } from '../../api/assemble.ts'
 
-export interface CollectionOptions extends Pick<ServiceParts, 'store' | 'registry' | 'loader' | 'limits' | 'scheduler' | 'onWarning'> {
+export interface CollectionOptions
+  extends Pick<ServiceParts, 'store' | 'registry' | 'loader' | 'limits' | 'scheduler' | 'onWarning'> {
   readonly directories: Directories
   readonly tenant: string
   readonly prefix: string

@@ -1,12 +1,19 @@
 /** Manages the live document lists sent to clients, and the per-tenant document indexes behind them. */
-import { type DocumentHead, type DocumentKey, type HostedList, type Principal, SessionRefusal, type TellDocuments } from '@joinery/sync'
+import {
+  type DocumentHead,
+  type DocumentKey,
+  type HostedList,
+  type Principal,
+  SessionRefusal,
+  type TellDocuments,
+} from '@joinery/sync'
+import type { ServiceParts } from '../../api/assemble.ts'
 import { labelOf, nameOf } from '../../documents/document-name.ts'
 import { Directory } from './directory.ts'
 import { DocumentList } from './document-list.ts'
-import type { ServiceParts } from '../../api/assemble.ts'
 
-export interface DirectoriesOptions extends Pick<ServiceParts, 'store' | 'mutex' | 'permissions' | 'limits' | 'gate' | 'scheduler' | 'onWarning'> {
-}
+export interface DirectoriesOptions
+  extends Pick<ServiceParts, 'store' | 'mutex' | 'permissions' | 'limits' | 'gate' | 'scheduler' | 'onWarning'> {}
 
 const RETRY_MS = 1_000
 

@@ -1,12 +1,26 @@
 /** One client's live document list: the results of a query, filtered to the documents it may read. */
-import { type CatchUp, encodeListUpdate, Feed, type HostedDocument, type ListQuery, type ListUpdate, type ListValues, PresenceBoard, type Principal, SessionRefusal, type Verdict } from '@joinery/sync'
+import {
+  type CatchUp,
+  encodeListUpdate,
+  Feed,
+  type HostedDocument,
+  type ListQuery,
+  type ListUpdate,
+  type ListValues,
+  PresenceBoard,
+  type Principal,
+  SessionRefusal,
+  type Verdict,
+} from '@joinery/sync'
+import type { ServiceParts } from '../../api/assemble.ts'
 import type { ListedFields } from '../../documents/attributes.ts'
 import type { ListAnswer } from '../../session-documents.ts'
 import { type ReadableOptions, readable } from './readable.ts'
 import type { QueryListener, SharedQuery } from './shared-query.ts'
-import type { ServiceParts } from '../../api/assemble.ts'
 
-export interface LiveListOptions extends ReadableOptions, Pick<ServiceParts, 'scheduler' | 'limits' | 'sessionLimits' | 'presence'> {
+export interface LiveListOptions
+  extends ReadableOptions,
+    Pick<ServiceParts, 'scheduler' | 'limits' | 'sessionLimits' | 'presence'> {
   readonly query: ListQuery
   readonly principal: Principal
   readonly handle: number

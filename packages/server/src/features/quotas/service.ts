@@ -1,18 +1,17 @@
 /** Exposes tenant limits to HTTP requests and sync sessions. */
+
+import type { ServiceParts } from '../../api/assemble.ts'
 import { requireNone } from '../../permissions/require.ts'
 import { EVERYBODY } from '../../permissions/who.ts'
 import { reading } from '../../policy/requests.ts'
 import type { Quotas } from './open-quotas.ts'
 import type { TenantQuotas } from './types.ts'
-import type { ServiceParts } from '../../api/assemble.ts'
 
 export function tenantQuotas(quotas: Quotas, { permissions, gate }: ServiceParts): TenantQuotas {
   return {
     async show(caller) {
       // The document count would reveal documents that the caller may not read.
-      requireNone(
-        permissions.administers(caller) ? undefined : 'viewing limits requires the tenant-wide owner role',
-      )
+      requireNone(permissions.administers(caller) ? undefined : 'viewing limits requires the tenant-wide owner role')
       await gate.require(reading(caller, EVERYBODY, 'http'))
       return quotas.admin.show(caller.tenant)
     },

@@ -7,6 +7,7 @@ import { DamagedRecordError, type DocumentHead, type OnDamaged } from '@joinery/
 import { pages } from '@joinery/sync/internal'
 import { exemptFromReview, requireAdmitted } from '../../access/admission.ts'
 import type { SignOuts } from '../../access/sign-outs.ts'
+import type { ServiceParts } from '../../api/assemble.ts'
 import { entryOf } from '../../api/entries.ts'
 import type { Erased } from '../../audit/audit.ts'
 import { auditedRevocation, callerOfEntry, entryBy, recordOrDefer } from '../../audit/audit.ts'
@@ -24,9 +25,10 @@ import type { ErasureReceipt } from './people.ts'
 import { CHANGES_MAX, keysNaming, type PersonSearchOptions, requirePerson, rulesNaming } from './person-search.ts'
 import type { RuleEditor } from './rules.ts'
 import { tracesOf } from './traces.ts'
-import type { ServiceParts } from '../../api/assemble.ts'
 
-export interface ErasureOptions extends PersonSearchOptions, Pick<ServiceParts, 'gate' | 'registry' | 'compactor' | 'committer'> {
+export interface ErasureOptions
+  extends PersonSearchOptions,
+    Pick<ServiceParts, 'gate' | 'registry' | 'compactor' | 'committer'> {
   readonly invitations: InvitationEditor
   readonly rules: RuleEditor | undefined
   readonly ruleBook: Pick<RuleBook, 'refresh'> | undefined
@@ -71,9 +73,7 @@ export async function erasePerson(
   const { permissions, gate, audit, nowMs } = options
   const { tenant } = caller
   requirePerson(who)
-  requireNone(
-    permissions.administers(caller) ? undefined : 'erasing a user requires the tenant-wide owner role',
-  )
+  requireNone(permissions.administers(caller) ? undefined : 'erasing a user requires the tenant-wide owner role')
   await gate.require(ruling(caller, { documents: EVERYTHING, who, role: 'none' }))
   await requireOtherOwners(options, tenant, who)
   requireAdmitted(caller)

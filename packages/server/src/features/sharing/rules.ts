@@ -1,6 +1,7 @@
 /** Reads and edits a tenant's access rules, and explains why a request is allowed or denied. */
 import { isDeepStrictEqual } from 'node:util'
 import { includesRole, type Principal, type Role } from '@joinery/sync'
+import type { ServiceParts } from '../../api/assemble.ts'
 import { audited, auditedRevocation, entryBy, type PermissionEvent } from '../../audit/audit.ts'
 import { unlessDamaged } from '../../damage/watched-store.ts'
 import { grantsOf, suspendedOf } from '../../documents/attributes.ts'
@@ -18,7 +19,6 @@ import type { Caller } from '../../types.ts'
 import { grantListOf, listOf } from './grants.ts'
 import type { InvitationEditor } from './invitations.ts'
 import type { ClosedAnswer, ClosedQuery, ExplainRequest, Explanation, TenantAccess } from './types.ts'
-import type { ServiceParts } from '../../api/assemble.ts'
 
 export interface RuleEditorOptions extends Pick<ServiceParts, 'store' | 'permissions' | 'registry' | 'gate' | 'audit'> {
   readonly rules: RuleBook

@@ -1,5 +1,6 @@
 /** Revokes a person's tokens: either one token, or all issued so far. */
 import type { SignOuts } from '../../access/sign-outs.ts'
+import type { ServiceParts } from '../../api/assemble.ts'
 import { auditedRevocation, entryBy } from '../../audit/audit.ts'
 import { ServerError } from '../../errors.ts'
 import { requireNone } from '../../permissions/require.ts'
@@ -7,9 +8,9 @@ import { ownNameOf } from '../../permissions/who.ts'
 import { ruling } from '../../policy/requests.ts'
 import type { Caller } from '../../types.ts'
 import type { SignedOut } from './people.ts'
-import type { ServiceParts } from '../../api/assemble.ts'
 
-export interface SignOutOptions extends Pick<ServiceParts, 'permissions' | 'gate' | 'registry' | 'audit' | 'onWarning'> {
+export interface SignOutOptions
+  extends Pick<ServiceParts, 'permissions' | 'gate' | 'registry' | 'audit' | 'onWarning'> {
   readonly signOuts: SignOuts | undefined
 }
 

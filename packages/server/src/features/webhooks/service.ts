@@ -1,4 +1,6 @@
 /** Manages a tenant's webhooks. Only owners of all the tenant's documents have access. */
+
+import type { ServiceParts } from '../../api/assemble.ts'
 import { type AuditEntry, audited, auditedRevocation, entryBy } from '../../audit/audit.ts'
 import { requireNone } from '../../permissions/require.ts'
 import { EVERYBODY } from '../../permissions/who.ts'
@@ -6,7 +8,6 @@ import { reading } from '../../policy/requests.ts'
 import type { Caller } from '../../types.ts'
 import type { Webhooks } from './open-webhooks.ts'
 import type { TenantWebhooks, Webhook } from './types.ts'
-import type { ServiceParts } from '../../api/assemble.ts'
 
 function entryAbout(
   caller: Caller,
@@ -16,10 +17,7 @@ function entryAbout(
   return entryBy(caller, { event, webhook: { id, origin: new URL(url).origin, documents } })
 }
 
-export function tenantWebhooks(
-  webhooks: Webhooks,
-  { permissions, gate, audit }: ServiceParts,
-): TenantWebhooks {
+export function tenantWebhooks(webhooks: Webhooks, { permissions, gate, audit }: ServiceParts): TenantWebhooks {
   /** Requires access to all documents, because events can reveal any of them. Returns the tenant. */
   const require = async (caller: Caller): Promise<string> => {
     const isAllowed = permissions.administers(caller)
