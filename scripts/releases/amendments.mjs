@@ -158,10 +158,7 @@ const amendments = {
       'OTEL_EXPORTER_OTLP_HEADERS cannot be read',
       'cannot parse OTEL_EXPORTER_OTLP_HEADERS',
     ]),
-    reworded('packages/client/test/live/migrations.sockets.test.ts', [
-      'lead to another schema',
-      'must use this schema',
-    ]),
+    reworded('packages/client/test/live/migrations.sockets.test.ts', ['lead to another schema', 'has another schema']),
     reworded(
       'packages/core/test/document/graph.test.ts',
       ['there is a node "a"', 'node "a" already exists'],

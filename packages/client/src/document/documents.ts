@@ -69,7 +69,7 @@ export class Documents {
     const { seed } = options
     if (seed !== undefined && seed.schema !== schema) refuse('CLIENT_ARGUMENT', 'the seed was made for another schema')
     const last = options.migrations?.at(-1)
-    if (last !== undefined && last.to !== schema) refuse('CLIENT_ARGUMENT', 'the last migration must use this schema')
+    if (last !== undefined && last.to !== schema) refuse('CLIENT_ARGUMENT', 'the last migration has another schema')
     let opened = this.#documents.get(id)
     if (opened !== undefined && !isOpenWith(opened, schema as Schema, seed)) {
       if (opened.count > 0) refuse('CLIENT_ARGUMENT', `"${id}" is open with another schema or seed`)

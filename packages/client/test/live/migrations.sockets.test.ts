@@ -131,7 +131,7 @@ it('migrations to another schema are refused', () => {
   const other = defineSchema({ notes: text() })
   expect(() =>
     client(`http://127.0.0.1:${at.server.port}`, 'a').open('board', other, { migrations: [toTexts] }),
-  ).toThrow('must use this schema')
+  ).toThrow('has another schema')
 })
 
 const third = defineSchema({ summary: lww<string>() })
