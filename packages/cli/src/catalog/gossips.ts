@@ -20,16 +20,15 @@ export interface GossipStartOptions extends GossipBridgeOptions {
   readonly logger: Logger
 }
 
+interface GossipParts extends HostParts {
+  readonly cluster: string
+  readonly node: JoineryNode
+}
+
 /** Starts a bridge for each gossip protocol. Returns a function that stops all bridges. */
 export async function startGossips(
   gossips: readonly Gossip[],
-  {
-    cluster,
-    node,
-    logger,
-    scheduler,
-    randomBytes,
-  }: HostParts & { readonly cluster: string; readonly node: JoineryNode },
+  { cluster, node, logger, scheduler, randomBytes }: GossipParts,
 ): Promise<() => Promise<void>> {
   const { node: name, address } = node.status()
   const options: GossipStartOptions = {
