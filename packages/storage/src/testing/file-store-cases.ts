@@ -74,8 +74,8 @@ export const fileStoreCases: readonly FileStoreCase[] = [
       const folders = listed.map((name) => name.split('/')[0])
       const changes = folders.filter((folder, i) => folder !== folders[i - 1])
       assertEqual(changes.length, new Set(folders).size, 'each folder once')
-      assertEqual((await namesIn(store, 'a/')).toSorted(), ['a/x', 'a/y/z', 'a/y0'], 'below a/')
-      assertEqual(await namesIn(store, 'a/y/'), ['a/y/z'], 'below a/y/')
+      assertEqual((await namesIn(store, 'a/')).toSorted(), ['a/x', 'a/y/z', 'a/y0'], 'files listed under a/')
+      assertEqual(await namesIn(store, 'a/y/'), ['a/y/z'], 'files listed under a/y/')
       assertEqual(await namesIn(store, 'c/'), [], 'listing of a missing folder')
     },
   },

@@ -52,10 +52,10 @@ function fingerprint(doc: Doc): Fingerprint {
 }
 
 function assertSame(doc: Doc, expected: Fingerprint, what: string): void {
-  assertBytes(doc.snapshot(), expected.snapshot, `${what}: snapshots`)
-  assertEqual(doc.versionHash(), expected.versionHash, `${what}: version hashes`)
-  assertEqual(doc.toJSON(), expected.value, `${what}: values`)
-  assertEqual(doc.heads(), expected.heads, `${what}: heads`)
+  assertBytes(doc.snapshot(), expected.snapshot, `snapshots differ between ${what}`)
+  assertEqual(doc.versionHash(), expected.versionHash, `version hashes differ between ${what}`)
+  assertEqual(doc.toJSON(), expected.value, `values differ between ${what}`)
+  assertEqual(doc.heads(), expected.heads, `heads differ between ${what}`)
 }
 
 /** Checks that a causally closed set of changes gives the same state regardless of order, duplicates and bundling. */
@@ -68,16 +68,16 @@ export function checkClosedSubset(play: DocumentPlay, random: SeededRandom): voi
   const shuffled = observer()
   for (const { bytes } of random.shuffle([...subset, ...random.some(subset, 1, 3)])) shuffled.apply(bytes)
   const expected = fingerprint(inOrder)
-  assertSame(shuffled, expected, 'the same subset applied in two orders')
+  assertSame(shuffled, expected, 'replicas that applied the same changes in different orders')
   if (subset.length === 0) return
   const loaded = Doc.load(inOrder.snapshot(), { schema: play.schema, actor: testActor('loader', 7) })
-  assertSame(loaded, expected, 'a subset and its snapshot')
+  assertSame(loaded, expected, 'a partly synced replica and its snapshot')
   const { doc } = play.replicas[0] as { readonly doc: Doc }
   const final = fingerprint(doc)
   for (const { bytes } of random.shuffle(play.changes)) loaded.apply(bytes)
-  assertSame(loaded, final, 'a snapshot of a subset and all changes')
+  assertSame(loaded, final, 'a complete replica and one that caught up from an earlier snapshot')
   inOrder.apply(final.snapshot)
-  assertSame(inOrder, final, 'a subset and a snapshot of everything')
+  assertSame(inOrder, final, 'a complete replica and one that merged its snapshot')
 }
 
 /** Returns `some` and all their causal predecessors, in creation order. */
