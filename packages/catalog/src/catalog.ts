@@ -75,11 +75,11 @@ export interface Catalog {
   get(entry: EntryKey): QueryItem | undefined
   /** Returns the winning and losing writes for each field. Throws `CATALOG_NOT_FOUND`. */
   explain(entry: EntryKey): Explanation
-  /** Throws `CATALOG_NOT_FOUND`. */
+  /** Returns the time and node of the entry's latest write. Throws `CATALOG_NOT_FOUND`. */
   lastWrite(entry: EntryKey): LastWrite
   /** Lists entries with concurrent writes that no later write has replaced. Throws `CATALOG_CURSOR_INVALID`. */
   conflicts(options?: PageOptions): ConflictPage
-  /** Throws `CATALOG_QUERY_INVALID`, `CATALOG_CURSOR_INVALID`. */
+  /** Returns one page of matching entries. Throws `CATALOG_QUERY_INVALID`, `CATALOG_CURSOR_INVALID`. */
   query(request: QueryRequest): QueryPage
   /** Returns deltas that a consumer has not acknowledged. Throws `CATALOG_CURSOR_INVALID`. */
   deltas(consumer: string, options?: PageOptions): DeltaPage

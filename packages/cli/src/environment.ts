@@ -41,7 +41,7 @@ export function systemEnvironment(): Environment {
   }
 }
 
-/** Exits on an output error. A pipe closed by a reader such as `head` is a success unless `needsReader` is set. */
+/** Exits on an output error. If a reader such as `head` closed the pipe, the status is 0 unless `needsReader`. */
 function endOnFailure(error: NodeJS.ErrnoException, needsReader: boolean): void {
   if (error.code === 'EPIPE' && !needsReader) process.exit(0)
   process.stderr.write(`joinery: the output could not be written: ${error.message}\n`)

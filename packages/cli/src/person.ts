@@ -19,7 +19,7 @@ export async function showPerson(who: string, options: AccessOptions, { stdout }
   } while (cursor !== undefined)
 }
 
-/** Formats a page. Every page repeats the rules and keys, so they are printed only for the first. */
+/** Formats a page of results. Rules and keys are the same on every page, so they are printed only once. */
 function linesOf({ rules, keys, documents }: PersonAnswer, isFirst: boolean): string[] {
   return [
     ...(isFirst ? rules.map((rule) => row('rule', rule.documents, rule.role)) : []),

@@ -51,7 +51,7 @@ export async function reopen(
     // If no roles are suspended, re-granting the owner role reopens the document.
     const confirmed = suspended.length > 0 ? suspended : remaining.filter(({ role }) => role === 'owner')
     const roles = { ...Object.fromEntries(confirmed.map(({ who, role }) => [who, role])), ...given }
-    // Owners come first, because the last owner cannot be removed.
+    // Grant the owner roles first, because a document's last owner cannot be removed.
     const grants = Object.entries(roles)
       .map(([who, role]) => ({ who, role }))
       .sort((a, b) => Number(b.role === 'owner') - Number(a.role === 'owner'))

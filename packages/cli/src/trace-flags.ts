@@ -10,7 +10,10 @@ export interface TraceFlags {
   readonly traceRatio?: number
 }
 
-/** The colon in `(env: NAME)` makes `applyFallbacks` skip these interdependent variables, which are read below. */
+/**
+ * Adds the tracing options. Their environment variables depend on each other, so they are read below rather than by
+ * `applyFallbacks`, which ignores `(env: NAME)` because of the colon.
+ */
 export function traceFlags(command: Command): Command {
   return command
     .option(

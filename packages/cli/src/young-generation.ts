@@ -1,6 +1,6 @@
 /**
- * Caps V8's young generation. While long-lived objects such as connections are created, V8 grows it to 2 x 16 MiB and
- * never shrinks it, doubling the apparent memory use of 400 connections. GC is just as fast here at half that size.
+ * Caps V8's young generation. Creating long-lived objects makes V8 grow it permanently to 2 x 16 MiB, which doubles the
+ * apparent memory use of 400 connections. For this server, GC is just as fast at half that size.
  */
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
 

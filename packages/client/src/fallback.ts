@@ -22,7 +22,7 @@ function overHttp(opener: (http: OpenWebSocket) => OpenWebSocket): OpenConnectio
   return Object.assign(opener(httpLinks()), { withFetch })
 }
 
-/** A custom `fetch` may support only text. Falls back to the global one if responses have no `arrayBuffer`. */
+/** Wraps a custom `fetch`, falling back to the global one if its responses are text-only (no `arrayBuffer`). */
 function forFrames(given: Fetch): FetchFrames {
   let send = given as unknown as FetchFrames
   return async (url, init) => {

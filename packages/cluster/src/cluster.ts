@@ -124,7 +124,7 @@ export class Cluster {
     return vmOf(this.#usable, id)
   }
 
-  /** Returns a virtual machine and the writes behind each of its fields. Throws `CLUSTER_VM_UNKNOWN`. */
+  /** Returns a VM with the winning and losing writes to each of its fields. Throws `CLUSTER_VM_UNKNOWN`. */
   async explainVm(id: string): Promise<VmExplained> {
     const { vms, assignments } = this.#usable
     const vm = this.#requireVm(id)
@@ -190,7 +190,7 @@ export class Cluster {
     await nodeRecords.remove(id, options)
   }
 
-  /** Returns the new value. Throws `CLUSTER_FIELD_INVALID`. */
+  /** Adds to a counter and returns its new value. Throws `CLUSTER_FIELD_INVALID`. */
   async addToCounter(name: string, by: number, options: EditOptions = {}): Promise<number> {
     checkId('counter', name, this.limits)
     return await this.#usable.counters.add(name, by, options)

@@ -1,6 +1,6 @@
 import { EditorState, type Extension } from '@codemirror/state'
 
-/** In drag and drop, CodeMirror inserts the text as it was when the drag began. This adds remote edits made since. */
+/** Updates dropped text with remote edits made during the drag. By default, CodeMirror inserts the stale text. */
 export const dropCurrentText: Extension = EditorState.transactionFilter.of((transaction) => {
   if (!transaction.isUserEvent('move.drop')) return transaction
   const { startState } = transaction

@@ -69,7 +69,7 @@ class SharedText<R> implements PluginValue {
   /** Changes to the text that the editor does not show yet, because they would interrupt an IME composition. */
   #deferred: ChangeSet | undefined
   #timer: ReturnType<typeof setTimeout> | undefined
-  /** The update mode while events may be queued: apply their patches, or diff if the editor may already have them. */
+  /** How to handle queued events: `follow` applies their patches; `compare` diffs, as they may already be shown. */
   #turn: 'follow' | 'compare' | undefined
 
   constructor(view: EditorView, doc: BoundDocument<R>, read: () => Text | undefined) {

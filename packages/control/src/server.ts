@@ -20,7 +20,7 @@ export interface ListenOptions {
   readonly connectionsMax: number
 }
 
-/** Listens on a path. The caller owns the store, so a socket that exists already was left behind by a crash. */
+/** Listens on a socket path. The caller owns the store, so any existing socket is left over from a crash. */
 export async function listenForControl(
   path: string,
   { answer, foreign, requestMsMax, connectionsMax }: ListenOptions,

@@ -23,7 +23,7 @@ import { copyBody } from './renaming/bodies.ts'
 /** Everything that an actor wrote after a given dot. */
 export interface Branch {
   readonly actor: ActorId
-  /** The last counter before the branch. `check` is its change's checksum. Both are 0 to rename every dot. */
+  /** The last counter before the branch; `check` is that change's checksum. Set both to 0 to rename every dot. */
   readonly after: number
   readonly check: number
   /** The actor that takes over the branch, with the same counters. It must not have written anything yet. */
@@ -31,7 +31,8 @@ export interface Branch {
 }
 
 /**
- * Throws `CORE_DECODE_*`, and `CORE_PRECONDITION_FAILED` if a new actor already has changes.
+ * Returns the snapshot with its branches renamed. Throws `CORE_DECODE_*`, and `CORE_PRECONDITION_FAILED` if a new actor
+ * already has changes.
  * @param incarnation the incarnation of the result. Defaults to that of the snapshot.
  */
 export function renameBranches(snapshot: Uint8Array, branches: readonly Branch[], incarnation?: string): Uint8Array {

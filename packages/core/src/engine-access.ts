@@ -26,7 +26,7 @@ export function isUnwritten(container: Container): boolean {
   return container.isBottom()
 }
 
-/** Resets a register so that it appears never to have been written. For registers that cannot be removed. */
+/** Makes a register read as if it had never been written. Used for registers that cannot be removed. */
 export function unwrite(register: LwwRegister): void {
   if (register.value !== undefined) register.set(null, { replica: UNWRITTEN })
 }

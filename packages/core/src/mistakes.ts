@@ -6,7 +6,7 @@
  */
 export type Unless<T, Wrong, Advice extends string> = Verdict<T, Wrong> extends 'wrong' ? Advice : unknown
 
-/** Always 'right' for `never` and `any`. The compiler substitutes `any` for type parameters, which must pass. */
+/** Always 'right' for `never` and `any`. Type parameters must be accepted, and the compiler checks them as `any`. */
 type Verdict<T, Wrong> = [T] extends [never]
   ? 'right'
   : [0] extends [1 & T]

@@ -136,6 +136,6 @@ export function markReinstated(target: OrMap, source: OrMap, key: string, tag: n
   const { site } = target[$.place]
   const presence = target.slots.get(key, tag)?.state
   presence?.set(site, null, { replica: by }, 'unseen')
-  // A second, untagged write signals to users who removed a different version that the value was recreated.
+  // Add a second write without the version id, so that users who removed another version see the value as recreated.
   presence?.add(site, null)
 }

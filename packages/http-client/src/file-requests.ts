@@ -1,4 +1,4 @@
-/** Uploads and downloads document files in parts, so that a dropped connection costs one part. Loaded on demand. */
+/** Transfers files in parts, so that only one part is resent after a dropped connection. Loaded on demand. */
 import { fetchWrite } from '@joinery/transport/redirects'
 import type { DocumentRequestOptions } from './document-requests.ts'
 import { ClientError } from './errors.ts'
@@ -91,7 +91,7 @@ export async function readPart(
       method: 'GET',
       headers: { ...callerHeaders(options), ...(to > from && { Range: `bytes=${from}-${to - 1}` }) },
       signal,
-      // The ETag is the expected hash, so a browser would cache a corrupt part forever.
+      // Bypass the cache: a corrupt part still has the expected hash as its ETag, so it would stay cached forever.
       cache: 'no-store',
     })
     if (answer.status === 206) return answer.blob()

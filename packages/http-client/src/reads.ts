@@ -52,7 +52,7 @@ export function createReads(options: ReadsOptions): Reads {
 }
 
 async function keep(outbox: Outbox, now: DocumentValue): Promise<void> {
-  // This value may already include the in-flight request, which the view would then apply twice.
+  // Skip caching: the value may already include the in-flight request, which the view would then apply twice.
   if (outbox.seal?.id === now.id) return
   learn(outbox, { state: now, value: now.value, ids: now.ids, own: outbox.record(now.id)?.own, tells: true })
   await outbox.commit()

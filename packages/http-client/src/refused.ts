@@ -47,7 +47,7 @@ function find(outbox: Outbox, handle: number): RefusedRecord {
   return outbox.refused.get(handle) ?? refuse('CLIENT_NOT_REFUSED', `no refused request has the handle ${handle}`)
 }
 
-/** Updates references to the entry's own insertions. Throws for other references that are no longer pending. */
+/** Renumbers references to elements that this entry inserts. Throws if any other temporary reference is stale. */
 function renumbered(outbox: Outbox, { id, uid, ops }: OpsEntry): Operation[] {
   const view = outbox.view(id)
   const pending = new Set(view?.kind === 'sequence' ? view.sequence.ids : [])

@@ -2,7 +2,7 @@
  * Drains the queue one request at a time, with exponential back-off while the server is unreachable.
  *
  * If the server reports an idempotency key as stale, the request may already have been applied and its response lost.
- * It is therefore renumbered and resent only if it had certainly never been sent before.
+ * The request is therefore renumbered and resent only if this was known to be the first attempt.
  */
 import { ClientError, type Problem } from './errors.ts'
 import { readOpsAnswer, readReset, readServerTime, readState, readValue } from './http/answers.ts'

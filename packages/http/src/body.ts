@@ -89,8 +89,8 @@ function hold(buffered: Budget, tenant: string, bytes: number): () => void {
 }
 
 /**
- * Collects chunks in one growing buffer. Kept separately, one-byte chunks would use a hundred times the size of the
- * body. `Content-Length` is not trusted: the buffer grows only as bytes arrive.
+ * Collects chunks in one growing buffer, because an array of one-byte chunks would need a hundred times the body's size
+ * in memory. `Content-Length` is not trusted: the buffer grows only as bytes arrive.
  */
 class GrowingBytes {
   readonly #max: number

@@ -75,7 +75,7 @@ class EventSource {
         this.#restarting = false
       },
       () => {
-        // The reader reconnects, and that request reports the failure if it persists.
+        // End the stream. The client will reconnect, and gets an error response if the failure persists.
         this.end()
       },
     )

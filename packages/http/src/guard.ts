@@ -26,7 +26,7 @@ export function headersGuard({ headersMax }: Pick<HttpLimits, 'headersMax'>): Mi
 export function hostGuard(isOpen: () => boolean): MiddlewareHandler<HttpEnv> {
   return async (c, next) => {
     if (isOpen()) {
-      // An absolute request target has a host of its own, which takes precedence.
+      // Also check the URL: if the request line contains an absolute URL, its host overrides the `Host` header.
       for (const host of [c.req.header('host'), new URL(c.req.url).host]) {
         if (host !== undefined && !isLoopbackHost(host.replace(/:\d*$/, ''))) {
           throw new HttpError('HOST_UNKNOWN', `the host ${JSON.stringify(host)} is not a loopback name or address`)
@@ -103,7 +103,7 @@ export interface CrossOriginOptions {
   readonly allowOrigins: readonly string[]
   /** Additional request headers that CORS allows. */
   readonly headers: readonly string[]
-  /** Whether the routes at a path check the origin themselves. CORS then lets any page read the error. */
+  /** Whether a path's routes check the origin themselves. If so, CORS lets any page read their rejection. */
   readonly explainsOrigin?: (path: string) => boolean
   /** Whether clients authenticate with cookies instead of a key. If so, writes need an origin check against CSRF. */
   readonly cookies?: boolean

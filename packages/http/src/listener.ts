@@ -37,7 +37,7 @@ const TIMEOUT_CHECK_MS = 1000
 
 interface RequestListenerOptions {
   readonly newRequestId: () => string
-  /** Keeps the global `Request` and `Response`. By default they are replaced by faster ones. */
+  /** Prevents Hono from replacing the global `Request` and `Response` classes with its faster versions. */
   readonly keepGlobals?: boolean
 }
 

@@ -85,7 +85,7 @@ export function loadGate(limits: LoadLimits): LoadGate {
   return { load, middleware }
 }
 
-/** Reserves a request or stream slot. Throws `OVERLOADED` at the total limit and `RATE_LIMITED` at the tenant's. */
+/** Reserves a request or stream slot. Throws `OVERLOADED` (server limit) or `RATE_LIMITED` (tenant limit). */
 function take(budget: Budget, tenant: string, what: string): () => void {
   const release = budget.take(tenant, 1)
   if (release !== undefined) return release

@@ -49,8 +49,8 @@ function readAddress(text: string): ListenAddress {
 }
 
 /**
- * Listens briefly, so that a command detects a port in use before it creates a store. Throws `START_ADDRESS_INVALID` or
- * `START_ADDRESS_UNAVAILABLE`.
+ * Binds and releases the address, so that a CLI command can detect a busy port before it creates a store. Throws
+ * `START_ADDRESS_INVALID` or `START_ADDRESS_UNAVAILABLE`.
  */
 export async function tryAddress(text: string): Promise<void> {
   const { host = '127.0.0.1', port } = readAddress(text)

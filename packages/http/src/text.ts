@@ -34,7 +34,7 @@ export function segmentText(raw: string, rule: TextRule): string {
   return checkText(value, rule)
 }
 
-/** Whether URLs treat the segment as a relative path. */
+/** Whether the segment is `.` or `..`, which URL parsers resolve instead of treating as a name. */
 export function isDotSegment(value: string): boolean {
   return value === '.' || value === '..'
 }

@@ -24,7 +24,10 @@ export function checkDocumentName(document: string): void {
 interface Last {
   readonly number: number
   hasEnded: boolean
-  /** Deleted flags of incarnations that await their predecessors. Allowing gaps would let a peer use up all numbers. */
+  /**
+   * Incarnations that arrived before their predecessors, each mapped to whether it is deleted. They must wait, because
+   * a peer that could skip numbers could exhaust them.
+   */
   readonly later: Map<number, boolean>
 }
 

@@ -1,7 +1,7 @@
 /**
- * Before a node leaves permanently, another node must have all its data, because its disk may be discarded. The node
- * refuses further local writes and compares digests with its peers until one confirms a digest sent since then. A
- * leaving node confirms no digests itself, so that nodes leaving together do not rely on each other.
+ * Hands a node's data over to a peer before the node leaves permanently, because its disk may be discarded. The node
+ * stops accepting local writes, then sends digests until a peer confirms that one matches its own data. A leaving node
+ * confirms no digests itself, so that nodes leaving together do not rely on each other.
  */
 import type { Scheduler } from '@joinery/sync'
 import { hashText, type Message, MessageCodec } from '@joinery/sync/replication'

@@ -139,7 +139,7 @@ export function isUnreadable(error: unknown): boolean {
   return error instanceof DamagedRecordError || (error instanceof StoreError && error.code === 'STORE_IO')
 }
 
-/** Returns a head for a deleted incarnation that was never stored here. Version 2 counts its creation and deletion. */
+/** Returns a head for a deleted incarnation never stored here. Its version is 2: one creation, one deletion. */
 function neverHere(key: DocumentKey, incarnation: string): DocumentHead {
   return { key, version: 2, incarnation, deleted: true, attributes: '', snapshotVersion: 0, compactedVersion: 2 }
 }

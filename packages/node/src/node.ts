@@ -321,7 +321,7 @@ class RunningNode implements JoineryNode {
     return await outcome
   }
 
-  /** Stops the engine after the store was lost. To other nodes this looks like a crash. */
+  /** Stops the engine when the store becomes unusable. To other nodes this looks like a crash. */
   #lose(reason: StoreError): void {
     this.storeLost = reason
     void this.#running?.loop.stop()

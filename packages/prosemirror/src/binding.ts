@@ -45,7 +45,7 @@ interface Shown {
 
 /** The containers that each version of a block was shown in. */
 const paths = new WeakMap<object, Block['inside']>()
-/** Block versions around which the editor's structure may differ from the stored text. */
+/** Versions of blocks whose surrounding structure in the editor may differ from the stored structure. */
 const restructured = new WeakSet<object>()
 
 function isInPlace(version: object, { inside }: Block): boolean {

@@ -24,7 +24,7 @@ export function cursorsPlugin(presence: CaretPresence, user: CaretUser): Plugin<
         if (view.isDestroyed) return
         readCaret(view)
         const shown = decorations(view, presence)
-        // A caret may arrive before the text that it is in.
+        // A remote caret may arrive before the text it points into. If so, retry after the next document change.
         isMissing = shown.length < presence.others.size
         view.dispatch(view.state.tr.setMeta(key, DecorationSet.create(view.state.doc, shown)))
       }
@@ -36,7 +36,7 @@ export function cursorsPlugin(presence: CaretPresence, user: CaretUser): Plugin<
         update(_, before) {
           tell()
           if (before.doc === view.state.doc) return
-          // A step that replaces a block drops the carets in it.
+          // Also redraw if carets have disappeared: replacing a block removes the decorations in it.
           if (isMissing || countIn(view.state) < countIn(before)) queueMicrotask(show)
         },
         destroy() {

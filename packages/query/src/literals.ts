@@ -42,7 +42,7 @@ function nextMonth(ms: number): number {
   return date.setUTCMonth(date.getUTCMonth() + 1)
 }
 
-/** Undefined for invalid ranges. */
+/** Returns the key ranges that a comparison matches, or undefined if its range literal is invalid. */
 export function rangesOf(operator: Operator, text: string, isQuoted: boolean): readonly KeyRange[] | undefined {
   const between = isQuoted || operator !== ':' ? undefined : boundsOf(text)
   if (between !== undefined) return betweenOf(between)
@@ -154,7 +154,7 @@ function rangeOf(min: Bound | undefined, max: Bound | undefined): KeyRange {
   return { ...(min !== undefined && { min }), ...(max !== undefined && { max }) }
 }
 
-/** Ids are always compared as text. Undefined for invalid ranges. */
+/** Returns the id range that a comparison matches, or undefined if invalid. Ids are always compared as text. */
 export function idRangeOf(operator: Operator, text: string, isQuoted: boolean): KeyRange | undefined {
   const bound = { key: text, inclusive: operator.endsWith('=') }
   if (operator !== ':') return operator.startsWith('>') ? { min: bound } : { max: bound }

@@ -6,7 +6,7 @@ import type { Expression } from './expression.ts'
 import type { QueryLimits } from './limits.ts'
 import type { Part } from './part.ts'
 
-/** Searching this many characters takes as long as reading one field. */
+/** The number of searched characters that count as one field read towards the scan limit. */
 const LOOK_UNITS = 32
 
 export class Looks {

@@ -5,7 +5,7 @@ import { type IndexKey, isWithin, type KeyRange, keysOf } from './index-key.ts'
 import type { QueryLimits } from './limits.ts'
 import { textsOf, wordsOf } from './words.ts'
 
-/** Finds the same entries as `evaluate`. */
+/** Returns whether one entry matches an expression. Must agree with `evaluate`. */
 export function matches(expression: Expression, entry: Entry, limits: QueryLimits): boolean {
   const does = (part: Expression): boolean => matches(part, entry, limits)
   switch (expression.type) {

@@ -19,7 +19,7 @@ import { wordsIn } from './words.ts'
 
 export type ParseLimits = Pick<QueryLimits, 'queryBytesMax' | 'queryTermsMax' | 'queryDepthMax' | 'wordUnitsMax'>
 
-/** Undefined for an empty query. Throws `QUERY_INVALID`. */
+/** Parses a query. Returns undefined if it is empty. Throws `QUERY_INVALID`. */
 export function parseQuery(text: string, limits: ParseLimits): Expression | undefined {
   if (encodeUtf8(text).length > limits.queryBytesMax) refuse(`the query has more than ${limits.queryBytesMax} bytes`, 0)
   const tokens = tokensOf(text, refuse)

@@ -9,8 +9,9 @@ export interface Attached<Api> extends DocumentHooks {
 }
 
 /**
- * A service can exist without HTTP, and applications may wrap it before they serve it. So a feature attaches in two
- * steps, linked only by the members it adds to the service. Each step returns undefined if the feature is disabled.
+ * A feature attaches in two steps, because a service can exist without HTTP and applications may wrap it before serving
+ * it. `http` can use only the members that `attach` added to the service. Each step returns undefined if the feature is
+ * disabled.
  */
 export interface Feature<Options = unknown, Api = object> {
   readonly attach: (parts: ServiceParts, options: Options) => Attached<Api> | undefined

@@ -61,7 +61,7 @@ export interface KeyRing {
    */
   create(options: KeyOptions, by?: AuditedCaller): Promise<NewKey>
   list(tenant?: string): readonly KeyRecord[]
-  /** Revokes a key, or resolves to undefined if it is unknown. Idempotent; `isErased` also clears name and node. */
+  /** Revokes a key. Resolves to undefined for an unknown id. Idempotent; `isErased` also clears its name and node. */
   revoke(id: string, options?: RevokeOptions): Promise<KeyRecord | undefined>
   /** Whether other servers may change the keys, so that `refresh` has to be called regularly. */
   readonly isShared: boolean

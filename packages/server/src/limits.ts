@@ -17,8 +17,8 @@ const ownServerLimits = {
   /** Largest page size that a request may specify. Pages are built in memory. */
   pageSizeMax: 1000,
   /**
-   * Maximum number of long-polling sessions, which have no dedicated socket to count. Higher than the per-tenant limit.
-   * Each session's pending poll counts toward `connectionsMax`, but not as a stream.
+   * Maximum number of long-polling sessions, which are limited separately because they have no dedicated socket. Higher
+   * than the per-tenant limit. Each pending poll counts toward `connectionsMax`, but not as a stream.
    */
   linksMax: 10_000,
   /** Maximum number of sync sessions (WebSocket or long-polling) per tenant, counted from the handshake. */

@@ -29,7 +29,7 @@ export function filesBeside(store: StoreUrl): FilesUrl {
 }
 
 /**
- * Parses `folder:PATH`, `s3://BUCKET/PREFIX?endpoint=…&region=…` or `memory:`. A store URL stands for that store's
+ * Parses `folder:PATH`, `s3://BUCKET/PREFIX?endpoint=…&region=…` or `memory:`. Given a store URL, returns that store's
  * default file location. Throws `StoreUrlError`.
  */
 export function parseFilesUrl(text: string): FilesUrl {

@@ -104,7 +104,7 @@ export async function postgresStore(options: PostgresStoreOptions): Promise<Stor
     }
     const shared = {
       ...limits,
-      /** Scales with the number of active writers, as each commit adds load on the database and all servers. */
+      /** Batch for longer when more servers are writing, as each commit loads the database and every server. */
       get gatherMsMax() {
         return limits.gatherMsMax * session.writers()
       },

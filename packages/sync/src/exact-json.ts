@@ -1,6 +1,6 @@
 /**
- * Parses JSON without silent rounding. As a double, a 64-bit id such as 11436577327154390729 would change. An integer
- * is accepted only if it round-trips to the same digits. Decimals are rounded as usual.
+ * Parses JSON without silently rounding integers, such as the 64-bit id 11436577327154390729. An integer is accepted
+ * only if it keeps its digits when converted to a double and back. Decimals are rounded as usual.
  */
 import type { JsonValue } from '@joinery/core'
 import { isExactNumber } from '@joinery/core/exact-number'

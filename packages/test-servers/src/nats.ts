@@ -34,7 +34,7 @@ export interface NatsSites {
 
 export interface NatsSitesOptions {
   readonly leaves: readonly string[]
-  /** Whether each site has a JetStream domain, which sites need to fetch from each other. Default true. */
+  /** Whether each site has a JetStream domain. Sites cannot fetch from each other without one. Default true. */
   readonly domains?: boolean
   /** Whether leaf links forward the operations subject, as other kinds of agent require. Defaults to `!domains`. */
   readonly isOpen?: boolean

@@ -6,7 +6,7 @@ import { afterDispatch, changeAsStep } from './effects.ts'
 import { type CollaborationOptions, mayEdit, textOf } from './options.ts'
 
 export function suggestionCommands(options: CollaborationOptions): Partial<RawCommands> {
-  // When dispatching, read the document: the editor's list lags, and misses suggestions made by this command chain.
+  // When dispatching, read suggestions from the document: the editor state lacks those made by this chain.
   const hasSuggestion = ({ state, tr, dispatch }: CommandProps, only?: { readonly id: string }): boolean => {
     if (only === undefined && tr.docChanged && isSuggesting(state)) return true
     const open = dispatch ? suggestions(textOf(options)).all : shownSuggestions(state)

@@ -2,7 +2,7 @@
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import type { Compression } from '@joinery/sync'
 
-/** The fastest level. Documents are already columnar: higher levels save another sixth at three times the cost. */
+/** The fastest level. Documents are already columnar, so higher levels save only about 17% at triple the cost. */
 const LEVEL = 1
 
 export const nodeCompression: Compression = {

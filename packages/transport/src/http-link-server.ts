@@ -13,7 +13,7 @@ export interface HttpLinksOptions<E extends LinkEvents = LinkEvents> {
   readonly newName: () => string
   readonly scheduler: Scheduler
   readonly frameBytesMax: number
-  /** Maximum number of connections. They hold no socket, so socket limits do not bound them. */
+  /** Maximum number of long-polling connections. They do not keep a socket open, so socket limits do not apply. */
   readonly linksMax: number
   readonly onConnection: (link: Link) => E
 }

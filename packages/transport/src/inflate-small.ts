@@ -1,7 +1,7 @@
 /**
- * Decompresses small messages on the main thread. Browsers compress every keystroke, and `ws` would pass each through
- * the thread pool several times, with a stream that stays allocated for the connection. It has no option for this, so
- * one method of its extension is wrapped. Large, fragmented and invalid messages are still left to `ws`.
+ * Decompresses small messages on the main thread. Browsers compress every keystroke, and `ws` would pass each message
+ * through the thread pool several times and keep a zlib stream per connection. `ws` has no synchronous option, so this
+ * wraps a method of its deflate extension. `ws` still handles large, fragmented and invalid messages.
  */
 import { constants, inflateRawSync } from 'node:zlib'
 import type { WebSocket } from './ws.ts'
@@ -22,7 +22,7 @@ export function inflateSmallMessages(webSocket: WebSocket): void {
   extension.decompress = (data, isLast, done) => {
     const isSmall = isFirst && isLast && data.length <= SMALL_BYTES
     isFirst = isLast
-    // Leave closing connections to the thread pool, because rate limits no longer apply to them.
+    // A closing connection is no longer rate-limited, so inflate its messages off the main thread.
     const message = isSmall && webSocket.readyState === webSocket.OPEN ? inflate(data) : undefined
     if (message === undefined) inPool(data, isLast, done)
     else process.nextTick(done, null, message)

@@ -13,8 +13,8 @@ export function nodeScheduler(nowMs: () => number): Scheduler {
 }
 
 /**
- * Runs tasks after the I/O events of an event loop turn, so that their results are batched. Tasks scheduled by those
- * tasks, such as sending an update, still run in the same turn. Any further ones wait, so that I/O is not starved.
+ * Runs tasks after the I/O events of an event loop turn, so that their results are batched. One round of follow-up
+ * tasks, such as sending an update, runs in the same turn. Later rounds wait, so that I/O is not starved.
  */
 function endOfTurn(): (task: () => void) => void {
   let tasks: (() => void)[] = []

@@ -26,7 +26,7 @@ export interface UpgradeRefusal {
   readonly status: number
   /** The response body, sent as `application/problem+json`. */
   readonly problem: object
-  /** If set, the upgrade completes only to send this frame, since pages cannot read a refused upgrade's body. */
+  /** If set, the server upgrades, sends this frame and closes, as browsers hide the body of a refused upgrade. */
   readonly farewell?: Uint8Array
 }
 
@@ -196,7 +196,7 @@ function connect({ webSocket, socket, whole, compressed }: Connection, open: (li
     send(frame) {
       if (webSocket.readyState !== webSocket.OPEN) return
       gather(socket)
-      // Skip the callback for small writes: they usually flush this tick, and it would add about 10% to their cost.
+      // Small writes usually flush in this tick, so skip the callback, which would add about 10% to their cost.
       const onSent = frame.length + socket.writableLength > LITTLE_BYTES ? sent : undefined
       const message = compressed?.of(frame)
       // `ws` writes synchronously unless it compresses, so all three paths preserve the order.

@@ -46,7 +46,7 @@ const OPEN_MS_MAX = 30_000
 /** Time left for a pending attempt after `retryNow`, before a new attempt replaces it. */
 const OVERDUE_MS = 3_000
 
-/** Number of checks for unsent edits during a reconnect delay. Random delays also spread out early reconnects. */
+/** Number of checks for unsent edits per reconnect delay. The delay is random, so clients check at different times. */
 const LOOKS = 10
 
 /** Connects a session, and keeps it connected until `close`. */
@@ -66,7 +66,7 @@ export function connectWebSocket(options: WebSocketConnectionOptions): WebSocket
     try {
       listen(open(url))
     } catch (error) {
-      // For example, the page is not allowed to connect to this URL. Deferred, to avoid re-entering the caller.
+      // `open` can throw, as when the page may not use this URL. Report it later, to avoid re-entering the caller.
       scheduler.soon(() => {
         onError(error)
         lost()

@@ -52,7 +52,7 @@ export interface CheckedChange {
   readonly texts: ReadonlySet<string>
 }
 
-/** Throws `CATALOG_DELTA_*`. */
+/** Validates a delta from another node. Throws `CATALOG_DELTA_*`. */
 export function admitDelta(given: unknown, options: AdmissionOptions): AdmittedDelta {
   if (typeof given !== 'object' || given === null || Array.isArray(given))
     refuse('MALFORMED', 'a delta must be a JSON object')

@@ -9,7 +9,7 @@ import type { CatalogLimits } from '../limits.ts'
 import { type ChangeRange, ChangeSet, type ChangeSetJson } from './change-set.ts'
 
 const PREFIX = `${ownValuePrefix}catalog/consumer/`
-/** Key that is set when a catalog first uses the store. If it exists, page versions may already have been issued. */
+/** Marks a store that a catalog has used before, and for which page versions may already have been issued. */
 const USED = `${ownValuePrefix}catalog/begun`
 
 /** Acknowledges named changes, a page version, or everything returned since the last request without a cursor. */
@@ -49,8 +49,8 @@ export class Consumer {
   }
 
   /**
-   * Starts a new chain of pages. Its versions must not acknowledge anything from the previous chain: the consumer may
-   * have lost those deltas, and the new chain may not repeat them until a later page.
+   * Starts a new chain of pages. Acknowledging one of them must not acknowledge deltas from the previous chain: the
+   * consumer may have lost those deltas, and the new chain may not repeat them until a later page.
    */
   startChain(): void {
     this.#returned = new ChangeSet()

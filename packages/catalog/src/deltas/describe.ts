@@ -21,7 +21,10 @@ export interface CatalogChange {
   readonly effects: readonly RowEffect[]
 }
 
-/** Throws `CORE_DECODE_*` if malformed, `CATALOG_DELTA_FOREIGN` unless the change only writes one shard's entries. */
+/**
+ * Decodes a change. Throws `CORE_DECODE_*` if it is malformed, and `CATALOG_DELTA_FOREIGN` if it does anything other
+ * than write the entries of a single shard.
+ */
 export function readCatalogChange(bytes: Uint8Array): CatalogChange {
   const change = openChange(bytes)
   const effects = plainEffects(change).map(rowEffect)

@@ -32,7 +32,7 @@ export interface FeedOptions {
   readonly cursor?: string | undefined
 }
 
-/** Without a cursor, starts a new chain of pages. Throws `CATALOG_CURSOR_INVALID`. */
+/** Reads a page of deltas, starting a new chain of pages if there is no cursor. Throws `CATALOG_CURSOR_INVALID`. */
 export function readFeed(consumer: Consumer, { document, cursor, ...limits }: FeedOptions): DeltaPage {
   const from = cursor === undefined ? undefined : readCursor(cursor)
   const page = new PageWriter(limits)
@@ -97,7 +97,7 @@ class PageWriter {
 function pendingOf(shard: Shard, document: ShardDocument, acknowledged: ChangeSet): Pending[] {
   const { doc, ownDurable } = document
   const vector = acknowledged.vector(shard)
-  // Usually nothing is pending in most shards, and reading a log takes time.
+  // Compare versions first, because reading a log is slow and most shards have nothing pending.
   if (['before', 'equal'].includes(doc.version().compare(vector))) return []
   const changes = document.changesSince(vector)
   const own = doc.actor.id

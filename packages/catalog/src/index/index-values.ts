@@ -27,7 +27,7 @@ export interface IndexedDocument {
 export interface IndexedState extends IndexedDocument {
   /** Identifies the document's durable state in the store. */
   readonly state: string
-  /** Entries that exist only because of concurrent updates. */
+  /** Entries that were removed but survive because of a concurrent update. */
   readonly unadded: readonly EntryKey[]
 }
 

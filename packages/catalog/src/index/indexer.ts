@@ -32,7 +32,7 @@ export interface IndexerOptions {
 
 export class Indexer {
   readonly #options: IndexerOptions
-  /** Shards whose stored index is out of date, the one that has waited longest first. */
+  /** Shards whose stored index is out of date, ordered from longest to shortest wait. */
   readonly #due = new Set<Shard>()
   /** The document state at which each shard was packed. Set only while the store and the table hold the same data. */
   readonly #stored = new Map<Shard, string>()

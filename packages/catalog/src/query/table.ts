@@ -116,7 +116,7 @@ export class Table {
     this.#setUnadded(unadded)
   }
 
-  /** Entries of a shard that exist only because of concurrent updates. */
+  /** Returns a shard's entries that were removed but survive because of a concurrent update. */
   unadded(shard: Shard): EntryKey[] {
     const all = kinds.flatMap((kind) => Array.from(this.#unadded[kind], (id) => ({ kind, id })))
     return all.filter((entry) => shardOf(entry) === shard)

@@ -10,7 +10,7 @@ function pathOf(url: StoreUrl): string | undefined {
   return url.kind === 'leveldb' ? join(path, 'owner.pid') : `${path}.pid`
 }
 
-/** Writes the PID file. Call only while the store is open, so that its lock excludes other writers. */
+/** Writes the PID file. Call only while the store is open, so that the store's lock excludes other writers. */
 export function markOwner(url: StoreUrl, pid: number): void {
   const path = pathOf(url)
   try {

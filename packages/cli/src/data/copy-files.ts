@@ -93,7 +93,7 @@ async function endAt(address: string, role: 'source' | 'target', { stderr }: Env
   }
 }
 
-/** Returns the file location that the server uses. Falls back to `named` if it is unusable or equals `other`. */
+/** Returns the server's file location, or `named` if that location is unusable or equals `other`. */
 function placeOf({ named, of }: End, other: FilesUrl): FilesUrl {
   const known = of?.known
   if (known === undefined || [UNKNOWN_FILES_PLACE, 'memory:', formatFilesUrl(other)].includes(known)) return named
@@ -103,7 +103,7 @@ function placeOf({ named, of }: End, other: FilesUrl): FilesUrl {
 /** Throws `UsageError` if the source is empty because it is mistyped, unmounted or not the store's file location. */
 async function requireEmpty(source: FileStore, { of }: End, url: FilesUrl, environment: Environment): Promise<void> {
   if (of !== undefined) {
-    // The ownership marker is in the location that the server uses, so check it only there.
+    // Check ownership only in the location that the server uses, since no other location has the marker.
     const owner = of.known === undefined || of.known === formatFilesUrl(url) ? of.owner : undefined
     await requireFilesOf(source, { ...of, owner, url, advice: ADVICE }, environment)
   } else if (url.kind === 'folder' && !existsSync(url.path)) {

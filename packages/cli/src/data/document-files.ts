@@ -276,7 +276,7 @@ export class DocumentFiles {
     if (!this.#target) return
     await this.#rememberPlace(this.#target)
     const nowMs = this.#work.environment.nowMs()
-    // Detect lost documents by their files: exports do not list omitted documents, and damage can destroy their ids.
+    // Infer lost documents from their files: exports do not list them, and damage can make their ids unreadable.
     await markLostGrants(this.#target, this.documents)
     await listLostFiles(this.#target, [...this.#lost, ...this.#omitted], nowMs)
     if (this.#store)

@@ -71,7 +71,7 @@ export function placeOfFiles(store: StoreUrl, place: string | undefined, advice:
   return place === undefined ? filesBeside(store) : lastingFiles(place)
 }
 
-/** Returns the store URL that has the files folder next to it. If the store is a symlink, also tries its target. */
+/** Returns the store URL whose directory contains the files folder. For a symlink, also tries its target. */
 export function besideFiles(store: StoreUrl, { owner }: KnownFiles): StoreUrl {
   if (!('path' in store) || !owner?.hasWritten) return store
   const hasFolder = (url: StoreUrl): boolean => {

@@ -14,7 +14,10 @@ const CLOSED_BECAUSE = {
   unnamed: 'it may be an unidentified document omitted from a backup (joinery forget-left-out disables this check)',
 }
 
-/** Lists documents whose grants may be stale, for which the import blocked access or skipped versions and files. */
+/**
+ * Prints the documents that the import locked, or whose versions and files it skipped, because their grants may be
+ * stale.
+ */
 export function printGuarded(stderr: Output, { closed, withheld }: ImportGuard): void {
   const print = (text: string) => stderr.write(`${printable(text)}\n`)
   for (const { key, reason } of closed) {

@@ -1,6 +1,6 @@
 /**
- * Records in an archive which files are missing from it. Damage is only found while reading the files, so the notes are
- * appended as extra pieces. The format is unchanged: earlier releases restore a note as a harmless stray piece.
+ * Adds notes to an archive that list its missing files. They are appended as extra pieces, because damage is only found
+ * while reading. The format is unchanged: earlier releases restore a note as a harmless unused piece.
  */
 
 import type { DamagedFile, FilePiece } from '@joinery/server'

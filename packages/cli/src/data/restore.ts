@@ -105,7 +105,7 @@ function requireWhole(leftOut: LeftOut | undefined, { stderr }: Environment): vo
 
 const RULES = 'rules/'
 
-/** Warns about tenants without rules: imports skip rules, which leaves documents without grants open to all. */
+/** Warns about tenants without access rules. Imports skip rules, so anyone can open a document with no grants. */
 async function warnOfMissingRules(store: Store, tenants: readonly string[], { stderr }: Environment): Promise<void> {
   const present = new Set<string>()
   for (const { name } of await store.values(RULES, ({ record }) => void present.add(record.id))) present.add(name)

@@ -5,8 +5,7 @@ import type { Auth, Authenticator } from '@nats-io/transport-node'
 import { UsageError } from '../failure.ts'
 
 /**
- * Returns an authenticator that re-reads its file on every connect. If the file is invalid, it uses the last secret.
- *
+ * Returns an authenticator that re-reads its file on every connect, falling back to the last valid secret.
  * @param make creates the authenticator; for an invalid secret, either `make` or its result must throw
  */
 export function fromFile(option: string, path: string, make: (text: string) => Authenticator): Authenticator {

@@ -41,7 +41,7 @@ export class Readers<S extends FieldSpecs> {
     })
   }
 
-  /** Resubscribes a listener from the keys in `before` to those in `now`. */
+  /** Unsubscribes a listener from the keys in `before` and subscribes it to the keys in `now`. */
   move(listener: () => void, before: ReadonlySet<string>, now: ReadonlySet<string>): void {
     for (const key of before) {
       const listeners = this.#listeners.get(key)

@@ -59,7 +59,7 @@ export function selectWith<S extends FieldSpecs, T>(
 
 const NOTHING: readonly unknown[] = []
 
-/** Returns the JSON of each CRDT container in `value`. Containers mutate in place, so identity reveals no changes. */
+/** Returns the JSON of each CRDT container in `value`, to detect changes: containers are mutated in place. */
 export function shownIn(value: unknown): readonly unknown[] {
   if (typeof value !== 'object' || value === null) return NOTHING
   if ('toJSON' in value && typeof value.toJSON === 'function') return [value.toJSON()]
@@ -82,7 +82,7 @@ function memberOf(value: JsonValue | undefined, key: string | number): JsonValue
   return (value as { readonly [key: string | number]: JsonValue })[key]
 }
 
-/** Detects remnants of a deleted record: a map hides them if a required field is missing, but `find` does not. */
+/** Whether a map hides this key because its record was deleted and lacks a required field. `find` still sees it. */
 const isHiddenKey = (parent: object | undefined, key: string | number): boolean =>
   parent !== undefined && 'getLww' in parent && !(parent as OrMap).has(`${key}`)
 

@@ -24,8 +24,8 @@ export interface BrowserStorageOptions extends Pick<IndexedDbStoreOptions, 'limi
 }
 
 /**
- * Stores documents in IndexedDB, with one client per tab. All tabs share the storage and one connection: one tab holds
- * both, and another takes over when it closes.
+ * Stores documents in IndexedDB, with one client per tab. All tabs share the storage and one connection. One tab owns
+ * both; when that tab closes, another takes over.
  *
  * If the browser denies storage, documents are kept in memory, as reported by `client.status.storage`. Without Web
  * Locks only one tab works; documents in other tabs fail with `CLIENT_STORAGE_LOCKED`.

@@ -95,7 +95,7 @@ function storageIn(database: IDBDatabase): FileStorage {
         records.put(file, nameOfKey(file))
         if (content !== undefined) contents.put(content, nameOfKey(file))
       }).catch(async (error: unknown) => {
-        // The caller will evict files, which frees quota only after their blobs have been garbage-collected.
+        // Release the blobs, so that the files the caller is about to evict actually free their quota.
         if (isFull(error)) await blobs.release()
         throw error
       }),

@@ -71,7 +71,7 @@ export interface ReplicaOptions<S extends FieldSpecs> {
   readonly schema: Schema<S>
   readonly types: TypeTable | undefined
   readonly seed: Seed | undefined
-  /** Appended to the incarnation of a locally created document. Identifies the migrations it starts with. */
+  /** Appended to a locally created document's incarnation id. Names the migrations that it does not need. */
   readonly incarnationSuffix?: string
   /** The document's type name on the server. */
   readonly type: string

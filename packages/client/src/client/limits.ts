@@ -20,7 +20,7 @@ export const defaultLiveLimits = {
   connectRetryMsMin: 250,
   /** Maximum reconnect delay. The client notices within this time that the network is back. */
   connectRetryMsMax: 30_000,
-  /** An `auth` call that takes longer is reported in the status and repeated. A late result is still used. */
+  /** Timeout after which a pending `auth` call is reported in the status and retried. A late result is still used. */
   authTimeoutMs: 30_000,
   /** Maximum number of connections to the server. Each carries up to 1,000 documents by default. */
   connectionsMax: 16,

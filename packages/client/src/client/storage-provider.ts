@@ -12,8 +12,8 @@ export interface StorageProvider {
   /** Resolves to undefined if the platform denies storage. Rejects if the storage exists but cannot be read. */
   open(): Promise<Store | undefined>
   /**
-   * Releases the provider's resources when the client closes without an open store, so other clients can open it. If
-   * omitted, an unusable store is closed immediately.
+   * Releases the provider's resources when the client closes without an open store, so that other clients can open the
+   * storage. If this method is omitted, an unusable store is closed immediately.
    */
   close?(): Promise<void>
   /** Set if several tabs share the storage. */
@@ -63,7 +63,7 @@ export interface Tabs {
   shareSocket(open: OpenWebSocket, nowMs: () => number): OpenSharedSocket
   /** Calls `listener` when another tab connects. Returns a function that announces this tab's connection. */
   onOnline?(listener: () => void): () => void
-  /** Locks a document against being opened in any tab. Returns an unlock function, or `taken` if it is open. */
+  /** Prevents all tabs from opening a document. Returns an unlock function, or `taken` if a tab has it open. */
   alone(tenant: string, id: string): Promise<(() => void) | 'taken'>
   /** Waits for a lock that all tabs share. Returns a function that releases it. */
   lock?(name: string): Promise<() => void>

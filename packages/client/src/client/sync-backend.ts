@@ -120,7 +120,7 @@ export class SyncBackend implements Backend {
 
   async unsent(): Promise<readonly string[]> {
     const storage = await this.storage.storage
-    // The edits belong to a user, and only the server knows whether that user is still signed in.
+    // Wait for the server to confirm who is signed in, since unsent edits are listed per user.
     if (this.#context.person && this.#options.user === undefined) await this.#connections.firstAttempt
     try {
       const found = storage === undefined ? [] : await unsentIn(storage, this.#context)
@@ -131,7 +131,7 @@ export class SyncBackend implements Backend {
   }
 
   async #forgetIdle(): Promise<void> {
-    // Clean up only when online: the server's store id is needed, and offline the user has only the local copies.
+    // Clean up only when online: cleanup needs the server's store id, and an offline user needs the local copies.
     await this.#connections.firstAttempt
     if (!this.#context.session.online) return
     const storage = await usableStorage(this.#context)

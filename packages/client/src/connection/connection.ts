@@ -74,7 +74,7 @@ export class Connection {
       this.#failed = true
       this.#renewal?.stop()
       const failure = this.#failure()
-      // When tabs share a connection attempt, only one of them receives the refusal.
+      // Keep an earlier refusal of this key: if tabs share a connection attempt, only one is told why it failed.
       if (session.goodbye || key() !== this.#refusedKey) this.error = failure
       const isRefused = this.error?.code === 'CLIENT_UNAUTHENTICATED'
       this.#refusedKey = isRefused ? key() : undefined
@@ -100,7 +100,7 @@ export class Connection {
     this.#renewal.begin(key())
   }
 
-  /** Sends a renewed token. If it is too long for this session, reconnects, which either works or reports why. */
+  /** Sends a renewed token. If it exceeds this session's size limit, reconnects instead and reports any failure. */
   #replace(credential: string): void {
     const { session, onKey } = this.#options
     if (bytesOf(credential) > session.credentialBytesMax) this.again()

@@ -41,7 +41,7 @@ export class Connections {
   #attempted: (() => void) | undefined
   readonly first: Line
   readonly credentials: Credentials
-  /** The `auth` option. A function is wrapped so that it is called again if it does not settle. */
+  /** The `auth` option. If it is a function, it is wrapped to retry calls that time out. */
   readonly auth: ClientOptions['auth']
   /** Resolves when the first attempt to connect has succeeded or failed, or the client is closed. */
   readonly firstAttempt: Promise<void> = new Promise((resolve) => {

@@ -49,14 +49,14 @@ export class DeviceUser {
     return person === undefined || person === this.#first ? tenant : `${tenant}\n${person}`
   }
 
-  /** Loads the device's first user and, unless the current user is known, resumes as the last one. */
+  /** Loads the device's first and last user. If the current user is unknown, assumes that it is the last user. */
   async resume(store: Store): Promise<void> {
     this.#store = store
     const stored = await this.read(store)
     this.turn.person ??= stored?.last
     this.#isUnclaimed = this.turn.person === undefined
     if (this.turn.person === stored?.last) return
-    // Write before any document is read: another tab may be about to claim the stored data for another user.
+    // Record the user before reading any document: another tab may be about to claim the data for someone else.
     await this.#write().catch(() => {
       // Retry in the background, where failures are reported.
       this.#keep()

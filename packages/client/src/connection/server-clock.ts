@@ -69,7 +69,7 @@ export class ServerClock {
     const store = this.#store
     if (store === undefined) return
     const first = this.#firstOffsetMs === 0 ? undefined : String(this.#firstOffsetMs)
-    // Order matters: the second value marks the first as valid.
+    // Write `CLOCK_NAME` last, because it marks the value under `FIRST_OFFSET_NAME` as valid.
     store
       .setValue(FIRST_OFFSET_NAME, first)
       .then(() => store.setValue(CLOCK_NAME, String(this.#offsetMs)))

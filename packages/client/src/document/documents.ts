@@ -127,7 +127,10 @@ export class Documents {
     return this.#holdBack(id, ended)
   }
 
-  /** Closes a document once loading has revealed any unsent edits. Does not wait if the client is closing. */
+  /**
+   * Waits for a document to load, so that its unsent edits are known, and then closes it. Skips the wait if the client
+   * is closing.
+   */
   async #whenLoaded(document: Document): Promise<void> {
     if (!document.isReady) await Promise.race([loadingOf(document), this.closing])
     return document.end()

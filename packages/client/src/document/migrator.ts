@@ -37,7 +37,7 @@ export class Migrator<S extends FieldSpecs> {
   readonly #tools: MigratorTools
   /** The document's incarnation id, if the document was empty at the last check. */
   #blank: string | undefined
-  /** The incarnation created on this device. It has no migration suffix if first opened without migrations. */
+  /** The incarnation created on this device. Has no suffix if the document was first opened without migrations. */
   #created: string | undefined
   /** The incarnation known to be fully migrated. */
   #done: string | undefined

@@ -79,9 +79,9 @@ export class PresenceState implements DocPresence {
   }
 
   /**
-   * Clears the state when another user signs in.
-   * @param isAtStart whether the first connection attempt identified the user. The state is then theirs and is kept,
-   *   unless it was already sent over another tab's connection.
+   * Clears the presence state when another user signs in.
+   * @param isAtStart whether the first connection attempt identified the user. If so, the state belongs to that user
+   *   and is kept, unless it was already sent over another tab's connection.
    */
   changeUser(isAtStart: boolean): void {
     if (!isAtStart || this.#sentMs > Number.NEGATIVE_INFINITY) this.#state = GONE

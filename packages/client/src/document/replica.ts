@@ -237,7 +237,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
       // `doc.ready` has the error, and there is nothing to move.
     })
     if (!this.#isReady) return
-    // A closed document, too, may have changes that could not be written before.
+    // Move the document even if it is closed, since it may still have unwritten changes.
     if (this.#copy.log !== undefined) await this.#copy.move(storage, this.#parked.parked)
     else if (!this.#closed) await this.#join()
   }
@@ -338,8 +338,8 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   /**
-   * Corrects the timestamps of changes made before the first connection, when the clock had not been checked against
-   * the server's. Returns true if it replaces the state, which then subscribes by itself once it is written.
+   * Corrects the timestamps of changes made before the device's clock was first checked against the server's. Returns
+   * true if it replaced the state. The subscription then starts automatically once that state is written.
    */
   #correctTimes(): boolean {
     const { isKnown, firstOffsetMs } = this.#options.context.clock
@@ -475,7 +475,10 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     return this.#beginAgain(state, new SessionRefusal('clock_skew', 'the device clock was wrong'))
   }
 
-  /** Restarts empty under a new actor. Pending edits move to `refused`, as does the content if the server lost it. */
+  /**
+   * Resets to an empty document under a new actor. Moves pending edits to `refused`, along with the whole local copy if
+   * the server has lost the document.
+   */
   #beginAgain(state: ReplicaState<S>, refusal: SessionRefusal): Promise<void> {
     const isLost = refusal.code === 'incarnation_mismatch' && state.synced && !this.#subscription.isSuperseded
     const parked = [...(isLost ? this.#parked.takeCopy() : []), ...this.#parked.take(refusal)]

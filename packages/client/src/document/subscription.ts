@@ -143,7 +143,7 @@ export class Subscription<S extends FieldSpecs> {
     this.#session.add(state.remote)
   }
 
-  /** Builds the document from the server's content, if it was blank when the subscription started. */
+  /** Builds a document from the server's content. Used if the local copy was blank when the subscription started. */
   #make({ doc: blank, actor, remote }: ReplicaState<S>, base: readonly Uint8Array[]): SchemaDoc<S> {
     if (base.length === 0) return blank
     const there = this.#copy.load(base, actor)

@@ -49,7 +49,7 @@ export class UndoHistory {
     this.#options = options
   }
 
-  /** Undefined until the saved steps are loaded, because the document's only manager is initialized from them. */
+  /** The undo manager. Undefined until the saved steps are loaded, because it is created from them only once. */
   get manager(): GestureUndoManager | undefined {
     this.#isWanted = true
     return this.#isResumed ? this.#current() : undefined
@@ -170,8 +170,8 @@ export class UndoHistory {
   }
 
   /**
-   * Schedules a fix for counters that this user and another have both restored through undo. Runs only if no edit is
-   * pending: were this user's restoration discarded later, the fix would remove the only remaining total.
+   * Schedules a fix for counters that this user and another have both restored through undo. Skipped while edits are
+   * pending: if this user's undo were discarded later, the fix would have removed the only remaining total.
    */
   repair(doc: { change(mutate: () => void): unknown }, replica: { readonly pending: number }): void {
     if (!this.#manager?.needsRepair) return

@@ -83,7 +83,7 @@ export async function nameVersion(
   return fromWire(await send(doc, { method: 'POST', body: JSON.stringify({ name, version, replace }) }))
 }
 
-/** Like `doc.saved()`, but rejects when offline: after an outage, the latest version would include later edits. */
+/** Like `doc.saved()`, but rejects when offline, since waiting could name a version that includes later edits. */
 async function savedWhileOnline(doc: Document): Promise<void> {
   let stop: (() => void) | undefined
   await new Promise((resolve, reject) => {

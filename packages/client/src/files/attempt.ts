@@ -80,7 +80,7 @@ export class Attempt {
     return this.#settle({ upload: { ...this.#file.upload, refusal: { message, problem } } })
   }
 
-  /** Handles a refused re-upload. The user is not asked: it is retried until it succeeds or the document is gone. */
+  /** Handles a refused re-upload, which is retried automatically until it succeeds or the document is gone. */
   async #refusedAgain(refusal: ClientError): Promise<Wait | undefined> {
     const { parts, transfer } = this.#with
     const code = refusal.problem?.code

@@ -8,7 +8,7 @@ import type { KeptFile } from './storage.ts'
 import { storedCopy } from './stored-copy.ts'
 import { refusalOf } from './transfer.ts'
 
-/** Returns whether the current user added this file, or undefined if only the server can tell and it is offline. */
+/** Returns whether the current user added this file, or undefined if that cannot be determined offline. */
 export async function wasAddedHere(context: ClientContext, file: KeptFile): Promise<boolean | undefined> {
   // If the file is already uploaded, decide from local data: it is not worth a server request.
   if (file.upload === undefined) return isInOwnEdit(context, file)

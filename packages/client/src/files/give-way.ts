@@ -6,7 +6,7 @@ import type { Uploads } from './types.ts'
 /** Space to free at first. A failed write does not report how much it needs, so this grows with each failure. */
 const ROOM_BYTES_FIRST = 262_144
 const GROWTH = 4
-/** If documents still cannot be written with this much space free, they must be on another disk: stop evicting. */
+/** Stop evicting once this much space is free. If writes still fail, the documents must be on another disk. */
 const ROOM_BYTES_MAX = 67_108_864
 
 /** Frees space whenever the status reports `CLIENT_STORAGE_FULL`. Returns a function that stops watching. */

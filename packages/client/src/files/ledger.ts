@@ -74,14 +74,14 @@ export class FileLedger {
       const file = kept && next(kept)
       if (kept === undefined || file === undefined) return
       const content = await this.#contentToMove(key)
-      // Evict other files only for the record of an unsent file.
+      // Evict other files to make room only if this file has not been uploaded yet.
       const isUnsent = file.upload !== undefined && !file.upload.isAgain
       if (await fits(isUnsent ? this.#writeEvicting(file, content) : this.#write(file, content))) return
       this.#postpone({ file, stored: this.#unwritten.storedOf(key) ?? kept })
     })
   }
 
-  /** Moves a file to `scope` in memory, when there is no space to copy it. Returns false if it is already there. */
+  /** Moves a file to `scope` in memory only, for use when storage is full. Returns false if `scope` already has it. */
   moveLater(key: FileKey, scope: string): Promise<boolean> {
     return this.#inTurn(() => {
       const kept = this.#files.get(nameOfKey(key))

@@ -11,7 +11,7 @@ import type { KeptFile } from './storage.ts'
 import { refusalOf, type Transfer } from './transfer.ts'
 
 /**
- * Returns the server's error if it does not have the file's document yet but local edits will create it. Throws that
+ * Returns the server's error if the file's document does not exist yet but local edits will create it. Throws that
  * error if the document will never arrive: the edits were refused, or there are none and `needsDocument` is set.
  */
 export async function missingDocument(

@@ -1,6 +1,6 @@
 /**
- * A file's origin restricts where it may be uploaded. It names the document incarnation that the file was added to and
- * the server-stored changes that this device has seen. The server accepts the upload only if it has both.
+ * A file's origin restricts where it may be uploaded. It names the incarnation that the file was added to and the
+ * server-stored changes that this device has seen. The server must have that incarnation and those changes.
  */
 import {
   type ActorId,
@@ -62,7 +62,7 @@ export async function isInCopy(parts: ClientParts, id: string, { incarnation, se
   return Object.entries(seen).every(([actor, last]) => dots.some((dot) => dot[0] === actor && dot[1] >= last))
 }
 
-/** Returns a file's `Origin`, extended with changes seen since it was added. A file without one gets `present`. */
+/** Returns a file's `Origin`, extended with changes seen since the file was added. Defaults to `present`. */
 export function originOf(file: KeptFile, present: Origin | undefined, nodeId: string): Origin | undefined {
   const { incarnation, seen = {} } = file
   if (incarnation === undefined) return present?.incarnation === file.upload?.movedFrom ? undefined : present
@@ -81,7 +81,7 @@ export async function belongsToCopy({ context }: ClientParts, file: KeptFile): P
   return isInOwnEdit(context, file)
 }
 
-/** Builds `Seen` within `ACTORS_MAX`. Favors the newest server actors, since server changes carry all grants. */
+/** Builds a version vector limited to `ACTORS_MAX`. Prefers the newest server actors, which write all grants. */
 function seenOf(dots: readonly Dot[], nodeId: string): Seen {
   const latest = new Map<ActorId, number>()
   for (const [actor, last] of dots) {

@@ -56,7 +56,7 @@ export class FileOwner {
     return (await hasCopyOf(this.#context, document)) ? [...scopes, JSON.stringify([nodeId, tenant])] : scopes
   }
 
-  /** Moves files that the current user added under other scopes into the user's own scope, and returns its files. */
+  /** Moves files that the current user added under other scopes into their own scope. Returns the user's files. */
   claim(): Promise<OwnFiles> {
     const done = this.#claimed.then(() => this.#claim())
     this.#claimed = done.catch(() => {

@@ -18,7 +18,7 @@ export function entriesOf(all: readonly Pending[], hash?: string, document?: Doc
   )
 }
 
-/** Selects entries to discard. Prefers refused or once-uploaded ones, since an unsent file has no other copy. */
+/** Selects entries to discard. Prefers refused or previously uploaded files, as unsent ones have no other copy. */
 export function entriesToDiscard(
   all: readonly Pending[],
   hash?: string,

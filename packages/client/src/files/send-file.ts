@@ -21,7 +21,7 @@ const DAMAGED_MAX = 3
 /** Errors after which the server has discarded the partial upload: wrong content, or too many parts. */
 const DISCARDED: ReadonlySet<string | undefined> = new Set(['FILE_DIFFERS', 'LIMIT_EXCEEDED'])
 
-/** Uploads a file. Returns undefined if it leaves the queue or its local content is missing or damaged. */
+/** Uploads a file. Returns undefined if the file is dequeued, or if its local content is missing or damaged. */
 export async function sendFile(kept: KeptFile, sending: Sending): Promise<Received | undefined> {
   const { ledger, transfer, onProgress } = sending
   const send = partSender(kept, sending)
@@ -59,7 +59,7 @@ function partSender(kept: KeptFile, { ledger, transfer, owner, origin }: Sending
       // The device may have synced the document since this attempt began.
       const incarnation = bound === undefined ? (await ledger.get(kept))?.incarnation : undefined
       if (incarnation !== undefined) bound = { incarnation, seen: {} }
-      // Sending `seen` makes the server require the document, which may have been deleted since the check.
+      // Send `seen` so that the server refuses the upload if the document was deleted since the last check.
       const required = kept.upload?.needsDocument && { seen: {} }
       const conditions = hasConditions && { ...required, ...bound, by: transfer.subject }
       return sendPart({ ...file, ...conditions }, part, options).catch((error: unknown) => {

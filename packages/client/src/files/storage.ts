@@ -31,7 +31,7 @@ export interface PendingUpload {
   readonly addedMs: number
   /** Set for a re-upload of a file that the server may have lost. */
   readonly isAgain?: boolean
-  /** The document incarnation that the file belonged to before `retry`. The local copy may still be on it. */
+  /** The incarnation that the file belonged to before `retry`. The local document may still have that incarnation. */
   readonly movedFrom?: string | undefined
   /** Set if an upload was refused because the document was missing. Later attempts require the document to exist. */
   readonly needsDocument?: boolean | undefined

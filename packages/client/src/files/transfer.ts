@@ -53,7 +53,7 @@ export class Transfer {
     if (!this.isOnline) throw new ClientError('CLIENT_OFFLINE', 'the client is offline')
   }
 
-  /** Calls `listener` now and on status changes while unauthenticated. Returns a function that stops watching. */
+  /** Calls `listener` if the client is signed out, now and on each status change. Returns an unsubscribe function. */
   whileSignedOut(listener: () => void): () => void {
     const check = (): void => {
       if (this.#client.status.lastError?.code === 'CLIENT_UNAUTHENTICATED') listener()

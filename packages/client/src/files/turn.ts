@@ -7,7 +7,7 @@ import { openDocument } from './origin.ts'
 
 export const turnOverError = (): ClientError => new ClientError('CLIENT_CLOSED', 'another user is signed in')
 
-/** Returns the sign-in period that owns new edits: the previous user's, until the new user's copy has loaded. */
+/** Returns the sign-in period that new edits belong to. It changes only once the new user's copy has loaded. */
 export function turnOfEdits(parts: ClientParts, document: string): Turn {
   const open = openDocument(parts, document)
   return open?.isReady ? open.turn : parts.context.turn

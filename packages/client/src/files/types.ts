@@ -45,7 +45,7 @@ export interface Files {
    * the type `application/octet-stream`.
    */
   read(document: DocumentOfFile, file: FileValue, options?: ReadOptions): Promise<Blob>
-  /** Like `read`, but returns an object URL for images and links. It holds a copy until `close` or page unload. */
+  /** Like `read`, but returns an object URL for images and links. Retains the file until `close` or page unload. */
   url(document: DocumentOfFile, file: FileValue, options?: ReadOptions): Promise<string>
   readonly uploads: Uploads
   /**

@@ -1,6 +1,6 @@
 /**
- * Record updates that did not fit in the storage. They take effect in memory, because uploading a file is what makes
- * its space reclaimable. If they are never written, the next client learns the same facts from the server.
+ * File records that could not be updated because the storage is full. The updates apply in memory, so that uploads can
+ * finish and make files evictable. If they are lost, the next client gets the upload state from the server.
  */
 import { type FileKey, type KeptFile, nameOfKey, type UnwrittenRecord } from './storage.ts'
 

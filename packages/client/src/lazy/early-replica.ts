@@ -56,8 +56,8 @@ export class EarlyReplica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   /**
-   * Passes the document to the backend's replica. A shown copy must wait until the storage is open: otherwise its edits
-   * would be sent without being stored, and the next page would reuse their operation ids.
+   * Passes the document to the backend's replica. If a copy is already shown, the storage must be open first. Otherwise
+   * edits would be sent without being stored, and the next page would reuse their operation ids.
    */
   #handOver(): DocReplica<S> | undefined {
     if (this.#next !== undefined || this.#isClosed) return this.#next

@@ -22,7 +22,7 @@ interface Expected {
   readonly cancel: () => void
 }
 
-/** Timeout for an expected row, which never arrives if its document is beyond `limit` or has since been deleted. */
+/** How long to wait for an expected row. It never arrives if its document is beyond `limit` or was deleted. */
 const EXPECTED_MS = 1_000
 
 export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements DocumentList<S, K> {
@@ -188,7 +188,7 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
       const before = this.#rows.get(id)
       this.#settle(id)
       this.#rows.delete(id)
-      // The document may only have left this list, so keep a newer cached row or another list's row.
+      // The document may still exist outside this list, so keep a newer cached row or use another list's row.
       if (isSameRow(known.get(id), before)) known.set(id, this.#source.sent(id))
     }
     if (isWhole) {

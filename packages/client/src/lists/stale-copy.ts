@@ -17,7 +17,10 @@ export function mergingFields({ root }: Document, fields: ListQuery['fields']): 
   return Object.keys(fields).filter((name) => MERGING.includes(tagOf(root[name] as Container)))
 }
 
-/** Returns a document's row without unsent edits, or undefined if its history is too short. As slow as a load. */
+/**
+ * Returns a document's row as it was before the unsent edits, or undefined if the history does not go back that far.
+ * Costs as much as loading the document.
+ */
 export function uneditedRow(document: Document, fields: ListQuery['fields']): Shown | undefined {
   const { state } = partsOfDocument(document.facade).replica
   if (state === undefined) return undefined

@@ -83,7 +83,7 @@ function inspect(storage: OpenStorage, context: ClientContext, id: string): Prom
 async function requireSent(storage: OpenStorage, context: ClientContext, id: string): Promise<void> {
   const { pending, parked, leftBehind, found } = await inspect(storage, context, id)
   const { lacking, role } = found?.access ?? {}
-  // Keep changes that the server lost, unless access was revoked: then the loss is unconfirmed and removal is normal.
+  // Refuse to remove changes that the server has lost. If access was revoked, the loss is unconfirmed, so allow it.
   if (lacking && role !== 'none') refuse('CLIENT_UNSENT', lacking)
   const count = pending.length + parked.length + leftBehind.length
   if (count > 0) refuse('CLIENT_UNSENT', `"${id}" has ${count} unsynced edits`)

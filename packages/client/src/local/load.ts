@@ -84,8 +84,8 @@ export async function loadReplica({ store, epoch }: OpenStorage, options: LoadOp
 }
 
 /**
- * Returns whether an actor's write-ahead changes might not load together with the stored content, because they have
- * dependencies or gaps. They would then be applied one by one, which a document refuses for its own actor.
+ * Returns whether an actor's write-ahead changes have dependencies or gaps, and so may fail to load with the stored
+ * content. They would then need to be applied later, but a document rejects incoming changes by its own actor.
  */
 function mayBeUnfinished(actor: ActorId, leftBehind: readonly Uint8Array[]): boolean {
   const headers = leftBehind.map((bytes) => openChange(bytes).header)

@@ -336,7 +336,7 @@ export class LocalCopy<S extends FieldSpecs> {
     const { actor, first, length, deps } = openChange(bytes).header
     const isKnown = (): boolean => doc.known(actor) >= first + length - 1
     if (isKnown()) return true
-    // Do not let the document buffer the change: applied later, it would never become pending or be sent.
+    // Check dependencies first: a change that is buffered and applied later would never be queued for sending.
     if (doc.known(actor) < first - 1 || deps.some((dep) => doc.known(dep.actor) < dep.counter)) return false
     this.#isTaking = true
     try {
@@ -468,7 +468,7 @@ export class LocalCopy<S extends FieldSpecs> {
     for (const observer of this.observers) observer.stored(new Set(stored.map(nameOf)))
     const log = this.#log
     log?.mark({ storedAtMs, ...withStored(log.record, state.actor.id, stored) })
-    // Save now: changes that appear never to have been synced would be replayed into a later incarnation.
+    // Save the first sync now. Otherwise the changes would look unsynced and be replayed into a later incarnation.
     if (isFirst) void log?.save()
     this.#options.onStatus()
   }

@@ -58,7 +58,7 @@ export interface ParkedEdit extends RefusedEdit {
 }
 
 export const EPOCH_NAME = 'client/epoch'
-/** A fake epoch for an actor that may have sent unwritten changes. No release, however old, reuses such an actor. */
+/** A fake epoch for an actor that may have sent unwritten changes. Keeps even old releases from reusing the actor. */
 export const AHEAD_EPOCH = 'ahead'
 export const CLOCK_NAME = 'client/clock'
 /** Stored instead of a clock offset while the storage is new and nothing in it has ever been sent. */

@@ -20,7 +20,7 @@ export function connectWaitMs({ host, limits }: Timing, failures: number): numbe
   return equalJitter(waitMs, (bound) => host.random() * bound)
 }
 
-/** Retries a storage operation until it succeeds. Throws a `ClientError` if it fails once `isOver` is true. */
+/** Retries a storage operation until it succeeds. Once `isOver` returns true, a failure throws a `ClientError`. */
 export async function retryUntil(
   isOver: () => boolean,
   run: () => Promise<void>,

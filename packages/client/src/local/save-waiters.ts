@@ -28,7 +28,7 @@ export class SaveWaiters {
     this.settle(0)
   }
 
-  /** Resolves the waiters before `oldest`, the oldest change still pending. By default, resolves all. */
+  /** Resolves callers waiting for changes before `oldest`, the oldest pending change. By default, resolves all. */
   settle(oldest: number = Number.POSITIVE_INFINITY): void {
     const done = this.#waiting.filter(({ order }) => order < oldest)
     this.#waiting = this.#waiting.filter(({ order }) => order >= oldest)

@@ -33,7 +33,7 @@ export function joinPending<S extends FieldSpecs>(
     const found = localChange(bytes, order, 'written')
     const own = mine.get(nameOf(found))
     mine.delete(nameOf(found))
-    // This tab may know that the server has stored a change before the record says so.
+    // Skip a change that this tab knows the server has stored, even though the record still lists it as pending.
     if (own === undefined && found.actor === actor.id) return []
     order = own?.order ?? order
     return [own === undefined ? found : Object.assign(own, { state: 'written' } as const)]

@@ -16,7 +16,7 @@ import type { Timing } from './retry.ts'
 import { OWN, writePosition } from './stored-log.ts'
 import type { UnwrittenUpdates } from './unwritten-updates.ts'
 
-/** This many commits within `markDelayMs` start a burst. A burst itself costs two extra commits. */
+/** The number of commits within `markDelayMs` that starts a burst. A burst itself costs two extra commits. */
 const BURST_COMMITS_MIN = 3
 
 /** Only the browser's write-ahead log provides `writeBehind`, so other bundles omit this module. */
@@ -92,11 +92,11 @@ export class WriteBehind<S extends FieldSpecs> {
     const isShared = [...copy.observers].some((observer) => observer.isShared())
     if (isKept && isNext && !isShared && this.#joinBurst()) this.#sendAhead(change)
     else void log.write()
-    // Check again later: a listener's edit arrives here before the update that triggered it.
+    // Save the updates in a microtask too: a listener's edit arrives here before the update that triggered it.
     queueMicrotask(() => this.#keepUpdates() || log.write())
   }
 
-  /** Commits the edits that were sent ahead, then marks the actor as reusable again. */
+  /** Commits the edits that were sent before being stored, then marks the actor as reusable again. */
   endBurst(): void {
     this.#cancelPeriod?.()
     this.#cancelPeriod = undefined

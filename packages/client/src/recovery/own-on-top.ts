@@ -43,7 +43,7 @@ export function ownOnTop<S extends FieldSpecs>(
   return lacking.slice(1).map(({ order }, i) => localChange(written[i] as Uint8Array, order, 'made'))
 }
 
-/** Serializes the effects of the edits after a seed. Ignores list indices and counter totals, which seeds shift. */
+/** Serializes the effects of the edits after a seed, ignoring list indices and counter totals, which depend on it. */
 function effectsOf<S extends FieldSpecs>(
   copy: LocalCopy<S>,
   base: readonly Uint8Array[],

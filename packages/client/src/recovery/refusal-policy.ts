@@ -23,7 +23,7 @@ export type RefusalAction =
   /** Like `ask-and-wait`, when this device has no snapshot for the server and sending its history did not help. */
   | 'cannot-restore'
 
-/** The number of retries before the application is notified, so that other clients can resend missing dependencies. */
+/** Retries before the application is notified. The delay lets other clients resend missing dependencies. */
 const OTHERS_ATTEMPTS = 10
 
 /** @param attempts the number of attempts since the server last stored a change. */

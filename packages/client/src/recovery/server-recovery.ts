@@ -44,8 +44,8 @@ export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
   }
 
   /**
-   * The fallback if a snapshot was merged while edits were pending, which makes it impossible to exclude those edits.
-   * If this returns undefined too, the application is notified when an edit is refused.
+   * Returns recovery data that includes pending edits, for when a snapshot merge has made them impossible to exclude.
+   * If there is no such data either, returns undefined, and the application is notified when an edit is refused.
    */
   #withPending(): readonly Uint8Array[] | undefined {
     const { state } = this.#copy

@@ -106,8 +106,8 @@ class Rebuilding<S extends FieldSpecs> {
   }
 
   /**
-   * Finds edits that would apply without edit `index`, but incorrectly: for example, an undo of that edit would
-   * duplicate what it deleted. Replays all later edits to the same fields, so this object cannot be used afterwards.
+   * Finds edits that would have the wrong effect if edit `index` were removed: undoing a removed deletion, for example,
+   * would duplicate the content. Replays later edits to the same fields, leaving this object unusable.
    */
   dependentOn(index: number): number[] {
     const fields = this.edits.map((edit) => fieldsOf(edit, this.#tools))

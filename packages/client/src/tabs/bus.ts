@@ -62,7 +62,7 @@ export class Bus extends TabLocks {
     this.#channel.postMessage(message)
   }
 
-  /** Acquires a lock and releases it on `close()` at the latest, because calls to other tabs hang after that. */
+  /** Acquires a lock that `close()` releases if it is still held, since calls to other tabs hang once closed. */
   async holdWhileOpen(name: string): Promise<() => void> {
     const { signal } = this.#end
     const release = await this.hold(name, { signal })

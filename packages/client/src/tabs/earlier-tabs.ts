@@ -12,7 +12,7 @@ const WATCH_MS = 250
 export interface EarlierTabs {
   /** Whether an older tab must manage storage, because upgrading the database would lock it out. Never rejects. */
   mustYield(): Promise<boolean>
-  /** Whenever `tab`, which cannot open the database, holds a leader lock that this tab wants, steals that lock. */
+  /** Steals any leader lock that this tab wants whenever it is held by `tab`, a tab that cannot open the database. */
   displace(tab: string): void
 }
 

@@ -6,7 +6,7 @@ import { forIncarnation } from '../local/restamp.ts'
 import type { StateMessage } from './tab-messages.ts'
 
 /**
- * Returns the leader's document with this tab's missing changes applied, and the changes not yet on the server.
+ * Applies this tab's changes to the leader's document. Returns the result and the changes not yet on the server.
  * @param own this tab's pending changes.
  */
 export function rebased<S extends FieldSpecs>(

@@ -37,7 +37,7 @@ export class TabFollower<S extends FieldSpecs> {
     this.#lock = lock
     this.#onReady = onReady
     this.writer = new LeaderWriter(copy, (changes) => {
-      // Without a state name, the changes are sent once the leader's state arrives.
+      // If the leader's state has not arrived yet, the changes are sent when it does.
       if (this.#stateName !== undefined) this.post({ is: 'changes', life: this.#stateName, changes })
     })
   }
@@ -76,7 +76,7 @@ export class TabFollower<S extends FieldSpecs> {
     const [leader, before] = [this.#leader, this.#discarded]
     this.post(decision)
     const hasEnded = (): boolean => this.#leader !== leader
-    // The list of refused edits may never become empty, because later edits may have been refused in the meantime.
+    // Prefer the leader's response to waiting for an empty `refused` list, since later edits may be refused too.
     const isDone = (): boolean =>
       this.#discarded !== before || (this.status?.answers !== true && !this.status?.refused.length)
     await this.writer.until(() => isDone() || hasEnded() || this.#isClosed)

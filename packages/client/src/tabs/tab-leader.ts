@@ -229,7 +229,7 @@ export class TabLeader<S extends FieldSpecs> {
       said.incarnation === '' &&
       copy.state.pending.some((own) => own.actor === said.actor && own.state === 'made')
     ) {
-      // The tab would not receive this actor's unwritten changes and would reuse their dots.
+      // Refuse this actor: the tab would not receive the actor's unwritten changes and would reuse their dots.
       bus.post(topic, { is: 'taken' } satisfies FromLeader, from)
       return
     }

@@ -289,7 +289,7 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
     if (this.#isDone) return
     const isAlone = this.#election && this.#bus.isFree(`early/${this.#topic}`)
     const claim = async (actor: ActorId): Promise<boolean> => {
-      // Reuse the actor only if no tab is still loading: that tab could leave edits behind after recovery has run.
+      // Do not reuse the actor while another tab is loading, as that tab could leave edits behind after recovery.
       const actors = (await isAlone) ? [actor] : []
       return (await this.#lock.take(actors, this.state.actor.id)) === actor
     }

@@ -78,7 +78,7 @@ export interface ClusterNode extends NodeFields {
   readonly vmCount: number
 }
 
-/** A write to a field that has not been overwritten. After concurrent writes, a field has several. */
+/** A write that no later write has replaced. A field has several of these after concurrent writes. */
 export interface ConcurrentWrite {
   readonly value: JsonValue
   /** The RFC 3339 time of the write, according to the writing node's clock. */

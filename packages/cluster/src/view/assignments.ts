@@ -1,8 +1,8 @@
 /**
- * Assignments of virtual machines to nodes. An assignment can exist without its VM either because the VM was removed by
- * a node that had not seen the assignment, or because the VM has not arrived yet. In the first case it is stale, and a
- * new VM with the same id must not inherit it. To distinguish them, an assignment records the last VM write its author
- * had seen: if this node has that write but not the VM, the VM was removed.
+ * Assignments of virtual machines to nodes. An assignment can lack its VM because the VM was removed by a node that had
+ * not seen the assignment, or because the VM has not arrived yet. In the first case, a new VM with the same id must not
+ * inherit the assignment. To tell the cases apart, an assignment records the last VM write its author had seen: if this
+ * node has that write but not the VM, the VM was removed.
  */
 import type { ActorId, Dot } from '@joinery/core'
 import type { EditOptions } from '@joinery/node'

@@ -14,7 +14,7 @@ export class Counters {
     this.#node = node
   }
 
-  /** Returns the new value. Throws `CLUSTER_FIELD_INVALID`. */
+  /** Adds to a counter and returns its new value. Throws `CLUSTER_FIELD_INVALID`. */
   async add(name: string, by: number, options: EditOptions): Promise<number> {
     if (!Number.isSafeInteger(by) || by === 0) {
       throw new ClusterError('CLUSTER_FIELD_INVALID', 'the increment must be a non-zero integer')

@@ -9,7 +9,7 @@ const C1 = 0xcc9e2d51 | 0
 const C2 = 0x1b873593
 const C3 = 0xe6546b64 | 0
 
-// Arrow functions, because engines check before each call of a declared function that it was not reassigned.
+// Arrow functions are faster here: engines check a function declaration for reassignment on every call.
 const scramble = (word: number): number => {
   const mixed = Math.imul(word, C1)
   return Math.imul((mixed << 15) | (mixed >>> 17), C2)

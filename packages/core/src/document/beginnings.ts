@@ -13,7 +13,7 @@ import { BEGINNING_BYTES_MAX, BEGINNINGS_MAX, REQUIRED_FEATURES } from './change
 
 export interface Beginning {
   readonly bytes: Uint8Array
-  /** The bytes in groups of eight, from the end, as floating-point numbers. The last two groups may overlap. */
+  /** The bytes read as float64 values, starting from the end, for fast comparison. The last two may overlap. */
   readonly groups: readonly number[]
   readonly start: HashedStart
   readonly flags: number
@@ -53,7 +53,7 @@ function matches(beginning: Beginning | undefined, view: DataView, from: number,
 
 function groupsOf(view: DataView, from: number, to: number): number[] {
   const groups: number[] = []
-  // Only 0 and -0 compare equal despite different bytes. Store them as NaN, which forces a cache miss.
+  // 0 and -0 are the only equal floats with different bytes. Store them as NaN, which forces a cache miss.
   for (let at = to; at > from; at -= 8) groups.push(view.getFloat64(Math.max(from, at - 8), true) || Number.NaN)
   return groups
 }

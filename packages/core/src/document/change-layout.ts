@@ -7,7 +7,7 @@ export const SIGNATURE = 8
 /** A reader may ignore unknown flags below this bit, but must reject unknown flags at or above it. */
 export const REQUIRED_FEATURES = 256
 
-/** Longer header prefixes are not cached, and the short encodings do not refer to them. */
+/** Maximum size of a header prefix that can be cached or referenced by the short change encodings. */
 export const BEGINNING_BYTES_MAX = 512
 /** The maximum number of cached header prefixes. A typical entry uses about a kilobyte. */
 export const BEGINNINGS_MAX = 1_024

@@ -116,7 +116,7 @@ export class ChangeReader {
   #read(): Apply {
     const apply = this.#root[$.read](this.#input)
     this.reader.finish()
-    // Reject unused actors, which would fill the bounded table, unless data of unknown types may refer to them.
+    // Reject unused actor ids, which could fill up the actor table. Allow them if unknown types may use them.
     const { strangers, opaque } = this.#input
     if (strangers !== undefined && strangers.size > 0 && !opaque) this.reader.invalid('unused actor id')
     return apply

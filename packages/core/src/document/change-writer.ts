@@ -47,7 +47,7 @@ export class ChangeWriter {
     const from = log.begin()
     const out = this.#out
     out.restart()
-    // The header lists the payload's actors, so write it first only if the author is likely to be the only one.
+    // The header lists the payload's actors. Write it up front only if the author is likely to be the sole actor.
     const isAlone = FAST_PATHS && this.#table.length === 1 && past.isLinear(SELF)
     if (isAlone) this.#writeHeader(note)
     const payloadAt = writer.length

@@ -198,7 +198,7 @@ export class EdgeIndex {
     return nodes.flatMap((node) => [...(this.#from.get(node) ?? []), ...(this.#to.get(node) ?? [])])
   }
 
-  /** Whether a node is missing a required value. The current change may still write it without notifying the map. */
+  /** Whether a node lacks a required value, which the current change may still write without notifying the map. */
   #isRest(node: string): boolean {
     return this.#nodes.presence(node) !== undefined && !this.#nodes.has(node)
   }

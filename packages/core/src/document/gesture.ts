@@ -10,7 +10,7 @@ import * as limits from '../limits.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { AddressedEffect } from './address.ts'
 
-/** Effects that affect only their own address. Merging never crosses other effects, such as a key removal. */
+/** Effects that change only their own target. They are never merged across other effects, such as a key removal. */
 const MERGEABLE = ['write', 'up', 'down', 'move', 'insert', 'delete', 'assign']
 
 export class Gesture {
@@ -60,7 +60,7 @@ function merged(earlier: Inverse, later: Inverse): Inverse | undefined {
   const [did, first, second, ...rest] = earlier as readonly [string, JsonValue, JsonValue, ...JsonValue[]]
   const [does, subject, detail] = later as readonly [string, JsonValue, JsonValue]
   if (did === 'write' && does === did) {
-    // If another user wrote or removed the value in between, undo restores that state.
+    // If another user wrote or removed the value between the two writes, undo restores what that user left.
     const former = detail as JsonValue[]
     const others = former.filter((value) => valueKey(value) !== valueKey(first))
     const isOwn = others.length === 0 && former.length > 0

@@ -44,7 +44,7 @@ function unpin(nodes: OrMap, id: string, name: string): void {
   const writes = slot?.state.live() ?? []
   noteInverse(nodes, 'pin', id)
   if (slot === undefined || !writes.some(({ dot }) => dot === pinned)) return
-  // Another user has deleted the node, and only this pin kept it alive.
+  // Another user has deleted the node. Only the pin that is being undone kept it alive, so remove the node.
   if (writes.length === 1) {
     nodes.remove(id)
     return

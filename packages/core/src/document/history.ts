@@ -18,9 +18,9 @@ export const PAST_ACTOR: ActorId = 'past~----------------' as ActorId
 /** An empty version that all documents share to save memory, because servers hold many small documents. */
 const NOTHING = new VersionVector()
 
-/** The base is re-encoded once it exceeds this many parts. Doing so on every snapshot merge would double the cost. */
+/** The base state is re-encoded above this many parts. Re-encoding on every snapshot merge would double the cost. */
 const BASE_PARTS_MAX = 4
-/** Without `history`, the log may grow to this multiple of the size of the base state. */
+/** With the `history` option off, the log may grow to this multiple of the size of the base state. */
 const LOG_PER_BASE = 8
 /** Jitter on the log limit, as a fraction, so that one edit does not make all replicas compact at once. */
 const SPREAD = 0.25

@@ -82,7 +82,7 @@ export class Json<T extends object = JsonObject> extends Handle {
     const whole = this.#find(above)
     const present = below(whole, step)
     if (!isContainer(whole) && isSameJson(jsonOf(present), value)) return
-    // Keep a tuple stored as one atomic value, so that concurrent assignments cannot change its length.
+    // If a tuple is stored as one value, keep it atomic, so that concurrent assignments cannot change its length.
     if (isArray(whole) && typeof step === 'number' && present !== undefined && [value, ...whole].every(isScalar)) {
       this.set(above, whole.with(step, value))
       return

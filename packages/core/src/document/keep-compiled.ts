@@ -12,7 +12,7 @@ import { defineSchema, type FieldSpecs, lww, pnCounter, text } from './schema.ts
 
 const SCHEMA = defineSchema({ text: text(), value: lww<number>(), count: pnCounter() })
 
-/** A realistic time instead of 0: engines store small integers differently, and handling both forms is slower. */
+/** Use a realistic time, not 0: engines store small integers differently, and code that sees both forms is slower. */
 const WALL_MS = 1_700_000_000_000
 
 type DocClass = new <S extends FieldSpecs>(options: NewDocOptions<S>) => SchemaDoc<S>

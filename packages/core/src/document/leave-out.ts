@@ -12,8 +12,9 @@ interface ChainEnd {
 }
 
 /**
- * Removes changes that were never sent. Their dots become unused dots of the author's next change. Later edits to
- * elements that a removed change created have no effect, or are unreadable if no change by that author remains.
+ * Removes changes that were never sent. The author's next change takes over their dots without using them. If a removed
+ * change created an element, later edits to that element have no effect. Those edits cannot be decoded if all of that
+ * author's changes are removed.
  * @param changes the changes of all actors, in causal order.
  *
  * Throws the same errors as `restampChanges`.

@@ -1,7 +1,7 @@
 /**
- * Marks record a document's migrations outside its fields, invisible to applications and earlier releases. The
- * incarnation of a new document lists the migrations that existed when it was created. Every other mark is an empty
- * change whose actor name carries the information.
+ * Records a document's migrations outside its fields, where applications and earlier releases do not see them.
+ * Migrations that existed when the document was created are listed in its incarnation id. All other migration metadata
+ * is encoded in the actor names of empty changes.
  */
 import { type ReplicaId, replicaOf } from '../causality/actor.ts'
 import { migrationName } from '../causality/reserved-actors.ts'

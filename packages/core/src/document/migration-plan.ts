@@ -13,7 +13,7 @@ export interface Mark {
 export interface MigrationPlan {
   /** The suffix that a new document adds to its incarnation to show that it does not need this migration. */
   readonly suffix: string
-  /** The change that makes a document count as migrated without running the step. */
+  /** A change that marks a document as migrated without running the migration function. */
   readonly skip: Mark['change']
   /**
    * Returns one marker change for each field whose type changes.

@@ -45,7 +45,7 @@ export function absentRecords({ trees }: Pick<Copy<FieldSpecs>, 'trees'>): Set<C
   return new Set(slots.filter(({ state }) => state.dot === 0).map(({ child }) => child as Container))
 }
 
-/** Must be called inside the migration's change to `after`, once the step has run. Modifies `before`. */
+/** Call inside the change that migrates `after`, once the migration function has run. Modifies `before`. */
 export function migrateDeletedNodes<From extends FieldSpecs, To extends FieldSpecs>(
   before: Copy<From>,
   after: Copy<To>,

@@ -137,9 +137,9 @@ export function isMigration(change: Change): boolean {
 }
 
 /**
- * Returns the change that a server stores for a received migration. Element ids that the step stored are rewritten to
- * the final actor id, which the step could not know. A document created with the migration gets an empty change
- * instead, because older clients ignore the incarnation suffix and wait for the migration's actor to appear.
+ * Returns the change that a server stores for a received migration. Element ids in the migration's values are updated
+ * with the final actor id, which was unknown when it ran. If the document never needed the migration, returns an empty
+ * change, because older clients ignore the incarnation suffix and wait for a change by the migration's actor.
  */
 export function storedMigration(change: Change): { readonly bytes: Uint8Array; readonly isSkipped: boolean } {
   const { actor, incarnation } = change.header

@@ -12,7 +12,7 @@ export function refusePromise(returned: unknown): void {
   if (typeof (returned as PromiseLike<unknown> | null)?.then !== 'function') return
   if (returned instanceof Promise)
     returned.catch(() => {
-      // The async callback will fail at its next edit. The error thrown below already reports the cause.
+      // Ignore the rejection caused by the async callback's next edit: the error thrown below reports the cause.
     })
   refuse('CORE_NOT_IN_CHANGE', ADVICE)
 }

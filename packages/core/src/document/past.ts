@@ -85,7 +85,10 @@ export class Past implements PastState {
     return this.seal?.trusts?.(header) ?? true
   }
 
-  /** Whether a change forks its actor's history, or is ready but untrusted. @param need its missing dependency. */
+  /**
+   * Whether a change forks its actor's history, or has all its dependencies but is untrusted.
+   * @param need a missing dependency of the change, if any.
+   */
   isFork(header: ChangeHeader, need: Head | undefined): boolean {
     const { actor, first, previous } = header
     const known = this.known(actor)

@@ -138,7 +138,7 @@ export class Replica {
     return { applied: [header], refused: NO_HEADERS, duplicates: 0, waiting: 0, changed: true }
   }
 
-  /** Opens the change at `from` in a copy that the log can keep. Copying all of `bytes` avoids creating a view. */
+  /** Copies `bytes` for the log and opens the change at `from`. Copying the whole array avoids creating a subarray. */
   #openCopy(bytes: Uint8Array, from: number): ChangeHeader {
     const { length } = bytes
     if (length > STAGED_BYTES_MAX) {
@@ -229,7 +229,7 @@ export class Replica {
       read: (change) => this.#next().validate(change.bytes),
     })
     this.incarnation ||= changes[0]?.header.incarnation ?? ''
-    // Timestamps are already validated: just above for these changes, and on arrival for buffered ones.
+    // Skip the time check: these changes were validated above, and buffered changes when they arrived.
     site.timeMax = Number.POSITIVE_INFINITY
     const queue: Change[] = []
     const outcome: Outcome = { applied: [], refused: [] }

@@ -234,7 +234,7 @@ export interface StructOptions<S extends FieldSpecs> {
 export function struct<S extends FieldSpecs>(fields: S, { required = [] }: StructOptions<S> = {}): StructSpec<S> {
   const View = viewOf(fields)
   for (const name of required) {
-    // Only registers qualify: with other types, an empty field may just mean that a user cleared it.
+    // Only registers can be required: a field of another type may be empty just because a user cleared it.
     const isValue = [tags.lww, tags.mvreg].includes(fields[name]?.tag as number)
     if (!isValue) refuse('CORE_SCHEMA_INVALID', `required field "${name}" must be lww or mvRegister`)
   }

@@ -18,5 +18,5 @@ export const PREFIX_BYTES_MAX = 8
 export const REACH_MAX = 16
 /** The largest payload that is cached as a base for delta encoding. */
 export const PAYLOAD_BYTES_MAX = 64
-/** The maximum size of a predicted payload. Above `PAYLOAD_BYTES_MAX`, because the next dot may need more bytes. */
+/** The maximum size of a predicted payload. It exceeds `PAYLOAD_BYTES_MAX`, as the next dot may need more bytes. */
 export const EXPECTED_BYTES_MAX = 72

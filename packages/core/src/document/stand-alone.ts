@@ -1,4 +1,4 @@
-/** Values of any type outside a document, for code that previews edits and so needs no log, snapshots or undo. */
+/** Creates standalone values of any type, for previewing edits. They have no log, snapshots or undo. */
 import type { Actor } from '../causality/actor.ts'
 import { type Container, ContainerSite, rootPlace } from '../kernel/container.ts'
 import { Struct } from '../types/struct.ts'

@@ -182,7 +182,7 @@ export class UndoManager {
     return writeSteps({ done: youngest(this.#done), undone: youngest(this.#undone) }, this.#site)
   }
 
-  /** Updates the saved content of deletions with later remote edits, before the document discards those edits. */
+  /** Applies later remote edits to the deleted content saved in undo steps, before the document discards the edits. */
   #renew(): void {
     for (const { effects } of [...this.#done, ...this.#undone]) {
       for (const [i, effect] of effects.entries()) effects[i] = renewed(this.#root, effect)
@@ -239,7 +239,7 @@ export class UndoManager {
     if (isNew) this.#undone = []
     const steps = this.#mode === 'undo' ? this.#undone : this.#done
     let step = steps.at(-1)
-    // Changes that a listener makes in response to an undo belong to that undo, however late they are.
+    // Changes that a listener makes in response to an undo join the same step, regardless of the elapsed time.
     if (!this.#belongs(step, timeMicros, effects, manner) || this.#closed || step === undefined) {
       step = { effects: [], timeMicros, dots: [actor, from, to] }
       steps.push(step)

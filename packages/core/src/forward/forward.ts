@@ -22,7 +22,7 @@ import { listName } from './watch.ts'
 const BATCH = 500
 
 export interface ForwardOptions extends Omit<Log, 'pastOf'> {
-  /** The document before the first change. Edits to elements already deleted in it cannot be forwarded. */
+  /** The encoded document before `changes`. Edits to elements that were already deleted then cannot be forwarded. */
   readonly parts: readonly Uint8Array[]
   readonly changes: readonly Uint8Array[]
   readonly matchTexts: MatchTexts
@@ -99,7 +99,7 @@ function isShown(container: Container): boolean {
   return parent === undefined || (parent[$.showsChild](container) && isShown(parent))
 }
 
-/** The document before (`was`) and after (`is`, default: fully replayed) the edits, and the one to write `to`. */
+/** `was` and `is` are the document before and after the edits (`is` defaults to the latest). `to` is the target. */
 type Versions = { readonly was: Doc; readonly is: Doc | undefined; readonly to: Doc }
 
 function write(batch: readonly Missed[], versions: Versions, { matchTexts, onChange, onError }: ForwardOptions): void {

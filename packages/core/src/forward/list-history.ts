@@ -24,7 +24,7 @@ export interface Missed {
    * edits, phase 1 originals, and phase 2 copies that lost to a concurrent copy.
    */
   readonly turn: 0 | 1 | 2
-  /** The log index of the base version, which lacks the missing edits or, for an assignment, has the new value. */
+  /** The log index of the base version. That version lacks the edits; for an assignment, it has the assigned value. */
   readonly after: number
   /** Whether the base version is the causal past of `after`, rather than the log up to `after`. */
   readonly isAuthors: boolean
@@ -109,7 +109,10 @@ export class ListHistory {
     return edits.every(pastOf(after)) ? [] : [{ ...missed, after, isAuthors: true }]
   }
 
-  /** Returns the direct edits to a copy that lost to a concurrent one. Forwarded edits come from the original again. */
+  /**
+   * Returns the edits made directly to a copy that lost to a concurrent copy. Edits that were forwarded to it are
+   * excluded, because they are forwarded again from the original.
+   */
   #missedOfLoser(element: number, edits: readonly number[]): Missed[] {
     const own = this.#copies.get(element)
     const isDue = this.#isDue(element)

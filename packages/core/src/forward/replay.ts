@@ -51,7 +51,8 @@ export class Replay {
     watchLists(doc, {
       copied: (list, run) => listener?.copied(list, run),
       edited(list, element, container) {
-        // Lists drop edits to a deleted, empty element as possibly incomplete. Keep those of fully logged elements.
+        // A list normally discards edits to a deleted, empty element, because its content may be incomplete. Keep them
+        // if the log contains the element's whole history.
         if (isNew(element)) containersOf(list).set(element, container)
         listener?.edited(list, element, container)
       },

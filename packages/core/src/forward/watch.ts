@@ -12,7 +12,7 @@ import { Rga } from '../types/rga.ts'
 export interface CopiedRun {
   readonly first: number
   readonly count: number
-  /** An assignment deletes the original in the same change. A restoration copies what was deleted before. */
+  /** True if the same change deleted the original (an assignment); false if an earlier one did (a restoration). */
   readonly isAssignment: boolean
 }
 

@@ -48,7 +48,7 @@ export function openRecord(
     const field = fieldOf(name)
     return field === undefined ? !isClosed : isOtherKind(value, field, schemaOf(name))
   }
-  // Readers without a schema show the field with the larger type tag, so storing this null would hide later edits.
+  // Omit a null that would hide later edits: without a schema, readers show the field with the larger type tag.
   const isLeftOut = (value: JsonValue, name: string): boolean =>
     value === null && (fieldOf(name) ?? PLAIN).tag < tags.lww
   return writing(record, {

@@ -76,9 +76,12 @@ export interface Claim {
 export interface Frame {
   /** Maps each entry of the block's actor table to a local actor index. */
   readonly actors: readonly number[]
-  /** The causal context of a full state; absent for a delta. A dot in it without content has been removed. */
+  /**
+   * The causal context of a full state; absent for a delta. If the context includes a dot but the state has no content
+   * for that dot, the content was removed.
+   */
   readonly context?: CausalContext | undefined
-  /** The dots that the block claims. All content in the block must use one of them. */
+  /** The dots that the block's header declares. All content in the block must use one of them. */
   readonly claim: Claim
   /** The default timestamp for writes that do not have their own. */
   readonly time?: number
@@ -116,7 +119,10 @@ export class Decoder<S extends Site = Site> implements Frame {
   /** The byte offset at which the container being decoded ends. */
   declare partEnd: number
   declare readonly lazy: boolean
-  /** `ALL_PASSED` if the whole block can be decoded lazily (`lazy-container.ts`). Name and type are published API. */
+  /**
+   * `ALL_PASSED` if the whole block can be decoded lazily (see `lazy-container.ts`). This property's name and type are
+   * published API and must not change.
+   */
   selfContained: Map<number, boolean> | undefined
 
   constructor(reader: Reader, site: S, frame: Frame) {

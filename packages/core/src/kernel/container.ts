@@ -128,7 +128,7 @@ export class ContainerSite extends Site {
 export type Encoder = EncoderOf<ContainerSite>
 export type Decoder = DecoderOf<ContainerSite>
 
-/** The empty dot set, for blocks that claim no dots. */
+/** The empty dot set, for blocks that declare no dots. */
 const NOTHING: Claim = { has: () => false, covers: () => false }
 
 export abstract class Container extends RetiredMembers implements Encodable {
@@ -176,7 +176,7 @@ export abstract class Container extends RetiredMembers implements Encodable {
   abstract [$.copy](): JsonValue
   /** Restores a value from `copy` without overwriting what other users have written since. @internal */
   abstract [$.paste](copied: JsonValue): void
-  /** Undoes a mutation recorded by `noteInverse`, to the extent that it is still visible. @internal */
+  /** Undoes the effects of a mutation that are still visible. `inverse` comes from `noteInverse`. @internal */
   [$.revert]?(inverse: Inverse): void
   /** Returns the child container for a path segment. Only implemented by parent containers. @internal */
   [$.find]?(step: string | number, tag?: number): Container | undefined

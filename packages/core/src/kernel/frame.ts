@@ -129,8 +129,8 @@ function joinBody(container: Encodable, reader: Reader, kind: number): void {
 }
 
 /**
- * Loads an encoded state into a new value. The actor resumes after its last dot in the state, because state and actor
- * are stored together. Resuming from an outdated copy is detected when blocks are exchanged with other replicas.
+ * Loads an encoded state into a new value. The actor is stored with the state, so it resumes after its last dot there.
+ * If the stored state is outdated, that is detected later, when blocks are exchanged with other replicas.
  */
 export function loadEncoded<C extends Encodable>(container: C, encoded: Uint8Array): C {
   const { site } = container[$.place]

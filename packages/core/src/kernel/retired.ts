@@ -1,6 +1,6 @@
 /**
- * Stubs for internal methods that earlier releases exposed. Calling those changed only the local replica. The names
- * still exist on every container, but now throw an error that explains the removal.
+ * Stubs for internal methods that earlier releases exposed, and whose edits never reached other replicas. The methods
+ * still exist on every container, but now throw an error that explains their removal.
  */
 import { refuse } from '../errors.ts'
 import { Handle } from './handle.ts'

@@ -1,4 +1,4 @@
-/** Container addresses and their shared-edit markers (see `shared-edits.ts`). */
+/** Tracks which containers other users have edited, so that undo does not delete them (see `shared-edits.ts`). */
 
 import { isMigrationActor } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
@@ -16,12 +16,15 @@ export function addressOf(container: Container): Address {
 }
 
 /**
- * Per item, the migrations that were applied while it contained only the local user's writes. They cannot have
- * overwritten anyone else's edit, so undo adopts their writes as the local user's.
+ * For each container, the migrations that ran while it held only the local user's writes. They cannot have overwritten
+ * another user's edit, so undo adopts them: it treats their writes as the local user's.
  */
 const adopted = /* @__PURE__ */ new WeakMap<Container, number[]>()
 
-/** Returns the marker address for an adopted migration: outside the item, so the item is not marked as shared. */
+/**
+ * Returns the address that records an adopted migration. It lies outside `item`, because a marker inside would flag
+ * `item` as edited by other users.
+ */
 function adoptionMarker(item: Container, migration: number): Address {
   return [item[$.place].site.actors.id(migration), 0, ...addressOf(item), '', 0]
 }
@@ -34,7 +37,10 @@ export function isSelfIn(container: Container, actor: number): boolean {
   return site.joint?.has(adoptionMarker(container, actor)) || isSelfIn(parent, actor)
 }
 
-/** Call before applying a change to the local user's item. Returns true if it is a migration that undo adopts. */
+/**
+ * Call before applying a change to the local user's item. Returns true if the change is a migration whose writes undo
+ * treats as the local user's.
+ */
 export function adoptMigration(item: Container, author: number): boolean {
   if (!isMigrationActor(item[$.place].site.actors.id(author)) || isShared(item)) return false
   settleOthersEdit(item)
@@ -54,9 +60,9 @@ export function isShared(container: Container, isIgnored?: (actor: number) => bo
 }
 
 /**
- * For each element, map value or node that another user has edited: how many pieces of it the local user had authored
- * before (Infinity if unknown). A deletion or restoration leaves no author in the content, but changes this count. Each
- * marker stores a full address, so only containers needed by a stored undo step get one.
+ * For each list element, map value or tree node that another user has edited: the result of `ownPieces` before that
+ * edit, or Infinity if unknown. Deletions and restorations record no author, so they are detected by a change in this
+ * count. Markers store a full address, so they are created only for containers that a stored undo step needs.
  */
 const piecesBefore = /* @__PURE__ */ new WeakMap<Container, number>()
 
@@ -69,15 +75,19 @@ function hasOtherPieces(container: Container): boolean {
   return before === Number.POSITIVE_INFINITY || (before !== undefined && ownPieces(container) !== before)
 }
 
-/** Records another user's edit. `counts` also measures the local user's content (O(size), only before the edit). */
+/**
+ * Records that another user has edited a container.
+ * @param counts whether to also count the local user's content, in O(size). Valid only before the edit is applied.
+ */
 export function noteOthersEdit(container: Container, counts = false): void {
   if (!piecesBefore.has(container))
     piecesBefore.set(container, counts ? ownPieces(container) : Number.POSITIVE_INFINITY)
 }
 
 /**
- * Call before a local edit invalidates `piecesBefore`. A container that both users have edited is not counted again.
- * @returns whether a count was recorded.
+ * Resolves the count in `piecesBefore` to "edited by others" or "not edited". Call before a local edit invalidates the
+ * count. A container that both users have edited is not counted again.
+ * @returns whether the container had a count.
  */
 export function settleOthersEdit(container: Container): boolean {
   if (!Number.isFinite(piecesBefore.get(container))) return false
@@ -93,7 +103,7 @@ export function persistOthersEdit(container: Container | undefined): void {
   if (hasOtherPieces(container) && !isShared(container)) markSharedEdit(container)
 }
 
-/** Whether another user has edited a container or set element without leaving authored content in it. */
+/** Whether another user has edited a container or set element in a way that records no author, as deletions do. */
 export function isSharedEdit(container: Container, ...element: string[]): boolean {
   if (element.length === 0 && hasOtherPieces(container)) return true
   const { joint } = container[$.place].site

@@ -1,6 +1,6 @@
 /**
- * Shared-edit markers. Undo restores content as a copy authored by the undoing user. If other users had edited the
- * original, a later undo must not delete that copy or its ancestors, so their addresses are marked.
+ * Marks content that other users have edited. Undo restores content as a copy authored by the undoing user. If others
+ * had edited the original, a later undo must not delete that copy or its ancestors, so their addresses are marked.
  */
 /** The path from the root to a container, as alternating keys and type tags. List elements are given by id. */
 export type Address = readonly (string | number)[]

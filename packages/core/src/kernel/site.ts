@@ -39,7 +39,7 @@ export class Site {
   last = 0
   /** First counter of the change in progress. Dots of the local actor from here on are pending. */
   first = 1
-  /** Last pending counter that others may have seen, because a whole state was encoded before the delta was taken. */
+  /** The last pending counter that was included in an encoded full state, and so may be known to other replicas. */
   shown = 0
   /** Sequence number of the current change. A container with the same stamp was already edited in this change. */
   stamp = 1

@@ -29,8 +29,8 @@ type CopiedKey = readonly [key: string, ...shown: ContainerCopy, ...rest: (Conta
 const winnerOf = (register: JsonValue): JsonValue | undefined => withTime(register as CopiedWrites).values[0]
 
 /**
- * Selects the saved fields to restore into a record that others have recreated. If they wrote several fields, that
- * counts as a replacement and those fields are skipped. A single field, such as a vote, is an edit and is merged.
+ * Selects the saved fields to restore into a record that other users have recreated. If they wrote several fields, the
+ * record counts as replaced and those fields are skipped. If they wrote only one, such as a vote, it is merged.
  */
 function fieldsToRestore(record: Container, fields: [name: string][]): JsonValue {
   const unwritten = fields.filter(([name]) => {
@@ -51,7 +51,8 @@ export abstract class KeyedEdits extends KeyedValues {
     }
     const slot = this.slots.get(child[$.place].step as string, child[$.tag]) as Slot
     const { site } = this[$.place]
-    // Writes in one change share a timestamp, so mark the key present only once. Standalone values do so each time.
+    // Mark the key as present only once per change, because a change's writes share a timestamp. In a standalone value,
+    // mark it on every edit.
     const refreshed = !site.standalone && slot.state.rest === undefined && isPrivate(site, slot.state.dot)
     const was = this[$.heard](slot.key)
     this.observer?.changed(slot.key, this[$.hidesRests] || slot.state.dot === 0)
@@ -237,7 +238,8 @@ export abstract class KeyedEdits extends KeyedValues {
     // If two users created the value concurrently, each user can undo their own writes to it.
     const slot = this.slots.get(key, container[$.tag])
     const isConcurrent = new Set(slot?.state.live().map((write) => isOwn(this, write.dot))).size > 1
-    // Concurrent edits look like a concurrent creation, and must not cause a record to lose its other fields.
+    // Concurrent edits look like a concurrent creation. Keep an existing record or map, or it would lose its other
+    // fields.
     return isConcurrent && (slot?.isNew || (tag !== tags.struct && tag !== tags.ormap)) ? [] : [key]
   }
 

@@ -19,7 +19,8 @@ export function noteLastEditor(slot: Slot | undefined): void {
   if (slot?.child === undefined || slot.state.dot === 0) return
   const { selves } = slot.child[$.place].site
   if (isSelfIn(slot.child, dotActor(slot.state.dot))) return
-  // If this user also has a live write, the other users only created the value too or pinned it in a graph.
+  // If this user also has a live write, the others did not edit the value: they only created it concurrently or pinned
+  // it in a graph.
   if (!slot.state.rest?.some(({ dot }) => selves.has(dotActor(dot)))) noteOthersEdit(slot.child)
 }
 

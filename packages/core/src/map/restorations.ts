@@ -21,8 +21,9 @@ export type Version = { readonly by: string; readonly time: number }
 const hash = (value: unknown): string => shortName(JSON.stringify(value) as ActorId)
 
 /**
- * Identifies a container's content by the dots of its presence writes, which every edit replaces. The time and a prefix
- * of the author's name preserve its write order, which determines the edge to hide in a graph cycle.
+ * Identifies a container's content by the dots of its presence writes, which every edit replaces. The result includes
+ * the time and a prefix of the author's name, so that a restored container keeps its place in the write order. That
+ * order decides which edge of a graph cycle is hidden.
  */
 export function versionOf(site: Site, presence: RegisterState): Version {
   const author = /^\S{0,12}/u.exec(presence.by ?? replicaOf(site.actors.id(dotActor(presence.dot))))

@@ -42,8 +42,9 @@ export class Keys {
   }
 
   /**
-   * Returns the keys that patches invalidate. A later patch may have shifted an index, but it then also invalidates the
-   * collection's shape, on which every selector that read inside the collection depends.
+   * Returns the keys that patches invalidate. An index in a path may be stale if a later patch shifted it. That is
+   * safe: the later patch invalidates the collection's `SHAPE` key, and so every selector that read from the
+   * collection.
    */
   changed(root: object, patches: readonly Patch[]): Set<string> {
     // The root changes even without patches, as when a deleted node is purged.

@@ -99,7 +99,7 @@ function copyCounter(it: Copying, removable: boolean): void {
   copyTotals(it, 1, removable ? 3 : 1)
 }
 
-/** Copies counter totals, sorted by actor. `actors` and `numbers` give how many of each one entry holds. */
+/** Copies counter totals, sorted by actor. Each entry has `actors` actor references, then `numbers` integers. */
 function copyTotals({ input, out, rename }: Copying, actors: number, numbers: number): void {
   const { reader } = input
   const totals: { readonly references: readonly number[]; readonly numbers: readonly number[] }[] = []

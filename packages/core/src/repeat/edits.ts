@@ -29,7 +29,7 @@ export interface Difference {
 }
 
 export interface RepeatOptions {
-  /** Whether the edits that the target lacks are permanently discarded. If so, their reversals are skipped. */
+  /** Whether the edits missing from the target are discarded for good. If so, edits that revert them are skipped. */
   readonly isDiscarding?: boolean
   /** Hooks that reattach formatting to recreated characters. Needed if the schema contains rich text. */
   readonly anchoring?: Anchoring | undefined
@@ -39,7 +39,7 @@ export interface RepeatOptions {
 export class RepeatedEdits {
   /** False once any part of an edit has been skipped. */
   isComplete = true
-  /** Whether the last reapplied edit depends on edits that the target lacks, even if only for its meaning. */
+  /** Whether part of the last edit was skipped or adapted because it depends on edits that the target lacks. */
   isDependent = false
   readonly #anchoring: Anchoring | undefined
   readonly #edit = {

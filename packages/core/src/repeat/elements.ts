@@ -36,7 +36,7 @@ export class RepeatedElements {
     for (const [id, copy] of (was && this.#edit.merging?.pairs(was, to)) ?? []) this.#pair([id], [copy])
     if (!isList && isSame(before, now)) return
     const present = to.ids()
-    // Undo copies the texts in a list element without recording their former ids.
+    // Undo copies a list element's texts without recording their former ids, so pair the characters by position.
     if (!isList && isSame(was, to) && before.every((id) => this.indexIn(to, id) === undefined))
       this.#pair(before, present)
     const [old, next] = [this.#counterparts(was, before, present), this.#counterparts(is, now, present)]

@@ -89,8 +89,8 @@ function differ(one: Tree, other: Tree): boolean {
 }
 
 /**
- * Reapplies deletions and purges. A node is kept if, in `to`, it contains a descendant that survives in `is`.
- * @param shown the visible nodes of `to` before the edit, which may have restored a subtree and deleted part of it.
+ * Reapplies deletions and purges. A node is kept if one of its descendants in `to` still exists in `is`.
+ * @param shown the visible nodes of `to` before the edit. One edit can both restore a subtree and delete part of it.
  */
 function removeNodes(was: Tree, is: Tree, to: Tree, shown?: ReadonlySet<string>): void {
   const nodes = [...to[$.shape].root.children]

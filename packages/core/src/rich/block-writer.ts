@@ -96,13 +96,14 @@ export class BlockWriter {
     else {
       this.#storeOrder()
       this.#index.whileTorn(write)
-      // A deleted first block does not move with its container, which then looks fragmented and gets reordered.
+      // A deleted first block stays behind when its container moves. The container then looks split and its lines get
+      // reordered, so restore the intended order.
       if (this.#hasMoves && this.#index.rare.some(deletesFirst))
         this.#restore(this.#index.whileTorn(() => this.#index.order))
     }
   }
 
-  /** Lines may be displayed out of order to keep containers contiguous. Makes that order permanent with moves. */
+  /** Writes moves so that lines reordered for display (to keep containers contiguous) stay in that order. */
   #storeOrder(): void {
     const strays = straysIn(this.#index)
     if (strays.length === 0) return
@@ -147,9 +148,9 @@ export class BlockWriter {
   }
 
   /**
-   * Moves lines until the display order is `wanted`. A split or join can separate a line from its move targets or
-   * fragment a container, after which `keepWhole` reorders concurrent lines, even moved ones. Lines moved in sequence
-   * are not concurrent, so each retry moves a wider range around the first misplaced line.
+   * Moves lines until the display order is `wanted`. A split or join can separate a line from its move targets or split
+   * a container. `keepWhole` then reorders concurrently inserted lines, even moved ones. It leaves lines alone if they
+   * were moved one after another, so each retry moves a wider range around the first misplaced line.
    */
   #restore(wanted: readonly number[]): void {
     for (let reach = 0; reach < 2 * wanted.length; reach = 2 * reach || 1) {
@@ -257,7 +258,7 @@ export class BlockWriter {
     // Nothing can go before a first block that was moved or has no marker, so insert after it and then move.
     const isMoved = !before && (position < 0 || beside.place !== undefined)
     const run = (): void => {
-      // Other edits have changed the first line by now.
+      // Look up the end of the first line again, because other edits have run since this one was queued.
       const at = position < 0 ? this.#head(0).to : isMoved ? beside.to : position
       const isExposed = isApart && endUnitAt(this.#index, at) === undefined
       insertUnits(this.#index, at, MARKER + units)
@@ -308,7 +309,7 @@ export class BlockWriter {
         if (value === true) this.#formats.write(format)
         else this.#formats.add(format)
         this.#text.delete(from, to - from)
-        // The first block is only hidden, and would reappear in its old container unless that is updated.
+        // Deleting the first block only hides it. Update its container, or the block would reappear in the old one.
         if (start === 0 && value !== true && value !== inside)
           this.#formats.write({ name: INSIDE, value: value || null, from: -1, to: 0 })
       }
@@ -344,7 +345,7 @@ export class BlockWriter {
 
   #edit({ from, place }: StoredBlock, change: TextChange): Edit {
     let { at, count, inserted } = change
-    // Insert before the block's own marker, so that the existing text keeps it. Unsafe if blocks were moved.
+    // Insert before the block's start marker, so that the marker stays with its text. Unsafe if blocks were moved.
     while (
       count === 0 &&
       at >= from &&
@@ -394,7 +395,7 @@ export class BlockWriter {
 
 type Stray = readonly [block: StoredBlock, before: StoredBlock | undefined]
 
-/** Returns the blocks that are displayed early only to keep containers contiguous, each with its predecessor. */
+/** Returns the blocks that are shifted up for display to keep containers contiguous, each with its predecessor. */
 function straysIn(index: RichIndex): Stray[] {
   const strays: Stray[] = []
   if (index.isAsStored || index.containers.isEmpty) return strays

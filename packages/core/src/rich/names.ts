@@ -2,7 +2,7 @@
 export const BLOCK = ':'
 export const INSIDE = ':in'
 export const TYPE = ':type'
-/** Holds the marks of a block or container. With a `:` prefix, older editors would clear this format. */
+/** Holds the marks of a block or container. The name has no `:` prefix, or older editors would clear the format. */
 export const MARKS = '$marks'
 export const EMBEDDED = '='
 /** Marks a block as deleted. */

@@ -7,7 +7,8 @@ import { keepWhole, type Row } from './whole.ts'
 
 /**
  * Returns the line indices in display order, or undefined if that equals the stored order.
- * @param around returns a line's containers, outermost first. Undefined if there are none, or during a write.
+ * @param around returns a line's containers, outermost first. Pass undefined to skip grouping by container, during a
+ *   write or if the text has no containers.
  */
 export function shownOrder(index: FormatIndex, around: Row['around'] | undefined): readonly number[] | undefined {
   const { text, lines } = index

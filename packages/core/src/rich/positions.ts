@@ -92,7 +92,10 @@ export class Positions {
     return Math.max(0, index - from + at)
   }
 
-  /** Returns the sorted stored ranges between two positions. Omits boundaries between blocks stored apart. */
+  /**
+   * Returns the sorted ranges of stored text between two display positions. A boundary between two blocks is included
+   * only if they are also adjacent in the stored text.
+   */
   ranges(first: number, last: number): Range[] {
     const spans = this.#isAsStored ? this.spans() : (this.slice(this.blockAt(first), this.blockAt(last) + 1) as Span[])
     const ranges = spans.flatMap(({ from, to, at }, i) => {

@@ -81,7 +81,7 @@ export class RichText extends Handle {
     this.#parts = { ...parts, storedView: () => new RichText(parts, options, true) }
     this.#options = options
     this.#index = RichIndex.of(parts)
-    // A block deletion grows, so that text typed concurrently at the block's end belongs to that block.
+    // A block's deletion format extends over text typed concurrently at its end, so that text stays in the block.
     const grows = (name: string): boolean => name === REMOVED || (isMark(name) && this.#kindOf(name) === 'grows')
     this.#formats = new FormatWriter(this.#index, formats, newId, grows)
     this.#blocks = new BlockWriter(this.#index, this.#formats)
@@ -169,7 +169,7 @@ export class RichText extends Handle {
     if (ranges.length > 1) this.#join(this.blockAt(position), ranges.length)
   }
 
-  /** Joins blocks that are stored apart, which requires rewriting the text of all but one of them. */
+  /** Joins blocks that are not adjacent in the stored text, by rewriting the text of all but one of them. */
   #join(first: number, count: number): void {
     const blocks = this.slice(first, first + count)
     const joined = { ...(blocks[0] as Block), runs: blocks.flatMap(({ runs }) => runs) }

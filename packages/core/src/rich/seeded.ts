@@ -2,7 +2,7 @@ import { isSeedActor } from '../causality/reserved-actors.ts'
 import * as $ from '../kernel/members.ts'
 import type { RichText } from './rich-text.ts'
 
-/** Whether a text's document has only its initial content (its seed), so that the first edit would create it. */
+/** Whether a text's document has only its initial content (seed), so that an edit would create the document. */
 export function hasOnlySeed({ parts }: RichText): boolean {
   const { actors, context } = parts.text[$.place].site
   const hasWritten = (index: number): boolean => (context?.prefix(index) ?? 0) > 0

@@ -58,7 +58,7 @@ export function readLine(text: Text, start: number, end: number, formats: readon
   return cuts.has(0) && isFirstDeleted ? blocks.slice(1) : blocks
 }
 
-/** Returns the index of a format's start anchor among the tombstones at its position, or -1 if it is not one. */
+/** Returns the index of a format's start anchor among the tombstones at its position, or -1 if not among them. */
 function hiddenBefore(text: Text, { begin, from }: Format): number {
   let count = 0
   for (const [first, last] of hiddenAt(text, from)) {

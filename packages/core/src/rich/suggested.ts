@@ -108,7 +108,7 @@ export function neededBorders(blocks: readonly Placed[], ranges: readonly Range[
     })
 }
 
-/** Whether text cannot join a block. Without a schema, empty blocks of unfamiliar types count as images or rules. */
+/** Whether a block cannot take text. Empty blocks of unknown types are assumed to be images or horizontal rules. */
 const isClosedTo = ({ type, runs, inside }: Block, block: Block): boolean =>
   (runs.length === 0 && type !== block.type && !/paragraph|heading|code/i.test(type)) ||
   (inside.some(isTable) && !block.inside.some(isTable))

@@ -56,7 +56,7 @@ export function toTree(blocks: readonly Block[]): RichNode[] {
       open.push({ ref: wrapper.ref, node })
     }
     const content = block.runs.map(inlineNodeOf)
-    // Concurrent edits can leave text in a rule or an empty container. Render it as a paragraph, as editors do.
+    // Concurrent edits can leave text in a horizontal rule or empty container. Show a paragraph, as editors do.
     const shown = /^(horizontal_?rule$|\/)/i.test(block.type) ? { type: PARAGRAPH } : nodeOfHead(block)
     add(content.length > 0 ? { ...shown, content } : nodeOfHead(block))
   }

@@ -66,7 +66,10 @@ export function areConcurrent(text: Text, a: number, b: number): boolean {
   }
 }
 
-/** Whether two paths meet as siblings. Both steps are in one run, where each unit is its predecessor's right child. */
+/**
+ * Whether two paths to the root meet as siblings. `a` and `b` must be in the same run, in which each code unit is the
+ * right child of the previous one.
+ */
 function isBeside(a: Step, b: Step): boolean {
   if (a.unit === b.unit) return a.side !== undefined && a.side === b.side
   return (a.unit < b.unit ? a : b).side === 1

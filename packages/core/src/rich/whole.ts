@@ -70,7 +70,7 @@ function reach(holds: (distance: number) => boolean): number {
   return firstWhere(far - 1, (i) => !holds(i + 1))
 }
 
-/** Sorts concurrent blocks by container. Each author's blocks already fit this order, so they keep their order. */
+/** Sorts concurrent blocks by container. Blocks by one author are already sorted, and are not reordered. */
 function sortPlace(order: number[], { start, end }: Place, row: Row): void {
   const [former, following] = [order[start - 1], order[end]].map((block) =>
     block === undefined ? [] : row.around(block),

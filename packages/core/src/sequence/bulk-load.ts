@@ -179,7 +179,7 @@ function registerRun(tree: FugueTree, run: number, runs: RunColumns, parents: Pa
 function linkInOrder(tree: FugueTree, count: number): void {
   const rows = new Int32Array(count)
   let linked = 0
-  // On the stack, `row` stands for a whole subtree, and `~row` for only the span and its right children.
+  // A stack entry `row` visits the span's whole subtree; `~row` visits only the span and its right children.
   const stack: number[] = [ROOT]
   for (let top = stack.pop(); top !== undefined; top = stack.pop()) {
     const row = unfold(tree, top, stack)

@@ -100,7 +100,7 @@ export class TreeEdits {
     const from = node.parent as TreeNode
     const left = node.slot
     const isRecorded = this.#site.inverses !== undefined
-    // The move overwrites the evidence that another user placed the node, so record a shared edit.
+    // This move overwrites the other user's placement, so mark the node as edited by others for undo.
     if (isRecorded && this.#isPlacedByOthers(node.id)) markSharedEdit(this.#nodes.recordFor(node.id))
     this.#nodes.move(node, parent, before, former)
     if (!isRecorded) return
@@ -128,8 +128,8 @@ export class TreeEdits {
   }
 
   /**
-   * Whether `mark` replaces a node's deletion mark. A child or a concurrent edit can keep a deleted node visible. A
-   * user who deletes it again takes over the mark, and their undo restores the previous one.
+   * Whether `mark` replaces a node's deletion mark. A child or a concurrent edit can keep a deleted node visible. If
+   * another user deletes the node again, their mark replaces the first one, and their undo restores the first one.
    */
   #replacesMark(id: string, mark: Mark): boolean {
     if (!mark) return false
@@ -172,7 +172,7 @@ export class TreeEdits {
     }
   }
 
-  /** Restores recorded presence, except for nodes that were purged or that others have edited, restored or deleted. */
+  /** Shows or hides nodes as recorded. Skips nodes that were purged, or that others edited, restored or deleted. */
   #showAgain(states: readonly Showing[], deletedAbove = Number.POSITIVE_INFINITY): void {
     const { shape } = this.#nodes
     const staysDeleted = new Set<TreeNode | undefined>()
@@ -189,13 +189,16 @@ export class TreeEdits {
     this.show(left.map(([id, isPresent, mark]) => [id, isPresent && mayShow, mark]))
   }
 
-  /** Whether another user edited a node after it was recorded as absent, and a local change overwrote the evidence. */
+  /**
+   * Whether another user edited a node after it was recorded as absent, and a local change has since overwritten that
+   * user's presence write.
+   */
   #isTakenOver(state: Showing): boolean {
     const [id, isPresent] = state
     return !isPresent && (this.#nodes.takenOver.get(id) ?? 0) > (recordedAt.get(state) ?? 0)
   }
 
-  /** Removes the nodes that `#isTakenOver` protects from a `show` inverse, as a later session cannot detect them. */
+  /** Filters a `show` inverse with `#isTakenOver` now, because a later session lacks the data for that check. */
   withoutTakenOver([does, states, ...rest]: Inverse): Inverse {
     return [does, (states as unknown as Showing[]).filter((state) => !this.#isTakenOver(state)), ...rest]
   }

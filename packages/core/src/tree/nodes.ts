@@ -14,7 +14,7 @@ export class TreeNodes implements TreeParts {
   readonly records: Slots = new Slots()
   readonly order: SiblingOrder
   readonly layout: TreeLayout
-  /** For each node, the `stamp` of the last local change that overwrote the record of another user's edit. */
+  /** For each node, the `stamp` of the last local change that overwrote another user's presence write. */
   readonly takenOver: Map<string, number> = new Map()
   readonly #tree: Container
 

@@ -16,7 +16,7 @@ import { comparePlacements, type Placement } from './tree-standings.ts'
 
 /** Separates node and parent in a key. Node ids cannot contain it. */
 const BELOW = '/'
-/** The number of placements kept per node, not counting concurrent ones. Older ones are used to break cycles. */
+/** The number of placements kept per node, excluding concurrent ones. All but the newest are fallbacks for cycles. */
 const KEPT = 4
 
 /**

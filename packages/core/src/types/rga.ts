@@ -199,7 +199,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
 
   /** The elements in order. */
   values(): IterableIterator<E> {
-    // Not a generator, which would take twice as long.
+    // Use a plain iterator, because a generator would take twice as long.
     let index = 0
     const next = (): IteratorResult<E> => {
       if (index >= this.length) return { done: true, value: undefined }

@@ -64,7 +64,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
   /** The plain data of a node without its children. @internal */
   protected abstract [$.recordJson](record: Container): JsonValue
 
-  /** Returns the total depth of the nodes of other trees that enclose this tree. */
+  /** For a tree nested in nodes of other trees, returns the sum of those nodes' depths. */
   #levelsAbove(): number {
     let levels = 0
     for (let { parent, step } = this[$.place]; parent !== undefined; { parent, step } = parent[$.place]) {

@@ -215,7 +215,10 @@ export class Tree<N = Struct> extends TreeState {
     return true
   }
 
-  /** Lists a deleted node's subtree, parents first, pruned by `passes`. Empty if the node is visible or unknown. */
+  /**
+   * Lists a deleted node and its descendants, parents first, skipping subtrees whose root fails `passes`. Returns an
+   * empty array if the node is visible or unknown.
+   */
   #deletedFrom(id: string, passes: (id: string) => boolean): string[] {
     const shape = this[$.shape]
     const top = shape.get(id)

@@ -56,7 +56,7 @@ export function readReset(json: JsonObject, type: DocumentType): DocumentValue |
   try {
     return readValue({ ...json, type, value: json.snapshot })
   } catch {
-    // The conflict is still reported, only without a state to start over from.
+    // Ignore the malformed snapshot. The caller still reports the conflict.
     return undefined
   }
 }

@@ -11,7 +11,7 @@ export interface Learned {
   readonly value: JsonValue
   readonly ids?: readonly string[] | undefined
   readonly own?: DocumentRecord['own'] | undefined
-  /** Whether this version is being returned to the application, which makes it the start of the next `pull`. */
+  /** Whether this version is returned to the application. If so, the next `pull` starts from it. */
   readonly tells?: boolean
   /** Store the value even if it looks older, because the server has invalidated the cached version. */
   readonly force?: boolean

@@ -28,7 +28,7 @@ export function pushOps(outbox: Outbox, id: string, type: DocumentType, given: r
     micros: nextMicros(outbox),
     since: sinceOf(outbox, id),
   }
-  // The view is updated before the entry is queued, so it must be discarded if an operation is invalid.
+  // The operations modify the view before they are queued, so discard the view if one of them is invalid.
   try {
     entry.ops = ops.map((op, index) => showOne(outbox, entry, op, index))
   } catch (error) {

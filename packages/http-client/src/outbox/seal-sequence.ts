@@ -25,7 +25,7 @@ export function sequenceRequest(
 
 /**
  * Returns the document's element ids at `since`, or undefined if they are unknown. A document that was never fetched is
- * treated as empty, because the client's own elements are then at its start.
+ * treated as empty, because all elements that this client inserts then go at the start of the document.
  */
 function idsAt({ since }: Batch, record: DocumentRecord | undefined): string[] | undefined {
   if (since.version === 0) return record === undefined ? [] : undefined
@@ -39,7 +39,7 @@ class Draft {
   /** The element ids as the server will see them. Undefined once a position could not be determined. */
   #ids: string[] | undefined
   readonly #created = new Map<string, JsonValue>()
-  /** True after a positional delete on unknown ids, which makes it unclear which inserted elements survive. */
+  /** Set after a delete by index while ids were unknown: it may have removed elements that this request inserts. */
   #isVague = false
   /** The last element of the previous insertion. An insertion right after it is merged into that operation. */
   #end: string | undefined

@@ -11,7 +11,7 @@ export interface Writer {
 
 function settled(write: Promise<void>): Promise<void> {
   return write.catch(() => {
-    // That write's callers already receive the error, and later callers get it through `broken`.
+    // The error is reported to the callers of the failed write, and to later callers through `broken`.
   })
 }
 

@@ -42,7 +42,7 @@ export function changed(
 
 const unescaped = (step: string): string => step.replaceAll('~1', '/').replaceAll('~0', '~')
 
-/** Applies a step immutably: copies the containers along the path and shares the rest. */
+/** Applies one patch operation immutably: copies the containers along its path and shares the rest. */
 function patched(value: JsonValue | undefined, [name, ...rest]: readonly string[], step: Step): JsonValue {
   if (name === undefined) return step.op === 'splice' ? spliced(value, step) : (step.value as JsonValue)
   const isHere = rest.length === 0

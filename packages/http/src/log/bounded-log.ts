@@ -1,6 +1,6 @@
 /**
- * A log of requests and sessions, rate-limited per kind of line so that callers cannot flood it. The next line of a
- * kind reports how many were dropped. Refusals are limited separately and cannot crowd out successful requests.
+ * A log of requests and sessions. Each kind of line has its own rate limit, so callers cannot flood the log and
+ * refusals cannot crowd out successes. The number of dropped lines is reported in the next line of the same kind.
  */
 import { truncate } from '@joinery/core/internal'
 import { TokenBucket } from '@joinery/sync'

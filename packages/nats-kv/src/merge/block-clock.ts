@@ -43,8 +43,8 @@ export class BlockClock {
   }
 
   /**
-   * Like `observe`, but resolves only once the advance would survive a restart. Await it before making an event with
-   * this time visible locally, because a user may react to the event while no agent is running.
+   * Like `observe`, but resolves only once the new clock value would survive a restart. Await this before making an
+   * event with this time visible locally, because a user may react to the event while no agent is running.
    */
   async secure(time: number): Promise<void> {
     this.observe(time)

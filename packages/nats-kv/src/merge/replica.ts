@@ -97,7 +97,7 @@ export class Replica {
     const isBehind = this.#past !== undefined && this.#past.revision > last
     this.#past = undefined
     if (!isBehind) return !this.#hasLostEntries
-    // The bucket will reuse the revisions of lost deletions. Clear them so they cannot match new entries on restart.
+    // Reset the revisions of lost deletions: the bucket will reuse them, so they could match new entries on restart.
     for (const key of this.table.keys()) {
       const known = this.table.get(key) as Known
       if (!known.deleted || (known.revision > 0 && known.revision <= last)) continue

@@ -28,7 +28,7 @@ export interface Owner {
   readonly durable: string
 }
 
-/** Undefined if no agent has ever run for the bucket. */
+/** Reads the bucket's owner record. Returns undefined if no agent has ever run for the bucket. */
 export async function readOwner(manager: JetStreamManager, bucket: string): Promise<Owner | undefined> {
   const name = clockBucket(bucket)
   const query = { last_by_subj: subjectOf(name, OWNER) }

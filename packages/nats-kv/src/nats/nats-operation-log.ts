@@ -95,7 +95,7 @@ export class NatsOperationLog implements OperationLog {
     return this.#notPublished
   }
 
-  /** Undefined if the operation cannot be published. */
+  /** Encodes an operation as a message. Returns undefined if the operation cannot be published. */
   #encode(operation: Operation, revision: number): OperationMessage | undefined {
     const { bucket, limits } = this.#site
     const bytesMax = this.#bytesMax()

@@ -13,7 +13,7 @@ import type { Site } from './site.ts'
 
 /** The number of revisions per key that a newly created bucket keeps. */
 const HISTORY = 5
-/** With servers before 2.10, writes take up to a hundred times longer once old revisions have to be deleted. */
+/** The history size on servers before 2.10, where deleting old revisions makes writes up to 100 times slower. */
 const HISTORY_OLD = 1
 
 /** Reconnect quickly and indefinitely. */

@@ -17,7 +17,7 @@ const FIRST_CHECK_MS = 250
 /** How often to search for new sites. */
 const DISCOVER_MS = 10_000
 const PUBLISH_CONCURRENT_MAX = 128
-/** The number of keys to try when picking an entry to send as a probe, and the size that is small enough. */
+/** To pick a probe, try up to `KEYS_TRIED` entries, and stop at the first that fits in `SMALL_BYTES`. */
 const KEYS_TRIED = 16
 const SMALL_BYTES = 256
 

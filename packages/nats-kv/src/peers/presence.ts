@@ -13,7 +13,7 @@ export interface Presence {
   readonly node_id: string
   readonly domain?: string
   readonly uptime_ms: number
-  /** The agent's NATS disconnect count. After a disconnect, other sites may have stopped fetching from its site. */
+  /** How often the agent lost its NATS connection. Each time, other sites may have stopped fetching its writes. */
   readonly breaks: number
   /** A digest of all keys, stamps and values, used to check whether two buckets match. */
   readonly sum: string
@@ -101,7 +101,7 @@ function isOlder(a: Presence, b: Presence): boolean {
   return a.uptime_ms > b.uptime_ms || (a.uptime_ms === b.uptime_ms && a.instance < b.instance)
 }
 
-/** Undefined for malformed messages: any client can publish on the subject. */
+/** Parses a heartbeat. Returns undefined if it is malformed, since any client can publish on the subject. */
 function parsePresence(text: string): Presence | undefined {
   try {
     const {

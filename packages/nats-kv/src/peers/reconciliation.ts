@@ -1,6 +1,6 @@
 /**
- * Compares the bucket with a peer's and republishes the entries that differ. The log normally delivers every write, so
- * they differ only if log entries expired, the sites cannot fetch from each other, or another program wrote stamps.
+ * Compares the bucket with a peer's and republishes differing entries. The log normally delivers every write, so
+ * buckets differ only if log entries expired, the sites cannot fetch from each other, or another program wrote stamps.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import { stillDiffering } from '../merge/comparison.ts'

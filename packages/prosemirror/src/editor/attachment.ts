@@ -280,8 +280,8 @@ export class Attachment {
 
   #write(transforms: readonly Transform[], { tr: missed, binding: present }: Rendering, undo: boolean): void {
     const [outdated, edit] = [this.#binding, asOneEdit(transforms)]
-    // A plugin that maintains an attribute sets it again whenever it is reverted. Such edits therefore never become
-    // suggestions, and stay in the editor even if they are not stored.
+    // Plugins that maintain an attribute set it again whenever it is reverted. To avoid a loop, their edits never
+    // become suggestions, and stay in the editor even if they are not stored.
     const isAutomatic = !undo && isFormatting(outdated.doc, edit)
     const stays = isAutomatic && !missed.docChanged
     this.#binding = stays ? present.withLayout(present.layout.withDoc(edit.doc)) : Binding.of(edit.doc)

@@ -1,6 +1,6 @@
 /**
- * Remembers the selections before the user's edits, so that undo and redo can restore them. The editor has no access to
- * undo steps, so a selection is matched when its block returns to its earlier content.
+ * Saves the selection before each user edit, so that undo and redo can restore it. The editor cannot inspect the undo
+ * stack, so it restores a saved selection when that selection's block returns to the content it had at the time.
  */
 import type { RichText } from '@joinery/core'
 import { resolveRestored } from '@joinery/core/internal'

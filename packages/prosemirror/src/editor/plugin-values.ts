@@ -2,7 +2,7 @@
 import type { RichText } from '@joinery/core'
 import { hasOnlySeed } from '@joinery/core/internal'
 
-/** A blank text may simply not have been received from the server yet. */
+/** Whether a text is one empty paragraph, which may just mean that the server's copy has not arrived yet. */
 const isBlank = (text: RichText): boolean => text.length === 0 && text.slice(0, 1)[0]?.type === 'paragraph'
 
 export class PluginValues {

@@ -11,7 +11,7 @@ const REMOTE = 'joinery$'
 const handled = new WeakSet<Transaction>()
 const bindings = new WeakMap<Transaction, Binding>()
 
-/** Records transactions for handling once a view shows the resulting state, because a state may be speculative. */
+/** Logs transactions, to be handled only once a view shows the resulting state. Some states are never shown. */
 export const transactionLog: StateField<readonly Transaction[]> = {
   init: () => [],
   apply: (tr, log) => (tr.docChanged ? [...log.filter((each) => !handled.has(each)), tr] : log),
@@ -47,7 +47,7 @@ export function nextBatch(state: EditorState): Transaction[] {
   return end < 0 ? all : all.slice(0, end)
 }
 
-/** Dispatches a remote transaction. Shadows `filterTransaction`, since ProseMirror has no flag to skip filters. */
+/** Dispatches a remote transaction, temporarily overriding `filterTransaction` so that plugins cannot block it. */
 export function dispatchRemote(view: EditorView, tr: Transaction, binding: Binding): void {
   const { state } = view
   bindings.set(tr, binding.withLayout(binding.layout.withDoc(tr.doc)))

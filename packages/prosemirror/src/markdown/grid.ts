@@ -30,7 +30,7 @@ interface Placed extends Cell {
 
 const EMPTY: Cell = { content: [], align: undefined, colspan: 1, rowspan: 1 }
 
-/** Columns in which no cell begins are left out, so a huge span does not make a huge table. */
+/** Builds the grid. Omits columns in which no cell starts, so that a huge `colspan` cannot inflate the table. */
 export function gridOf(rows: readonly (readonly RichNode[])[]): Grid {
   const placed: Placed[][] = []
   for (const [y, cells] of rows.entries()) {

@@ -7,7 +7,7 @@ export function numberOfMarker(marker: string): number | undefined {
   return NUMERALS.map((numerals) => numerals.indexOf(letters) + 1).find(Boolean) ?? 1
 }
 
-/** Roman numerals come first, because a list rarely begins at the letter i. */
+/** Roman numerals are tried first, because the marker `i` is more likely to mean 1 than the ninth letter. */
 const NUMERALS = [
   'i ii iii iv v vi vii viii ix x'.split(' '),
   [...'abcdefghijklmnopqrstuvwxyz'],

@@ -23,7 +23,8 @@ function basicNode(each: RichNode): RichNode {
   if (type === 'list_item' && typeof attrs.checked === 'boolean') return { ...each, type: 'task_item' }
   if (type === 'hardbreak' && attrs.isInline === true) return { ...each, type: 'text', text: ' ' }
   if (type === 'footnote_reference' && attrs.label) return { ...each, attrs: { label: `[${stringOf(attrs.label)}]` } }
-  // Use the `label` attribute: `html` is a block in some schemas, and a text node would make its siblings seem inline.
+  // Keep the HTML source in `label` instead of a text node. In some schemas `html` is a block, and a text node in its
+  // place would cause the sibling blocks to be treated as inline content.
   if (type === 'html' && attrs.value) return { ...each, attrs: { label: attrs.value } }
   const [first, ...rest] = content
   if (type !== 'footnote_definition' || first?.type !== 'paragraph' || !attrs.label) return each

@@ -11,7 +11,8 @@ export function documentHtml(nodes: readonly RichNode[]): string {
   const dropped = new Set(tablesIn(tokens).flatMap((table, i) => restoreCells(table, grids[i] as Grid)))
   const kept = tokens.filter((token) => !dropped.has(token))
   const html = exportTokenizer.renderer.render(kept, exportTokenizer.options, {})
-  // Editors read a code block's final newline as an extra line. Keep it only after a blank line, as browsers need it.
+  // Strip each code block's final newline, which editors read as an extra line. Keep it if the last line is blank,
+  // because browsers would otherwise not show that line.
   return html.replace(/([^\n])\n(?=<\/code><\/pre>)/g, '$1')
 }
 

@@ -1,6 +1,6 @@
 /**
- * Serializes inline content to Markdown. Whether `*` or `_` acts as a delimiter depends on the adjacent characters. If
- * they prevent it, the outer one is written as a numeric character reference, as in `a**(b)**&#99;`.
+ * Serializes inline content to Markdown. Whether `*` or `_` acts as a delimiter depends on the adjacent characters.
+ * Where needed, the character outside the delimiter is written as a numeric reference, as in `a**(b)**&#99;`.
  */
 import type { RichNode } from '@joinery/core'
 import { canEscape, escapeCharacter, escapeFirstWord, escapeText } from './escape.ts'

@@ -84,7 +84,7 @@ export function PastVersion<V extends EarlierVersion>(props: PastVersionProps<V>
   )
 }
 
-/** Takes two clicks, because undo cannot bring the version back. */
+/** A delete button that requires a second click to confirm, because deleting a version cannot be undone. */
 function DeleteButton({ onDelete }: { readonly onDelete: () => void }): ReactElement {
   const [isAsked, setAsked] = useState(false)
   return (

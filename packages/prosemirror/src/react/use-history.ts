@@ -26,7 +26,7 @@ export function useHistory(doc: PastDocument, listVersions?: () => Promise<reado
   const load = useCallback(
     async (before?: number) => {
       try {
-        // Older servers reject `together`. If the application lists versions, its server is recent enough.
+        // Older servers reject `together`, so send it only if the application lists versions, which they also lack.
         const query = { ...(before !== undefined && { before }), ...(list.current && { together: true }) }
         const [loaded, kept] = await Promise.all([doc.history(query), list.current?.()])
         if (kept !== undefined) setVersions(kept)
@@ -67,7 +67,7 @@ const append = (shown: PastChanges, { entries, next }: PastChanges): PastChanges
   next,
 })
 
-/** Replaces the newest entries. Older ones stay if they were loaded before. */
+/** Replaces the newest history entries, keeping any older entries that are already loaded. */
 function renew(shown: PastChanges, newest: PastChanges): PastChanges {
   const { next } = newest
   const older = shown.entries.filter(({ version }) => next !== undefined && version < next)

@@ -56,7 +56,10 @@ export class Builder {
     return true
   }
 
-  /** Opens the wrappers that a type needs. Reuses a sibling's implied wrapper; tries the last child of a full node. */
+  /**
+   * Opens the wrapper nodes that `type` needs. Reuses the previous sibling if it is a wrapper added for the schema.
+   * Otherwise tries the node at `depth` first, and then its last child.
+   */
   fitInContainers(type: NodeType, depth: number): boolean {
     const last = this.#frames[depth + 1]
     const depths = last === undefined ? [depth] : last.isImplied ? [depth + 1, depth] : [depth, depth + 1]

@@ -28,7 +28,7 @@ function hasAt(doc: Node, position: number, { content }: Fragment): boolean {
 const replacement = (from: number, to: number, content: Fragment): Step =>
   new ReplaceStep(from, to, new Slice(content, 0, 0))
 
-/** Works from the end, so that earlier positions stay valid. */
+/** Patches the children from last to first, so that earlier positions stay valid. */
 function patchContent(tr: Transform, at: number, old: Fragment, next: Fragment): void {
   if ((old.firstChild ?? next.firstChild)?.isInline) {
     patchText(tr, at, old, next)

@@ -49,7 +49,10 @@ function selectionWithout({ tr }: EditorState, units: readonly ExcerptUnit[]): S
   return tr.selection.content()
 }
 
-/** Returns the slice's plain text, since TipTap would use the selection's. Returns '' if the two are the same. */
+/**
+ * Returns the copied slice's plain text, because TipTap would otherwise copy the text of the selection. Returns '' if
+ * the slice is the same as the selection.
+ */
 export function plainText({ content }: Slice, view: EditorView): string {
   const copy = copies.get(view)
   if (copy?.settled === copy?.shown) return ''
@@ -83,7 +86,7 @@ function offsetsIn(pasted: string, copied: string): number[] {
   let next = Math.max(0, start)
   for (const { from, to, nextFrom, nextTo } of start < 0 ? diff(copied, pasted) : []) {
     while (offsets.length < from) offsets.push(next++)
-    // A replacement of the same length, such as a typographic quote, stands for the original.
+    // If a replacement has the same length, as a typographic quote does, map its offsets one-to-one.
     while (offsets.length < to) offsets.push(to - from === nextTo - nextFrom ? next++ : -1)
     next = nextTo
   }

@@ -43,7 +43,7 @@ function besideSteps({ steps }: Edit, layout: Layout, { first, layout: edited }:
   )
 }
 
-/** Returns the ends of a map's changed ranges, each with the side that faces away from its range. */
+/** Returns the start (side -1) and end (side 1) of each range that a step map changes. */
 function endsOf(map: StepMap): (readonly [position: number, side: -1 | 1])[] {
   const ends: (readonly [number, -1 | 1])[] = []
   map.forEach((from, to) => void ends.push([from, -1], [to, 1]))

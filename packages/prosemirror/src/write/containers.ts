@@ -41,7 +41,10 @@ export class Containers {
     }
   }
 
-  /** Returns the containers for a new leaf between two blocks. Hidden containers must clearly enclose it to count. */
+  /**
+   * Returns the containers for a new leaf between two blocks. Takes a neighbour's containers down to the innermost
+   * visible one that holds the leaf, or all of them if both neighbours share a deeper one that the editor cannot show.
+   */
   chainBetween({ parents }: Leaf, previous: readonly Link[] = [], next: readonly Link[] = []): readonly Link[] {
     const origins = parents.map((parent) => this.#origins.ofContainer(parent))
     const shared = (chain: readonly Link[]): number =>

@@ -1,6 +1,7 @@
 /**
- * The first block of a text has no marker, so users who write concurrently in an empty text share it: their lines
- * merge, and its type spreads to the other user's blocks. To avoid that, an editor can replace it with its own blocks.
+ * The first block of a text has no marker, so users who type concurrently in an empty text share that block: their
+ * lines merge, and one user's block type spreads to the other's blocks. To avoid this, each editor can replace the
+ * first block with blocks of its own.
  */
 import type { Block, PlacedBlock, RichText } from '@joinery/core'
 import { removalOf, unrecorded } from '@joinery/core/internal'
@@ -30,7 +31,7 @@ export function separatingWriter(text: RichText, doc: Node): BlockWriter {
   }
 }
 
-/** Returns a block's containers if the empty editor already had them, as BlockNote's does. */
+/** Returns a block's containers if the empty editor already had them (as in BlockNote), or else an empty list. */
 function shownAround(doc: Node, { inside }: Block): Block['inside'] {
   const types: string[] = []
   for (let node = doc.firstChild; node && !node.isTextblock; node = node.firstChild) types.push(node.type.name)

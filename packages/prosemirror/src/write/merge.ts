@@ -121,7 +121,7 @@ function take(stack: Run[], length: number): Run {
 const marksAt = (former: FormerRuns | undefined, at: number): (Attributes | undefined)[] =>
   [former?.stored, former?.shown].map((runs = []) => sliceRuns(runs, at, at + 1)[0]?.marks)
 
-/** Returns the stored marks at an offset that the schema knows but disallows there, such as a link on code. */
+/** Returns stored marks that exist in the schema but are not allowed at this offset, such as a link on code. */
 function excludedMarks(schema: Schema, former: FormerRuns | undefined, at: number): Attributes {
   const [stored = {}, shown = {}] = marksAt(former, at)
   const isExcluded = (type: string): boolean => type in schema.marks && !Object.keys(shown).map(typeOf).includes(type)

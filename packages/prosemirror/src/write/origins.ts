@@ -179,7 +179,7 @@ export class Origins {
 
 const isEmpty = (node: Node): boolean => node.childCount === 0
 
-/** Detects an empty table cell, which must not be matched to an empty paragraph that its table replaced. */
+/** Detects an empty table cell. When a table replaces an empty paragraph, no cell may match that paragraph. */
 export const isEmptyCell = ({ node, parents }: Leaf): boolean =>
   node.isTextblock && isEmpty(node) && parents.some((parent) => isTable(parent.node.type))
 

@@ -80,7 +80,10 @@ export function planAround(
   return { ...plan, reorder }
 }
 
-/** Lifts a removed block out of a reused BlockNote container, so text typed in it concurrently appears outside. */
+/**
+ * Lifts a removed block out of its BlockNote container if its successor reuses that container. Text that others type
+ * concurrently in the removed block then appears outside the container.
+ */
 function displaced(block: Block, successor: Block): Block {
   const own = block.inside.at(-1)
   const isTaken = own?.type === 'blockContainer' && successor.inside.some(({ ref }) => ref === own.ref)

@@ -19,7 +19,7 @@ function tokensOf(node: Node): string[] {
   })
 }
 
-/** Compares outwards from the caret, so that the text beside it is found however much else has changed. */
+/** Diffs the two documents outwards from the caret, so that nearby text still matches after large edits elsewhere. */
 function mapBetween(outdated: Node, present: Node, [a, b]: Pin): StepMap {
   const [old, next] = [tokensOf(outdated), tokensOf(present)]
   const left = diff(old.slice(0, a).reverse(), next.slice(0, b).reverse()).reverse()

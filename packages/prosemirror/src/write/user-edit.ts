@@ -112,8 +112,8 @@ export class UserEdit {
     if (this.#isEmbed(leaf, origin)) return { type: stored.type, attrs: stored.attrs ?? {} }
     if (stored.runs.length > 0 || stored.type === origin.node.type.name)
       return mergeHead(stored, origin.node, leaf.node)
-    // The leaf was an empty stand-in for another type. Store the editor's type for a new document's paragraph, and
-    // after a split, so that splitting the placeholder of an unknown image does not duplicate the image.
+    // The leaf was an empty placeholder for another stored type. Store the editor's type instead in two cases: for a
+    // new document's paragraph, and after a split, which would otherwise duplicate a node such as an unknown image.
     const isNew = stored.type === 'paragraph' || head === undefined
     return isNew ? headOf(leaf.node) : mergeHead(stored, origin.node, leaf.node)
   }

@@ -25,7 +25,7 @@ export function changedSpan(layout: Layout, next: Node): Span {
   recount(layout.doc, next)
   const same = sameLeaves(layout.doc, next)
   let [first, end] = [same.start, layout.leafCount - same.end]
-  // Include preceding unstored blocks, such as empty cells, or content written after them would take their place.
+  // Include preceding unstored blocks, such as empty cells. Otherwise new content would shift into their place.
   if (first === end || layout.startOf(first) === FILLER) while (layout.startOf(first - 1) === FILLER) first -= 1
   while (isInsideBlock(layout, first)) first -= 1
   while (isInsideBlock(layout, end)) end += 1

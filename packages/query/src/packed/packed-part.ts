@@ -38,7 +38,7 @@ export class PackedPart implements Part {
     return this.#size
   }
 
-  /** Undefined if the data is damaged or of another format. */
+  /** Opens packed data. Returns undefined if the data is damaged or in another format. */
   static open(packed: Packed): PackedPart | undefined {
     const reader = openPacked(packed)
     return reader && new PackedPart(packed, reader)
@@ -68,7 +68,7 @@ export class PackedPart implements Part {
     for (let n = 0; n < this.#ids.length; n += 1) if (this.all.has(n)) yield this.entry(n)
   }
 
-  /** Returns whether there was such an entry. */
+  /** Deletes an entry. Returns whether it existed. */
   delete(id: string): boolean {
     const n = this.#find(id)
     if (n === undefined) return false

@@ -3,7 +3,7 @@ import { firstWhere } from '@joinery/core/internal'
 import type { Bitset } from '../bitset.ts'
 import type { Numbers, PackReader, PackWriter, Texts } from './sections.ts'
 
-/** A word gets a bitmap if it occurs in more than this fraction of entries, since a list item takes 16 bits. */
+/** Words in more than this fraction of entries use a bitmap (1 bit per entry), not a list (16 bits per match). */
 const FREQUENT_SHARE = 1 / 16
 
 /** Writes the word index. `entriesOf` maps words to ascending entry numbers; `count` is the number of entries. */

@@ -67,7 +67,10 @@ export function accessByCallback(options: AuthenticatedAccessOptions): Access {
   }
 }
 
-/** Detects a missing token claim or a misspelt `user`. Still accepted for backward compatibility. */
+/**
+ * Detects an identity whose `user` is probably missing by mistake, through an absent token claim or a typo. Such
+ * identities are still accepted for backward compatibility.
+ */
 const lacksItsUser = (identity: Identity): boolean =>
   (identity.user ?? identity.role) === undefined &&
   Object.keys(identity).some((key) => !['tenant', 'node', 'groups'].includes(key))

@@ -1,7 +1,7 @@
 /**
- * Tracks tokens that were accepted with an issue time in the future. A sign-out revokes tokens by issue time and would
- * miss these. So each is recorded in the store before it is accepted, where every server finds it, even after a
- * restart. A record is needed only until the issue time has passed or the token has expired.
+ * Tracks accepted tokens whose issue time is in the future. A sign-out revokes tokens issued before it, so it would
+ * miss these. Each is therefore recorded in the store before it is accepted, so that every server can find it, even
+ * after a restart. A record is needed only until the issue time has passed or the token has expired.
  */
 import type { Store } from '@joinery/sync'
 

@@ -88,7 +88,7 @@ async function fetchText(url: string, closed: AbortSignal | undefined): Promise<
   if (username !== '' || password !== '') throw wrong(url, 'must not contain a user name or password')
   closed?.throwIfAborted()
   const [request, timeout] = [new AbortController(), AbortSignal.timeout(FETCH_MS_MAX)]
-  // Not `AbortSignal.any`, which in Node 20 can lose a timeout.
+  // Avoid `AbortSignal.any`: in Node 20, a timeout signal passed to it may never fire.
   const abort = (): void => request.abort(timeout.reason)
   for (const signal of [timeout, closed]) signal?.addEventListener('abort', abort)
   try {

@@ -1,7 +1,7 @@
 /**
- * A server caches keys, rules and sign-outs, which other servers on the same store may change. So it accepts and
- * delivers changes only for a limited time (the lease) after reading them. Otherwise it would use stale permissions
- * while syncing through its peers during a database outage, or just after the database returns.
+ * A server caches keys, rules and sign-outs, which other servers on the same store may change. It therefore accepts and
+ * delivers document changes only for a limited time (the lease) after reading these settings. Otherwise it would use
+ * stale permissions while syncing through its peers during or just after a database outage.
  *
  * A backup may be restored into the empty store of a running server. The restore writes the settings last, so before
  * the server serves its first document, it checks that no restore is in progress.

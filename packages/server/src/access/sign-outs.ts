@@ -74,7 +74,10 @@ class StoredSignOuts implements SignOuts {
     })
   }
 
-  /** Returns the current time, or a later one stored by a server with a fast clock, so tokens stay revoked. */
+  /**
+   * Returns the sign-out time: now, or a later time that a server with a fast clock has already stored. Moving the
+   * stored time back would make revoked tokens valid again.
+   */
   async #timeFor(signOut: SignOut): Promise<number> {
     const { store, nowMs } = this.#options
     const storedMs = Number(await store.value(PREFIX + nameOf(signOut)))

@@ -25,7 +25,7 @@ const SECRET_BYTES_MIN = 32
 const TOLERANCE_MS = clockToleranceSeconds * 1000
 
 export interface Tokens {
-  /** Verifies a token and returns its user. Throws `UNAUTHENTICATED`, or `POLICY_UNAVAILABLE` without keys. */
+  /** Returns a token's verified user. Throws `UNAUTHENTICATED`, or `POLICY_UNAVAILABLE` if no keys are loaded. */
   admit(token: string): Promise<Person>
   /** Aborts any pending key fetch and prevents further ones. */
   close(): void

@@ -39,7 +39,7 @@ export function tenantFor({ tenant }: Viewer, asked: string | undefined): string
   return chosen
 }
 
-/** The device name under which the console appears to policies and in the audit log, with the viewer's key. */
+/** The device name that identifies the console to policies and in the audit log, alongside the viewer's key id. */
 const NODE = 'console'
 
 export function callerFor({ key }: Viewer, tenant: string): Caller {

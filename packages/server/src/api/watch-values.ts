@@ -14,7 +14,7 @@ export interface WatchValuesOptions {
   readonly onEvent: (event: ValueEvent) => void
 }
 
-/** Releases the document when the returned function is called. */
+/** Starts streaming a document's values. Returns a function that unsubscribes and releases the document. */
 export function watchValues(document: LiveDocument, options: WatchValuesOptions): () => void {
   const { past, now, read, scheduler, onEvent } = options
   if (past === undefined) onEvent({ kind: 'snapshot', value: now })

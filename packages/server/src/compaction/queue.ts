@@ -1,10 +1,10 @@
 /**
- * Starts compactions in order, normally one at a time. Each needs dozens of event loop turns, which are long on a busy
- * server, so logs would grow faster than they are compacted. Small compactions therefore overlap during a backlog.
+ * Starts compactions in order, normally one at a time. Small ones may overlap during a backlog: each takes dozens of
+ * event loop turns, so on a busy server, logs would otherwise grow faster than they are compacted.
  */
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 
-/** One more task may run for this many unfinished tasks. */
+/** The concurrency limit rises by one for every `BACKLOG_PER_TASK` unfinished tasks. */
 const BACKLOG_PER_TASK = 8
 const RUNNING_MAX = 16
 

@@ -12,7 +12,10 @@ const ARRIVAL_LENGTH = 11
 /** Encoding a larger document would block the event loop for too long. */
 const DROP_BYTES_MAX = 1_048_576
 
-/** Frees what a newly stored snapshot replaces. Steps that are linear in the document size wait until it doubles. */
+/**
+ * Frees the in-memory history that a newly stored snapshot covers. Cleanup that takes time linear in the document size
+ * is deferred until the data has grown to twice the size needed.
+ */
 export function shortenLog(loaded: ExistingDocument, snapshot: StoredSnapshot): ExistingDocument {
   const { head, doc } = loaded
   const isWorthPruning = loaded.arrivals.size > 2 * neededArrivals(loaded, snapshot)
@@ -26,7 +29,7 @@ export function shortenLog(loaded: ExistingDocument, snapshot: StoredSnapshot): 
   return { head, doc, arrivals, bytes: baseBytes + (keptBytes ?? 0), baseBytes }
 }
 
-/** Drops a document's log from memory if it is larger than the rest. The stored log is not affected. */
+/** Drops the in-memory log if it is larger than the rest of the document. The stored log is not affected. */
 export function dropLongLog(loaded: ExistingDocument): ExistingDocument {
   const { doc, arrivals, bytes, baseBytes = EMPTY_BYTES } = loaded
   if (bytes < 2 * baseBytes || bytes > DROP_BYTES_MAX) return loaded

@@ -28,7 +28,7 @@ const changeCount = ({ head, stored, version }: JobInput): number =>
 /** Estimates the size of the stored snapshot and the changes that a job adds to it. */
 export const inputBytes = (job: JobInput): number => (job.stored?.bytes.length ?? 0) + CHANGE_BYTES * changeCount(job)
 
-/** Returns how many entries to read per event loop turn. A long log gets long pages, or writes would outpace reads. */
+/** Returns how many entries to read per event loop turn. Long logs get larger pages, to keep up with writes. */
 export function pageLength(entries: number): number {
   return Math.min(LONG_PAGE_ENTRIES, Math.max(compactionPageEntriesMax, Math.ceil(entries / PAGES_PER_LOG)))
 }

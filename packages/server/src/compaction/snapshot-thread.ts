@@ -39,7 +39,7 @@ export class SnapshotThread {
     return reply.kind === 'done' ? reply.snapshot : snapshotAt(job, log)
   }
 
-  /** Ends the thread. Jobs in progress are repeated on the main thread, and a later one starts a new thread. */
+  /** Stops the worker thread. Jobs in progress are rerun on the main thread. A later job starts a new worker. */
   async stop(): Promise<void> {
     const worker = this.#worker
     this.#worker = undefined

@@ -10,9 +10,9 @@ export interface Quantiles {
   readonly p99: number
 }
 
-/** The load during one time step. Counts are per second. */
+/** The load during one sampling interval. Counts are per second. */
 export interface LoadPoint {
-  /** The start of the step, in milliseconds since the Unix epoch. */
+  /** The start of the sampling interval, in milliseconds since the Unix epoch. */
   readonly timeMs: number
   readonly reads: number
   readonly writes: number
@@ -34,9 +34,9 @@ export interface LoadPoint {
 
 export interface LoadAnswer {
   readonly nowMs: number
-  /** The duration of each recorded step. */
+  /** The length of each sampling interval. */
   readonly stepMs: number
-  /** The maximum number of steps retained. */
+  /** The maximum number of load samples retained. */
   readonly stepsMax: number
   /** The document types that appear in the recorded load. */
   readonly types: readonly DocumentType[]

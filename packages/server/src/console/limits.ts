@@ -1,10 +1,10 @@
 /** The console's limits and their defaults. They are also listed in `docs/reference/limits.md`. */
 export const consoleLimits = {
-  /** Load is recorded in steps of this length. Shorter steps show bursts but use more memory. */
+  /** The sampling interval for load metrics. Shorter intervals reveal bursts but use more memory. */
   loadStepMs: 10_000,
-  /** The number of steps retained, which covers six hours. Each uses up to one kilobyte. */
+  /** The number of load samples retained, which covers six hours. Each uses up to one kilobyte. */
   loadStepsMax: 2_160,
-  /** Maximum points per chart. More would be indistinguishable on screen, so longer ranges use longer steps. */
+  /** Maximum points per chart. More would be indistinguishable on screen, so longer ranges merge adjacent samples. */
   loadPointsMax: 180,
   /** Maximum number of documents, connections or keys per page. */
   consolePageMax: 50,

@@ -17,7 +17,7 @@ export interface LoadRecorderOptions {
 }
 
 export interface LoadQuery {
-  /** The length of the time range, in steps before now. */
+  /** How far back to report, as a number of sampling intervals. */
   readonly steps: number
   readonly type?: DocumentType | undefined
 }
@@ -69,7 +69,7 @@ export class LoadRecorder {
     }
   }
 
-  /** Starts a new step every `loadStepMs`. Returns a function that stops the timer. */
+  /** Starts a new sample every `loadStepMs`. Returns a function that stops the timer. */
   start(service: Pick<DocumentService, 'resident'>): () => void {
     const timer = setInterval(() => this.endStep(service), this.#limits.loadStepMs).unref()
     return () => clearInterval(timer)
@@ -114,7 +114,7 @@ export class LoadRecorder {
   }
 }
 
-/** Sums the steps that start in the same interval. Boundaries are fixed, so that charts scroll without flicker. */
+/** Sums the samples that start in the same interval. Boundaries are fixed, so that charts scroll without flicker. */
 function joined(steps: readonly LoadStep[], intervalMs: number): readonly LoadStep[] {
   const sums = new Map<number, LoadStep>()
   for (const step of steps) {

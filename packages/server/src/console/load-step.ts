@@ -1,8 +1,8 @@
-/** A server's activity during one time step. Steps can be summed, to chart a long range with few points. */
+/** A sample of a server's activity over one interval. Samples can be summed to chart a long range with few points. */
 import type { DocumentType } from '@joinery/sync'
 import { Histogram } from './histogram.ts'
 
-/** The load of one server within a step, as JSON. Figures from several servers can be summed. */
+/** One server's load during a sampling interval, as JSON. Figures from several servers can be summed. */
 export interface LoadPart {
   readonly startMs: number
   readonly lengthMs: number
@@ -61,7 +61,7 @@ export class LoadStep {
     return tally
   }
 
-  /** Merges a later step into this one. Memory figures are replaced instead of summed. */
+  /** Merges a later sample into this one. Memory figures are replaced instead of summed. */
   join(later: LoadStep): void {
     this.lengthMs += later.lengthMs
     this.reads += later.reads

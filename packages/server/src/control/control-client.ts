@@ -145,7 +145,7 @@ function controlClient(begin: (request: ControlRequest) => Promise<Readable>): C
       ),
     async missingWrites() {
       const steps = await ask({ command: 'missing-writes' }).catch(() => {
-        // Older servers close the connection on this command. They have already logged the loss.
+        // Older servers close the connection on this command, but have already logged any missing writes.
       })
       return typeof steps === 'number' ? steps : undefined
     },

@@ -150,7 +150,7 @@ export class DamagedDocuments {
     return found !== undefined && this.#options.nowMs() - found.atMs > EXAMINE_AGAIN_MS
   }
 
-  /** Repairs the document if no content would be lost. The caller holds its lock. */
+  /** Repairs the document if no content would be lost. The caller must hold the document's lock. */
   async #examine(key: DocumentKey): Promise<void> {
     const { registry, nowMs } = this.#options
     const damage = this.#damaged.get(nameOf(key))

@@ -1,7 +1,7 @@
 /**
- * Prevents an import from exposing kept versions and files under the outdated grants of an older document copy. If the
- * older copy is in the archive, it is imported closed (without grants). If it is in the store, the versions and files
- * are skipped, because running servers would not notice a document being closed without a commit.
+ * Prevents an import from exposing saved versions and files under the outdated grants of an older document copy. If the
+ * older copy is in the archive, it is imported without grants. If it is in the store, the versions and files are
+ * skipped instead, because running servers would not notice grants being removed without a commit.
  */
 import { isDeepStrictEqual } from 'node:util'
 import type { DocumentHead, DocumentKey, LogEntry, Store, StoredDocument } from '@joinery/sync'
@@ -56,8 +56,8 @@ export class ImportGuard {
   }
 
   /**
-   * Marks the grants as lost for each key that is in neither the archive nor the store. Call it before writing their
-   * kept versions and files: the store may be served during an import, or after an interrupted one.
+   * Marks the grants as lost for each document that is in neither the archive nor the store. Call this before writing
+   * its saved versions and files, because a server may use the store during an import or after an interrupted one.
    */
   markLeftOut(keys: readonly DocumentKey[]): Promise<void> {
     const leftOut = keys.filter((key) => !this.#verdicts.has(nameOf(key)))
@@ -74,7 +74,7 @@ export class ImportGuard {
     return { ...copy, head: { ...head, attributes: writeDocumentAttributes(closed, listingOf(head)) } }
   }
 
-  /** Whether the import must skip the kept versions and files of a document. */
+  /** Whether the import must skip a document's saved versions and files. */
   async withholds(key: DocumentKey): Promise<boolean> {
     const verdict = this.#verdicts.get(nameOf(key)) ?? (await this.#verdictWithoutCopy(key))
     if (verdict === 'withheld') this.#withheld.set(nameOf(key), key)
@@ -92,7 +92,7 @@ export class ImportGuard {
     return (await lacksUnnamed(this.#store, copy.head.key.tenant)) ? 'unnamed' : 'unchanged'
   }
 
-  /** Whether the store has data newer than the copy. Older kept versions may be from an interrupted import. */
+  /** Whether the store has data newer than the copy. Older saved versions may be from an interrupted import. */
   async #hasLaterRemains({ head, log }: StoredDocument): Promise<boolean> {
     if (await hasLostGrants(this.#store, head.key)) return true
     const shelf = await new Slots({ store: this.#store, nowMs: Date.now }).read(head.key)

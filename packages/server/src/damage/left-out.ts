@@ -71,7 +71,8 @@ export function replaceLostSettings(
   const unknown = lost.filter((name) => !isPlausible(name))
   const isUncertain = damage.store !== undefined || unknown.length > 0
   const under = (prefix: string, names: Iterable<string>) => [...names].filter((name) => name.startsWith(prefix))
-  // Every settings change writes a marker. Unless the marker may be lost, its absence proves there were no settings.
+  // Every settings change writes a marker value. If the marker is absent and cannot have been lost, no settings of that
+  // kind ever existed.
   const isUnused = (prefix: string, marker: string) =>
     damage.store === undefined &&
     unknown.length === 1 &&

@@ -1,6 +1,7 @@
 /**
- * Marks for the documents that a backup omitted. Their grants are lost, and their files may be newer than the copy that
- * a device re-uploads. A mark is an ordinary value, so later backups keep it. It applies while the document is missing.
+ * Flags the documents that a backup omitted. Their grants are lost, and their files may be newer than the copy that a
+ * device re-uploads. Each flag is an ordinary store value, so later backups keep it. A flag applies only while its
+ * document is missing.
  */
 import { type DamagedRecord, DamagedRecordError, type DocumentKey, type Store } from '@joinery/sync'
 import { isCompanionTenant } from '@joinery/sync/internal'

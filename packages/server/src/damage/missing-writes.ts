@@ -16,7 +16,7 @@ export async function carryMissingWrites(source: Store, copy: Store): Promise<vo
   await copy.setValue(missingStepsValue, (await missingWrites(source))?.toString())
 }
 
-/** Returns a backup's note on missing writes. Like damaged store files, they may hide the loss of any record. */
+/** Returns a backup's warning about missing writes, if any. As with damaged store files, any record may be lost. */
 export async function missingWritesNote(store: Store): Promise<string | undefined> {
   return (await missingWrites(store)) === undefined ? undefined : 'the store lacked acknowledged writes'
 }

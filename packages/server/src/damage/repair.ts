@@ -26,7 +26,7 @@ import { RULES } from '../permissions/who.ts'
 import { isDeleted, type Remains } from './remains.ts'
 import type { Salvage } from './salvage.ts'
 
-/** The grants used if a document's head is damaged. They disable tenant rules too, in case the lost grants did. */
+/** The grants used if a document's head is damaged. They disable tenant rules, as the lost grants may have done. */
 export const CLOSED: Grants = { [RULES]: 'none' }
 
 export interface Repair {

@@ -11,12 +11,15 @@ const markOf = (tenant: string): string => ALL_TENANTS + tenant
 
 export const isUnnamedMark = (name: string): boolean => name.startsWith(ALL_TENANTS)
 
-/** Returns the mark for all tenants if a head or a store file is damaged, since any document may be affected. */
+/** Returns the marker that covers all tenants if a head or store file is damaged, since any document may be lost. */
 export function unnamedMarksOf({ records, isCurrent }: Damage): string[] {
   return isCurrent !== undefined || records.some(({ type }) => type === 'head') ? [ALL_TENANTS] : []
 }
 
-/** Records that tenants may have lost unknown documents. With `tenant`, records only that one, if `marks` covers it. */
+/**
+ * Stores markers for tenants that may have lost documents with unknown ids. If `tenant` is given, marks only that
+ * tenant, and only if `marks` covers it.
+ */
 export async function markUnnamed(store: Store, marks: readonly string[], tenant?: string): Promise<void> {
   const own = tenant === undefined ? undefined : markOf(tenant)
   for (const mark of marks) {

@@ -15,8 +15,8 @@ import { authorNameOf } from './attributes.ts'
 import { hasRivalMigration } from './lost-migrations.ts'
 
 /**
- * Rejects a change whose actor does not belong to the sender. This runs before the history checks, so nobody gets
- * `forked` because of someone else's change. Anyone may send seeds and migrations.
+ * Rejects a change whose actor does not belong to the sender. This runs before the history checks, so that a change
+ * sent under another client's actor cannot cause a `forked` refusal. Anyone may send seeds and migrations.
  */
 export function checkAuthor(change: Change, { node, subject }: Principal, arrivals: Arrivals): void {
   const { actor } = change.header

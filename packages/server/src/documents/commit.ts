@@ -167,8 +167,8 @@ export class Committer {
   async #attempt<A>(key: DocumentKey, write: WriteTask<A>, request: Repeatable<A> | undefined): Promise<A> {
     const { store, registry, audit, hooks } = this.#options
     const loaded = await registry.load(key)
-    // Another server may have stored this request. If it did so before the document was loaded, its receipt is found
-    // here; if later, this commit fails.
+    // Another server may have stored this request. If that happened before the document was loaded, the request's
+    // receipt is found here. If it happened afterwards, this commit fails with a conflict.
     const before = store.watch === undefined ? undefined : await request?.before()
     if (request !== undefined && before !== undefined) {
       return 'answer' in before ? before.answer : this.#again(key, before.short, request)

@@ -1,4 +1,4 @@
-/** Compacts old history into snapshots in the background. Acknowledged changes are durable without it. */
+/** Compacts old history into snapshots in the background. Durability does not depend on compaction. */
 import type { DocumentHead, DocumentKey, Store, StoredSnapshot } from '@joinery/sync'
 import { CompactionQueue } from '../compaction/queue.ts'
 import { rememberedLog } from '../compaction/remembered-log.ts'
@@ -141,7 +141,7 @@ export class Compactor {
     for (let attempt = 1; ; attempt += 1) {
       const head = await this.#options.store.head(key)
       if (head === undefined || head.deleted) return false
-      // Writes during the previous compaction saw the uncut log, and may have queued this one needlessly.
+      // Recheck the log length: this compaction may have been queued before the previous one truncated the log.
       if (cause.isBackground && !this.#hasReached(head, 2)) return false
       try {
         return await this.#fold(head, kept, cause)

@@ -4,7 +4,7 @@ import { idRunsOf } from '@joinery/core/internal'
 import { rootOf } from '@joinery/sync'
 import type { DocumentType, IdRun } from '../types.ts'
 
-/** Errors omit longer id lists, because each id takes 33 bytes and after a restore every writer gets an error. */
+/** Maximum number of ids in an error response. Each takes 33 bytes, and after a restore all writers get an error. */
 const REFUSAL_IDS_MAX = 10_000
 
 export function sequenceOf(doc: Doc, type: DocumentType): Rga | Text | undefined {

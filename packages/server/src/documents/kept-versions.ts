@@ -1,4 +1,4 @@
-/** The interface to versions that are kept after log compaction. `features/history` implements it. */
+/** The interface to saved versions, which outlive log compaction. `features/history` implements it. */
 import type { Doc } from '@joinery/core'
 import type { DocumentHead, DocumentKey, OnDamaged, Store, StoredSnapshot } from '@joinery/sync'
 
@@ -19,9 +19,9 @@ export interface Cut {
 }
 
 export interface KeptVersions {
-  /** Loads a kept version of the head's incarnation for reading, or returns undefined if it was not kept. */
+  /** Loads a saved version of the head's incarnation for reading. Returns undefined if there is no such version. */
   at(head: DocumentHead, version: number): Promise<Doc | undefined>
-  /** All kept versions of the head's incarnation. Throws if one cannot be read. */
+  /** Yields all saved versions of the head's incarnation. Throws if one cannot be read. */
   all(head: DocumentHead): AsyncIterable<Doc>
   /** Returns a string that changes whenever a version of the document is added or removed. */
   revision(key: DocumentKey): Promise<string>
@@ -31,11 +31,11 @@ export interface KeptVersions {
   beforeCut(cut: Cut): Promise<void>
   /** Removes the versions that have no name. */
   discardUnnamed(key: DocumentKey): Promise<void>
-  /** Returns whether any kept version mentions a subject. Throws on damaged data unless `onDamaged` is given. */
+  /** Returns whether any saved version mentions a subject. Throws on damaged data unless `onDamaged` is given. */
   mentions(key: DocumentKey, subject: string, onDamaged?: OnDamaged): Promise<boolean>
   /** Deletes unnamed versions, and removes the subject from named versions. */
   forget(key: DocumentKey, subject: string): Promise<void>
-  /** Applies `forget` to a tenant's missing or unreadable documents whose kept versions mention the subject. */
+  /** Applies `forget` to a tenant's missing or unreadable documents whose saved versions mention the subject. */
   forgetInMissing(tenant: string, subject: string, onDamaged: OnDamaged): Promise<void>
   /** Called after a document was deleted. Reports failures instead of rejecting. */
   removed(key: DocumentKey): Promise<void>

@@ -19,7 +19,7 @@ export const serviceLimits = {
   lastFoldsMsMax: 2_000,
   /** Maximum number of operations in one request. Each becomes a change, and all are stored in one commit. */
   requestOpsMax: 1000,
-  /** Maximum number of log entries read to list other nodes' operations in a response. The rest must be paginated. */
+  /** Maximum log entries read to list other nodes' operations in a response. Clients must page through the rest. */
   answerOpsMax: 100,
   /** How long an opaque idempotency key is remembered, in milliseconds. */
   receiptMsMax: 86_400_000,
@@ -57,7 +57,7 @@ export const commitGatherMsMax = 5
 export const vectorCatchUpBytesMax = 4_194_304
 /** Compaction runs in a worker thread if the snapshot and later changes total at least this size. */
 export const compactionThreadBytesMin = 16_384
-/** Log entries that a compaction reads at a time, in about half a millisecond. More if it has fallen behind. */
+/** Log entries per compaction read (about 0.5 ms of work). A compaction that has fallen behind reads more. */
 export const compactionPageEntriesMax = 64
 /** Size of the log entries that a compaction caches for its checkpoints. Entries beyond it are read twice. */
 export const compactionLogBytesMax = 8_388_608

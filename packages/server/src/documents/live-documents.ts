@@ -131,7 +131,10 @@ export class LiveDocuments implements SessionDocuments {
     }
   }
 
-  /** Warns the operator if a denied device may hold the only copy of lost data. The device learns nothing. */
+  /**
+   * Warns the operator if a device that was denied access may hold the only copy of lost data. Nothing is revealed to
+   * the device.
+   */
   async #reportShutOut(principal: Caller, key: DocumentKey, found: FoundDocument | undefined, from: From) {
     if (from.by === 'nothing' || !hasReceived(from)) return
     const { storeId } = this.#options

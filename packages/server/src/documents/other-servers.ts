@@ -54,7 +54,7 @@ function hasReached(registry: DocumentRegistry, key: DocumentKey, version: numbe
   const live = registry.live(key)
   if (head === undefined) return live !== undefined && live.feed.head >= version
   if (head.version < version) return false
-  // The document may have been loaded before the clients that follow it were notified.
+  // Advance the feed too: the document may have reached this version before its subscribers were notified.
   live?.jump(head)
   return true
 }

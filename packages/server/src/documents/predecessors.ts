@@ -1,6 +1,6 @@
 /**
  * Tracks which incarnations of a document this store has deleted. After a restore, a client may hold the only copy of
- * an incarnation that the store has never seen, and must not mistake the current one for its successor.
+ * an incarnation unknown to the store, and must not conclude that the store's current incarnation replaced it.
  */
 import { type ActorId, isReservedActor } from '@joinery/core'
 import type { DocumentHead, From } from '@joinery/sync'

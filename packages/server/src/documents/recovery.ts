@@ -21,7 +21,7 @@ export class RecoveryTurn {
   lostAuthors: readonly ActorId[] | undefined
   /** Whether a client's copy proves that the missing document was once stored on a server. */
   hasCopy = false
-  /** Senders that have a copy of the missing document, and did not own it. */
+  /** Senders that have a copy of the missing document but were not its owners. */
   readonly #guests = new Set<string>()
   /** The deadline for the client that is currently resending; undefined if no client is. */
   #endsMs: number | undefined
@@ -44,11 +44,12 @@ export class RecoveryTurn {
     // Older clients do not send `owns`. Assume that a document's only author is its owner.
     const isOnlyAuthor = lost.every((actor) => replicaOf(actor) === principal.node)
     const isOwner = owns ?? isOnlyAuthor
-    // Older clients may also include unsent changes in the vector, so only other authors prove a stored copy.
+    // An older client's vector may include its unsent changes, so only changes by other authors prove that the document
+    // was once stored.
     this.hasCopy ||= lost.length > 0 && (owns !== undefined || !isOnlyAuthor)
     if (isOwner || authors.length === 0) this.#guests.delete(senderOf(principal))
     else this.#guests.add(senderOf(principal))
-    // Do not let an older copy overwrite the evidence that a server had written to the document.
+    // Once `lostAuthors` includes a server actor, keep it: another client's older copy may lack that actor.
     if (lost.length > 0 && !this.lostAuthors?.some((actor) => isServerActor(actor))) this.lostAuthors = lost
   }
 
@@ -67,8 +68,9 @@ export class RecoveryTurn {
 const senderOf = ({ node, subject = '' }: Principal): string => `${node} ${subject}`
 
 /**
- * Returns whether an actor belongs to a server. Grant and invitation changes are empty changes by such an actor, so
- * none was lost if only client changes are recovered. In a snapshot they are indistinguishable from HTTP writes.
+ * Returns whether an actor belongs to a server. Updates to grants and invitations are logged as empty changes by a
+ * server actor, so if all recovered changes are by clients, no such update was lost. In a snapshot, these updates are
+ * indistinguishable from HTTP writes.
  */
 export function isServerActor(actor: ActorId, arrivals?: Arrivals): boolean {
   return replicaOf(actor) === SERVER || arrivals?.ownerOf(actor) === SERVER

@@ -170,7 +170,7 @@ export class DocumentRegistry {
     this.#loaded.set(nameOf(loaded.head.key), loaded, loaded.bytes)
   }
 
-  /** Like `keep`, but drops the document's log if the cache is nearly full. That costs far less than a reload. */
+  /** Like `keep`, but drops the in-memory log if the cache is nearly full, to avoid a costly eviction and reload. */
   committed(loaded: ExistingDocument): void {
     const isNearlyFull = this.loadedBytes > NEARLY_FULL * this.#options.limits.residentBytesMax
     this.keep(isNearlyFull ? dropLongLog(loaded) : loaded)

@@ -26,7 +26,7 @@ export class TransferCache {
     return this.#kept.bytes
   }
 
-  /** Returns one document's view of the cache. Clients partly choose transfer ids, so ids alone could collide. */
+  /** Returns a cache scoped to one document. Transfer ids depend on client input, so they are not globally unique. */
   of({ tenant, id }: DocumentKey): Transfers {
     // JSON contains no line breaks, so the prefix is unique to the document.
     const document = `${JSON.stringify([tenant, id])}\n`

@@ -7,7 +7,7 @@ import { nameOf } from './document-name.ts'
 
 /** If another server wrote within this period, it is expected to write again. */
 const SHARED_MS = 1_000
-/** After this many conflicts, always request a write turn, because other servers may be unaware of this server. */
+/** After this many conflicts, always request a write turn: other servers may not know that this one is writing. */
 const LOSSES_MAX = 2
 
 export interface TurnsOptions {

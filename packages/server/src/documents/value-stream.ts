@@ -8,7 +8,7 @@ import { diffJson } from './json-patch.ts'
 
 type Listener = (event: ValueEvent) => void
 
-/** Pause after each comparison, as a multiple of its duration. */
+/** The length of the pause after each diff, as a multiple of the time that the diff took. */
 const REST = 4
 
 export class ValueStream implements Follower {

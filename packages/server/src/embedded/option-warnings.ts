@@ -1,4 +1,4 @@
-/** Finds likely mistakes in the options of an embedded server. They are warnings, since releases accepted them. */
+/** Finds likely mistakes in an embedded server's options. Only warns, because earlier releases accepted them. */
 import type { SyncServerOptions } from './options.ts'
 
 const types: Readonly<Record<keyof SyncServerOptions, string>> = {

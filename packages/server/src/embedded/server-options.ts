@@ -10,7 +10,7 @@ import type { SyncServerOptions } from './options.ts'
 export async function serverOptionsOf(
   options: SyncServerOptions,
 ): Promise<Omit<OpenServerOptions, 'logger' | 'metrics'>> {
-  // Read by name: a spread would miss inherited options, such as a policy that is a getter of a class.
+  // Read each option explicitly: a spread would miss inherited ones, such as a `policy` getter on a class.
   const { policy, audit, sessionLimits, fileLimits, historyLimits, privateWebhooks, webhookLimits, traces } = options
   const same = { policy, audit, sessionLimits, fileLimits, historyLimits, privateWebhooks, webhookLimits, traces }
   const { files, peers, tracer, serviceLimits: limits } = options

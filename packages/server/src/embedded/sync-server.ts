@@ -79,7 +79,7 @@ export async function createSyncServer(options: SyncServerOptions = {}): Promise
   }
 }
 
-/** The page is built with the command, whose folder is next to this package, also in an installation. */
+/** The console is built into the CLI package, a sibling of this one both in the repository and when installed. */
 const consoleFolder = (): string => join(fileURLToPath(import.meta.url), '../../../../cli/dist/console')
 
 /** Detects a closed store, which rejects a read at once. A slow read or another error does not affect readiness. */

@@ -4,7 +4,7 @@ import { sharedDepth } from '../rich-text/block-kinds.ts'
 import type { Line } from '../rich-text/flat-text.ts'
 import type { Identified } from '../rich-text/identified.ts'
 
-/** The states of one rich text before and after late changes: those made without seeing an HTTP request's edit. */
+/** The states of one rich text before and after "late" changes: client changes concurrent with an HTTP request. */
 export interface Moments {
   /** The author's state before the late changes. */
   readonly base: Identified
@@ -49,7 +49,10 @@ interface Target {
   readonly order: readonly Placed[]
 }
 
-/** Returns where to insert a line: after its last surviving earlier sibling, and after replacements of deleted ones. */
+/**
+ * Returns where to insert a line: after the nearest preceding sibling that still exists, and after any lines that
+ * replaced deleted siblings.
+ */
 function indexFor(line: Line, target: Target, { base, author, merged }: Moments): number {
   const { parent, order } = target
   const within = isIn(line, parent) ? parent : undefined

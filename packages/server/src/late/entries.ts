@@ -3,7 +3,7 @@ import { SERVER } from '../documents/arrivals.ts'
 import { writeEntryAttributes } from '../documents/attributes.ts'
 import type { Outcome } from '../documents/outcome.ts'
 
-/** The source of repair changes. It matches no session, so even the client that caused a repair receives it. */
+/** The `source` of repair changes. It matches no session, so repairs also reach the client that caused them. */
 const NO_SESSION = {}
 
 /** Appends log entries to an outcome for repair changes that were already applied to its document. */

@@ -63,7 +63,7 @@ export class ForwardedEdits implements Repairs {
     watch: CopyWatch,
   ): Promise<Outcome<A>> {
     const { store, nowMs, onWarning } = this.#options
-    // The changes are valid without a repair, and refusing them would lose their author's work.
+    // Only warn if the repair fails: the changes are still valid, and refusing them would lose their author's work.
     const onError = (error: unknown): void =>
       onWarning?.(`edits to a deleted record in ${labelOf(head.key)} could not be replayed on its restored copy`, error)
     const repairs: Uint8Array[] = []

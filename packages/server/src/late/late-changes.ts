@@ -85,7 +85,7 @@ export class LateChanges implements Repairs {
         const repair = applyLate(copy, { seen, changes: changes.slice(start, end), texts: [...texts], isServer })
         if (repair !== undefined) repairs.push(repair)
       } catch (error) {
-        // The changes are valid without a repair, and refusing them would lose their author's work.
+        // Only warn if the repair fails: the changes are still valid, and refusing them would lose their author's work.
         onWarning?.(`rich text in ${labelOf(head.key)} could not be repaired after a late-arriving change`, error)
       }
     }

@@ -1,6 +1,6 @@
 /**
- * The first block has no marker, so blocks that an HTTP request prepends share the start of the text with it. Text that
- * a client typed there concurrently can end up before those blocks, and the client's block type can spread to them.
+ * The first block has no marker, so the start of its text is also where an HTTP request prepends blocks. Text that a
+ * client typed there concurrently can end up before the new blocks, and they can inherit the client's block type.
  */
 import type { Block, PlacedBlock, RichText } from '@joinery/core'
 import { unitsOf } from '@joinery/core/internal'

@@ -65,8 +65,9 @@ function write(target: RichText, merged: Identified, blocks: readonly MergedBloc
 }
 
 /**
- * Finds unwanted empty blocks added after a deleted block, and returns their marker positions in descending order.
- * Deleting the whole blocks would overwrite the format that stops text typed in the deleted block from leaking out.
+ * Finds unwanted empty blocks added after a deleted block, and returns their marker positions in descending order. Only
+ * their markers may be deleted. Deleting them as blocks would overwrite the formatting entry that keeps concurrently
+ * typed text inside the deleted block.
  */
 function deletedAmongDeleted({ author, merged }: Moments, blocks: readonly MergedBlock[]): number[] {
   const kept = new Set(blocks.flatMap(({ sources }) => sources))

@@ -1,6 +1,6 @@
 /**
- * Finds text from an HTTP request that concurrent edits left in the wrong place: a block inserted at the same position,
- * or a cell that changed columns. Nobody is still typing that text, so it is safe to rewrite it where it belongs.
+ * Finds an HTTP request's text that concurrent edits displaced, either into a block inserted at the same position or
+ * with a cell that changed columns. No client is typing that text, so it is safe to rewrite it where it belongs.
  */
 import type { Run } from '@joinery/core'
 import { emptyCells } from '../rich-text/empty-cells.ts'

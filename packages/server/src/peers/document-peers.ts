@@ -193,7 +193,7 @@ export class DocumentPeers implements Peers, PeerEvents {
   }
 
   connected(server: string): void {
-    // Reset the peer's state about this server, in case it did not notice a brief disconnection.
+    // Tell the peer to discard what it knows about this server, in case it missed a brief disconnection.
     this.#options.network.tell([server], { kind: 'begin' })
     this.#followed.connected(server)
   }
@@ -236,7 +236,7 @@ export class DocumentPeers implements Peers, PeerEvents {
     }
   }
 
-  /** Sends a peer the heads of documents it has just subscribed to, because it was not sent their earlier changes. */
+  /** Sends a peer the heads of documents it has just subscribed to, so that it can detect changes it has missed. */
   #tellHeads(server: string, { documents }: Extract<Note, { readonly kind: 'follows' }>): void {
     const { network, registry } = this.#options
     for (const [tenant, id, isFollowed] of documents) {

@@ -1,7 +1,7 @@
 /**
- * Forwards HTTP writes to the server responsible for the document. Unlike changes, they cannot be deduplicated by
- * content, so each has an idempotency key. If that server does not respond, this server performs the write with the
- * same key, and the stored receipt prevents a duplicate.
+ * Forwards HTTP writes to the server responsible for the document. Unlike CRDT changes, HTTP writes cannot be
+ * deduplicated by content, so each has an idempotency key. If the peer does not respond, the write is performed locally
+ * with the same key, and the stored receipt prevents a duplicate.
  */
 import type { JsonValue } from '@joinery/core'
 import type { DocumentKey } from '@joinery/sync'

@@ -1,6 +1,6 @@
 /**
- * Closes a document (suspends its grants) when a restore may have rolled back its roles. Devices resend content but not
- * roles, so the sender keeps at most its current role.
+ * Closes a document (suspends its grants) when a restore may have rolled back its roles. Devices can resend lost
+ * content but not lost role changes, so the client that resends the content keeps at most its current role.
  */
 import type { Principal } from '@joinery/sync'
 import type { Permission } from './permission.ts'

@@ -1,6 +1,6 @@
 /**
- * An invitation is valid only while its creator owns the document. Invitations from earlier releases record only the
- * creator's name, so roles from groups or tokens cannot be checked. They stay valid until the creator loses a role.
+ * An invitation is valid only while its creator owns the document. Earlier releases recorded only the creator's name,
+ * so roles from groups or tokens cannot be checked. Such invitations stay valid until the creator loses a role.
  */
 import type { Principal } from '@joinery/sync'
 import type { KeyRing } from '../keys.ts'

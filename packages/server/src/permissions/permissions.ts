@@ -34,7 +34,7 @@ const KNOWN_MAX = 1_000
 
 export class Permissions {
   readonly rules: TenantRules
-  /** Caches results, since every change is checked. Grants and rules are immutable, so are compared by identity. */
+  /** Caches results, since every change is checked. Grants and rules are immutable, so `===` detects updates. */
   readonly #known = new WeakMap<Principal, Map<string, Known>>()
 
   constructor(rules: TenantRules = noRules) {
@@ -58,7 +58,7 @@ export class Permissions {
   reachOf(principal: Principal): Reach | undefined {
     const { role = 'none', tenant } = principal
     const rules = this.rules.of(tenant)
-    // Without rules, documents that grant nothing are open to everybody.
+    // If the tenant has no rules, every document without grants is open to everybody.
     if (!isDescribed(principal) || rules === undefined || includesRole(role, 'reader')) return undefined
     const names = namesOf(principal)
     const helpful = rules.filter((rule) => names.includes(rule.who) && includesRole(rule.role, 'reader'))

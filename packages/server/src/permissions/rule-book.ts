@@ -32,7 +32,7 @@ class StoredRules implements RuleBook {
       try {
         this.#rules.set(tenant, parse(this.#values.all.get(tenant)))
       } catch (cause) {
-        // Without a list the tenant would be open to everybody, and the previous list may allow too much.
+        // Fail closed: having no rules would open the tenant to everybody, and the previous rules may allow too much.
         this.#rules.set(tenant, unknownRules)
         options.onWarning?.(`the rules of tenant ${JSON.stringify(tenant)} cannot be read and grant no access`, cause)
       }
@@ -57,7 +57,7 @@ class StoredRules implements RuleBook {
       const others = parse(before).filter((other) => !isSame(other, rule))
       isThere = others.length < parse(before).length
       if (before === lostRules) return '[]'
-      // An empty list is kept: without rules, everybody could do everything again.
+      // Store the list even if it is empty, because a tenant without a rule list is open to everybody.
       return isThere ? JSON.stringify(others) : before
     })
     return isThere

@@ -3,7 +3,7 @@ import type { Role } from '@joinery/sync'
 
 /** Identifies a rule within its tenant. */
 export interface RuleKey {
-  /** A pattern of document ids, in which `*` stands for any text. */
+  /** A document id pattern, in which `*` matches any text. */
   readonly documents: string
   readonly who: string
 }
@@ -24,5 +24,5 @@ export interface TenantRules {
 
 export const noRules: TenantRules = { of: () => undefined, watch: () => () => {} }
 
-/** The sentinel for unreadable rules. They may have restricted any field, so only owners may write. */
+/** The sentinel for unreadable rules. Only owners may write, because the real rules could restrict any field. */
 export const unknownRules: readonly TenantRule[] = []

@@ -15,7 +15,7 @@ export function isWho(text: string): boolean {
   return text === EVERYBODY || (id !== undefined && isUsableText(id, ID_BYTES_MAX))
 }
 
-/** Whether a name stands for one person, device or key. */
+/** Whether a name identifies a single person, device or key. */
 export function isPerson(text: string): boolean {
   return isWho(text) && text !== EVERYBODY && !text.startsWith('group:')
 }

@@ -11,7 +11,7 @@ export interface Deadline {
 export async function inTime<A>(answer: Promise<A>, who: string, { after, policyMsMax }: Deadline): Promise<A> {
   let cancel = (): void => {}
   const late = new Promise<never>((_, reject) => {
-    // The log shows an error's message only if it has a code.
+    // Use a `ServerError`, because the log omits the messages of errors that have no code.
     cancel = after(policyMsMax, () =>
       reject(new ServerError('POLICY_UNAVAILABLE', `${who} timed out after ${policyMsMax} ms`)),
     )

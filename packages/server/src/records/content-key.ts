@@ -1,4 +1,4 @@
-/** Compares containers by visible content, ignoring ids, set order and empty fields, which differ in copies. */
+/** Compares containers by visible content. Ignores ids, set order and empty fields, as a copy may differ in those. */
 import { type Container, type JsonValue, LwwRegister, MvRegister, OrMap, OrSet, Rga, Struct, Tree } from '@joinery/core'
 import { below, type Found, fieldsOf, tagOf } from '@joinery/core/internal'
 import { mayBeRichText, richTextOf } from '../rich-text/stored.ts'

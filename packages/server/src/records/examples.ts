@@ -63,7 +63,7 @@ export function* examplesIn(found: Found): Iterable<Found> {
     isEmpty = false
     yield element
   }
-  // A placeholder for a map of plain values, so that their type is not inferred from sibling maps.
+  // For a map of plain values, yield a placeholder so that their type is not inferred from sibling maps.
   if (isEmpty && found instanceof OrMap && found.size > 0) yield {}
   if (found instanceof Tree) yield* deletedNodesIn(found)
   else if (found instanceof OrMap && (hasRecords || found.size === 0)) {

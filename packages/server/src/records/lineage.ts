@@ -30,7 +30,7 @@ function copied({ json, container, parts }: Trace): Trace {
   return { json, container, parts: new Map(Array.from(parts, ([key, part]) => [key, copied(part)])) }
 }
 
-/** Traces a `replace` step. The element keeps its identity unless an id in the new value says otherwise. */
+/** Traces a `replace` step. The element keeps its identity unless the new value has an `$id` or a conflicting id. */
 function replaced({ json = null, home }: Trace, value: JsonValue): Trace {
   const isOther = isObject(json) && matchElements([json], [value])[0] === undefined
   return isOther || recordIdOf(value) !== undefined ? { json: value } : { json: value, home }
@@ -94,7 +94,7 @@ export function shownAt(container: Container, step: string | number, json: JsonV
 function* entered(trace: Trace): Iterable<[Container, Origins | undefined]> {
   const { container, parts } = trace
   if (container === undefined || parts === undefined) return
-  // Other types have no elements with ids, and writing an unchanged register would revert the edits of others.
+  // Skip other types: they have no element ids, and rewriting an unchanged register would undo concurrent edits.
   if (![OrMap, Rga, Struct, Tree].some((type) => container instanceof type)) return
   const originOf = ({ home }: Trace): number | undefined => (home?.parent === trace ? Number(home.step) : undefined)
   yield [container, container instanceof Rga ? [...parts.values()].map(originOf) : undefined]

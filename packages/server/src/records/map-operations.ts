@@ -42,12 +42,16 @@ export function applyToMap(map: OrMap, op: Operation, context: WriteContext): bo
   return set(map, op, shape, context)
 }
 
-/** Applies a `set` to the key's container. A new register would mask the container only until someone edits it. */
+/**
+ * Applies a `set` to the key's existing container. If the value went into a new register instead, the container would
+ * reappear as soon as someone edited it.
+ */
 function set(map: OrMap, op: Operation, shape: Shape, context: WriteContext): boolean {
   onlyMembers(op, 'key', 'value', 'ts_unix_ns')
   const [key, value] = [text(op, 'key'), member(op, 'value')]
   const { timeMicros } = stampOf(op, context)
-  // Ignore HTTP edits here: they carry their arrival time, so the first queued `set` would beat all later ones.
+  // Drop the `set` if it is older than a client edit of the value. HTTP edits do not count: they are stamped on
+  // arrival, so the first of several queued `set` operations would override the rest.
   if (timeMicros !== undefined && setsContainer(map, op) && isEditedElsewhereAfter(map, key, timeMicros)) return true
   if (setsRecords(op, shape)) {
     writePatched(map, key, value, shape.inner, context)
@@ -111,7 +115,7 @@ function writeTyped(map: OrMap, key: string, value: JsonValue, shape: Shape, con
     return true
   } catch (error) {
     if (!(error instanceof OperationError) || !MISFITS.includes(error.code)) throw error
-    // Recreate a counter that cannot decrease. Otherwise the caller writes JSON, which rejects invalid values.
+    // Recreate a grow-only counter to lower it. For other mismatches, the caller validates and writes plain JSON.
     removeKey(map, key, context)
     return error.code === 'VALUE_UNREACHABLE' && found !== undefined && writeTyped(map, key, value, shape, context)
   }

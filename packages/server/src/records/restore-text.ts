@@ -29,7 +29,7 @@ function gapsOf(target: Text, source: Text): Gap[] {
   return gaps
 }
 
-/** Whether most of the words to restore were already retyped. Replacing them would displace concurrent edits. */
+/** Whether most of the words to restore were already retyped. If so, rewriting them would displace concurrent edits. */
 function isRetyped({ present, wanted }: Gap): boolean {
   const wordsOf = (text: string): string[] => text.match(/\S+/g) ?? []
   const [known, words] = [new Set(wordsOf(present)), wordsOf(wanted)]

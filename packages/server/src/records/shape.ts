@@ -60,7 +60,7 @@ export class Shape {
       yield search.examples.later(container)
       yield container
       const { parent, step } = placeOf(container)
-      // Only sibling records are assumed to be alike: a map can hold a list of records and a list of numbers.
+      // Assume that siblings share a shape only if they are records: lists in one map can have different element types.
       if (parent instanceof Struct) yield* Shape.#of(search, parent).field(`${step}`).#examples(isWide)
       else if (parent !== undefined && (isWide || container instanceof Struct)) {
         yield* Shape.#of(search, parent).inner.#examples(isWide)

@@ -57,8 +57,8 @@ function deletedCells(versions: Versions, { kept }: Edits): Set<unknown> {
 }
 
 /**
- * Returns the container for concurrent text that later arrives in a deleted line. That text appears at the line's
- * former position. Within a row it joins a neighboring cell, because an extra cell would shift the others.
+ * Returns the container for text typed concurrently into a deleted line. Such text appears at the line's former
+ * position. Within a table row it joins a neighboring cell, because an extra cell would shift the other cells.
  */
 export function homeOf(block: Block, before: Block | undefined, after: Block | undefined): string {
   const [own, former, following] = [block.inside, before?.inside ?? [], after?.inside ?? []]

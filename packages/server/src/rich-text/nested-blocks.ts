@@ -1,6 +1,6 @@
 /**
- * Any BlockNote block can have children, but Markdown and HTML show them as siblings except below list items. So an
- * author can separate them from their parent without knowing it.
+ * Any BlockNote block can have children, but Markdown and HTML nest only those of list items and show the rest as
+ * siblings. An author can therefore unknowingly separate a child block from its parent.
  */
 import type { Block, Wrapper } from '@joinery/core'
 import { sharedDepth } from './block-kinds.ts'

@@ -77,8 +77,8 @@ export class Pairs<T extends Sibling> {
   }
 
   /**
-   * Matches the remaining siblings, strongest evidence first. Only unique siblings are detected as moved. Duplicates
-   * and edited siblings without a label are matched by their position between other matches.
+   * Matches the remaining siblings, trying the most reliable strategy first. Only unique siblings are detected as
+   * moved. Duplicates and edited siblings without a label are matched by their position between other matches.
    * @param canDiffer whether a sibling may be matched with one that has different content.
    */
   complete(canDiffer: (sibling: T) => boolean = () => true): this {

@@ -40,7 +40,7 @@ export function rewrite(
   if (blocks.length === lines.length && blocks.every(({ unchanged }, i) => unchanged === lines[i])) return
   const order = moveLines(target, lines, blocks)
   type?.(order)
-  // Fall back to `replace` if the text is empty, or a deleted block vanished along with the last of its text.
+  // Fall back to `replace` if the text is empty, or if removing a deleted block's remaining text removed its line.
   if (target.length > 0 && target.versions.length === lines.length) writeBlocks(target, order, blocks)
   else target.replace(0, target.versions.length, blocks)
   settle(target, blocks)
@@ -72,7 +72,8 @@ function outlineOf(blocks: readonly Block[]): string {
 function moveLines(target: RichText, lines: Lines, blocks: readonly MergedBlock[]): Lines {
   const { all, staying } = sourcesOf(blocks)
   let [order, placed] = [lines, staying]
-  // Do an empty write first: any write turns text typed in a deleted block into a block, which can reorder lines.
+  // Text typed in a deleted block becomes a block of its own on the next write, which can reorder lines. Trigger that
+  // first with an empty move.
   if (lines.some(({ block }, i) => block.from === lines[i - 1]?.block.to)) {
     order = move(target, order, [], placed)
     if (order.some((line, i) => line !== lines[i])) placed = inPlace(order, all)

@@ -44,7 +44,7 @@ export interface Versions {
 }
 
 export interface Parts {
-  /** The edits that overwrite values added after `since`. On an old copy, they would duplicate those values. */
+  /** The edits that overwrite values added after `since`. Run on the copy at `since`, they would create duplicates. */
   readonly newer?: Operation
   readonly rest?: Operation
 }
@@ -100,7 +100,7 @@ function leadsToNewer({ present, past, seen }: Versions, steps: readonly JsonVal
     known += 1
   }
   const rest = steps.slice(known)
-  // A value that existed at `since` is not newer: the request itself has removed it.
+  // If the value existed at `since`, it is missing only because this request removed it, so it is not newer.
   if (rest.length === 0 || childAt(counterpart(at, past), rest[0] ?? null) !== undefined) return false
   let now = counterpart(at, present)
   for (const [index, step] of rest.entries()) {

@@ -4,8 +4,8 @@ import { successorOf } from '../documents/successor.ts'
 
 /**
  * Returns the first derived actor that has written nothing since `past`, because an actor's changes must be sequential.
- * A back end that reads before each write always gets the same actor. Deriving from the document's actor keeps clients
- * from using these actors, and replaces them whenever the store may have lost changes.
+ * A back end that reads before each write always gets the same actor. These actors are derived from the document's
+ * actor, so clients cannot use them and they change whenever the store may have lost changes.
  */
 export function copyActor(present: Doc, past: Doc): Actor {
   for (let number = 0; ; number += 1) {

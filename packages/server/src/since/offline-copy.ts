@@ -39,7 +39,7 @@ export class OfflineCopy {
   /** Edits the copy and merges the change into the document. A rejected edit leaves both unchanged. */
   attempt<R>(edit: (doc: Doc) => R, note: ChangeNote): Attempt<R> {
     let outcome = {} as { result: R } | { refusal: OperationError }
-    // Catch inside the change, because throwing from it rebuilds the whole document even if nothing was written.
+    // Catch inside the callback: if it throws, `change` rebuilds the whole document even if nothing was written.
     const change = this.#doc.change(() => {
       try {
         outcome = { result: edit(this.#doc) }

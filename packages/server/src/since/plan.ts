@@ -71,7 +71,10 @@ class Planner {
     return { op, scopes, isOnCopy, isTransfer }
   }
 
-  /** Whether an edit must run on the copy to see earlier edits, which are otherwise tracked only per container. */
+  /**
+   * Whether an edit depends on earlier edits of the request in a way that requires the offline copy. Without the copy,
+   * earlier edits are tracked only within each container.
+   */
   #buildsOnRequest(op: Operation, scopes: readonly Scope[], depth: number): boolean {
     if (this.#onCopy.overlaps(scopes)) return true
     return [...this.#byDepth].some(
@@ -96,7 +99,7 @@ class Planner {
   }
 }
 
-/** If an edit runs on the copy, runs its prerequisites there too: the copy receives no changes from the document. */
+/** Assigns the prerequisites of each edit on the copy to the copy too, as it never receives the document's changes. */
 function addPrerequisites(edits: readonly Edit[]): void {
   const [written, counted] = [new ScopeSet(), new ScopeSet()]
   for (const edit of edits.toReversed()) {

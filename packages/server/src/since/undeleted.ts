@@ -1,7 +1,7 @@
 /**
- * Undo restores a deleted list record as a new element, so edits to the old element in the offline copy miss it.
- * Instead, the old element is brought up to date in a second copy (the twin), the edits are merged there, and the
- * result is written to the new element. The same applies to texts and lists under a restored map key.
+ * Undo restores a deleted list record as a new element, but the offline copy still edits the old element. To carry
+ * those edits over, the old element is brought up to date in a second copy (the twin), the edits are merged there, and
+ * the result is written to the new element. The same applies to texts and lists under a restored map key.
  */
 import { type Container, counterpart, type Doc, isSameJson, Rga, Struct, Text } from '@joinery/core'
 import { below, childOf, type Found, fieldsOf, hasCopy, jsonOf, placeOf, presentIndices } from '@joinery/core/internal'

@@ -19,7 +19,7 @@ export class SharedValues {
   readonly #watchers = new Set<(name: string) => void>()
   readonly #mutex = new KeyedMutex()
   #texts: ReadonlyMap<string, string> = new Map()
-  /** The last marker read, initially null. That differs from no marker, as a crash can leave values without one. */
+  /** The last marker read. Starts as null to force the first load, since a crash can leave values but no marker. */
   #changed: string | undefined | null = null
 
   constructor(options: SharedValuesOptions) {

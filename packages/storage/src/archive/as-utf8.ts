@@ -1,4 +1,4 @@
-/** Converts archives that an editor or shell saved as UTF-16 back to UTF-8, over which the checksums were computed. */
+/** Converts archives that an editor or shell saved as UTF-16 back to UTF-8, so that their checksums match again. */
 
 const marks: readonly (readonly [string, readonly number[]])[] = [
   ['utf-8', [0xef, 0xbb, 0xbf]],

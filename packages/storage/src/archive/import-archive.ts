@@ -102,7 +102,7 @@ export async function importArchive(options: ImportArchiveOptions): Promise<Impo
     if (isNew) onHash?.(document.head.key, documentHash(document))
     onProgress({ phase: 'importing', done: counts.imported + counts.skipped })
   }
-  // Companion documents precede their owners in an archive, so repeating an interrupted import misses none of them.
+  // A companion precedes its main document in the archive, so resuming an interrupted import misses no companion.
   const skipped = new Set(there.map(({ tenant, id }) => JSON.stringify([tenant, id])))
   const companion = async (document: StoredDocument): Promise<void> => {
     const { tenant, id } = ownerOf(document.head.key)

@@ -64,7 +64,7 @@ export async function migrate(options: MigrateOptions): Promise<Migrated> {
   const total = await countDocuments(from)
   const copied = counter((done) => onProgress({ phase: 'copying', done, total }))
   if (isResumed) {
-    // The source may have deleted some of what was copied before.
+    // The source may have deleted receipts and values that the interrupted attempt had already copied.
     await to.purgeReceipts(nowMs)
     await dropValues(to)
   }

@@ -10,7 +10,7 @@ import { damaged } from '../common/checked-records.ts'
 import { misfit } from '../common/stored-document.ts'
 import type { ArchiveLimits } from './limits.ts'
 
-/** Reads all stored parts of a document consistently, despite concurrent writes. Undefined if it never existed. */
+/** Reads a consistent copy of a document despite concurrent writes. Returns undefined if the document never existed. */
 export async function readDocument(
   store: Store,
   key: DocumentKey,

@@ -55,7 +55,7 @@ export async function* readStore(store: Store, options: ReadStoreOptions): Async
   if (scope.tenant !== undefined) yield* documentsIn(store, companionsIn(store, scope.tenant, reading), reading)
   for await (const tenant of tenantsIn(store, scope, limits)) {
     const hasReceipts = content === 'everything' && scope.id === undefined
-    // A receipt promises that its write is stored, so it must be older than the documents that are read.
+    // Include only receipts that exist before the documents are read, so that no receipt is copied without its write.
     const before = hasReceipts ? await marksOf(store, tenant, reading) : undefined
     for await (const document of documentsIn(store, keysIn(store, tenant, reading), reading)) {
       found = true

@@ -8,7 +8,10 @@ import { entryChecksum, headChecksum, snapshotChecksum, type Unchecked } from '.
 
 const OUTDATED = -1
 
-/** Adds staleness checks; needs `headAndSuspicion`. Returns the record first read, as a reread may not be durable. */
+/**
+ * Adds staleness checks to `reads`, which must implement `headAndSuspicion`. Each read returns the record that it saw
+ * first, because a reread could see a write that is not yet durable.
+ */
 export function currentReads<Source>(reads: Reads<Source>): Reads<Source> {
   return {
     ...reads,

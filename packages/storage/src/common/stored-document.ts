@@ -2,8 +2,8 @@ import type { DocumentHead, LogEntry, StoredDocument } from '@joinery/sync'
 import { StoreError } from '@joinery/sync/internal/store'
 
 /**
- * Validates imported documents. A document must be reachable through commits and compactions alone, so that an import
- * cannot introduce a state that the rest of the code assumes to be impossible.
+ * Validates imported documents. Only states that commits and compactions could have produced are accepted, so that an
+ * import cannot introduce a state that the rest of the code assumes to be impossible.
  */
 export function checkStoredDocument(document: StoredDocument): void {
   const rule = misfit(document)

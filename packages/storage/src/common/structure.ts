@@ -43,5 +43,5 @@ export function saveCounters(store: Store): Promise<void> {
   return store.setValue(`${ownValuePrefix}absent`, undefined)
 }
 
-/** Returns a placeholder name for a document or tenant whose SQL row number is all that remains. */
+/** Returns a placeholder for a lost document or tenant name, built from its SQL row number. */
 export const lostName = (number: number | string): string => `(name lost, number ${number})`

@@ -32,7 +32,7 @@ interface Waiting<W> {
   readonly settle: (outcome: Outcome) => void
 }
 
-/** The number of flushes that are spaced out after concurrent writes were last observed. */
+/** After concurrent writes were last seen, this many further flushes are spaced `gatherMsMax` apart. */
 const FLUSHES_APART = 4
 
 export function writeQueue<W>({ flush, schedule, after, limits }: WriteQueueOptions<W>): WriteQueue<W> {

@@ -112,7 +112,7 @@ export class Connection {
     if (nowMs < mark.leaseUntilMs && mark.leaseUntilMs <= nowMs + leaseMs) {
       throw new StoreError('STORE_LOCKED', 'another page has the store open')
     }
-    // Without strict durability, the browser may have lost acknowledged writes.
+    // Without strict durability, the browser may have lost acknowledged writes, so the store needs a new id.
     const continuous = mark.storeId !== '' && transaction.durability === 'strict'
     const storeId = continuous ? mark.storeId : newStoreId(this.#random)
     putMark(transaction, { ...mark, storeId, owner: this.#owner, leaseUntilMs: leaseMs && nowMs + leaseMs })

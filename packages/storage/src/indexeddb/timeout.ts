@@ -1,7 +1,7 @@
 /** Timeouts for IndexedDB requests, which can hang forever in Safari and in damaged browser profiles. */
 import { StoreError } from '@joinery/sync/internal/store'
 
-/** The number of timers chained per timeout. Chaining lets a resumed page get pending results before timing out. */
+/** Each timeout is split into this many timers, so that a page waking from suspension gets pending results first. */
 const TIMERS = 5
 
 /** Calls `run` after about `ms` milliseconds, not counting page suspension. Returns a function that cancels it. */

@@ -58,7 +58,7 @@ export class Batch {
       else batch.del(operation.key)
     }
     await batch.write({ sync: true })
-    // Keys that were both read and written, such as heads, are likely to be read again by the next writes.
+    // Skip verification the next time these keys are read. Keys that were read and written, like heads, often recur.
     for (const key of this.#read) if (this.#accepted.has(key)) this.#check.stored(key)
   }
 }

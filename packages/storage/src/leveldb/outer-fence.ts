@@ -38,7 +38,8 @@ function tryCreate(path: string, { mark }: Established): Fence | undefined {
   try {
     return isFenceOrAbsent(path) ? createFence(path, mark) : undefined
   } catch {
-    // The outer fence is optional, and the parent may be read-only. The guide lists what then goes undetected.
+    // Carry on without the optional outer fence, as the parent directory may be read-only. The guide lists the kinds of
+    // data loss that then go undetected.
     return undefined
   }
 }

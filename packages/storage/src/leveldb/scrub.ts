@@ -6,7 +6,8 @@ const [FIRST, LAST] = ['!', '~']
 
 export async function scrub(database: Database): Promise<string> {
   await database.compactRange(FIRST, LAST)
-  // LevelDB rewrites a table of the last level only if a newer one overlaps it. These deletions overlap all tables.
+  // LevelDB rewrites a last-level table only if a newer table overlaps it. Deleting both bounds creates a table that
+  // overlaps all others.
   await database.batch([FIRST, LAST].map((key) => ({ type: 'del', key })))
   await database.compactRange(FIRST, LAST)
   return "LevelDB's MANIFEST and LOG files can contain the keys of deleted receipts, which identify their owners"

@@ -17,13 +17,15 @@ import { LiveTables, type Run } from './live-tables.ts'
 /** Verifies blocks for one call or batch, each block at most once. Throws `DamagedStoreError`. */
 export interface Check {
   key(key: string): void
-  /** Verifies up to `blocksMax` blocks per sorted run, including the one after the range, where iteration stops. */
+  /**
+   * Verifies up to `blocksMax` blocks per sorted run. Includes the block after the range, which iterators also read.
+   */
   range(range: KeyRange, blocksMax?: number): void
   /** Records that a key was written. LevelDB reads it from memory until it creates its next table. */
   stored(key: string): void
 }
 
-/** A byte range and, once verified, its CRC-32, which is much faster to recheck than LevelDB's checksum. */
+/** A byte range. Once verified, it is rechecked by CRC-32, which is much faster than LevelDB's checksum. */
 interface Part extends Place {
   sum?: number
 }
@@ -50,7 +52,7 @@ export class TableGuard {
   #state: State | undefined
   readonly #scratch = new Uint8Array(SCRATCH_BYTES)
   readonly #loss = possibleLoss()
-  /** The first damage found. All later reads and writes fail, as they could trigger a compaction that hides it. */
+  /** The first corruption found. Later reads and writes fail, since a compaction they trigger could hide it. */
   #damage: DamagedStoreError | undefined
   /** Resolves with the error when damage is first detected. */
   readonly damaged: Promise<StoreError> = this.#loss.lost

@@ -13,8 +13,8 @@ export const CHECKSUMS_SETTING = 'joinery.checksums'
 const IS_EARLIER_RELEASE = `current_setting('${CHECKSUMS_SETTING}', true) IS DISTINCT FROM 'on'`
 
 export const compatibleMigrations: ReadonlyMap<number, string> = new Map([
-  // Checksums (`common/checksums.ts`). An earlier release inserts rows without one. When it updates a row, a trigger
-  // clears the stale checksum. Each trigger watches a column that every such update sets.
+  // Adds checksums (`common/checksums.ts`). Older releases do not write them, so when such a release updates a row, a
+  // trigger clears the stale checksum. Each trigger watches a column that all those updates set.
   [
     2,
     `
@@ -46,8 +46,9 @@ export const compatibleMigrations: ReadonlyMap<number, string> = new Map([
       FOR EACH ROW WHEN (${IS_EARLIER_RELEASE}) EXECUTE FUNCTION clear_checksum();
     `,
   ],
-  // A second copy of each value's checksum (`value-witnesses.ts`), kept by a trigger that also covers older releases.
-  // New tables copy the privileges of existing ones, or servers that do not own the tables would fail.
+  // Adds a second copy of each value's checksum (`value-witnesses.ts`). A trigger maintains the copy, even when an
+  // older release writes. New tables get the same privileges as existing ones, so that servers that do not own the
+  // tables can use them.
   [
     3,
     `

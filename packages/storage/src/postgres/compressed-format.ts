@@ -19,7 +19,7 @@ export async function enableCompression(client: Client, schema: string): Promise
   const { rows } = await client.query<{ seat: number }>('SELECT seat FROM seats ORDER BY seat')
   for (const { seat } of rows) {
     if (await isFree(client, seatLock(schema, seat))) {
-      // Fence off the last process to hold this slot: it may be merely disconnected, and must not resume writing.
+      // Fence off the slot's previous holder, which may only be disconnected and must not resume writing.
       await client.query('UPDATE seats SET fence = fence + 1 WHERE seat = $1', [seat])
     } else if (await isFree(client, compressionLock(schema, seat))) {
       const message = 'cannot enable compression while a server running an earlier release has the store open'

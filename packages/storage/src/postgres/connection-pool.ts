@@ -1,6 +1,7 @@
 /**
- * A pool of prepared connections, opened on demand. If PostgreSQL or a pooler has no more to offer, the pool shrinks to
- * its current size. One connection is enough, and waiting for another could block for as long as the rest are in use.
+ * A pool of configured connections, opened on demand. If PostgreSQL or a pooler runs out of connections, the pool is
+ * capped at its current size. The store needs only one connection, and waiting for an extra one could block until
+ * another is released.
  */
 import type { Client, Pool } from 'pg'
 import { type Address, clientConfig, prepare } from './connect.ts'
@@ -19,7 +20,7 @@ export function connectionPool(address: Address, max: number): Pool {
       constructor() {
         super(clientConfig(address))
         this.on('error', () => {
-          // A connection that is lost while in use fails its next query, which reports it.
+          // If a connection is lost while in use, its next query reports the error.
         })
       }
     },
@@ -31,7 +32,7 @@ export function connectionPool(address: Address, max: number): Pool {
     },
   })
   pool.on('error', () => {
-    // An idle connection that is lost is replaced when one is needed.
+    // The pool replaces a lost idle connection on demand.
   })
   return pool
 }

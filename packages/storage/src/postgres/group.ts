@@ -58,7 +58,7 @@ export async function runGroup(client: Client, context: GroupContext, writes: Wr
 }
 
 interface Started {
-  /** This server's commit counter, including this commit. Reveals after a disconnect whether the commit succeeded. */
+  /** This server's commit count, including this commit. Used after a disconnect to check whether it was stored. */
   readonly commits: string
   readonly transaction: PostgresTransaction
 }
@@ -134,7 +134,7 @@ function tenantOf(row: TenantRow): [string, TenantState] {
   return [toText(row.name), { number: Number(row.tenant), lastPosition, lastDocument: Number(row.last_document) }]
 }
 
-/** Pipelines queries in one system call and awaits all results. Throws the first error, not its consequences. */
+/** Pipelines queries in one system call and awaits all results. Throws the error that aborted the transaction. */
 async function together(
   client: Client,
   queries: readonly (QueryConfig | string)[],

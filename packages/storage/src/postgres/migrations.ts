@@ -105,7 +105,7 @@ export async function migrate(client: Client, { schema, mayCreate }: MigrateOpti
   const { exists, migrated, others, elsewhere } = rows[0]!
   if (!migrated && others) throw new StoreError('STORE_FORMAT', `schema ${schema} is neither empty nor a Joinery store`)
   if (!migrated && !mayCreate) throw new StoreError('STORE_ARGUMENT', `the database has no store in schema ${schema}`)
-  // A pooler that dropped the search path may have caused the tables to be created in `public` instead.
+  // If a pooler ignored the search path earlier, the store's tables may have been created in `public`.
   if (!migrated && exists && elsewhere) {
     const remedy = `open schema "public", which contains a store, or drop schema ${schema} to create a new one`
     throw new StoreError('STORE_FORMAT', `schema ${schema} is empty: ${remedy}`)

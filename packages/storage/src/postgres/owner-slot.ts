@@ -38,7 +38,7 @@ export async function tryLock(client: Client, schema: string, slot: number): Pro
   return locked
 }
 
-/** Returns the count of lost writes carried over from a migrated store, or 0 once the loss has been accepted. */
+/** Returns how many writes the source of a migration had lost, or 0 once the operator has accepted the loss. */
 async function inheritedLoss(client: Client): Promise<number> {
   const { rows } = await client.query<{ value: Buffer }>('SELECT value FROM host_values WHERE name = $1', [
     Buffer.from(missingStepsValue),

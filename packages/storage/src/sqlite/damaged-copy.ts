@@ -107,7 +107,7 @@ function inserting(database: SqliteDatabase, table: string) {
   return { columns, onRow: running(database, `INSERT INTO ${table} VALUES (${columns.map(() => '?').join(', ')})`) }
 }
 
-/** Recovers names from indexes. Lost records get a stub with a bad checksum, so they are reported by name. */
+/** Recovers record names from indexes. Each lost record gets a stub with a bad checksum, so errors can name it. */
 function copyNames(from: SqliteDatabase, to: SqliteDatabase, hasChecksums: boolean): void {
   scanRows(from, { ...inserting(to, 'tenants'), from: 'tenants INDEXED BY sqlite_autoindex_tenants_1' })
   const values = inserting(to, 'host_values')

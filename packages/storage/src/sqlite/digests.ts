@@ -9,7 +9,10 @@ import { COMPUTED, defineChecksums } from './add-checksums.ts'
 import { rollBack, type SqliteDatabase } from './driver.ts'
 import { scanRows } from './readable-rows.ts'
 
-/** Tables with sums. `store` ties them to the fence file. Stale logs and snapshots are detected through their heads. */
+/**
+ * Tables whose checksums are summed. Including `store` links the sums to the fence file. Stale logs and snapshots are
+ * detected by comparing them with document heads instead.
+ */
 const TABLES = ['store', 'host_values', 'documents', 'receipts'] as const
 type Table = (typeof TABLES)[number]
 
@@ -70,7 +73,7 @@ export function compareDigests(database: SqliteDatabase, comparesAll: boolean): 
   if (!hasDigests(database)) return { isMixed: false, accept: () => createDigests(database) }
   const differing = (comparesAll ? TABLES : SMALL_TABLES).filter((table) => differs(database, table))
   const isMixed = differing.some((table) => !hasOnlyDamagedChecksums(database, table))
-  // Drop cached pages, or `verify` would read them and miss later damage to the file.
+  // Drop cached pages so that `verify` reads the file itself and detects any later damage.
   database.exec('PRAGMA shrink_memory')
   const sums = differing.map((table) => `${table} = ${sumOf(table)}`).join(', ')
   return {
@@ -79,7 +82,7 @@ export function compareDigests(database: SqliteDatabase, comparesAll: boolean): 
   }
 }
 
-/** Returns whether corrupt checksum columns alone explain a mismatch. Those are reported per record instead. */
+/** Returns whether a sum differs only because stored checksums are corrupt. Reads report that damage per record. */
 function hasOnlyDamagedChecksums(database: SqliteDatabase, table: Table): boolean {
   if (table === 'store') return false
   defineChecksums(database)

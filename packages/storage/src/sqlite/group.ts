@@ -66,7 +66,7 @@ export class Group {
     })
   }
 
-  /** Runs a read, and delays its result until everything that it may have seen is durable. */
+  /** Runs a read, and returns the result only once all writes visible to that read are durable. */
   read<T>(read: () => Answer<T>): Answer<T> {
     if (this.#broken !== undefined) throw this.#broken
     const answer = read()

@@ -23,7 +23,7 @@ const ownSqliteLimits = {
   walBytesMax: 67_108_864,
   /** Page cache size. Default 32 MiB, enough for the heads and log tails of about 10 000 busy documents. */
   cacheBytesMax: 33_554_432,
-  /** Size limit for `scrub`, whose rewrite needs that much memory and blocks the event loop. Default 256 MiB. */
+  /** Maximum database size for `scrub`, which rewrites it in memory and blocks the event loop. Default 256 MiB. */
   scrubBytesMax: 268_435_456,
   /**
    * The largest store in which a format upgrade rewrites existing records to add checksums. In larger stores, only new

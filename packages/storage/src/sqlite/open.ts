@@ -109,7 +109,7 @@ function createFile(path: string): string {
   return realpathSync(absolute)
 }
 
-/** Throws if a former store's file is missing or empty. SQLite would treat it as new and delete its WAL. */
+/** Throws if a store existed here but its file is now missing or empty, as SQLite would then delete the WAL. */
 function requireNotGone(path: string): void {
   const isThere = existsSync(path)
   const file = isThere ? realpathSync(path) : path
@@ -126,7 +126,7 @@ function requireNotGone(path: string): void {
   throw damaged(`its file ${isThere ? 'is empty' : 'is missing'}; to start over, remove ${left} as well${caution}`)
 }
 
-/** Tables in which a corrupt index would silently hide rows. For other tables, the heads reveal missing rows. */
+/** Tables in which a corrupt index would silently hide rows. Elsewhere, document heads reveal missing rows. */
 const TABLES_FOUND_BY_NAME = ['tenants', 'documents', 'receipts', 'host_values']
 
 /** Checks the structure of the file. The content of a row is checked when it is read. */
@@ -243,14 +243,17 @@ interface StoreRow {
   readonly last_document: number
 }
 
-/** Takes the last document number from all tables, or a new document could inherit a lost one's log and snapshot. */
+/**
+ * Reads the store's row. `last_document` is the maximum across all tables, so that a new document never reuses the
+ * number of a lost one and inherits its log and snapshot.
+ */
 const STORE_ROW = `SELECT *, (SELECT coalesce(max(entry), 0) FROM log) AS last_entry, max(
     (SELECT coalesce(max(document), 0) FROM documents), (SELECT coalesce(max(document), 0) FROM snapshots),
     (SELECT coalesce(max(document), 0) FROM log WHERE young IS NULL),
     (SELECT coalesce(max(document), 0) FROM log WHERE entry > indexed_to)) AS last_document
   FROM store`
 
-/** Keeps the store's identity if the fence matches. Otherwise stores a new one, then creates a new fence. */
+/** Keeps the store's identity if the fence file matches. Otherwise writes a new identity, then a new fence file. */
 function establishIdentity(
   database: SqliteDatabase,
   statements: Statements,

@@ -7,7 +7,7 @@ import type { Statements } from './statements.ts'
 const unindexed = { log: 'unindexedLog', tenantLog: 'unindexedTenantLog', firstEntry: 'unindexedFirstEntry' } as const
 
 export function selectFrom({ statements, counters }: Pick<LogContext, 'statements' | 'counters'>): Select {
-  // Look up the incarnation once. Returning it in every row would cost a fifth of the read time.
+  // Look up the incarnation once. Returning it in every row would account for 20% of the read time.
   const withIncarnation = (name: 'log' | 'snapshot', rows: unknown[], [tenant, id]: (Uint8Array | number)[]) => {
     if (rows.length === 0) return rows
     const head = statements.head.get(tenant!, id!) as HeadRow

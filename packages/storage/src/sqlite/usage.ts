@@ -16,7 +16,7 @@ export async function readUsage(
   tenant: string,
 ): Promise<StoredUse> {
   const name = toBytes(tenant)
-  // Capture the boundary now, so that entries indexed during the scan are not counted twice.
+  // Read `indexedTo` once, so that entries indexed during the scan are not counted twice.
   const { indexedTo } = counters
   const unindexed = statements.unindexedSize.get(indexedTo, name) as Pick<SizeRow, 'bytes'>
   let { bytes } = unindexed

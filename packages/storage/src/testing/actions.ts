@@ -102,7 +102,7 @@ async function commitMany({ store, model, trace }: RunState, dice: Dice): Promis
     if (outcomes[i] === 'stored') winners.push({ commit, stored: await answers[i]! })
   }
   winners.sort((a, b) => a.stored[0]!.position - b.stored[0]!.position)
-  // A rejected commit must conflict with at least one of the states before or after the successful ones.
+  // A rejected commit must conflict with the initial state, or with the state after some successful commit.
   const refusals = () => commits.map((commit) => model.refusal(commit))
   const met = [refusals()]
   for (const { commit, stored } of winners) {

@@ -15,7 +15,7 @@ export interface CaseContext {
   readonly store: Store
   /** Closes the store and reopens it. */
   reopen(): Promise<Store>
-  /** Opens the same store a second time, without closing it. */
+  /** Opens the same store again while the first instance is still open. */
   openAgain(): Promise<Store>
   /** Opens a separate, empty store. */
   openOther(): Promise<Store>

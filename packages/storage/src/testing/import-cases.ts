@@ -147,7 +147,7 @@ export const importCases: readonly StoreCase[] = [
     const other = await openOther()
     const keys = await fill(other)
     const states = await Promise.all(keys.map((key) => taken(other, key)))
-    // Try replacing each document state with every other.
+    // For every pair of document states, try replacing one with the other.
     for (const state of states) {
       const at = (of: StoredDocument): StoredDocument => renamed(of, doc)
       for (const before of states) {

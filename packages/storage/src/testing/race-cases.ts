@@ -125,7 +125,7 @@ export const raceCases: readonly StoreCase[] = [
         assert(head !== undefined, 'a created document must have a head')
         assert(head!.version >= last, 'versions must never decrease')
         last = head!.version
-        // Yield to the event loop, or a store with synchronous reads would starve the writer.
+        // Yield to the event loop. Otherwise, a store with synchronous reads would starve the writer.
         await new Promise((resolve) => setTimeout(resolve, 0))
       }
     })

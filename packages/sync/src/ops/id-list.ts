@@ -135,7 +135,7 @@ export class IdList {
     return { part: 0, from: 0 }
   }
 
-  /** Steps back from an unread chunk to a preceding read one, so that consecutive inserts extend the same chunk. */
+  /** If a chunk is unread but the previous one is read, returns the latter, so consecutive inserts share a chunk. */
   #behindRead({ part, from }: { readonly part: number; readonly from: number }): { part: number; from: number } {
     const before = this.#parts[part - 1]
     return isRead(this.#parts[part]) || !isRead(before)

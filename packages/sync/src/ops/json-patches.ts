@@ -14,8 +14,9 @@ export function applyMergePatch(map: OrMap, patch: JsonValue, seenLists: SeenLis
 }
 
 /**
- * Throws `PRECONDITION_FAILED` if a `test` fails or the target of a step was removed concurrently.
- * @param isStrict whether a missing parent is an error, as in the RFC. Existing clients rely on it being created.
+ * Applies a JSON Patch. Throws `PRECONDITION_FAILED` if a `test` fails or a target was removed concurrently.
+ * @param isStrict if true, a missing parent is an error, as in the RFC. Otherwise the parent is created, which existing
+ *   clients rely on.
  */
 export function applyJsonPatch(map: OrMap, patch: readonly JsonValue[], seenLists: SeenLists, isStrict: boolean): void {
   const patcher = new Patcher(map, seenLists, isStrict)

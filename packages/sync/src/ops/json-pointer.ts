@@ -112,7 +112,7 @@ export class Pointers {
     return isOwn.get(seen) === true
   }
 
-  /** The elements of a plain array have no ids, so indices are valid only while nobody else has written it. */
+  /** Whether the client saw a plain array's current value. Its elements have no ids to translate stale indices. */
   #sawPlain(path: Path): boolean {
     if (this.#seenLists === undefined) return true
     return sawValue(this.find(path.slice(0, -1)) as OrMap | Rga, path.at(-1) as string | number)
@@ -154,7 +154,7 @@ function elementIn(list: Rga, path: Path, seen: Seen): Target {
   return { ...at, found: below(list, index), ...(!sawValue(list, index) && { since: 'replaced' }) }
 }
 
-/** Returns the insertion position directly after the element that preceded the index in the client's version. */
+/** Translates an insertion index from the client's version, so that it follows the same preceding element. */
 function placeIn(list: Rga, path: Path, seen: Seen): Target {
   const before = seen.index === 0 ? undefined : elementIn(list, [], { ids: seen.ids, index: seen.index - 1 })
   const index = before === undefined ? 0 : (before.path[0] as number) + (before.since === 'deleted' ? 0 : 1)

@@ -96,7 +96,7 @@ export function array(op: Operation, name: string): readonly JsonValue[] {
   return Array.isArray(value) ? value : invalid(`"${name}" must be an array`)
 }
 
-/** The node that stamps operations, its clock, and how far ahead of that a timestamp may be. */
+/** Inputs for timestamping operations: the node's name, its current time, and the maximum clock drift allowed. */
 export interface StampContext {
   readonly node: string
   readonly nowMicros: number

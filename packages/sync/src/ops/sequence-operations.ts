@@ -9,7 +9,7 @@ import { array, count, invalid, kindOf, member, type Operation, onlyMembers, tex
 
 /** The element ids of a sequence in the older version that an operation's author saw. */
 export interface SeenIds {
-  /** Updated by the author's operations. Undefined if the author's version was compacted, which rules out indices. */
+  /** The ids, updated after each operation. Undefined if that version was compacted, so indices cannot be used. */
   readonly ids: IdList | undefined
   /** True if the sequence did not exist in the author's version. */
   readonly isNew?: boolean

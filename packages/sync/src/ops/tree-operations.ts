@@ -130,7 +130,7 @@ export function arrangeTree(tree: Tree, value: JsonValue, writeNode: (node: Stru
   }
 }
 
-/** Returns the largest set of children already in the wanted order. Moving them would undo concurrent moves. */
+/** Returns the largest set of children already in the target order. These stay put to preserve concurrent moves. */
 function stayingBelow(tree: Tree, parent: string | undefined, nodes: readonly WantedNode[]): Set<string | undefined> {
   const origins = new Map(tree.children(parent).map(({ id }, from) => [id as string | undefined, { from }]))
   return new Set(unmoved(nodes.map(({ id }) => origins.get(id))).map((index) => nodes[index]?.id))

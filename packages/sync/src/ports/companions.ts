@@ -1,8 +1,8 @@
 /**
- * Companions are stored documents that belong to another document, such as its named versions. They are copied with it,
- * and no client can reach them: their tenant begins with a control character, which every interface refuses.
+ * Companions are stored documents that belong to a main document, such as its named versions, and are copied with it.
+ * Clients cannot access them, because their tenant name starts with a control character, which every API rejects.
  *
- * That tenant sorts before all others, so a live backup reads companions first: none is newer than its document.
+ * That tenant sorts first, so a live backup never contains a companion that is newer than its main document.
  */
 import type { DocumentKey } from './store.ts'
 

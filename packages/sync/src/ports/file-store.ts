@@ -18,7 +18,7 @@ export interface StoredPiece {
 }
 
 export interface FileStore {
-  /** Creates the storage location if it is missing and a write would create it. Writers call this before reading. */
+  /** Creates the storage location if it is missing, as the first write would. Writers call this before reading. */
   prepare?(): Promise<void>
   /** Returns whether the storage location is a link, whose target would be shared by copies of the store. */
   isLink?(): Promise<boolean>

@@ -24,8 +24,8 @@ type Values = Pick<Store, 'identity' | 'value' | 'setValue'>
 
 /**
  * Reads a value that is valid only in the store it was written to, such as a host's actor. Returns undefined after a
- * restore or copy. The value includes the store id, because only the first process to open a copy sees `continuous` as
- * false, and that may be a command-line tool.
+ * restore or copy. The store id is saved with the value, because checking `continuous` is not enough: it is false only
+ * for the first process to open a copy, which may be a command-line tool.
  */
 export async function boundValue(store: Omit<Values, 'setValue'>, name: string): Promise<string | undefined> {
   const { continuous, storeId } = store.identity

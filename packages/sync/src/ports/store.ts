@@ -283,14 +283,14 @@ export interface Store {
   usage?(tenant: string): Promise<StoredUse>
 
   /**
-   * Removes deleted and replaced data from the store's files, in time proportional to their size.
-   * Resolves to a description of what may remain in them, if anything. Absent where the store cannot do that.
+   * Erases deleted and replaced data from the store's files, in time proportional to the file size. Resolves to a
+   * description of any such data that may remain. Stores that cannot erase data omit this method.
    */
   scrub?(): Promise<string | undefined>
 
   /**
-   * Resolves with the error once the store rejects all writes until reopened, because its storage failed or another
-   * owner took over. Stays pending while the store works. Absent if the store cannot fail this way.
+   * Resolves with an error if storage fails or another owner takes over. The store then rejects all writes until it is
+   * reopened. Stays pending while the store works. Absent if the store cannot fail this way.
    */
   readonly lost?: Promise<StoreError>
 

@@ -6,14 +6,14 @@ import type { Documents } from './documents/documents.ts'
 import { hashText } from './hash64.ts'
 import type { IncarnationKey } from './messages/messages.ts'
 
-/** Kept outside `NodeEngine` because applications may have implemented that type. */
+/** Each engine's documents. Not a member of `NodeEngine`, as that would break applications that implement it. */
 const documentsOf = new WeakMap<object, Documents>()
 
 export function registerDocuments(engine: object, documents: Documents): void {
   documentsOf.set(engine, documents)
 }
 
-/** Returns an id that is equal for equal states. Undefined if writes are pending or the stored state is unknown. */
+/** Returns an id for a document's stored state, or undefined if writes are pending or that state is unknown. */
 export function durableState(engine: object, key: IncarnationKey): string | undefined {
   const replica = documentsOf.get(engine)?.index.peek(key)
   if (replica?.digestItem === undefined || replica.tombstone !== undefined || replica.wasEvicted) return undefined

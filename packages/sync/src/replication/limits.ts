@@ -15,8 +15,8 @@ export interface ReplicationLimits {
   /** Number of peers that a new change is pushed to. */
   readonly fanout: number
   /**
-   * Maximum number of times a change is forwarded, in addition to 2 × log2(members). Only a safeguard: normally a
-   * change stops spreading because every node has it.
+   * A change is forwarded at most `hopsMax` + 2 × log2(members) times. This is only a safeguard: normally a change
+   * stops spreading because every node has it.
    */
   readonly hopsMax: number
   /** Delay before an unacknowledged push is retried. Starts doubling after the seventh retry. */
@@ -68,7 +68,7 @@ export interface ReplicationLimits {
   readonly earlyBytesMax: number
   /** Number of requests for missing dependencies, with backoff, before the dependent changes are dropped. */
   readonly askTriesMax: number
-  /** Minimum interval between fork removals per document. Each is a full rebuild, and members can fork at will. */
+  /** Minimum interval between fork removals per document. Limits the full rebuilds a malicious member can force. */
   readonly cutAgainMs: number
   /** How often the state of one document is compared with a peer's, to find silent corruption. */
   readonly scrubMs: number
@@ -155,11 +155,11 @@ export const forksListedMax = 1_000
  */
 export const chainChangesMax = 1_024
 /**
- * Maximum renamed actors per document and per message. Further forks are not resolved. Honest nodes stay far below
- * this, and each one forged by a malicious member forces every node to rewrite the document.
+ * Maximum renamed actors per document and per message. Further forks are not resolved. Honest nodes stay far below this
+ * limit. It exists because each forged renamed actor makes every node rewrite the document.
  */
 export const renamedActorsMax = 256
-/** Maximum actors in a tombstone. With more, a deletion also covers changes that the deleting node had not seen. */
+/** Maximum actors in a tombstone. Above this, a deletion also discards changes the deleting node had not seen. */
 export const seenActorsMax = 1_024
 /** Maximum member entries per message. */
 export const membersPerMessageMax = 256

@@ -67,7 +67,7 @@ export type Input =
   | { readonly type: 'stored'; readonly write: number }
   /** A write failed and stored nothing. The engine retries it after a delay. */
   | { readonly type: 'store-failed'; readonly write: number }
-  /** The response to `load`: any stored snapshots and changes, in order. A mismatch with `summary` means damage. */
+  /** Answers `load` with the stored snapshots and changes, in order. They are damaged if `summary` does not match. */
   | {
       readonly type: 'loaded'
       readonly life: IncarnationKey
@@ -107,11 +107,11 @@ export type Output =
     }
   /** A document was changed or deleted by a peer. */
   | { readonly type: 'changed'; readonly life: IncarnationKey; readonly headers: readonly ChangeHeader[] }
-  /** The document has a new actor: peers had changes by the old one that this node lost in a store restore. */
+  /** This node switched actors for the document, because a restore lost changes by its old actor that peers have. */
   | { readonly type: 'renewed'; readonly life: IncarnationKey }
   /**
-   * An actor wrote two histories. If there is a proof, its changes from the fork onwards are removed from the document.
-   * Emitted again if an earlier fork is found.
+   * An actor wrote two histories. If there is a proof, the actor's changes from the fork onwards are removed from the
+   * document. Emitted again if an earlier fork is found.
    */
   | {
       readonly type: 'forked'

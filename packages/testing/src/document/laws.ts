@@ -95,7 +95,7 @@ function closureOf(changes: readonly MadeChange[], some: readonly MadeChange[]):
   return changes.filter(({ header }) => header.first <= (upTo.get(header.actor) ?? 0))
 }
 
-/** Checks that an actor restarted without its state detects this, and that the rejected input changes nothing. */
+/** Checks that a restarted actor detects that it lost its state, and that the rejected input changes nothing. */
 export function checkRestart({ replicas, changes, schema }: DocumentPlay, random: SeededRandom): number {
   const final = replicas[0] as { readonly doc: Doc }
   const active = replicas.filter(({ actor }) => changes.some(({ header }) => header.actor === actor.id))

@@ -92,7 +92,7 @@ export class DocumentPlay {
         return
       case 'undo':
       case 'redo':
-        // Undoing a counter operation may overflow the total of the opposite direction.
+        // Undoing an increment may overflow the counter's decrement total, and vice versa.
         this.#record(unlessRefused(['CORE_LIMIT_EXCEEDED'], () => doc.undoManager()[step.type]()))
         return
       case 'compact':

@@ -39,7 +39,7 @@ export class LatticePlay {
   readonly #deltas: Delta[] = []
   readonly #ops: Tagged<unknown>[] = []
   readonly #replicas: Replica[]
-  /** Operations that others may have superseded before their delta was taken, so that the delta omits them. */
+  /** Operations that may be missing from their delta, because they were superseded before `takeDelta`. */
   readonly #overtaken = new Set<number>()
   /** Whether any replica was mutated while its history was not causally closed. */
   #guessed = false

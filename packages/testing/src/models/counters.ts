@@ -13,7 +13,7 @@ const steps: fc.Arbitrary<number> = fc.oneof(
 
 const refusals = ['CORE_LIMIT_EXCEEDED', 'CORE_PRECONDITION_FAILED'] as const
 
-/** Whether a reset saw an increment. Totals are cumulative, so seeing a later one by the same actor counts too. */
+/** Whether a reset saw this increment or, since totals are cumulative, a later increment by the same actor. */
 function observed(op: Stamped, ops: readonly Stamped[], resets: readonly Stamped[]): boolean {
   const later = ops.filter(({ actor, id }) => actor === op.actor && id >= op.id)
   return resets.some((reset) => later.some(({ id }) => reset.seen.has(id)))

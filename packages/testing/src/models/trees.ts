@@ -57,7 +57,7 @@ interface Placing extends Tagged<unknown>, Timed {
   readonly parent: string
 }
 
-/** Caches each move's extra placements. They pin any nodes that cycles had displaced in the author's view. */
+/** Caches the extra placements that each move makes to pin the nodes that its author saw displaced by a cycle. */
 const confirmed = new WeakMap<object, readonly Placing[]>()
 
 /** The number of recent placements that an author keeps per node. */

@@ -25,7 +25,7 @@ export class Checkers {
   readonly excused: Set<string> = new Set()
   /** Nodes with restored disks. They may have lost what they confirmed to others. */
   readonly restored: Set<string> = new Set()
-  /** Whether changes are signed. If so, they are tied to one incarnation, so a deletion also covers unseen changes. */
+  /** Whether changes are signed. Signed changes cannot switch incarnations, so deletion discards concurrent ones. */
   readonly isSigned: boolean
   readonly #messages: MessageReader
 
@@ -129,8 +129,8 @@ export class Checkers {
   }
 
   /**
-   * Checks that the given nodes end with the same bytes and that all guarantees hold. Operations acknowledged by any
-   * other node count only as sent, because that node may have the only copy.
+   * Checks that the given nodes end with the same bytes and that all guarantees hold. Operations acknowledged by a node
+   * outside `nodes` are allowed to be missing, because that node may have the only copy.
    */
   final(nodes: readonly SimNode[], workload: Workload): void {
     const names = new Set(nodes.map(({ name }) => name))

@@ -206,7 +206,7 @@ class Simulation {
     }
   }
 
-  /** Lets a restored node lose its earlier writes. With signing, its fork invalidates its later writes too. */
+  /** Exempts a restored node's earlier writes from checks. With signing, also its later ones, which a fork voids. */
   #forget(node: SimNode): void {
     this.#workload.forget(node)
     this.#checkers.restored.add(node.name)

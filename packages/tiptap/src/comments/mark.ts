@@ -3,7 +3,7 @@ import { Mark } from '@tiptap/core'
 /** The HTML attributes of commented text. */
 export const highlightOf = (id: string): Record<string, string> => ({ class: 'commented', 'data-comment': id })
 
-/** Anchors a thread. It has no parse rule, so pasted text does not bring the highlight of another page's thread. */
+/** Anchors a thread to text. Has no parse rule, so pasting does not import comment highlights from other pages. */
 export const CommentMark: Mark = Mark.create({
   name: 'comment',
   excludes: '',

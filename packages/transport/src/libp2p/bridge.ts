@@ -96,7 +96,7 @@ class Bridge implements GossipBridge {
     try {
       await pubsub.publish(topic, encodeAnnouncement({ node, address, news }))
     } catch {
-      // Usually this means that no peer has subscribed yet. The announcement repeats periodically and when one does.
+      // Usually no peer has subscribed yet. The announcement is repeated periodically and when a peer subscribes.
       this.#hasChanged ||= news
     }
   }

@@ -18,7 +18,7 @@ export const libp2pLimits = {
   chooseMsMin: 1_000,
   /** Interval between attempts to dial a disconnected libp2p peer. */
   redialMs: 5_000,
-  /** Maximum gossipsub frame size, enough for thousands of topics. A larger frame closes the stream unbuffered. */
+  /** Maximum gossipsub frame size; fits thousands of topics. A larger frame is not buffered and closes the stream. */
   frameBytesMax: 1_048_576,
 } as const
 

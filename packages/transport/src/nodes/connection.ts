@@ -178,7 +178,7 @@ export class NodeConnection {
     const code = (error as { readonly code?: unknown } | undefined)?.code
     const isTls = typeof code === 'string' && /^ERR_(SSL|TLS)/.test(code)
     if (isTls) return { code: 'TRANSPORT_TLS', detail: code }
-    // A close after authentication is normal. Before it, the dial failed or the handshake was abandoned.
+    // Closing is normal after authentication. An earlier close means a failed dial or an abandoned handshake.
     const detail = dialFailure(error) ?? 'the connection ended'
     return this.#peer === undefined ? { code: 'TRANSPORT_UNREACHABLE', detail } : { detail }
   }

@@ -181,7 +181,7 @@ class SecureTransport implements NodeTransport, ConnectionContext {
     }
     if (!this.#handshakes.hasRoom(remote)) {
       stream.on('error', () => {
-        // The connection is refused anyway, which is reported below.
+        // Ignore errors: the connection is being refused, and the refusal is reported below.
       })
       stream.destroy()
       this.#events?.refused('TRANSPORT_FULL', {

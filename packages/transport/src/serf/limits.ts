@@ -24,7 +24,7 @@ export const serfLimits = {
   membersMsMin: 1_000,
   /** Maximum interval between member list queries, because an agent drops events under load. */
   membersMsMax: 30_000,
-  /** Minimum interval between change notifications. Each reaches every agent, which keeps only the last 512. */
+  /** Minimum interval between change notifications. Every agent receives them all, and keeps only the last 512. */
   doorbellMsMin: 1_000,
 } as const
 

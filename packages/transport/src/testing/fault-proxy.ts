@@ -73,7 +73,10 @@ export interface TroubleOptions {
   readonly heldMsMax: number
 }
 
-/** Injects a fault; only a delay outlasts the call. Returns the number of connections reset (1 for other faults). */
+/**
+ * Injects a fault. A delay stays in effect, while other faults end before the call resolves. Returns the number of
+ * connections reset for `reset`, and 1 otherwise.
+ */
 export async function makeTrouble(
   proxy: FaultProxy,
   trouble: Trouble,

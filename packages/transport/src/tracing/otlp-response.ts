@@ -1,6 +1,6 @@
 /** Interprets a collector's response according to the OTLP/HTTP specification. */
 
-/** A failure to export spans. It has a code because logs show the message only for errors that have one. */
+/** A failure to export spans. Has a `code`, because logs omit the message of an error without one. */
 export class ExportError extends Error {
   override readonly name = 'ExportError'
   readonly code: string

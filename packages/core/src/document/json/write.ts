@@ -43,8 +43,8 @@ export function replaceMember<C extends Container>(map: OrMap, key: string, spec
 /**
  * Converts an object or array that was written as one value into a container whose parts can be edited.
  *
- * Object members stay plain values and keep the original timestamp. If two replicas convert concurrently, each one's
- * edits therefore win over the other's copies. Array elements cannot be merged this way.
+ * Object members stay plain values with their original timestamp, so if two replicas convert the object concurrently,
+ * an edited member wins over the other replica's unedited copy. Array elements cannot be merged this way.
  */
 export function unfold(parent: OrMap | Rga, step: string | number, value: JsonObject | JsonArray): Container {
   if (isList(parent)) return assign(parent, step as number, value) as Container
@@ -64,7 +64,7 @@ export function writeMember(map: OrMap, key: string, value: JsonValue): void {
   if (fits(found, value)) writeInto(found, value)
   else if (!isContainer(found) && isSameJson(found, value)) return
   else if (isObject(found) && isObject(value)) writeInto(unfold(map, key, found), value)
-  // An array stored as one value stays that way: concurrent conversions to a list would duplicate its elements.
+  // Do not convert a plain array to a list: concurrent conversions would duplicate its elements.
   else if (isScalar(value) || (isArray(found) && isArray(value))) {
     if (isContainer(found)) map.remove(key)
     at(map, key, () => map.setLww(key, value))

@@ -106,7 +106,7 @@ export class CounterState<S extends Site = Site, E extends Entry = Entry> {
   }
 
   /**
-   * Removes from every entry the total that the author had seen.
+   * Marks as removed the part of each actor's total that the change's author had seen.
    * @param _seen this state as the author saw it, possibly in another document; undefined if it did not exist then.
    */
   cut(_seen: CounterState<S> | undefined): void {

@@ -83,8 +83,8 @@ export class RemovableCounterState extends CounterState<ContainerSite, CutEntry>
   }
 
   /**
-   * Schedules a repair after two users restored the same total concurrently. Both remove the same duplicate, and `cut`
-   * values merge by maximum, so it is subtracted only once.
+   * Schedules a repair after two users restored the same total concurrently. Both replicas remove the same duplicate
+   * entry. Because `cut` values merge by maximum, the duplicate is subtracted only once.
    */
   #planRepair(theirs: CutEntry): void {
     const own = this.#restored

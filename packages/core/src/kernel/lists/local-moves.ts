@@ -103,8 +103,8 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
   }
 
   /**
-   * Whether an element is still at the slot `put` that a move gave it, or at a copy of that slot. A copied element uses
-   * its own id as its slot, and a slot that undo created to replace that id resolves back to it.
+   * Whether an element is still at `put`, the position id that a move gave it, or at a copy of that position. The
+   * position id of a copied element is the element's own id, even after undo has moved the element back there.
    */
   #standsAt(element: number, put: string, isCopy: boolean): boolean {
     const slot = this[$.standIn](this[$.slotOf](element))
@@ -112,7 +112,7 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
     return (there !== undefined && slot === this[$.standIn](there)) || (isCopy && slot === element)
   }
 
-  /** Returns the index of a position id, even a hidden one: a peer's undo moves elements back under a new id. */
+  /** Returns the index of a position id. It may be a tombstone, as a peer's undo moves elements back under new ids. */
   #indexOfSlot(id: string): number | undefined {
     const slot = this.#idHere(id, (dot) => dot)
     return slot && this[$.sequence].positionOf(dotActor(slot), dotCounter(slot))

@@ -75,9 +75,10 @@ export function unmoved(origins: readonly (Origin | undefined)[]): number[] {
 }
 
 /**
- * Whether to match by position, as for a point, a colour or a table row, where values may be equal by chance. True if
- * assigning takes no more steps than deleting and inserting. Arrays of distinct strings are treated as lists of names,
- * never as tuples. Short numeric arrays with duplicates cannot be lists of ids, so they are always tuples.
+ * Whether to match elements by position, as for a point, a colour or a table row, whose values may be equal by chance.
+ * True if assigning elements takes no more edits than deleting and inserting them. Arrays of distinct strings are
+ * treated as lists of names, never as tuples. Short numeric arrays with duplicates cannot be lists of ids, so they are
+ * always tuples.
  */
 function isTupleEdit(before: JsonArray, after: JsonArray): boolean {
   if (before.length !== after.length || !before.every(isScalar) || !after.every(isScalar)) return false

@@ -26,7 +26,7 @@ function carriedBy(entries: readonly Entry<readonly Item[]>[], moves: Moves): Re
 }
 
 export abstract class Movable extends LocalMoves {
-  /** The moved elements of the block being merged. Its tombstones for their original ids do not mean deletion. */
+  /** The elements moved in the block being merged. The tombstones at their original ids are not deletions. */
   #movedThere: ReadonlySet<number> | undefined
   /** The content of moved elements in the block being merged. */
   #carried: ReadonlyMap<number, Item> | undefined
@@ -60,7 +60,7 @@ export abstract class Movable extends LocalMoves {
     for (const slot of this[$.moves].slotsIn(actor, counter, count)) this.#deleteMoved(this[$.moves].elementOf(slot))
   }
 
-  /** Deletes moved elements that a block marks as deleted, unless the block has merely moved them too. @internal */
+  /** Deletes moved elements whose ids are tombstones in a block, unless the block itself has moved them. @internal */
   protected override [$.arriveDeleted]({ actor, counter, count }: Ids): void {
     for (const element of this[$.moves].elementsIn(actor, counter, count)) {
       if (!this.#movedThere?.has(element)) this.#deleteMoved(element)

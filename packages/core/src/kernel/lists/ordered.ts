@@ -346,7 +346,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   protected [$.put](entry: Entry<C>): void {
     const { run, content } = entry
     if (this[$.lacksParent](run)) {
-      // A maximal counter means that the parent's actor was retired with all its content. Attach to the root instead.
+      // The maximum counter marks the parent's actor as retired and its content as gone, so attach the run to the root.
       if (this[$.place].site.context?.prefix(run.placement.parentActor) === dotCounterMax) {
         this[$.put]({ run: { ...run, placement: ROOT }, content })
         return

@@ -72,7 +72,7 @@ export abstract class PendingRuns<C> extends Undoable<C> {
     this[$.writeRuns](out, runs, sources)
   }
 
-  /** Adds inserted ids that are now hidden. Those that another replica has only moved are written as visible. */
+  /** Adds inserted ids that are now hidden to `runs`. Ids hidden only by a remote move are written as visible. */
   #writeHidden(
     runs: RunColumns,
     sources: Source<C>[],

@@ -29,7 +29,7 @@ export class Restored {
   readonly #drop: (ids: Ids) => void
   /** Maps elements to their winning copies. */
   readonly copies: Copies = new Copies()
-  /** Maps losing copies to ids from which the winning copy can be reached. */
+  /** Maps each losing copy to an id that resolves to the winning copy. */
   readonly dropped: Copies = new Copies()
 
   /** The runs of copies per actor, as `[first id, length, …]`, ascending. */
@@ -129,7 +129,10 @@ function hasSameParentAsFormer(sequence: Sequence, actor: number, counter: numbe
   return isSame && here.side === 1 && before.side === 1 && here.parentActor >= 0
 }
 
-/** Whether a run of tombstones marks the following ids as a copy. Of consecutive siblings, only the last counts. */
+/**
+ * Whether a run of tombstones marks the ids after it as a copy. If several consecutive runs have the same parent, only
+ * the last is a marker.
+ */
 export function isMark(sequence: Sequence, { actor, counter, count }: Ids): boolean {
   return hasSameParentAsFormer(sequence, actor, counter) && !hasSameParentAsFormer(sequence, actor, counter + count)
 }

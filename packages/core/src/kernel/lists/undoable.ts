@@ -187,7 +187,7 @@ export abstract class Undoable<C> extends LocalEdits<C> {
     if (here !== element) this.#markOthers(element)
   }
 
-  /** Returns the first id that a run, or its copy, has in this sequence. Undefined if it is missing or split. */
+  /** Returns the first id of a run or its copy in this sequence, or undefined if the run is missing or split. */
   #runHere(first: number, size: number): number | undefined {
     const [from, to] = [first, first + size - 1].map((element) => {
       let at: number | undefined = element

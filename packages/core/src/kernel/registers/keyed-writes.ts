@@ -120,7 +120,7 @@ export class KeyedWrites {
         this.#forget(site, key, row)
         return false
       }
-      // Writes of one change share a dot, so one with a later timestamp supersedes the new write.
+      // This change already wrote the key with a later timestamp. The two writes share a dot, so drop the new one.
       if (table.dotAt(row) === dot) replaced = true
       return true
     })

@@ -93,7 +93,7 @@ export class DotWrites implements RegisterState {
       this.#forget(site, other.dot)
       return false
     })
-    // Writes of one change share a dot, so one with a later timestamp supersedes the new write.
+    // If this change already made a write with a later timestamp, drop the new write, because they share a dot.
     const writes = kept.some(({ dot }) => dot === write.dot) ? kept : [...kept, write]
     // Copy the writes, because one of them may be `this`, which `#put` overwrites.
     this.#put(site, writes.map(copyWrite))
@@ -147,8 +147,9 @@ export class DotWrites implements RegisterState {
   }
 
   /**
-   * Called before the winning write is superseded without a removal. If a full state has already exposed the pending
-   * write, the next delta must list it as removed, so that merging the two gives the same result in either order.
+   * Called before the winning write is superseded without a removal. If that write is pending but was already encoded
+   * in a full state, the next delta must list it as removed, so that the state and the delta can be merged in either
+   * order.
    */
   #lose(site: Site): void {
     if (this.dot !== 0 && isPending(site, this.dot) && !isPrivate(site, this.dot)) this.#gone(this.dot)

@@ -108,15 +108,16 @@ export abstract class Register extends CausalContainer {
     if (does === 'write') this.#takeBack(inverse as WriteNote)
     else if (does === 'rewrite') this[$.paste](value as JsonValue)
     else {
-      // Redo gives a write that had won a new timestamp. Undo keeps the old one, to avoid hiding another user's write.
+      // Redoing a winning write uses a new timestamp. Undo keeps the old one, to avoid hiding another user's write.
       const time = this[$.place].site.joint?.isRedoing && !hadLost ? undefined : (former as number | undefined)
       this.#seeing(0, () => this[$.write](value as JsonValue, this.#stampBy(undefined, time)))
     }
   }
 
   /**
-   * Undoes a write if it is still live. Also compares values, because an earlier undo may have restored another user's
-   * value under the local actor. Concurrent writes by other users are kept, as they replaced the former values too.
+   * Undoes a write if it is still live. The write is matched by value as well as author, because an earlier undo may
+   * have restored another user's value under the local actor. Concurrent writes by other users are kept, because they
+   * also replaced the previous values.
    */
   #takeBack([, written, former, shared, beside = 0, time]: WriteNote): void {
     const live = this.#state.live()
@@ -193,7 +194,7 @@ export abstract class Register extends CausalContainer {
     if (others.length > 0 || parent?.[$.showsChild](this) === false) this.#emitShown()
   }
 
-  /** Returns the stamp for an undo write. Bumps the time on a tie, which the replica name would otherwise decide. */
+  /** Returns the stamp for an undo write. Increments a tied time, so that the replica id does not decide the winner. */
   #stampBy(replica: string | undefined, former?: number): Stamp | undefined {
     const { time, by } = this.#state
     const now = this[$.place].site.time()

@@ -60,7 +60,7 @@ function skipTexts(reader: Reader, count: number): void {
   for (let left = count; left > 0; ) left -= reader.varint() % 2 === 1 ? reader.varint() + 2 : 1
 }
 
-/** Skips a run of values of one kind and returns its length. `max` is needed as some values take no bytes. */
+/** Skips a run of values of one kind and returns its length. `max` bounds the run, as some values take no bytes. */
 function skipValues(reader: Reader, max: number): number {
   const kind = reader.byte()
   const count = reader.varint(max - 1) + 1

@@ -268,7 +268,7 @@ export class WriteTable {
   #moved(site: Site, rows: Int32Array, keys: readonly string[]): ReturnType<WriteTable['inOrder']> {
     const stamps = new Int32Array(rows.length)
     const block: WriteBlock = { keys: [], stamps, table: this.stamps, values: [] }
-    // Use locals: this often first runs on a large document, before the JIT has optimised it.
+    // Cache fields in local variables: this code often runs on a large document before the JIT has optimised it.
     const [stampOf, values, keysMoved, valuesMoved] = [this.#stampOf, this.#values, block.keys, block.values]
     for (let i = 0; i < rows.length; i += 1) {
       const row = rows[i] as number

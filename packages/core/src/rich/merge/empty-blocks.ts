@@ -9,6 +9,9 @@ import type { Format } from '../formats.ts'
 export const typeHistory = (units: string): Attributes | undefined =>
   /^\n+$/.test(units) ? { empty: true } : undefined
 
-/** Whether `younger` covers an empty block that its author never saw (or else `older` would have been removed). */
+/**
+ * Whether `younger` covers an empty block that its author had not seen. An author who had seen the block would have
+ * removed its format, `older`.
+ */
 export const overlooks = (younger: Format, older: Format | undefined): boolean =>
   older?.history?.empty === true && younger.from < older.from && younger.to >= older.to

@@ -1,6 +1,7 @@
 /**
  * In BlockNote, a `blockContainer` holds one block, then a `blockGroup` with its children. A block's position and
- * container merge independently, so a move can separate a child from its parent. The container then takes precedence.
+ * container merge independently, so a move can separate a child from its parent. The child is then displayed in its
+ * container, regardless of its position.
  */
 import { pushTo } from '../../lists.ts'
 import type { Row } from '../whole.ts'

@@ -136,7 +136,7 @@ function behind(own: OwnFormatting, shown: Path, previous: Destination, isSplit:
   return last && isItem(last) && isNewItem ? [...to.slice(0, -1), { ref: own.newId(), type: last.type, attrs: {} }] : to
 }
 
-/** Whether a cell is added to a table that shows empty placeholder cells for blocks suggested to move there. */
+/** Whether the edit adds a cell to a table that has empty placeholder cells, reserved for a suggested block move. */
 function addsCellToIncompleteTable(own: OwnFormatting, path: Path, shared: number): boolean {
   const table = path.findLastIndex(isTable)
   if (table < 0 || shared > table + 2) return false

@@ -87,7 +87,7 @@ function isBefore(a: Cut, b: Cut): boolean {
 /** Whether the edit can be split here. A new container or a restructured table must stay in a single suggestion. */
 function canCut(blocks: Blocks, { present, wanted }: Cut, keepsCells: boolean): boolean {
   if (present.offset > 0 !== wanted.offset > 0) return false
-  // An insertion before the first block of the text would take over that block's start and its suggestions.
+  // Do not split before the first block: an insertion there would take over that block's start and suggestions.
   if (endOf(present) === 0) return false
   const around = (side: Side, place: Place): Block['inside'] => {
     const [before, behind] = [blocks[side][endOf(place) - 1], blocks[side][place.block]]

@@ -188,7 +188,7 @@ function besideOther(
   return suggestBlocks(writers, [first, end], [{ type: 'paragraph', inside: [], runs: [] }], options)
 }
 
-/** Whether, after a move, a block's start marker is stored apart from the block that is displayed before it. */
+/** Whether a move has separated a block's start marker, in the stored text, from the block displayed before it. */
 const hasBorderApart = ({ parts }: RichText, { from }: PlacedBlock, former: PlacedBlock): boolean =>
   from > 0 && from !== former.to + 1 && parts.text.slice(from - 1, from) === MARKER
 
@@ -207,7 +207,7 @@ function insert(
     return { type, ...(attrs && { attrs }), inside: block.inside, runs: runsWith(block, position, formats) }
   })
   text.replace(first, end, blocks, { knows })
-  // A type suggested for the split block applies to both halves, but not to a rule or table between them.
+  // A type suggested for the split block applies to both halves, but not to a horizontal rule or table between them.
   const [split, ...begun] = text.slice(first, end) as [PlacedBlock, ...PlacedBlock[]]
   for (const [i, block] of begun.entries()) {
     const isHalf =

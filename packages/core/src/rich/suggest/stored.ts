@@ -39,7 +39,10 @@ export interface SuggestionValue {
   readonly inside?: readonly NamedWrapper[]
   /** Changes to the blocks' current containers. If set, `inside` is only a fallback for older releases. */
   readonly changes?: readonly ContainerChange[] | undefined
-  /** Set for whole cells. `hasFirst` adds the text's first block, as older clients cannot delete a range from -1. */
+  /**
+   * Set if the suggestion covers whole cells. `hasFirst` means that it also covers the text's first block. The range
+   * cannot express that, because older clients cannot delete a range that starts at -1.
+   */
   readonly cells?: { readonly hasFirst: boolean; readonly axis?: JsonValue }
 }
 

@@ -191,7 +191,10 @@ export class Suggesting {
     return { ...done, caret: shown, hidden: { from, to } } as Replaced
   }
 
-  /** Suggests in-place container changes. Returns false for other edits, or for this user's suggested blocks. */
+  /**
+   * Suggests in-place container changes. Returns false if the edit is of another kind, or affects only blocks that this
+   * user has suggested inserting.
+   */
   #changeContainers(first: number, end: number, wanted: readonly Block[]): boolean {
     const changed = containerChanges(this.#text, this.#text.slice(first, end), wanted)
     const existing = changed.filter(({ block }) => !this.hasInserted(block))

@@ -102,7 +102,10 @@ export class Suggestions {
     if (resizesCells) storeArrangement(this.#stored.text)
   }
 
-  /** Whether a deletion may shrink merged cells. Their spans must then be updated now, for undo and old releases. */
+  /**
+   * Whether a deletion may shrink merged cells. If so, their new row and column spans must be stored in the same
+   * change, because undo and older releases rely on them.
+   */
   #mayShrinkCells(id: string | undefined, kind: string): boolean {
     const deletesCells = this.#select(id).some(({ name, value }) => name[0] === kind && value.cells)
     const cells = deletesCells ? this.#stored.text.blocks().flatMap(cellsAround) : []
@@ -136,7 +139,7 @@ export class Suggestions {
     const blocks = block || mayBeLoose ? index.blocks() : []
     const retyped = block && retypedBy(blocks, ranges)
     for (const [i, { from, isLoose }] of blocks.entries()) {
-      // Rewriting a markerless block gives it a marker. Otherwise it would stay in the container set by its deletion.
+      // Rewrite a deleted block to restore its start marker, or it would stay in the container that its deletion set.
       if (retyped ? retyped.has(from) : isLoose && covers(ranges, from - 1))
         text.replace(
           i,

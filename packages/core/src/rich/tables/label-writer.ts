@@ -30,7 +30,8 @@ export function writeLabels(map: OrMap, grid: Grid, former?: Label): Label {
   const known = new Set((former ?? lines).flat())
   for (const line of lines.flat()) {
     const key = deletedKey(grid, line)
-    // Start a new row or column as deleted, so that undo deletes it along with empty cells that others added.
+    // First flag a new row or column as deleted. Undo then restores the flag, which also hides empty cells that others
+    // added.
     if (!known.has(line)) update(map, key, true)
     if (map.getLww(key)) map.setLww(key, false)
   }

@@ -91,7 +91,8 @@ function completeLabels(map: OrMap, grid: Grid, isLive: IsLive) {
   const rows = new Map<string, Wrapper>()
   let previous = -Number.MAX_VALUE
   for (const [i, { wrapper }] of grid.rows.entries()) {
-    // Prefer a live row: deleting a row shifts its merged cells down, but a concurrent write may still name it.
+    // Prefer a live row. Deleting a row shifts its merged cells down, but a concurrent write may still refer to the
+    // deleted row.
     const firsts = (stored[i] ?? []).flatMap((label) => label?.[ROWS][0] ?? [])
     const own = firsts.find(isLive) ?? firsts[0]
     const line = own === undefined || rows.has(own) ? invent(`row ${i}`, previous) : own

@@ -34,7 +34,7 @@ export function bindingsOf({ incarnation, version, boundMs, others = [] }: FileR
 
 /** Whether the file is bound only to incarnations other than the document's current one, if any. */
 export function isBoundElsewhere(record: FileRecord, { head }: Pick<DocumentState, 'head'>): boolean {
-  // Earlier releases wrote no version, and did not change the record of a file that was added again.
+  // A record without a version may be stale: it is from a release that did not update it when a file was re-added.
   if (record.incarnation === undefined || record.version === undefined) return false
   return head?.deleted !== false || bindingsOf(record).every(({ incarnation }) => incarnation !== head.incarnation)
 }

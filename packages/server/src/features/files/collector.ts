@@ -145,7 +145,7 @@ export class Sweep {
       if (file === undefined || sinceMs === undefined) return
       await this.#forgetIfChanged()
       const { verdict, key } = await this.#judge(file, sinceMs)
-      // Reading kept versions is slow. If a version was named meanwhile, leave the file to the next sweep.
+      // Someone may have named a version during the slow scan of saved versions. If so, wait for the next sweep.
       if (await this.#haveVersionsChanged()) return
       await renew()
       if (isDeletion(verdict)) await unlistFile(store, folder)

@@ -45,7 +45,7 @@ export class FileAccess implements Pick<DocumentFiles, 'upload' | 'open'> {
     const requirePermission = () => this.#requireWriter(caller, id, file)
     const head = await requirePermission()
     await requireOrigin(this.#options, head, file)
-    // Bind the file to the incarnation whose permissions were checked, however long the upload takes.
+    // Bind the file to the incarnation whose permissions were checked, even if it is replaced during the upload.
     const bound = head?.deleted === false && { incarnation: head.incarnation }
     const lastDeletion = (await this.#options.store.tombstone(key))?.version ?? 0
     const recipient = { incarnation: file.incarnation, ...bound, lastDeletion, sender: senderOf(caller.subject) }
@@ -99,7 +99,7 @@ export class FileAccess implements Pick<DocumentFiles, 'upload' | 'open'> {
     const before = await store.head(key)
     const type = before === undefined ? 'doc' : documentAttributes(before).type
     await gate.require(attaching(caller, id, { type, hash, size }), () => previews.of(key, { type, write: () => {} }))
-    // Grants may change while the policy decides.
+    // Reread the head, because the grants may have changed while the policy was running.
     const head = gate.isOpen ? before : await store.head(key)
     const permission = permissions.of(caller, id, grantsOf(head))
     const hasOpenField = [...permission.fields.keys()].some((field) => writeDenial(permission, [field]) === undefined)

@@ -19,10 +19,10 @@ import type { FileScope } from './types.ts'
 
 const PREFIX = `${ownValuePrefix}file-list/`
 
-/** Names the stored value that is set to the store id once the existing files have been listed. */
+/** The key under which the store id is saved once the existing files have been added to the list. */
 const LISTED = `${ownValuePrefix}files-listed`
 
-/** Names the stored value that holds the time of the backup from which the store was restored. */
+/** The key that holds the time of the backup from which the store was restored. */
 const BACKUP_TIME = `${ownValuePrefix}files-backup-time`
 
 export interface ExpectedFile extends DamagedFile {

@@ -37,7 +37,7 @@ const WHOLE_PLACE = ''
 /** The minimum time between attempts to free space for a tenant that stays full. */
 const ROOM_SEARCH_MS = 60_000
 
-/** Names a value that changes with each deletion in a tenant, so that other servers retry freeing space. */
+/** The key of a value that changes with each deletion in a tenant, prompting other servers to retry freeing space. */
 const deletionMark = (tenant: string): string => `${ownValuePrefix}last-deletion/${folderOfTenant(tenant)}`
 
 export class FileMaintenance {

@@ -47,6 +47,6 @@ async function hasChanges(
     const loaded = await registry.load(key)
     return { hasAll: areIn(loaded), version: loaded?.head.version ?? 0 }
   })
-  // Another server may have written since this one loaded the document.
+  // If the cached document is outdated because another server has written to it, check the stored one.
   return inMemory.hasAll || (inMemory.version < version && areIn(await loader.load(key)))
 }

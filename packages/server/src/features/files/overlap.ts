@@ -1,6 +1,6 @@
 /**
- * An uploaded part may overlap bytes that are already stored. Only the hash of the whole file shows which are correct,
- * so the newer bytes win: an earlier upload with wrong bytes must not spoil a correct one.
+ * An uploaded part may overlap stored bytes. Which bytes are correct is unknown until the whole file is hashed, so the
+ * newer bytes win. Otherwise an earlier upload with wrong bytes could corrupt a correct one.
  */
 import { endOf, type Piece } from './pieces.ts'
 

@@ -39,7 +39,7 @@ async function markedBy(store: Values): Promise<Marked | undefined> {
     (text) => (text === undefined ? undefined : (JSON.parse(text) as Marked)),
     (error: unknown): Marked => {
       if (!(error instanceof DamagedRecordError)) throw error
-      // Assume the worst, so that a file store without this store's mark is not considered complete.
+      // The record is damaged. Assume that files are missing, so that an unmarked file store does not look complete.
       return { storeId: '', place, hasGap: true }
     },
   )

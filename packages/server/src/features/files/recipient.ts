@@ -22,7 +22,10 @@ export interface Recipient {
 export const senderOf = (subject: string | undefined): string | undefined =>
   subject && createHash('sha256').update(subject).digest('base64url')
 
-/** Whether stored pieces may be reused. Pieces older than the document need the same sender and no deletion since. */
+/**
+ * Whether stored pieces may be reused. Pieces uploaded before the document existed are reusable only by the same
+ * sender, and only if the document has not been deleted since.
+ */
 export function mayContinue(recipient: Recipient, noted: Recipient | undefined): boolean {
   if (noted === undefined) return false
   if (noted.incarnation !== undefined) return noted.incarnation === recipient.incarnation

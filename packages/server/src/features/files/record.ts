@@ -26,7 +26,10 @@ export interface FileRecord extends Binding {
   readonly others?: readonly Binding[] | undefined
   /** When the file was first found unreferenced, in milliseconds since the epoch; absent while referenced. */
   readonly unusedSinceMs?: number | undefined
-  /** The document version at `unusedSinceMs`. If absent, `unusedSinceMs` is the upload time and causes no expiry. */
+  /**
+   * The document version at `unusedSinceMs`. Without it, `unusedSinceMs` is only the upload time and does not start the
+   * retention period.
+   */
   readonly unusedVersion?: number | undefined
   /** When the document was first found deleted. Affects how long the content is retained, not access to it. */
   readonly deletedMs?: number | undefined

@@ -47,7 +47,7 @@ export const hashRuns = (text: string): string[] => text.match(/[0-9a-f]{64,}/g)
 
 export interface KeptReferences {
   readonly text: string
-  /** Whether no kept version was added or removed since the read. The document's head does not reflect that. */
+  /** Whether the set of saved versions is unchanged since it was read. The document's head does not track this. */
   isCurrent(): Promise<boolean>
 }
 

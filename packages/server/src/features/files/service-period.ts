@@ -5,7 +5,7 @@
 import { ownValuePrefix, type Store } from '@joinery/sync'
 import { unlessDamaged } from '../../damage/watched-store.ts'
 
-/** Names the stored `Period`. Backups and migrations omit it; in a physical copy it has the original's store id. */
+/** The key of the stored `Period`. Backups and migrations omit it; a physical copy retains the original store id. */
 const PERIOD = `${ownValuePrefix}files-served`
 
 interface Period {
@@ -36,8 +36,8 @@ export class ServicePeriod {
   }
 
   /**
-   * Called by the server's timer. After the first call, a gap within this process also counts as a pause, since the
-   * machine was suspended or its clock jumped. A program without the timer may sweep at any interval.
+   * Called by the server's timer. After the first call, a long gap between this process's heartbeats also counts as a
+   * pause: the machine was suspended or its clock jumped. A program without the timer may sweep at any interval.
    */
   async tick(): Promise<void> {
     this.#isTimed = true

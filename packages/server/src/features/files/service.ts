@@ -12,7 +12,7 @@ import { FileUsage } from './usage.ts'
 export interface FileOptions {
   readonly store: FileStore
   readonly limits?: Partial<FileLimits> | undefined
-  /** Receives a line for each removal, and warnings about the file store. */
+  /** Logs each file removal, and warnings about the file store. */
   readonly logger?: Pick<Logger, 'info' | 'warn'> | undefined
 }
 

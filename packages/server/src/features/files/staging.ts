@@ -12,7 +12,7 @@ import type { RemovalContext } from './removal.ts'
 /** Returns a file's staging folder, which differs per store and changes with each deletion of the document. */
 export async function stagingFolder(store: Store, key: DocumentKey, hash: string): Promise<string> {
   const name = JSON.stringify([store.identity.storeId, (await store.tombstone(key))?.version, hash])
-  // Not SHA-256, so that nobody can upload a file that has this name as its hash.
+  // Avoid SHA-256 here, or someone could upload a file whose hash collides with the staging folder's name.
   return folderOfFile(key, createHash('sha512').update(name).digest('hex').slice(0, 64))
 }
 

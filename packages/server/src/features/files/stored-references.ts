@@ -7,7 +7,7 @@ import { hashRuns, referringText } from './referrer.ts'
 
 const PAGE = 1_000
 
-/** Returns a function that tests whether a document refers to a hash. Reads kept versions only if needed. */
+/** Returns a function that tests whether a document refers to a hash. Saved versions are read only if needed. */
 export function referencesOf(store: Store, key: DocumentKey): (hash: string) => Promise<boolean> {
   let present: Promise<string> | undefined
   let kept: Promise<string> | undefined

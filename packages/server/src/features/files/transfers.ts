@@ -84,7 +84,7 @@ export async function* whileMoving(content: AsyncIterable<Uint8Array>, slot: Slo
       yield next.value
     }
   } finally {
-    // After an eviction a read is still pending, and `return` would wait for it.
+    // Skip `return` after an eviction, because it would block on the read that is still pending.
     if (!isEvicted) await chunks.return?.()
   }
 }

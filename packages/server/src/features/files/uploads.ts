@@ -312,7 +312,7 @@ export class Upload {
     const { tenant, id: document } = this.#key
     await markFiles(files, store)
     const present = boundTo(await this.#presentState(), nowMs())
-    // The request may name an incarnation that a restore has lost.
+    // Prefer the incarnation that the upload was meant for, even if the store has lost it in a restore.
     const bound = { ...present, incarnation: this.#file.recipient.incarnation ?? present.incarnation }
     const record = { tenant, document, size, pieces, imageType, ...bound, unusedSinceMs: nowMs() }
     const previous = await readRecord(files, this.#folder)

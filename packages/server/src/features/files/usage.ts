@@ -18,7 +18,7 @@ export interface Reservation {
   release(): void
 }
 
-/** Measurements expire, since other servers change files too. Their lifetime is proportional to their cost. */
+/** Measurements expire because other servers also change files. The longer one takes, the longer it is cached. */
 const VALID = { minMs: 2_000, maxMs: 600_000, timesDuration: 50 }
 
 const tenantFolderOf = (folder: string): string => folder.slice(0, folder.indexOf('/') + 1)
@@ -67,7 +67,7 @@ export class FileUsage {
 
   removed(folder: string, bytes: number): void {
     const measurement = this.#measurements.get(tenantFolderOf(folder))
-    // A measurement in progress may not have counted these bytes.
+    // Do not subtract from a measurement in progress, which may never have counted these bytes.
     if (measurement?.expiresMs !== undefined) measurement.change -= bytes
   }
 

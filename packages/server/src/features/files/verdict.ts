@@ -22,7 +22,7 @@ export interface Times {
   readonly filesKeptMs: number
   /** How long the files of a deleted document are retained. */
   readonly heldMs: number
-  /** The earliest start of any retention period. Before then, the store did not own its files or had no server. */
+  /** No retention period starts before this time: until then, the store did not own its files or was not served. */
   readonly countsSinceMs: number
 }
 
@@ -73,9 +73,10 @@ export function judgeComplete(
   }
   const version = head?.version ?? 0
   const isUnbound = record.incarnation === undefined && head?.deleted === false
-  // Only a sweep starts the countdown: a reference may predate the upload, and its removal leaves no hash in the log.
+  // The retention period starts at a sweep, not at the upload. A reference may predate the upload, and the change that
+  // removes it does not contain the hash, so the log cannot show when the file was last used.
   const isCounting = unusedSinceMs !== undefined && unusedVersion !== undefined
-  // Also restart the countdown after a rollback, because `unusedVersion` then refers to lost history.
+  // Also restart the retention period after a rollback, because `unusedVersion` then refers to lost history.
   if (!isCounting || wasUsed || unusedSinceMs < times.countsSinceMs || unusedVersion > version) {
     const unused = { ...rest, unusedSinceMs: times.nowMs, unusedVersion: version }
     return { action: 'update', record: isUnbound ? rebound(unused) : unused }
@@ -90,7 +91,7 @@ function isExpired(file: StoredFile, usedMs: number, times: Times): boolean {
   return times.nowMs - lastMs(file, usedMs, times) > times.filesKeptMs
 }
 
-/** Returns the start of a file's retention period. Write times count too, as copied records keep old times. */
+/** Returns the start of a file's retention period. Includes mtimes, because a copied record keeps its old dates. */
 function lastMs({ record, pieces }: StoredFile, recordedMs: number, { countsSinceMs }: Times): number {
   const first = Math.max(recordedMs, countsSinceMs, record?.writtenMs ?? 0)
   return pieces.reduce((last, { writtenMs }) => Math.max(last, writtenMs), first)
@@ -99,7 +100,7 @@ function lastMs({ record, pieces }: StoredFile, recordedMs: number, { countsSinc
 function judgeLeftovers(file: StoredFile, record: FileRecord, { nowMs }: Times): Verdict {
   const needed = new Set(piecesOf(record).map((piece) => file.folder + nameOfPiece(piece)))
   const left = file.pieces.filter(({ name, writtenMs }) => !needed.has(name) && nowMs - writtenMs > LEFTOVER_MS)
-  // If needed pieces are missing, the record may be wrong about the others too.
+  // If a piece that the record lists is missing, the record may be wrong, so keep the unlisted pieces too.
   const isWhole = file.pieces.filter(({ name }) => needed.has(name)).length === needed.size
   if (left.length === 0 || !isWhole) return { action: 'keep' }
   return { action: 'remove', reason: 'leftover', listed: { ...file, record: undefined, pieces: left } }

@@ -46,7 +46,10 @@ export async function takeCheckpoints(options: CheckpointOptions, cut: Cut): Pro
   return true
 }
 
-/** A busy document is compacted every few seconds. Within a minute, only a new author is worth another checkpoint. */
+/**
+ * Whether a checkpoint is redundant: it falls in the same minute as `newest` and adds no author. This is common,
+ * because a busy document is compacted every few seconds.
+ */
 function addsNothing({ untilMs, authors }: Checkpoint, newest: Checkpoint): boolean {
   return isSamePeriod(newest.atMs, untilMs, MINUTE_MS) && authors.every((author) => hasAuthor(newest.authors, author))
 }

@@ -1,4 +1,4 @@
-/** Maintains kept versions as documents are compacted or deleted, people are erased and checkpoints expire. */
+/** Updates saved versions when a document is compacted or deleted, a person is erased or a checkpoint expires. */
 import type { Doc } from '@joinery/core'
 import { readHeads } from '@joinery/storage/archive'
 import type { DocumentHead, DocumentKey, OnDamaged, Store } from '@joinery/sync'
@@ -19,7 +19,7 @@ export interface KeeperOptions extends CheckpointOptions {
   readonly onWarning: ((message: string, cause: unknown) => void) | undefined
 }
 
-/** An attempt conflicts only when a concurrent write succeeded. */
+/** The retry limit for conflicts. Each conflict means that another write succeeded, so some writer makes progress. */
 const ATTEMPTS_MAX = 30
 const TENANTS_PAGE = 100
 
@@ -139,8 +139,9 @@ export class Keeper implements KeptVersions {
   }
 
   /**
-   * Removes unwanted checkpoints and all versions of deleted incarnations. The head is read last, so if its incarnation
-   * differs, it is newer. If the document is missing, nothing is removed, as an import may be about to add it.
+   * Removes unwanted checkpoints and all versions of deleted incarnations. The head is read after the saved versions,
+   * so a version whose incarnation differs from the head's must be obsolete. If the document is missing, nothing is
+   * removed, as an import may be about to add it.
    */
   async prune(key: DocumentKey): Promise<void> {
     const { store, slots } = this.#options

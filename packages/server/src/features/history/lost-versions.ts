@@ -1,6 +1,6 @@
 /**
- * Renumbers kept versions that the document's log has lost, as after a restore. The log will reuse their numbers, so
- * they get numbers that no log can reach. Timestamps show whether a log entry is the version that was kept.
+ * Renumbers saved versions that are missing from the log, as after a restore. New edits will reuse their numbers, so
+ * they get numbers too high for any log. Timestamps tell a saved version from a new entry with the same number.
  */
 import type { DocumentHead, Store } from '@joinery/sync'
 import { unlessDamaged } from '../../damage/watched-store.ts'
@@ -25,8 +25,8 @@ export async function readNumbered(sources: Sources, head: DocumentHead): Promis
 }
 
 /**
- * Like `readNumbered`, but stores the new numbers. Call it before compacting the log entries that prove the loss, and
- * before keeping a version under a reused number. Throws `STORE_CONFLICT`.
+ * Like `readNumbered`, but stores the new numbers. Call it before a compaction, which removes the log entries needed to
+ * detect lost versions, and before saving a version under a reused number. Throws `STORE_CONFLICT`.
  */
 export async function renumber({ store, slots }: Sources, head: DocumentHead): Promise<Shelf> {
   const shelf = await slots.read(head.key)

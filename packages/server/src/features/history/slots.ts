@@ -164,7 +164,7 @@ export class Slots {
     await this.#options.store.commit({ key, expectedVersion: version, kind: 'end', incarnation, entries })
   }
 
-  /** Creates a log entry without an author, because entries are immutable and a name could not be erased. */
+  /** Creates a log entry without an author: entries are immutable, so the author's name could never be erased. */
   #entry(change: Uint8Array): NewEntry {
     const time = new Date(this.#options.nowMs()).toISOString()
     return { change, attributes: writeEntryAttributes({ node: 'server', time, op: { type: 'none' } }) }

@@ -118,7 +118,7 @@ export class Directories {
   #reloadOne(tenant: string, directory: Directory): void {
     directory.reload((error) => {
       this.#options.onWarning?.(`lists of the tenant ${JSON.stringify(tenant)} could not be brought up to date`, error)
-      // A tenant with too many documents would be refused again.
+      // Do not retry a refusal: the tenant would still have too many documents.
       if (error instanceof SessionRefusal) return
       this.#retry(directory, () => directory.isWatched && this.#reloadOne(tenant, directory))
     })

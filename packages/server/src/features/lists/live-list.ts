@@ -37,7 +37,7 @@ const NOTHING = new Uint8Array(0)
 
 export class LiveList implements HostedDocument, QueryListener {
   readonly handle: number
-  /** Carries only version numbers. When the client is ready, it gets a diff against the rows it was last sent. */
+  /** Signals updates by version number only. Once ready, the client gets a diff against the rows last sent to it. */
   readonly feed: Feed
   readonly presence: PresenceBoard
   readonly incarnation = 'list'

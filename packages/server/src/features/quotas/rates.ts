@@ -33,7 +33,7 @@ export class Rates {
     // Let credit reach at least 1, or servers that split a low rate could never allow an operation.
     rate.credit = Math.min(max === 0 ? 0 : Math.max(1, max), rate.credit + passedS * max)
     rate.atMs = atMs
-    // One credit admits a request of any size. Later requests wait until the deficit is repaid.
+    // A request of any size is allowed with one credit left. Later requests wait until the deficit is repaid.
     const waitMs = rate.credit >= WHOLE || isAllowed ? 0 : waitOf(1 - rate.credit, max)
     if (waitMs === 0) {
       rate.credit -= operations

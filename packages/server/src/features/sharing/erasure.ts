@@ -77,7 +77,7 @@ export async function erasePerson(
   await gate.require(ruling(caller, { documents: EVERYTHING, who, role: 'none' }))
   await requireOtherOwners(options, tenant, who)
   requireAdmitted(caller)
-  // Owners may erase themselves.
+  // Skip further credential checks, because owners who erase themselves lose their access partway through.
   const eraser = exemptFromReview(caller)
   const erased: Counts = { roles: 0, invitations: 0, rules: 0, keys: 0, histories: 0, answers: 0 }
   const damage = new ErasureDamage()
@@ -217,7 +217,7 @@ async function eraseFromDocument(
   }
   const isInVersions = await hooks.keptVersions?.mentions(key, who, damage.note)
   if (!isNamed && !traces.isInHistory && !isInVersions) return false
-  // Erase from saved versions first: compaction removes the traces that a retried erasure needs to find the document.
+  // Erase from saved versions first. After compaction, a retried erasure would no longer find the person here.
   await hooks.keptVersions?.forget(key, who)
   if (await compactor.forget(key, who)) erased.histories += 1
   // A background compaction may have taken checkpoints in the meantime.

@@ -68,7 +68,8 @@ export class GrantEditor implements DocumentAccess {
         role: grantsOf(next)?.[who] ?? 'none',
       })
       const outcome = { doc, type: stateOf(head, '').type, entries: [], answer }
-      // Giving up a rule-based role must not count as the first grant, which would make the caller the owner.
+      // Ignore a request that changes no grant, such as giving up a role that comes from a rule. Otherwise it could
+      // count as the document's first grant and make the caller the owner.
       const isSame = (grantsOf(head)?.[who] ?? 'none') === role
       if (isSame && withoutSuspended(head, request).suspended === undefined) return outcome
       const changed = this.#changed(caller, head, request)

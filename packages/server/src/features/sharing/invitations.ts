@@ -97,7 +97,7 @@ export class InvitationEditor implements DocumentInvitations {
     })
   }
 
-  /** Removes invitations whose creators are no longer owners, so that restoring the rule does not revive them. */
+  /** After a rule change, removes the invitations of former owners, so that restoring the rule cannot revive them. */
   async removeOrphaned(caller: Caller, rule: TenantRule): Promise<void> {
     for await (const head of readHeads(this.#options.store, { tenant: caller.tenant })) {
       if (head.deleted) continue
@@ -128,7 +128,7 @@ export class InvitationEditor implements DocumentInvitations {
       if (suspendedOf(existing.head) !== undefined) {
         throw new ServerError('PERMISSION_DENIED', 'the document was closed after a restore', { words: CLOSED })
       }
-      // The creator may have left a group or lost their token's role, which only their current credential shows.
+      // If the caller created the invitation, recheck their ownership: their credential may have lost a group or role.
       if (invitation.by === who && this.#denial(caller, existing) !== undefined) {
         return this.#without(caller, existing, invitation.id)
       }

@@ -27,7 +27,7 @@ export async function tracesOf(store: Store, head: DocumentHead, who: string): P
       firstChange ??= time
       lastChange = time
     }
-    // If the log was compacted concurrently, its authors are in the snapshot, which is read below.
+    // If a concurrent compaction removed entries, their authors are found in the snapshot, which is read below.
     after = entries.at(-1)?.version ?? head.version
     await yieldToEventLoop()
   }

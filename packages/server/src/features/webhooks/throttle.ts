@@ -30,7 +30,7 @@ export class Throttle {
   refused({ status, retryAfterMs }: Delivery, nowMs: number): void {
     if (!OVERLOADED.has(status)) return
     this.requestsMax = Math.min(this.requestsMax, Math.max(REQUESTS_MIN, Math.floor(this.requestsMax / 2)))
-    // Without Retry-After, a gateway's error may concern only this document.
+    // Do not pause for a 5xx response without Retry-After, because the error may affect only this document.
     if (status !== 429 && retryAfterMs === undefined) return
     // Refusals of concurrent requests count as a single pause.
     if (nowMs >= this.pausedUntilMs) this.#pauses += 1

@@ -1,6 +1,6 @@
 /**
- * Stores all tenants' webhooks as store-local values, which backups and copies omit. Otherwise a copy would send its
- * own events as if it were the original. This also keeps the secrets out of backups.
+ * Stores all tenants' webhooks as store-local values, which backups and copies omit. Otherwise a copy of the store
+ * would send events to the original's receivers. This also keeps the secrets out of backups.
  */
 
 import { pushTo } from '@joinery/core/internal'

@@ -5,7 +5,7 @@ export function routeNames(registered: readonly { readonly path: string }[]): (p
   const paths = new Set(registered.map(({ path }) => path).filter((path) => /^\/[^*]+$/.test(path)))
   const routes = Array.from(paths, (path) => ({
     name: path.replaceAll(/:(\w+)/g, '{$1}'),
-    // A top-level route includes the paths below it, such as the files of a page.
+    // A top-level route also matches its subpaths, such as a web page's assets.
     pattern: new RegExp(`^${path.replaceAll(/:\w+/g, '[^/]+')}${path.includes('/', 1) ? '$' : '(/|$)'}`),
   }))
   return (path) => routes.find(({ pattern }) => pattern.test(path))?.name ?? 'unknown'

@@ -10,7 +10,7 @@ export interface AntiEntropyFigures {
   readonly failed: number
   /** Number of differences that were found and resolved. */
   readonly syncs: number
-  /** Total time spent resolving differences, each measured from detection to the next equal comparison. */
+  /** Total time spent resolving differences, each from its detection until a comparison finds no difference. */
   readonly syncMs: number
   /** How long the current difference has been unresolved; 0 if there is none. */
   readonly differsMs: number

@@ -2,7 +2,7 @@
 import { backoffMs } from '../../backoff.ts'
 import type { Context } from '../context.ts'
 
-/** The interval grows only after this many equal comparisons, as other peers may still lack the last change. */
+/** Number of matching comparisons needed before the interval grows, as other peers may still be behind. */
 const EQUALS_MIN = 3
 
 export class Interval {

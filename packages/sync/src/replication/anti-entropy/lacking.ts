@@ -6,7 +6,7 @@ import type { IncarnationFrontier, WantedRange } from '../messages/messages.ts'
 /** The missing changes, or `snapshot` if the log no longer contains all of them. */
 export type Lacking = readonly Uint8Array[] | 'snapshot'
 
-/** Returns the changes beyond one page of a peer's frontier. Actors outside the page are skipped. */
+/** Returns the changes that a peer lacks, given one page of its frontier. Skips actors outside that page. */
 export function lackingOf(replica: DocumentReplica, { entries, after, through }: Pagelike, young: Young): Lacking {
   const known = new Map(entries.map(({ actor, counter }) => [actor, counter]))
   if (after !== '' || through !== '') {

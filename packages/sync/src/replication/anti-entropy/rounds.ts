@@ -21,7 +21,7 @@ const CELLS_FIRST = 16
 /** Maximum number of consecutive differences ignored while changes are in flight. */
 const PASSED_OVER_MAX = 3
 
-/** Roughly how many members compare with one node at once. More would only send it duplicate data. */
+/** Approximate number of members that compare with one node at once. More would only send duplicate data. */
 const AT_ONCE = 8
 
 const NONE: ReadonlySet<DocumentReplica> = new Set()
@@ -104,8 +104,8 @@ export class Rounds {
   }
 
   /**
-   * Handles a notification from external gossip that a peer has new data. The comparison is delayed because most of the
-   * data is being pushed, and repeated notifications are coalesced. All members are notified, but only a few compare.
+   * Schedules a comparison when external gossip reports that a peer has new data. The delay lets pushes deliver most of
+   * the data first, and coalesces repeated notifications. Only a few of the notified members compare.
    */
   notified(peer: NodeId): void {
     const { nowMs, limits } = this.#context

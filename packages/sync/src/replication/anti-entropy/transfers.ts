@@ -2,8 +2,8 @@
  * Transfers payloads that are too large for one message. The receiver requests pieces a few at a time and retries lost
  * ones. Either side may drop a transfer; the next anti-entropy round restarts it.
  *
- * Only a few transfers run at once, and an active one is kept until it completes. They share the repair budget, so with
- * too many, their first pieces would exhaust it and none would finish.
+ * Only a few transfers run at once, and an active transfer is kept until it completes. Otherwise, sending the first
+ * piece of each transfer could exhaust the shared repair budget, and no transfer would finish.
  */
 import { backoffMs } from '../../backoff.ts'
 import type { Context } from '../context.ts'

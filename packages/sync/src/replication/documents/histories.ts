@@ -8,7 +8,7 @@ import type { FrontierEntry } from '../messages/messages.ts'
 
 export type ReadChange = ReturnType<typeof readChange>
 
-/** A sign that an actor forked, or that this node and a peer know different names for its branches. */
+/** Evidence that an actor forked, or that this node and a peer use different names for the actor's branches. */
 export type ForkFinding =
   | { readonly type: 'fork'; readonly actor: ActorId }
   /** A snapshot has branches under new names, but the local document still uses the old names. */

@@ -17,7 +17,7 @@ export class IntakeResult {
   /** Number of received changes that are waiting for their dependencies. */
   waiting = 0
   readonly findings: ForkFinding[] = []
-  /** Whether peers have more changes by this node's actor than it does, meaning that an older store was restored. */
+  /** Whether peers have changes by this node's actor that are missing here, so an older store was restored. */
   reused = false
   /** Error codes of refused parts. */
   readonly refused: string[]

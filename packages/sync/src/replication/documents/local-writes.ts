@@ -50,7 +50,7 @@ export class LocalWrites {
     this.#whenWhole(key, ticket, (replica, document) => {
       const { id, clock } = document.actor
       const end = { actor: id, timeMicros: clock.now() }
-      // Signed changes cannot move to another incarnation, so a signed deletion also covers concurrent changes.
+      // Signed changes cannot move to another incarnation, so a signed deletion also discards concurrent changes.
       const bytes = signing ? signTombstone(signing, key, end) : encodeTombstone({ ...end, seen: document.chain() })
       this.#documents.delete(replica, bytes, { ticket })
     })

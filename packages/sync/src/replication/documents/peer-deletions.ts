@@ -68,7 +68,7 @@ export class PeerDeletions {
     }
   }
 
-  /** Merges a replica into its next incarnation and returns that, or undefined if the document stays deleted. */
+  /** Merges a replica into its successor and returns the successor, or undefined if the document stays deleted. */
   #carryOver(replica: DocumentReplica, tombstone: Uint8Array, via: Via): DocumentReplica | 'not yet' | undefined {
     const { residents } = this.#documents
     const { successor } = this.#context.options
@@ -89,7 +89,7 @@ export class PeerDeletions {
       if (next.tombstone === undefined) return content && this.#take(next, content) ? next : 'not yet'
       end = next.tombstone
     }
-    // The document holds types that this build does not know, or its new actors exist already.
+    // The document has types unknown to this build, or the actor names derived for its successor are taken.
     return 'not yet'
   }
 

@@ -184,7 +184,7 @@ export class DocumentReplica {
     else this.onceDurable.push({ count: this.stagedCount, task })
   }
 
-  /** Returns each actor's first counter that arrived after `atMs`, and drops older entries from `recent`. */
+  /** Returns the first counter of each actor's changes received after `atMs`. Prunes older entries from `recent`. */
   youngerThan(atMs: number): ReadonlyMap<ActorId, number> {
     const old = this.recent.findIndex((each) => each.atMs > atMs)
     this.recent.splice(0, old < 0 ? this.recent.length : old)

@@ -106,7 +106,7 @@ export class Residents {
     for (const [at, task] of tasks.entries()) {
       task()
       if (!replica.isHeld) continue
-      // The task is waiting for the pending write. Requeue the rest so that they cannot start another write first.
+      // This task is waiting for the pending write. Requeue the other tasks so that none starts a new write first.
       replica.onceLoaded.push(...tasks.slice(at + 1))
       return
     }
@@ -235,7 +235,7 @@ export class Residents {
       looks -= 1
       this.#resident.delete(old)
       if (old === replica || isNeeded(old)) {
-        // Move it to the end, so that later calls do not rescan the same unevictable replicas.
+        // Move this replica to the end, so that later calls do not rescan the same unevictable replicas.
         this.#resident.add(old)
         continue
       }
@@ -253,7 +253,10 @@ export class Residents {
     this.#index.forget(replica)
   }
 
-  /** Unloads a replica to drop changes with unavailable dependencies; peers resend them. Returns false if in use. */
+  /**
+   * Unloads a replica to discard buffered changes whose dependencies never arrived. Peers resend those changes. Returns
+   * false if the replica is in use.
+   */
   dropEarly(replica: DocumentReplica): boolean {
     if (replica.staged.length > 0 || replica.writing !== undefined || replica.damaged || replica.loading) return false
     this.#resident.delete(replica)

@@ -103,7 +103,7 @@ export class WriteQueue {
     if (this.#residents.has(replica) || replica.tombstone !== undefined) this.#residents.keep(replica)
     const wasHeld = replica.isHeld
     replica.isHeld = false
-    // Compact before the held tasks start another write.
+    // Compact before the paused tasks resume and start another write.
     this.#fold(replica)
     if (wasHeld && !replica.isHeld) this.#residents.runTasks(replica)
     this.writeNext(replica)

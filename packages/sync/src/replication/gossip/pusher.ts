@@ -42,7 +42,10 @@ export class Pusher {
   #lastPush: number
   readonly #pushes = new Map<number, Push>()
   #pushesBytes = 0
-  /** By actor and document, the last local counter left to anti-entropy. Kept until a peer's frontier includes it. */
+  /**
+   * The counter of the last local change that was left to anti-entropy instead of pushed, by actor and document. An
+   * entry is removed once a peer's frontier includes the change.
+   */
   readonly #unpushed = new Map<string, number>()
   /** The number of pushes sent, and the number resent after a timeout or at a peer's request. */
   readonly counted: { pushed: number; repeated: number } = { pushed: 0, repeated: 0 }

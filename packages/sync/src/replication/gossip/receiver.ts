@@ -44,8 +44,8 @@ const EVEN_TRIES = 4
 const ASK_GROWTH_MAX = 32
 
 /**
- * Burst and per-second limit for forwarding repaired changes, for known and for new documents. A node that is missing
- * more than this was offline or has just joined, so its peers already have the changes.
+ * Rate limit (burst and per second) for forwarding changes received by repair, in known and in new documents. A node
+ * that is missing more than this was offline or has just joined, so its peers already have the changes.
  */
 const MISSED_MAX = { known: 32, unknown: 4 }
 
@@ -168,8 +168,8 @@ export class Receiver {
   }
 
   /**
-   * Returns whether to forward a change received by repair. If only a few changes were missing, a push was lost, and
-   * this node's own targets missed it too. Snapshots and signed changes are left to anti-entropy.
+   * Returns whether to forward a change received by repair. A small gap means that a push was lost, so the peers that
+   * this node forwards to missed it too. Snapshots and signed changes are left to anti-entropy.
    */
   #wasMissed({ histories, digestItem }: DocumentReplica, { headers }: StagedPart): boolean {
     if (histories?.keepsChanges || headers.length === 0) return false

@@ -15,7 +15,7 @@ function isNewer(news: MemberNews, than: MemberNews): boolean {
   return rank[news.state] > rank[than.state]
 }
 
-/** Returns whether an update replaces the known one. A member can override forged incarnation numbers for itself. */
+/** Returns whether `news` replaces `known`. A member's own update can override a forged incarnation number. */
 export function replaces(by: NodeId, news: MemberNews, known: MemberNews): boolean {
   const isOwn = by === news.node
   if (isNewer(news, known)) return isOwn || news.incarnation <= known.incarnation + HEARSAY_STEP

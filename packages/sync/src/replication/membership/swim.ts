@@ -95,7 +95,7 @@ export class Swim implements Membership {
     const member = this.#members.get(node)
     const { nowMs, limits } = this.#context
     if (member === undefined || !isGone(member.news) || member.toldMs + limits.probeMs > nowMs) return
-    // The member is alive, so let it refute its dead state. Throttled, because its reply also calls this method.
+    // Tell the member that it is listed as dead, so it can refute that. Throttled, as its reply calls this again.
     member.toldMs = nowMs
     this.#ping(node, '', [member.news])
   }

@@ -143,7 +143,7 @@ const MORE = 2
 const FOREIGN = 4
 const COMPLETE = 1
 const ANSWER = 2
-/** Sentinel before the unknown items that signals chained-snapshot support. Older nodes match it to no document. */
+/** Prepended to `unknown` to signal chained-snapshot support. Older nodes ignore it, as it matches no document. */
 const CHAINED: Hash64 = { high: 0x6368_6169, low: 0x6e65_6400 }
 
 const told = list(mark, 2, toldMax)

@@ -167,7 +167,7 @@ function add(lives: Restored[], { document, incarnation }: Place, part: Uint8Arr
   else lives.push({ document, incarnation, ended: false, parts: [part] })
 }
 
-/** Adds a change to the push's checksum, which detects a 32-bit reference that resolved to the wrong change. */
+/** Adds a change to the push's checksum. The checksum detects 32-bit references that resolve to the wrong change. */
 function checkWith(sum: number, { hash }: Place, { change }: Known): number {
   return Math.imul(sum ^ hash ^ change.check, 0x9e37_79b1) >>> 0
 }

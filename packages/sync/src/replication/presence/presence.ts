@@ -9,14 +9,14 @@ import type { NodeId, PresenceNews } from '../messages/messages.ts'
 
 interface Present {
   sequence: number
-  /** Undefined once expired. The sequence number is kept a while longer, so a late message cannot revive it. */
+  /** Undefined once expired. `sequence` is kept a while longer, so that a late message cannot revive the state. */
   state: Uint8Array | undefined
   heardMs: number
 }
 
 /**
- * The largest jump in sequence number accepted from a third party; an honest node would need over a century to advance
- * this far. Otherwise a malicious member could claim the maximum number and block a node's updates.
+ * The largest jump in sequence number accepted from a third party. Without a limit, a malicious member could claim the
+ * maximum number and block a node's updates. An honest node needs over a century to advance this far.
  */
 const HEARSAY_STEP = 2 ** 32
 

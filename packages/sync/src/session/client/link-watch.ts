@@ -6,7 +6,7 @@ const BEAT_MS = 20_000
 const ANSWER_MS = 20_000
 /** Ping timeout for an explicit probe, for example after a network change. */
 const PROBE_MS = 3_000
-/** A ping's timeout grows by the time needed to send earlier data at this rate, up to `BEHIND_MS_MAX`. */
+/** Assumed minimum upload rate. Extends a ping's timeout for data queued ahead of it, by up to `BEHIND_MS_MAX`. */
 const SLOWEST_BYTES_PER_MS = 8
 const BEHIND_MS_MAX = 40_000
 

@@ -49,8 +49,8 @@ export class RemoteDocument {
   #known: Known = { known: 0, knownCheck: 0 }
   readonly #log: LogPosition
   /**
-   * The log version at which the client last reconnected because an update had missing dependencies. If that happens
-   * again at the same version, the server is missing them too, and the client continues without them.
+   * The log version at which the client last reconnected because an update had missing dependencies. If this recurs at
+   * the same version, the server lacks those dependencies too, so the client continues without them.
    */
   #lackingAt: number | undefined = -1
   #synced = false
@@ -323,7 +323,7 @@ export class RemoteDocument {
     this.#advance(version)
     this.#tellPlace()
     this.#synced = true
-    // Report the stored counter only now: the downloaded changes may reveal that a copy of this storage wrote them.
+    // Report the stored counter only after the download, which may reveal a fork caused by copied storage.
     if (this.followable && this.#refusal?.code !== 'forked') this.#events.onKnown?.(this.#known.known)
     if (this.#refusal === undefined) this.#become('live')
   }
@@ -359,7 +359,7 @@ export class RemoteDocument {
     const { stored, isRecovery } = this.#sender.refused(frame)
     this.#tellStored(stored)
     if (isRecovery) {
-      // Another client may restore the lost data. Local changes are still sent, and are checked separately.
+      // Recovery was refused, but another client may succeed. Still send local changes: they are checked separately.
       this.#events.onUnwelcome?.()
       this.#recovered()
       this.#sender.flush()

@@ -56,9 +56,9 @@ export interface SyncSessionOptions {
   /** Called when the connection is established, lost or refused. */
   readonly onStatus?: () => void
   /**
-   * The subject that the session is restricted to. A `welcome` for another subject ends it like a rejected credential.
-   * A function is called with the subject in `welcome`, before any document is subscribed to. If it returns a promise,
-   * which must not reject, the session awaits it and calls the function again.
+   * Restricts the session to one subject. A `welcome` for any other subject is treated as a rejected credential. If
+   * this option is a function, it is called with the subject in `welcome`, before any subscription starts. If it
+   * returns a promise, which must not reject, the session awaits the promise and calls the function again.
    */
   readonly subject?: string | ((named: string) => string | Promise<void> | undefined) | undefined
   /** Called with the documents that the client may open, after it has sent `list`. */
@@ -160,7 +160,7 @@ export class SyncSession implements DocumentSession {
     return Math.max(this.#goodbye?.retryAfterMs ?? 0, waitMs)
   }
 
-  /** Whether unsent edits justify reconnecting early in the time window that the server's `goodbye` specified. */
+  /** Whether to reconnect early in the time window from the server's `goodbye`, because edits are waiting. */
   get isAwaited(): boolean {
     const isFirst = this.#failures === 1 && this.#goodbye !== undefined && this.#goodbye.windowMs > 0
     return isFirst && [...this.#documents].some(({ hasUnsent }) => hasUnsent)

@@ -37,7 +37,7 @@ export class AuthorBoard {
     this.#names = this.#names.map((name) => (name.who === who ? { ...name, who: '' } : name))
   }
 
-  /** Returns the next names for a subscriber that has received `count` of them, and its new count. */
+  /** Returns the next names for a subscriber that has received `count` names, along with the updated count. */
   after(count: number): { readonly names: readonly AuthorName[]; readonly count: number } {
     const from = Math.max(0, count - this.#dropped)
     const names = this.#names.slice(from, from + FRAME_NAMES_MAX)

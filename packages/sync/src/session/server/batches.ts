@@ -300,7 +300,7 @@ export class Batches {
   #settle({ series, batch, restarts }: SentBatch, { accepted, refusal }: Verdict): void {
     const { handle } = series.channel
     if (this.#series.get(handle) !== series) return
-    // The client abandons the batches in flight after a refusal, and may have restarted since.
+    // Send no verdict for a batch that the client has abandoned because of a refusal or a restart.
     if (series.refusedAt === restarts || series.channel.restarts !== restarts) return
     if (refusal === undefined) {
       series.stored = batch
@@ -316,7 +316,7 @@ export class Batches {
   /** Sends the pending acknowledgements. */
   flush(): void {
     for (const { channel, stored } of this.#unacked) {
-      // Not the batch's own log version: resuming from there could skip earlier changes by other clients.
+      // Send `channel.reached`: resuming from the batch's own version could skip other clients' earlier changes.
       this.#owner.send({
         kind: 'ack',
         handle: channel.handle,

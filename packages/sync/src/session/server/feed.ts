@@ -22,7 +22,7 @@ export interface FeedEntry {
 }
 
 export interface Follower {
-  /** The version after which the follower still needs updates. If absent, they are cached up to the size limits. */
+  /** The follower still needs the updates after this version. If absent, updates are cached up to the size limits. */
   readonly needsAfter?: number
   /** Called when the feed has new updates. */
   wake(): void

@@ -104,11 +104,11 @@ export interface Opened extends Known {
   readonly isPositionVoid?: boolean
   /**
    * Set if the client can neither merge its copy nor follow the document, because the document was deleted, has another
-   * type or was migrated again. The client is sent the incarnation `as`, which makes it set its copy aside. A client
-   * that would discard its copy instead is sent `refusal`.
+   * type or was migrated again. The server reports `as` as the incarnation, so that the client sets its copy aside.
+   * Older clients would discard their copy in that case, so they are sent `refusal` instead.
    */
   readonly unmergeable?: { readonly as: string; readonly refusal: SessionRefusal }
-  /** Whether the server lost, not deleted, the client's incarnation. The client is told but cannot restore it. */
+  /** Whether the client's incarnation was lost rather than deleted. The client is notified but cannot restore it. */
   readonly isLost?: boolean
   /**
    * Present if the client has changes that the server has lost, whether or not it may restore them. Calls `onBack` once

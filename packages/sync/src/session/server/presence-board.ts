@@ -81,7 +81,7 @@ export class PresenceBoard {
 
   /**
    * Delivers a one-off event to all watchers except `from`, without storing it. Returns 0, or the milliseconds to wait
-   * if the event was dropped by the document's rate limit. Static because the instance type is part of the public
+   * if the event was dropped by the document's rate limit. Static because an instance method would change the public
    * `HostedDocument` interface.
    */
   static broadcast(board: PresenceBoard, event: SentEvent, from: string = event.session): number {

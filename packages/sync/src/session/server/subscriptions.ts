@@ -145,7 +145,7 @@ export class Subscriptions implements ChannelOwner {
     const { limits, scheduler, following } = this.#owner
     const { channelsMax, retryAfterMs } = limits
     const room = query === undefined ? channelsMax : channelsMax + listChannelsMax
-    // Checked before the rate limit, so that a client with many documents can open another connection at once.
+    // Check this before the rate limit, so that the client learns immediately that it needs another connection.
     if (this.#open.size + this.#opening.size >= room) {
       return new SessionRefusal('payload_too_large', `at most ${channelsMax} documents can be open at once`)
     }
@@ -258,7 +258,7 @@ export class Subscriptions implements ChannelOwner {
     subscription.release()
   }
 
-  /** Revokes a subscription and returns whether it was open. One that is still opening is refused afterwards. */
+  /** Revokes a subscription and returns whether it was open. If it is still opening, it is refused once loaded. */
   revoke(request: Subscribe, refusal: SessionRefusal): boolean {
     if (this.#opening.has(request)) this.#opening.set(request, refusal)
     for (const { channel } of this.#open.values()) {

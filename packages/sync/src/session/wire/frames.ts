@@ -120,7 +120,7 @@ export interface Subscribe {
   readonly window: number
   readonly from: From
   readonly resume: Resume | undefined
-  /** Whether the server may deflate payloads. Absent before version 3, where the version implies it. */
+  /** Whether the server may deflate payloads. Absent in versions 1 (never deflates) and 2 (may always deflate). */
   readonly deflates?: boolean
   /** Whether the client accepts short (delta-encoded) bundles. Absent before version 4. */
   readonly shortens?: boolean
@@ -157,7 +157,7 @@ export interface Changes {
   readonly batch: number
   /** Requests an additional acknowledgement on receipt, before the batch is stored. */
   readonly tellReceived: boolean
-  /** True on the first batch resent after a refusal. The server ignores batches between the two. */
+  /** True on the first batch resent after a refusal. The server ignores all batches until it sees this flag. */
   readonly restart: boolean
   /** A bundle of changes, or a snapshot that restores changes the server has lost. */
   readonly payload: Uint8Array

@@ -1,4 +1,4 @@
-// These constants come first: esbuild does not inline those that follow another statement.
+// Keep the constants at the top: esbuild does not inline constants declared after other kinds of statement.
 
 /** How long a client waits for `welcome`. Some proxies accept a connection but never forward any data. */
 export const welcomeMsMax = 10_000
@@ -82,7 +82,7 @@ export interface SessionLimits {
   readonly socketBytesMax: number
   /** Size of each document's cache of recent updates. Clients further behind catch up from the log or a snapshot. */
   readonly feedBytesMax: number
-  /** Total size of all update caches. Above this, a document that gets an update drops its own oldest ones. */
+  /** Total size of all update caches. Above this, adding an update evicts the same document's oldest updates. */
   readonly feedTotalBytesMax: number
   /** Maximum changes merged into one update. */
   readonly updateChangesMax: number

@@ -93,7 +93,7 @@ export class QuarantinePolicy implements ForkPolicy {
     const signed = signedOf(replica)
     const from = via?.from ?? this.#context.options.node
     for (const finding of findings) if (finding.type === 'proof') this.#act(replica, finding.proof, from)
-    // Changes that were missing before a fork have arrived, and may prove an earlier one.
+    // The new changes may fill a gap before a known fork, and so reveal an earlier fork.
     if (news.length > 0) for (const proof of signed?.pending() ?? []) this.#act(replica, proof, from)
     const actors = new Set(findings.flatMap((finding) => (finding.type === 'quarantined' ? finding.actor : [])))
     const known = [...actors].flatMap((actor) => signed?.forks.get(actor) ?? [])
@@ -110,7 +110,7 @@ export class QuarantinePolicy implements ForkPolicy {
     this.#context.send(from, { kind: 'want', life: replica.key, ranges }, 'repair')
   }
 
-  /** Detects a fork by checking whether a peer's first missing change follows on from the peer's last change. */
+  /** Detects a fork by checking whether the first change that a peer lacks follows the last change that it has. */
   compare(
     from: NodeId,
     replica: DocumentReplica,

@@ -104,7 +104,7 @@ export class ChainedHistories implements Histories, ChangeSeal {
   }
 
   isAbandoned(entry: FrontierEntry): boolean {
-    // Only a renamed branch is abandoned. For any other missing change, the pending push may hold the only copy.
+    // Abandon only changes on a renamed branch. For other missing changes, the push may hold the only copy.
     if (!this.renamedActors.mayConcern(entry.actor)) return false
     return this.#document.known(entry.actor) < entry.counter || this.differs(entry)
   }
@@ -114,7 +114,7 @@ export class ChainedHistories implements Histories, ChangeSeal {
     return snapshot && [encodeChained({ chains: this.all(), snapshot })]
   }
 
-  /** Returns nothing once a branch is renamed, because older peers would end up with it under both names. */
+  /** Returns no parts once a branch is renamed, as older peers would store that branch under both actor names. */
   partsForOldPeers(): Uint8Array[] {
     const snapshot = this.renamedActors.size === 0 ? snapshotOf(this.#document) : undefined
     return snapshot === undefined ? [] : [snapshot]
@@ -268,8 +268,8 @@ export class ChainedHistories implements Histories, ChangeSeal {
   }
 
   /**
-   * Returns whether a change's author knew a different set of renamed actors. Changes not written by a node carry no
-   * such information and always pass: the node that admitted them knew the set.
+   * Returns whether a change's author knew a different set of renamed actors. Returns false for changes not written by
+   * a node: they do not record the set, and the node that admitted them knew it.
    */
   #hasOtherNames(header: ChangeHeader): boolean {
     const words = wordsOf(header)
