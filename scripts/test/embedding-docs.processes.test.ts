@@ -1,13 +1,17 @@
 // Release test: compiles and starts the programs of a guide.
 /** The programs in docs/guides/embedding.md compile, and serve signed-in users. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { createClient } from '@joinery/client'
-import { defineSchema, lww } from '@joinery/core'
+import { defineSchema, lww, orMap } from '@joinery/core'
+import { createSyncServer } from '@joinery/server'
 import { freePort } from '@joinery/test-servers'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
 
 const run = promisify(execFile)
@@ -92,4 +96,41 @@ test('the application reads and writes documents', async () => {
   const at = programs.findIndex((text) => text.includes('sync.openSocket'))
   const { stdout } = await run(process.execPath, [join(directory, `${at}.js`)], { cwd: directory })
   expect(stdout).toBe(/```text\n([\s\S]*?)```/.exec(page)?.[1])
+})
+
+test.each([
+  ['user:guest1/2', false, true],
+  ['user:guest1/2', true, false],
+  ['user:ann/1', false, false],
+  ['user:ann/2', false, false],
+  ['user:guest10/1', false, false],
+])('a guest writes the comment %s (locked: %s, accepted: %s)', async (key, isLocked, isAccepted) => {
+  const at = programs.findIndex((text) => text.includes('guestsComment'))
+  const { guestsComment: policy } = await import(join(directory, `${at}.js`))
+  const sync = await createSyncServer({
+    store: 'memory:',
+    policy,
+    authenticate: (_, { node }) => ({ tenant: 'home', user: node }),
+  })
+  const server = createServer(sync.handler).on('upgrade', sync.upgrade).listen(0, '127.0.0.1')
+  onTestFinished(() => sync.close().finally(() => server.close()))
+  await once(server, 'listening')
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const open = async (nodeId: string) => {
+    const client = createClient({ url, tenant: 'home', nodeId, openSocket: (to) => new WebSocket(to) as never })
+    onTestFinished(() => client.close())
+    const doc = client.open('post', defineSchema({ locked: lww<boolean>(), comments: orMap(lww<string>()) }))
+    await doc.loaded
+    return doc
+  }
+  const ann = await open('ann')
+  ann.change(({ locked, comments }) => {
+    locked.set(isLocked)
+    comments.set('user:ann/1', 'first')
+  })
+  await ann.saved()
+  const guest = await open('guest1')
+  guest.change(({ comments }) => comments.set(key, 'second'))
+  const [outcome] = await Promise.allSettled([guest.saved()])
+  expect(outcome.status).toBe(isAccepted ? 'fulfilled' : 'rejected')
 })

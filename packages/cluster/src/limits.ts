@@ -18,7 +18,7 @@ export const clusterLimits = {
   pageSizeMax: 10_000,
   /** The interval between a node's heartbeats. */
   heartbeatMs: 5_000,
-  /** Maximum number of events queued for one watcher. On overflow, the watcher must reload everything. */
+  /** Has no effect. Kept for programs that set it. */
   watchEventsMax: 10_000,
 } as const
 

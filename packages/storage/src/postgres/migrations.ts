@@ -107,8 +107,8 @@ export async function migrate(client: Client, { schema, mayCreate }: MigrateOpti
   if (!migrated && !mayCreate) throw new StoreError('STORE_ARGUMENT', `the database has no store in schema ${schema}`)
   // If a pooler ignored the search path earlier, the store's tables may have been created in `public`.
   if (!migrated && exists && elsewhere) {
-    const remedy = `open schema "public", which contains a store, or drop schema ${schema} to create a new one`
-    throw new StoreError('STORE_FORMAT', `schema ${schema} is empty: ${remedy}`)
+    const remedy = `open schema "public", or drop schema ${schema} to create a new store`
+    throw new StoreError('STORE_FORMAT', `schema ${schema} is empty, but "public" contains a store: ${remedy}`)
   }
   // `IF NOT EXISTS` would require the CREATE privilege even if the schema exists.
   if (!exists) await client.query(`CREATE SCHEMA "${schema}"`)

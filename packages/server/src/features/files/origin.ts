@@ -19,10 +19,10 @@ export interface OriginParts {
 /** Throws if the incarnation was deleted or replaced. A missing document passes, as a device may restore it. */
 export function requireIncarnation(incarnation: string | undefined, head: DocumentHead | undefined): void {
   if (incarnation === undefined || head === undefined) return
-  const message = `the file was added to a document "${head.key.id}" that`
-  if (head.deleted) throw new ServerError('GONE', `${message} has been deleted`)
+  const message = `document "${head.key.id}" has been`
+  if (head.deleted) throw new ServerError('GONE', `${message} deleted since the file was added`)
   if (head.incarnation === incarnation) return
-  throw new ServerError('INCARNATION_MISMATCH', `${message} has been replaced by another one`)
+  throw new ServerError('INCARNATION_MISMATCH', `${message} replaced since the file was added`)
 }
 
 /** Checks an upload's preconditions. Throws `GONE`, `INCARNATION_MISMATCH` or `DOCUMENT_BEHIND`. */
