@@ -79,7 +79,7 @@ export class IncarnationStore {
       return tombstone === undefined ? [] : [tombstone.change]
     }
     const content = await readContent(this.#store, head, { pageEntriesMax: this.#limits.readEntriesMax })
-    // No other process writes here, so a missing part means damage.
+    // No other process writes to this store, so missing data indicates corruption.
     if (content === undefined) throw new StoreError('STORE_IO', 'a stored document is missing its snapshot or a change')
     return blocksOf(content)
   }

@@ -150,7 +150,7 @@ class Findings {
     const { length } = this.#remaining
     if (length === 0) return
     const advice = [...new Set(this.#remaining)].map((kind) => KINDS[kind][1]).join('\n')
-    throw new DamagedDataError(`found damage in ${length} ${length === 1 ? 'place' : 'places'}`, advice)
+    throw new DamagedDataError(`found ${length} integrity ${length === 1 ? 'error' : 'errors'}`, advice)
   }
 }
 

@@ -69,7 +69,7 @@ class SharedList implements SharedDocuments {
     parts.listed.add((listed) => this.#take(listed))
     client.onStatus(() => this.#ask())
     this.#resume().catch(() => {
-      // The stored list is a cache, which the next connection fills again.
+      // Safe to ignore: the stored list is only a cache, and is rebuilt on the next connection.
     })
     this.#ask()
   }
@@ -141,7 +141,7 @@ class SharedList implements SharedDocuments {
     const { context } = this.#parts
     const storage = await usableStorage(context)
     await storage?.store.setValue(sharedName(context.scope), JSON.stringify(this.#state.list)).catch(() => {
-      // The stored list is a cache, which the next connection fills again.
+      // Safe to ignore: the stored list is only a cache, and is rebuilt on the next connection.
     })
   }
 

@@ -1,5 +1,5 @@
 /**
- * Writes a document to the storage: a log of local changes and server updates, periodically compacted into a snapshot,
+ * Persists a document as a log of local changes and server updates (periodically compacted into a snapshot)
  * and a record of what the server has acknowledged. Reads the document's pending changes and marks them as written. A
  * failed step is retried until it succeeds or is abandoned.
  *
@@ -222,7 +222,7 @@ export class LogWriter {
           this.#options.onError(undefined)
           break
         }
-        // Retry even after `abandon`, without a pause: another tab may just have taken over the storage.
+        // After `abandon`, retry without backoff: the failure is transient if another tab has just taken over.
         if (!this.#isAbandoned) await this.#pause(failures)
         failures += 1
       }

@@ -40,7 +40,7 @@ export function earlierTabs(bus: Bus, wouldUpgrade: () => Promise<boolean>, answ
   }
 }
 
-/** Steals the leader locks that this tab wants from `tab`. Returns whether both tabs are still open. */
+/** Steals the leader locks that `tab` holds and the current tab needs. Returns whether both tabs are still open. */
 async function takeRoles(bus: Bus, tab: string): Promise<boolean> {
   // Only one tab steals locks at a time, so that the next tab sees the new holders.
   const release = await bus.hold('displacing')

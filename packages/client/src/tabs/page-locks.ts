@@ -14,7 +14,7 @@ export function pageLocks(locks: LockManager): PageLocks {
   const whenLeft = new Promise<void>((resolve) => left.signal.addEventListener('abort', () => resolve()))
   const request = (name: string, options: LockOptions, run: LockGrantedCallback<unknown>): Promise<unknown> => {
     const held: LockGrantedCallback<unknown> = (lock) => Promise.race([run(lock), whenLeft])
-    // Web Locks rejects `signal` with these options, since such a request never waits.
+    // Web Locks does not allow `signal` together with these options, since such a request never waits.
     if (options.ifAvailable || options.steal) return locks.request(name, options, held)
     const waiting = new AbortController()
     for (const signal of [options.signal, left.signal]) {

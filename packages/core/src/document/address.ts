@@ -42,7 +42,7 @@ function follow(root: Container, address: Address, schema?: Spec): Container | u
   return container
 }
 
-/** Returns the effect, updated with later remote edits to the content that its inverse restores. */
+/** Updates the effect's inverse, so that undo restores the content including later remote edits. */
 export function renewed(root: Container, { address, inverse }: AddressedEffect): AddressedEffect {
   return { address, inverse: judging(root, address)?.[$.renew]?.(inverse) ?? inverse }
 }

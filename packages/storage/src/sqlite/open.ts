@@ -244,8 +244,8 @@ interface StoreRow {
 }
 
 /**
- * Reads the store's row. `last_document` is the maximum across all tables, so that a new document never reuses the
- * number of a lost one and inherits its log and snapshot.
+ * Reads the store's row. `last_document` is the maximum across all tables. Otherwise a new document could reuse the
+ * number of a lost one and inherit its log and snapshot.
  */
 const STORE_ROW = `SELECT *, (SELECT coalesce(max(entry), 0) FROM log) AS last_entry, max(
     (SELECT coalesce(max(document), 0) FROM documents), (SELECT coalesce(max(document), 0) FROM snapshots),

@@ -8,7 +8,7 @@ import type { DocumentKey } from './store.ts'
 
 const MARK = '\u0001'
 
-/** The tenant that holds the companions of a tenant's documents. */
+/** Returns the internal tenant that stores auxiliary documents, such as named versions, for `tenant`. */
 export const companionTenant = (tenant: string): string => MARK + tenant
 
 export const isCompanionTenant = (tenant: string): boolean => tenant.startsWith(MARK)

@@ -62,7 +62,7 @@ export async function startLibp2pPeer(options: Libp2pPeerOptions): Promise<Libp2
     const other = answered.get(address)
     return other !== undefined && peer.getConnections(other).length > 0
   }
-  /** Whether an address is this peer's own, which happens when all nodes are started with the same peer list. */
+  /** Whether an address belongs to this peer. A peer list that all nodes share includes their own addresses. */
   const isOwn = (address: string): boolean => peer.getMultiaddrs().some((own) => isAt(String(own), address))
   let cancel: () => void = () => {}
   let isStopped = false

@@ -98,7 +98,7 @@ function requireGone(directory: string, number: number): void {
       `${directory} is open on host "${holder.host}"; if that process is gone, delete ${pathOf(directory, number)}`,
     )
   }
-  if (isAlive(holder)) refuse('CLIENT_QUEUE_LOCKED', `${directory} is open in process ${holder.pid}`)
+  if (isAlive(holder)) refuse('CLIENT_QUEUE_LOCKED', `${directory} is locked by process ${holder.pid}`)
 }
 
 /** Reads a lock file. Returns undefined if it has been removed, or was left incomplete by a system crash. */
