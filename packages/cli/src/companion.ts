@@ -24,7 +24,7 @@ export function startCompanion(command: readonly string[], url: string, { variab
   const ended = new Promise<number>((resolve) => {
     child.once('exit', (code, signal) => resolve(code ?? 128 + constants.signals[signal ?? 'SIGTERM']))
     child.once('error', ({ message }) => {
-      const { failure } = new UsageError(`${program} cannot be run: ${message}`, 'Check the command after --.')
+      const { failure } = new UsageError(`${program} cannot be run: ${message}`, 'Check the command that follows "--".')
       stderr.write(`${failure.text}\n`)
       resolve(failure.exitCode)
     })

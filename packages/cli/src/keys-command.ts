@@ -42,7 +42,7 @@ export function addKeys(program: Command, environment: Environment): void {
       if (node !== undefined) text('--node', node, 1, TENANT_BYTES_MAX)
       for (const pattern of documents ?? []) text('--documents', pattern, 1, PATTERN_BYTES_MAX)
       if (documents !== undefined && documents.length > PATTERNS_MAX) {
-        throw new UsageError(`--documents was given ${documents.length} times`, `Use at most ${PATTERNS_MAX} patterns.`)
+        throw new UsageError(`--documents was given too many times`, `Use at most ${PATTERNS_MAX} patterns.`)
       }
       await (await load()).createKey({ ...flags, tenant, name, isOperator }, environment)
     })

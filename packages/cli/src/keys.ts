@@ -72,7 +72,7 @@ export async function revokeKey(
   await withKeys(options, environment, openExisting, async (keys, served) => {
     const revoked = await keys.revoke(options.id)
     if (revoked === undefined) {
-      throw new UsageError(`there is no key ${JSON.stringify(options.id)}`, 'Run joinery keys list to see all key ids.')
+      throw new UsageError(`there is no key ${JSON.stringify(options.id)}`, 'Run "joinery keys list" to see key ids.')
     }
     printLine(environment.stdout, options.json ? revoked : keyLine(revoked, environment.nowMs()))
     if (served === 'perhaps') {

@@ -42,7 +42,7 @@ export async function reopen(
   const closed: ClosedDocument[] = []
   for await (const document of closedDocuments(options, documents)) closed.push(document)
   if (closed.length === 0) {
-    throw new UsageError(`no closed document matches ${documents}`, 'List closed documents with joinery access closed.')
+    throw new UsageError(`no closed document matches ${documents}`, 'Run "joinery access closed" to list them.')
   }
   const leftOut = Object.keys(given).filter((who) => who !== RULES && given[who] === 'none')
   await requireNoRuleFor(leftOut, new Set(closed.map(({ id }) => id)), options)
@@ -80,7 +80,7 @@ async function requireNoRuleFor(
       if (!ids.has(id)) continue
       throw new UsageError(
         `the rule for ${documents} would give ${who} the role ${role} in ${id}, so nothing was reopened`,
-        'Remove the rule first with joinery access rm.',
+        'Remove the rule first with "joinery access rm".',
       )
     }
   }

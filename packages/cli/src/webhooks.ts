@@ -39,7 +39,7 @@ export async function testWebhook(id: string, options: AccessOptions, { stdout }
   const path = `${WEBHOOKS}/test?${new URLSearchParams({ id })}`
   const trial = await serverApi(options).send<WebhookTrial>('POST', path)
   if (options.json) printLine(stdout, trial)
-  if (!trial.delivered) throw new UsageError(`event not delivered: ${trial.reason}`, 'Check the URL and its server.')
+  if (!trial.delivered) throw new UsageError(`event not delivered: ${trial.reason}`, 'Check the webhook endpoint.')
   if (!options.json) printLine(stdout, `delivered\tstatus ${trial.status}`)
 }
 

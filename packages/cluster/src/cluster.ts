@@ -103,7 +103,7 @@ export class Cluster {
    */
   async updateVm(id: string, fields: VmFields, options: EditOptions = {}): Promise<Vm> {
     await this.updateVms(new Map([[id, fields]]), options)
-    return this.getVm(id) ?? fail('CLUSTER_VM_UNKNOWN', `virtual machine ${JSON.stringify(id)} was just removed`)
+    return this.getVm(id) ?? fail('CLUSTER_VM_UNKNOWN', `virtual machine ${JSON.stringify(id)} no longer exists`)
   }
 
   /** Batch form of `updateVm`; writes nothing if any VM is invalid. Also throws `LIMIT_EXCEEDED` above `batchMax`. */
@@ -160,7 +160,7 @@ export class Cluster {
     const { nodeId } = this.#requireVm(id)
     if (nodeId === from) return await this.assignVm(id, to, options)
     const place = nodeId === undefined ? 'not assigned to a node' : `on node ${JSON.stringify(nodeId)}`
-    return fail('CLUSTER_VM_ELSEWHERE', `virtual machine ${JSON.stringify(id)} is ${place}`)
+    return fail('CLUSTER_VM_ELSEWHERE', `cannot migrate: virtual machine ${JSON.stringify(id)} is ${place}`)
   }
 
   #requireVm(id: string): Vm {

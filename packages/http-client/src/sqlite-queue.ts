@@ -114,7 +114,7 @@ function createFile(path: string): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
   // SQLite would treat the file as a new database and discard the WAL, which holds the latest writes.
   if (sizeOf(path) === 0 && sizeOf(`${path}-wal`) > 0) {
-    refuse('CLIENT_QUEUE_CORRUPT', `${path} is missing or empty but has a -wal file: restore it, or remove that file`)
+    refuse('CLIENT_QUEUE_CORRUPT', `${path} is missing or empty: restore it, or remove ${path}-wal`)
   }
   try {
     closeSync(openSync(path, 'wx', 0o600))

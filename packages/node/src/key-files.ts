@@ -77,7 +77,7 @@ function stats(path: string): BigIntStats {
 
 function readSecretBytes(path: string): Buffer {
   if (process.platform !== 'win32' && (stats(path).mode & OTHERS) !== 0n) {
-    throw new NodeError('NODE_KEY_FILE', `${path} can be read by other users: run chmod 600 on it`)
+    throw new NodeError('NODE_KEY_FILE', `${path} can be read by other users: run "chmod 600 ${path}"`)
   }
   return readBytes(path)
 }

@@ -60,7 +60,8 @@ function parseS3(text: string): FilesUrl {
   const { hostname: bucket, pathname, searchParams } = url
   const { endpoint, region, ...others } = Object.fromEntries(searchParams)
   const isKnown = NAME.test(bucket) && PREFIX.test(pathname) && Object.keys(others).length === 0
-  if (!isKnown || url.username !== '') refuse('expected s3://BUCKET/PREFIX?endpoint=URL&region=NAME, no credentials')
+  if (!isKnown || url.username !== '')
+    refuse('expected s3://BUCKET/PREFIX?endpoint=URL&region=NAME without credentials')
   if (endpoint !== undefined && !ENDPOINT.test(endpoint)) {
     refuse(`expected an endpoint such as https://storage.example.com/s3, got ${quoteUrl(endpoint)}`)
   }

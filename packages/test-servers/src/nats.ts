@@ -72,7 +72,7 @@ export async function startNatsSites({
     rmSync(directory, { recursive: true, force: true })
   }
   const linked = (): Promise<void> =>
-    until('all leaves are linked', async () => {
+    until('all NATS leaf nodes are connected', async () => {
       const answer = await fetch(`${hub.monitor}/leafz`)
       const { leafnodes } = (await answer.json()) as { readonly leafnodes: number }
       return leafnodes === names.length

@@ -21,7 +21,7 @@ export function installed(program: string, variable: string): string {
   const places = [process.env[variable] ?? '', ...folders.map((folder) => join(folder, program))]
   const found = places.find((place) => place !== '' && existsSync(place))
   if (found !== undefined) return found
-  throw new Error(`${program} is missing: run make test-tools, or set ${variable} to its path`)
+  throw new Error(`${program} is missing: run "make test-tools", or set ${variable} to its path`)
 }
 
 /** Sends a signal to a process, `SIGKILL` by default, and resolves when it has exited. */
@@ -68,7 +68,7 @@ async function answers(server: ChildProcess, port: number): Promise<void> {
     printed = (printed + chunk).slice(-4_000)
   })
   for (const until = Date.now() + READY_MS_MAX; Date.now() < until; await delay(20)) {
-    if (server.exitCode !== null) throw new Error(`${server.spawnfile} exited with ${server.exitCode}: ${printed}`)
+    if (server.exitCode !== null) throw new Error(`${server.spawnfile} exited with code ${server.exitCode}: ${printed}`)
     const socket = connect(port, '127.0.0.1')
     const isThere = await once(socket, 'connect').then(
       () => true,

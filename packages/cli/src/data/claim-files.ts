@@ -18,7 +18,8 @@ export async function claimFilesFor(
   const opened = await openOrRunning(url, stderr)
   try {
     const { known, owner, expected } = await filesKnownTo(opened)
-    if (owner === undefined) throw new UsageError('the running server reported no store id', 'Stop or upgrade it.')
+    if (owner === undefined)
+      throw new UsageError('the running server reported no store id', 'Stop or upgrade the server.')
     const advice = 'Specify the file location with --files.'
     const filesUrl = placeOfFiles(url, options.files ?? known, advice)
     const files = await openPlace(filesUrl, variables, { advice })

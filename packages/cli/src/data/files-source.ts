@@ -118,7 +118,7 @@ export async function requireFilesOf(
   if (standing === 'missing') {
     throw new MissingFilesError(
       `the files written by this store are missing from ${place}`,
-      `Check that the location is correct and mounted. If the files are lost, run joinery claim-files. ${advice}`,
+      `Check that the location is correct and mounted. If the files are lost, run "joinery claim-files". ${advice}`,
     )
   }
   if (standing === 'foreign' && owner !== undefined) stderr.write(`Another store has marked ${place} as its own.\n`)

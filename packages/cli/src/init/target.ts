@@ -11,7 +11,8 @@ const NAME_LENGTH_MAX = 214
 export async function checkTarget(target: string, own?: string): Promise<void> {
   checkName(basename(target))
   if (!existsSync(target)) return
-  if (!(await stat(target)).isDirectory()) throw new UsageError(`${target} is a file`, 'Use another name.')
+  if (!(await stat(target)).isDirectory())
+    throw new UsageError(`${target} is a file, not a folder`, 'Use another name.')
   // A folder that contains only `.git` counts as empty.
   const first = (await readdir(target)).find((entry) => entry !== '.git' && entry !== own)
   if (first !== undefined) throw new UsageError(`${target} is not empty: it contains ${first}`, 'Use an empty folder.')

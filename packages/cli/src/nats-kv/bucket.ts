@@ -68,7 +68,7 @@ function checkKey(key: string): void {
   if (isKey(key)) return
   throw new UsageError(
     `${JSON.stringify(key)} is not a valid key`,
-    'Use dot-separated segments of letters, digits and the characters -/_=.',
+    'Use dot-separated segments of letters, digits and the characters "-/_=".',
   )
 }
 

@@ -163,7 +163,10 @@ function name(option: string, text: string): string {
 
 function subject(option: string, text: string): string {
   if (/^[^\s.*>]+(\.[^\s.*>]+)*$/.test(text)) return text
-  throw new UsageError(`${option} is ${JSON.stringify(text)}, not a literal subject`, 'Use one such as rep.kv.ops.')
+  throw new UsageError(
+    `${option} is ${JSON.stringify(text)}, not a literal subject`,
+    'Omit wildcards, as in rep.kv.ops.',
+  )
 }
 
 function nodeName(text: string): string {

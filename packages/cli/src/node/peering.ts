@@ -99,7 +99,7 @@ function trustOf({ key, nodes, secret, sign, signers }: PeeringOptions, logger: 
     throw new UsageError('--key and --nodes must be used together', 'Specify both, or use --secret instead.')
   }
   if (secret === undefined) {
-    const advice = 'Specify --secret, or both --key and --nodes. Create secrets and keys with joinery node keygen.'
+    const advice = 'Specify --secret, or both --key and --nodes. Create secrets and keys with "joinery node keygen".'
     throw new UsageError('peer authentication is not configured', advice)
   }
   return {

@@ -28,7 +28,9 @@ export function numberIn(cell: string, separator: Separator): number {
   if (isExactExponent(text)) return Number(text)
   if (!plain.test(text)) throw new CellError(`${JSON.stringify(cell)} is not a number (examples: 4, 1.5)`)
   if (separator !== ',' && grouped.test(cell)) {
-    throw new CellError(`${JSON.stringify(cell)} could mean either ${cell.replaceAll('.', '')} or ${Number(cell)}`)
+    throw new CellError(
+      `ambiguous number: ${JSON.stringify(cell)} could mean either ${cell.replaceAll('.', '')} or ${Number(cell)}`,
+    )
   }
   if (!isExactNumber(text.replace('+', ''))) throw new CellError(inexactNumber(text))
   return Number(text)

@@ -51,7 +51,10 @@ function decompressed(path: string, bytes: Uint8Array): Uint8Array {
     return gunzipSync(bytes, { maxOutputLength: BYTES_MAX })
   } catch (error) {
     const what = (error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE' ? TOO_LARGE : 'is a damaged gzip file'
-    throw new UsageError(`${nameOf(path)} ${what}`, 'Use another copy, or split the file.')
+    throw new UsageError(
+      `${nameOf(path)} ${what}`,
+      'Replace the file if it is damaged, or split it if it is too large.',
+    )
   }
 }
 
@@ -62,7 +65,8 @@ function nameOf(path: string): string {
 function textOf(path: string, bytes: Uint8Array): string {
   const start = Buffer.from(bytes.subarray(0, 4)).toString('hex')
   const other = otherFormats.find(([magic]) => start.startsWith(magic))
-  if (other !== undefined) throw new UsageError(`${nameOf(path)} is ${other[1]}`, 'Save the sheet as CSV.')
+  if (other !== undefined)
+    throw new UsageError(`${nameOf(path)} is ${other[1]}, which is not supported`, 'Save the sheet as CSV.')
   try {
     return decodeText(bytes)
   } catch (error) {

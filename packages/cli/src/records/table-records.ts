@@ -44,7 +44,7 @@ function refuseSum(last: Row | undefined): void {
   if (last === undefined || !isSum || !last.cells.some((cell) => cell.trim() === '')) return
   refuseLine(
     last.line,
-    'this row looks like the sum of the rows above',
+    'this row looks like the sum of the rows above, not a record',
     'Remove it. If it is a record, use JSON instead of a table.',
   )
 }
@@ -110,7 +110,7 @@ function recordOf({ cells, line }: Row, columns: readonly (Column | undefined)[]
   if (extra >= 0 || cells.length < count) {
     const what = extra < 0 ? `the row has ${cells.length} cells` : `cell ${extra + 1} is in a column without a name`
     const advice = 'If a value contains a separator or a line break, enclose it in quotes.'
-    return refuseLine(line, `${what}, but the table has ${count} columns`, advice)
+    return refuseLine(line, `${what}; the table has ${count} columns`, advice)
   }
   const fields: [string, JsonValue][] = []
   const metadata: [string, JsonValue][] = []

@@ -81,7 +81,7 @@ export class Downloads {
     const parts: Blob[] = []
     let received = 0
     for (let failures = 0; received < size || parts.length === 0; ) {
-      if (!isWanted()) throw new ClientError('CLIENT_CLOSED', 'the download is no longer needed')
+      if (!isWanted()) throw new ClientError('CLIENT_CLOSED', 'the download was aborted')
       const to = Math.min(size, received + this.#transfer.partBytes)
       try {
         const part = await this.#transfer.request(to - received, ({ readPart }, options) =>

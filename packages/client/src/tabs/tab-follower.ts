@@ -72,7 +72,7 @@ export class TabFollower<S extends FieldSpecs> {
   /** Asks the document leader to discard or retry refused edits, and waits for the result. */
   async settle(decision: ToLeader): Promise<void> {
     if ('edit' in decision && !this.status?.settles)
-      refuse('CLIENT_REFUSED', 'reload the other tabs of this application first')
+      refuse('CLIENT_REFUSED', 'the leader tab is outdated: reload the other tabs')
     const [leader, before] = [this.#leader, this.#discarded]
     this.post(decision)
     const hasEnded = (): boolean => this.#leader !== leader

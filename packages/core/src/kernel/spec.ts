@@ -73,7 +73,7 @@ export type HandleOf<S> = S extends Spec<infer H> ? H : never
 
 /** Throws for a type that cannot be reset, and so cannot be removed with its key. */
 export function requireResettable({ resettable }: Pick<Spec, 'resettable'>): void {
-  if (!resettable) refuse('CORE_SCHEMA_INVALID', 'a map cannot hold this type: use orSet or pnCounter')
+  if (!resettable) refuse('CORE_SCHEMA_INVALID', 'invalid map value type: use orSet or pnCounter')
 }
 
 /** Returns a copy of a spec whose handle is the container itself. */

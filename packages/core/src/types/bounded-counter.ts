@@ -172,7 +172,7 @@ export class BoundedCounter extends Counter {
 
   /** @internal */
   override [$.reset](): void {
-    refuse('CORE_PRECONDITION_FAILED', 'cannot reset this type')
+    refuse('CORE_PRECONDITION_FAILED', 'cannot reset boundedCounter')
   }
 
   /** @internal */

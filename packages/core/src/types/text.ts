@@ -95,7 +95,7 @@ export class Text extends Ordered<string> {
   }
 
   #checkText(text: string): void {
-    if (!isWellFormed(text)) refuse('CORE_VALUE_INVALID', 'expected a well-formed string')
+    if (!isWellFormed(text)) refuse('CORE_VALUE_INVALID', 'text has an unpaired surrogate')
   }
 
   /** Deletes `count` code units starting at a position. O(log n + runs). Throws `CORE_POSITION_INVALID`. */

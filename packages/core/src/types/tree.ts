@@ -130,7 +130,7 @@ export class Tree<N = Struct> extends TreeState {
     const sibling = beside === undefined ? undefined : this.#node(beside)
     const parent = id === undefined ? (sibling?.parent ?? this[$.shape].root) : this.#node(id)
     if (sibling !== undefined && sibling.parent !== parent) {
-      refuse('CORE_POSITION_INVALID', `node "${beside}" has a different parent`)
+      refuse('CORE_POSITION_INVALID', `node "${beside}" is not a child of "parent"`)
     }
     this.#checkAbove(parent, moved)
     const isAfter = sibling !== undefined && before === undefined

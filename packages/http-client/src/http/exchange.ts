@@ -75,7 +75,7 @@ export function accept({ status }: Pick<FetchAnswer, 'status'>, text: string, by
   const problem = status >= 400 && json !== undefined ? problemIn(json, status) : undefined
   if (problem !== undefined) {
     if (isPermanent(problem)) throw refusedError(problem)
-    const message = `${problem.code}: ${problem.detail ?? problem.title ?? 'later'}`
+    const message = `${problem.code}: ${problem.detail ?? problem.title ?? 'retry later'}`
     throw new ClientError('CLIENT_OFFLINE', message, { problem })
   }
   // The response came from a proxy, captive portal or unrelated server. Browsers report redirects as status 0.

@@ -73,7 +73,8 @@ export function evaluate(type: OperationType, value: JsonValue | undefined, op: 
 function evaluateNamed(name: JsonValue | undefined, value: JsonValue | undefined, op: Operation): JsonValue {
   if (name === 'richtext') refuse('CLIENT_OP_INVALID', 'rich text cannot be queued: write it with setRichText()')
   if (name !== 'record') return evaluate(operationType(name), value, op)
-  if (op.type !== 'set' || !isTree(op.values)) refuse('CLIENT_OP_INVALID', 'expected "set" with "values" for a record')
+  if (op.type !== 'set' || !isTree(op.values))
+    refuse('CLIENT_OP_INVALID', 'a record operation must be "set" with "values"')
   return { ...(isTree(value) && value), ...op.values }
 }
 
@@ -86,7 +87,7 @@ function evaluateMap(map: JsonTree, op: Operation): JsonTree {
     setMember(map, key, op.value)
   } else if (type === 'remove') delete map[key]
   else if (type === 'update') {
-    if (!isTree(op.op)) refuse('CLIENT_OP_INVALID', '"op" must be an operation')
+    if (!isTree(op.op)) refuse('CLIENT_OP_INVALID', '"op" must be an object')
     setMember(map, key, evaluateNamed(op.of, ownMember(map, key), op.op))
   } else refuse('CLIENT_OP_INVALID', `unknown map operation "${String(type)}"`)
   return map

@@ -93,7 +93,7 @@ export class Publisher {
     const breaks = this.#breaks
     for (const message of messages.slice(0, -1)) this.#send(message)
     await this.publish(last)
-    if (breaks !== this.#breaks) throw new Error('the connection was lost, and messages may be missing')
+    if (breaks !== this.#breaks) throw new Error('the connection was lost while publishing; messages may be missing')
   }
 
   #send(message: Outgoing & { readonly reply?: string }): void {

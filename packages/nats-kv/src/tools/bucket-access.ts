@@ -56,7 +56,7 @@ async function* read(kv: KV): AsyncGenerator<KvWatchEntry | undefined> {
   } catch (error) {
     throw accessError(error, bucket.bucket)
   }
-  throw unreachable('the connection was lost')
+  throw unreachable('the connection was lost while watching the bucket')
 }
 
 function accessError(error: unknown, name: string): NatsKvError {

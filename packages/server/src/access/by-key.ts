@@ -34,7 +34,7 @@ const REMOTE = {
 }
 
 function checked({ tenant, node, key }: Claim, keys: KeyRing): Admitted {
-  if (tenant === undefined) throw new ServerError('HEADER_MISSING', 'X-Tenant-ID is missing')
+  if (tenant === undefined) throw new ServerError('HEADER_MISSING', 'the header X-Tenant-ID is missing')
   const verdict = keys.check(key, tenant)
   switch (verdict.verdict) {
     case 'unknown':
@@ -51,7 +51,7 @@ function checked({ tenant, node, key }: Claim, keys: KeyRing): Admitted {
 /** Converts a key's scope to identity fields. Throws `FORBIDDEN` if the key belongs to another device. */
 function scoped(claimed: string | undefined, { node, role, documents }: KeyScope = {}): Partial<Admitted> {
   if (node !== undefined && claimed !== undefined && claimed !== node) {
-    throw new ServerError('FORBIDDEN', `the API key belongs to node ${JSON.stringify(node)}`)
+    throw new ServerError('FORBIDDEN', `the API key belongs to node ${JSON.stringify(node)}, not the requesting node`)
   }
   return {
     ...(node !== undefined && { node, subject: `node:${node}` }),

@@ -17,7 +17,7 @@ export function unexpectedClaim(claim: string, found: unknown): ServerError {
 /** Converts a token verification error to a `ServerError`. Returns other errors unchanged. */
 export function asRefusal(error: unknown): unknown {
   if (error instanceof NoKeySet) {
-    return new ServerError('POLICY_UNAVAILABLE', 'tokens cannot be checked right now', { cause: error })
+    return new ServerError('POLICY_UNAVAILABLE', 'token verification is temporarily unavailable', { cause: error })
   }
   return error instanceof errors.JOSEError ? refusalFor(reasonOf(error), error) : error
 }

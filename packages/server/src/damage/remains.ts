@@ -46,7 +46,7 @@ export async function readRemains(store: Store, key: DocumentKey, withTombstone 
     const isDamaged = head.isLost || remains.isSnapshotLost || remains.isTombstoneLost || remains.lastLost > 0
     return isDamaged ? remains : undefined
   }
-  throw new StoreError('STORE_CONFLICT', `${JSON.stringify(key.id)} kept changing while being checked for damage`)
+  throw new StoreError('STORE_CONFLICT', `document ${JSON.stringify(key.id)} kept changing during a damage check`)
 }
 
 async function readParts(store: Store, key: DocumentKey, head: DocumentHead | undefined): Promise<Remains> {

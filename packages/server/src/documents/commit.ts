@@ -254,7 +254,7 @@ export class Committer {
   /** Throws `STORE_CONFLICT`, which triggers a retry, if another server has written since the document was loaded. */
   async #requireCurrent(key: DocumentKey, loaded: LoadedDocument | undefined): Promise<void> {
     if (await this.#options.registry.isOutdated(key, loaded)) {
-      throw new StoreError('STORE_CONFLICT', `${key.id} was modified concurrently by another server`)
+      throw new StoreError('STORE_CONFLICT', `document "${key.id}" was modified concurrently by another server`)
     }
   }
 

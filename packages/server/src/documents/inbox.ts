@@ -290,7 +290,10 @@ export class Inbox {
   #warnOfClosing(): void {
     const { tenant, id } = this.#document.key
     const message = `the document ${JSON.stringify(id)} of tenant ${JSON.stringify(tenant)} was recovered but is closed`
-    this.#options.onWarning?.(message, new Error('a restore may have reverted roles: run "joinery access closed"'))
+    this.#options.onWarning?.(
+      message,
+      new Error('a restore may have reverted roles: review with "joinery access closed"'),
+    )
   }
 
   #answer({ submission, changes, resolve, receivedMs }: WaitingBatch, verdict: Verdict): void {

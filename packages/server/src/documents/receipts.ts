@@ -60,7 +60,7 @@ export async function answered(
   if (slot.sequence !== undefined && kept.sequence !== undefined) {
     if (slot.sequence > kept.sequence) return undefined
     if (slot.sequence < kept.sequence) {
-      throw new ServerError('IDEMPOTENCY_STALE', `this node already sent a later request (${kept.sequence})`, {
+      throw new ServerError('IDEMPOTENCY_STALE', `stale request: this node already sent sequence ${kept.sequence}`, {
         extra: { highest: kept.sequence },
       })
     }

@@ -217,7 +217,7 @@ export class DocumentRegistry {
     loader.actors.renew()
     shared.transfers.of(key).forget(loaded?.head.incarnation ?? live?.incarnation ?? '')
     live?.setBack(head)
-    const advice = new Error('the store was rolled back: stop all servers, run joinery mark-restored, then restart')
+    const advice = new Error('the store was rolled back: stop all servers, run "joinery mark-restored", then restart')
     shared.onWarning?.(`${labelOf(key)} went back from version ${seen} to ${version}`, advice)
     return true
   }

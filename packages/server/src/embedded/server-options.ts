@@ -18,7 +18,7 @@ export async function serverOptionsOf(
   if (traces && !URL.canParse(traces.endpoint)) throw new TypeError('traces.endpoint must be an http or https URL')
   const given = options.store ?? defaultStoreUrl
   const store = typeof given === 'string' ? { url: storeUrlOf(given) } : { open: await given }
-  if (!store.url && !store.open?.identity) throw new TypeError('store must be an address, a path or an open Store')
+  if (!store.url && !store.open?.identity) throw new TypeError('store must be a URL, a path or an open Store')
   return {
     ...same,
     store,
@@ -37,7 +37,8 @@ function storeUrlOf(given: string): StoreUrl {
 }
 
 function networkOf({ listen, secret }: Required<SyncServerOptions>['peers'], store: OpenServerOptions['store']) {
-  if (store.url?.kind !== 'postgres' && !store.open?.watch) throw new TypeError('peers requires a PostgreSQL store')
+  if (store.url?.kind !== 'postgres' && !store.open?.watch)
+    throw new TypeError('option peers requires a PostgreSQL store')
   if (!/^tcp:\/\/(?!0\.0\.0\.0:|\[::\]:).+:\d+$/.test(listen)) {
     throw new TypeError(`peers.listen must be tcp://HOST:PORT with a host that other servers can reach, got ${listen}`)
   }

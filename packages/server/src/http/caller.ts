@@ -35,7 +35,7 @@ export function operatorOf(c: HttpContext, options: ResolvedOptions): Caller {
   const tenant = sent(c, { name: 'X-Tenant-ID', bytesMax: limits.tenantIdBytesMax })
   const node = sent(c, { name: 'X-Node-ID', bytesMax: limits.nodeIdBytesMax })
   if (tenant === undefined || node === undefined) {
-    throw new ServerError('HEADER_MISSING', 'X-Tenant-ID or X-Node-ID is missing')
+    throw new ServerError('HEADER_MISSING', 'the header X-Tenant-ID or X-Node-ID is missing')
   }
   c.get('state').about = { tenant, node, ...(viewer.key !== undefined && { keyId: viewer.key }) }
   if (viewer.tenant === undefined) return { tenant, node, ...(viewer.key !== undefined && { key: viewer.key }) }

@@ -63,7 +63,7 @@ export class CredentialWatch {
   #refusalFor({ principal, sinceMs }: Omit<Holder, 'onRevoked'>): SessionRefusal | undefined {
     const { access, signOuts } = this.#options
     if (!access.admits(principal.key)) {
-      return new SessionRefusal('unauthenticated', 'the key was revoked, or a key is now required')
+      return new SessionRefusal('unauthenticated', 'the API key was revoked, or the server now requires an API key')
     }
     if (!signOuts?.concerns(principal, sinceMs)) return undefined
     // Clients that the application authenticates get a retryable code, so they reconnect and authenticate again.

@@ -281,7 +281,7 @@ async function principalOf(
 ): Promise<Principal> {
   if (load.draining) throw new SessionRefusal('shutting_down', 'server shutting down', { retryAfterMs: 1000 })
   if (!isUsableText(tenant, limits.tenantIdBytesMax) || !isUsableText(node, limits.nodeIdBytesMax)) {
-    throw new SessionRefusal('malformed', 'tenant and node must each be 1 to 128 bytes of printable text')
+    throw new SessionRefusal('malformed', 'the tenant id and node id must each be 1 to 128 bytes of printable text')
   }
   try {
     const admitted = await access.admit({ tenant, node, key: credential === '' ? undefined : credential }, sender)

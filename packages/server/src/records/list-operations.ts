@@ -65,7 +65,7 @@ function placeIn(list: Rga, op: Operation, context: WriteContext): Place {
     return { index: indexIn(list, op), placed: (ids) => at === undefined || seen?.ids?.insert(at, ids), effective: op }
   }
   const [then, at] = [idsOf(seen), count(op, 'index')]
-  if (at > then.length) refuse('POSITION_INVALID', `position ${at} is outside a list of length ${then.length}`)
+  if (at > then.length) refuse('POSITION_INVALID', `position ${at} is out of range for a list of length ${then.length}`)
   const { index: _, ...rest } = op
   const effective = { ...rest, after: at === 0 ? null : (then.at(at - 1) as JsonValue) }
   return { index: indexIn(list, effective), placed: (ids) => then.insert(at, ids), effective }

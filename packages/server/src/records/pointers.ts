@@ -38,7 +38,7 @@ function presentIndex(list: Rga, token: string, pointer: string, past: Past): nu
   const seen = /^(?:0|[1-9]\d*)$/.test(token) ? past.find(list) : undefined
   if (!(seen instanceof Rga)) return undefined
   if (Number(token) >= seen.length)
-    refuse('POSITION_INVALID', `"${pointer}" is outside an array of length ${seen.length}`)
+    refuse('POSITION_INVALID', `"${pointer}" is out of range for an array of length ${seen.length}`)
   const index = list.indexOf(seen.idAt(Number(token)))
   return index ?? refuse('PRECONDITION_FAILED', `the element at "${pointer}" was deleted after the version in "since"`)
 }

@@ -94,7 +94,7 @@ function writeStruct(target: Struct, value: JsonObject, shape: Shape, context: W
     writeRecord(target, value, shape, context)
   } else if (!isSameJson(target.toJSON(), value)) {
     // Raw rich text cannot be written back: its formatting refers to character ids that new text would not have.
-    misfit(target, `${valuesOf('richtext')}, or a request to /restore,`)
+    misfit(target, `${valuesOf('richtext')} (use /restore to restore raw rich text)`)
   }
 }
 

@@ -70,7 +70,7 @@ function planFor({ type, ops }: Request, present: Doc, past: Doc | undefined): P
   if (needsCopy && hasMigrationBeyond(present, pastDocument(past))) {
     throw new ServerError(
       'PRECONDITION_FAILED',
-      'the document was migrated after the version in "since": read it again',
+      'the document was migrated after the version in "since": read the document again',
     )
   }
   return past === undefined || hasMigrationBeyond(present, past) ? [] : plan(present, past, type, ops)

@@ -146,7 +146,9 @@ async function itemOf(fields: Fields, lines: Lines): Promise<StoreItem> {
     case 'value':
       return { type: 'value', ...hostValueOf(fields) }
     default:
-      throw fields.damaged(`unexpected line kind ${JSON.stringify(fields.kind) ?? '(missing)'}`)
+      throw fields.damaged(
+        `${fields.kind === undefined ? '"kind" is missing' : `unexpected line kind ${JSON.stringify(fields.kind)}`}`,
+      )
   }
 }
 

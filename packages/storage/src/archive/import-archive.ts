@@ -158,5 +158,8 @@ async function importNew(to: Store, document: StoredDocument): Promise<boolean> 
 function exists(keys: readonly DocumentKey[]): DataError {
   const names = keys.slice(0, NAMED_MAX).map(({ tenant, id }) => `${JSON.stringify(id)} of ${JSON.stringify(tenant)}`)
   const more = keys.length > NAMED_MAX ? ` and ${keys.length - NAMED_MAX} more` : ''
-  return new DataError('DATA_EXISTS', `ids in use by existing or deleted documents: ${names.join(', ')}${more}`)
+  return new DataError(
+    'DATA_EXISTS',
+    `these ids are taken by existing or deleted documents: ${names.join(', ')}${more}`,
+  )
 }

@@ -6,7 +6,7 @@ export async function loadDriver<Driver>(name: string, load: () => Promise<Drive
     return await load()
   } catch (cause) {
     if ((cause as { readonly code?: unknown }).code !== 'ERR_MODULE_NOT_FOUND') throw cause
-    const message = `this store needs the package ${name}, which is not installed: npm install ${name}`
+    const message = `this store needs the package ${name}, which is not installed: run "npm install ${name}"`
     throw new MissingDriverError('STORE_ARGUMENT', message, { cause })
   }
 }

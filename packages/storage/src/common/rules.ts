@@ -19,7 +19,8 @@ export function checkCommit(head: HeadState | undefined, commit: Commit): void {
   if (commit.kind === 'begin') {
     if (alive) throw conflict('the document already exists')
     // Reusing a deleted document's incarnation id would resurrect its content.
-    if (head?.incarnation === commit.incarnation) throw conflict('cannot reuse a deleted incarnation id')
+    if (head?.incarnation === commit.incarnation)
+      throw conflict('cannot reuse the incarnation id of a deleted document')
     return
   }
   if (!alive) throw conflict(head ? 'the document was deleted' : 'the document does not exist')
@@ -42,7 +43,7 @@ export function checkImport(head: HeadState | undefined, { replaces = false }: I
 
 /** Returns the error for importing an entry at a log position that another document uses. */
 export function positionTaken(position: number): StoreError {
-  return conflict(`another document has position ${position}`)
+  return conflict(`log position ${position} is already used by another document`)
 }
 
 /** Returns the head that results from a valid commit. */

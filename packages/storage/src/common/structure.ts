@@ -21,7 +21,7 @@ export function withStructure(
   failure: (error: unknown, doing: string) => StoreError,
 ): Store {
   const fail = (error: unknown): never => {
-    throw failure(error, 'cannot check the store')
+    throw failure(error, 'cannot check the integrity of the store')
   }
   const failing: Structure = {
     checkFiles: async (onProgress) => structure.checkFiles?.(onProgress).catch(fail),

@@ -73,5 +73,5 @@ async function inspectTables({ tables }: Manifest, { path, names, limits }: File
 }
 
 function damaged(name: string, what: string): DamagedStoreError {
-  return new DamagedStoreError('STORE_FORMAT', `the store is damaged: its file ${name} ${what}`)
+  return new DamagedStoreError('STORE_FORMAT', `the store is damaged: file ${name} ${what}`)
 }

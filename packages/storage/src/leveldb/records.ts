@@ -46,7 +46,7 @@ export function decodeStore(bytes: Uint8Array): StoreRecord {
     token: fields.rest(),
   }))
   if (checksum !== undefined)
-    throw new DamagedStoreError('STORE_FORMAT', 'the store is damaged: its identity cannot be read')
+    throw new DamagedStoreError('STORE_FORMAT', 'the store is damaged: the store id cannot be read')
   return mark
 }
 

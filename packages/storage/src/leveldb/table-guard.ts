@@ -167,7 +167,7 @@ export class TableGuard {
   }
 
   #fail(table: TableFile, what = 'is corrupt'): never {
-    const message = `the store is damaged: its file ${basename(this.#tables.pathOf(table))} ${what}`
+    const message = `the store is damaged: file ${basename(this.#tables.pathOf(table))} ${what}`
     this.#damage ??= new DamagedStoreError('STORE_IO', message)
     this.#loss.lose(this.#damage)
     throw this.#damage

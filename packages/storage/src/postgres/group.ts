@@ -120,7 +120,7 @@ async function start(client: Client, slot: OwnerSlot, writes: Writes, names: Rea
   const [own] = owner!.rows
   if (!own) {
     await client.query('ROLLBACK')
-    throw new StoreError('STORE_LOCKED', 'another process took over write access from this process; reopen the store')
+    throw new StoreError('STORE_LOCKED', 'another process has taken over write access; reopen the store')
   }
   const found = (heads!.rows as FoundRow[]).map((row) => {
     return { number: Number(row.document), head: headOf(toText(row.name), row) }

@@ -123,7 +123,7 @@ export async function migrate(client: Client, { schema, mayCreate }: MigrateOpti
   )
   const version = applied.rows[0]!.version ?? 0
   if (version > migrations.length) {
-    const known = `but this version supports only up to ${migrations.length}`
+    const known = `but this release supports only up to ${migrations.length}`
     throw new StoreError('STORE_FORMAT', `the store is at migration ${version}, ${known}`)
   }
   for (const [i, sql] of migrations.entries()) {

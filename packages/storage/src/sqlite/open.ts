@@ -123,7 +123,9 @@ function requireNotGone(path: string): void {
   const caution = existsSync(log)
     ? `; if the file was moved, move ${log} with it, because it holds the latest writes`
     : ''
-  throw damaged(`its file ${isThere ? 'is empty' : 'is missing'}; to start over, remove ${left} as well${caution}`)
+  throw damaged(
+    `the database file ${isThere ? 'is empty' : 'is missing'}; to start over, remove ${left} as well${caution}`,
+  )
 }
 
 /** Tables in which a corrupt index would silently hide rows. Elsewhere, document heads reveal missing rows. */
@@ -145,7 +147,7 @@ function damaged(what: string): DamagedStoreError {
 /** Converts SQLITE_NOTADB to a damage error. Used when a fence file shows that this was once a store. */
 function damagedIfUnreadable(error: unknown): unknown {
   if (!isNoDatabase(error)) return error
-  return new DamagedStoreError('STORE_FORMAT', 'the store is damaged: its file is no longer a SQLite database', {
+  return new DamagedStoreError('STORE_FORMAT', 'the store is damaged: the file is no longer a SQLite database', {
     cause: error,
   })
 }
@@ -260,7 +262,7 @@ function establishIdentity(
   { file, random, isMixed }: Pick<IdentityOptions, 'random' | 'isMixed'> & { readonly file: string },
 ): { readonly fence: Fence; readonly identity: StoreIdentity; readonly counters: Counters } {
   const row = database.prepare(STORE_ROW).get() as StoreRow | undefined
-  if (row === undefined) throw damaged('its identity is missing')
+  if (row === undefined) throw damaged('the store id is missing')
   const mark = { storeId: toText(row.store_id), token: row.fence_token, transactions: row.transactions }
   const noted = statements.value.get(toBytes(missingStepsValue)) as { readonly value: Uint8Array } | undefined
   const notedMissing = noted && Buffer.from(noted.value).toString()

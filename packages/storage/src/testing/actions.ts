@@ -67,7 +67,8 @@ function applyStored(model: Model, commit: Commit, stored: readonly LogEntry[]):
   const ofTenant = model.entries.filter(({ key }) => key.tenant === commit.key.tenant)
   const last = Math.max(0, ...ofTenant.map(({ position }) => position))
   const positions = stored.map(({ position }) => position)
-  for (const [i, position] of positions.entries()) assert(position > (positions[i - 1] ?? last), 'positions must grow')
+  for (const [i, position] of positions.entries())
+    assert(position > (positions[i - 1] ?? last), 'positions must increase')
   const { key, incarnation } = commit
   const expected = commit.entries.map(({ change, attributes }, i) => {
     const version = commit.expectedVersion + i + 1

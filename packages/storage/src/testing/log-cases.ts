@@ -96,6 +96,6 @@ export const logCases: readonly StoreCase[] = [
     await store.compact(doc, snapshotOf(2), 2)
     assertEqual(await tenantLogOf(store), [], 'nothing is left')
     const [next] = await store.commit(append(doc, 2))
-    assert(next!.position > stored[1]!.position, 'the next position must be larger')
+    assert(next!.position > stored[1]!.position, 'log positions must keep increasing after compaction')
   }),
 ]

@@ -91,7 +91,7 @@ export const ownerCases: readonly StoreCase[] = needing('manyOwners', [
         const isLast = isDone
         const page = await reader.tenantLog('tenant', { after, limit: 7 })
         for (const { position, change } of page) {
-          assert(position > after, 'positions must rise')
+          assert(position > after, 'log positions must increase')
           after = position
           read.push(new TextDecoder().decode(change))
         }
@@ -160,7 +160,7 @@ export const ownerCases: readonly StoreCase[] = needing('manyOwners', [
     stop()
     const later = heardBy(other)
     await store.commit(append(doc, 2))
-    await until(() => later.length === 1, 'the later watcher must be notified')
+    await until(() => later.length === 1, 'a newly registered watcher must be notified')
     assertEqual(heard.length, 2, 'the stopped watcher is not notified')
   }),
 ])

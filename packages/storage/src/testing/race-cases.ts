@@ -105,7 +105,8 @@ export const raceCases: readonly StoreCase[] = [
     )
     const positions = stored.flat().map(({ position }) => position)
     assertEqual(new Set(positions).size, 600, 'positions')
-    for (const [a, b, c] of stored) assert(a!.position < b!.position && b!.position < c!.position, 'position too low')
+    for (const [a, b, c] of stored)
+      assert(a!.position < b!.position && b!.position < c!.position, 'positions must increase within a commit')
     const log = await store.tenantLog('tenant', { after: 0, limit: 1000 })
     const sorted = [...positions].sort((a, b) => a - b)
     assertEqual(

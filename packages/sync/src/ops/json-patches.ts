@@ -59,7 +59,7 @@ class Patcher {
     else if (step.op === 'move') this.#move(text(step, 'from'), path)
     else if (step.op !== 'test') invalid(`unknown JSON Patch operation "${String(step.op)}"`)
     else if (!isSameJson(member(step, 'value'), this.#valueAt(path))) {
-      throw new OperationError('PRECONDITION_FAILED', `the test at "${path}" failed: the value is different`)
+      throw new OperationError('PRECONDITION_FAILED', `JSON Patch test at "${path}" failed: the value does not match`)
     }
   }
 

@@ -109,7 +109,7 @@ function countTo(counter: GCounter | PnCounter | BoundedCounter, value: number):
   if (by > 0) counter.increment(by)
   else if (by < 0) {
     if (counter instanceof GCounter) unreachable('a G-Counter cannot decrease')
-    if (counter instanceof BoundedCounter && -by > counter.rights()) unreachable('this replica cannot spend that much')
+    if (counter instanceof BoundedCounter && -by > counter.rights()) unreachable('decrement exceeds replica quota')
     counter.decrement(-by)
   }
 }
@@ -119,7 +119,7 @@ function unreachable(message: string): never {
 }
 
 function mistyped(wanted: string): never {
-  throw new OperationError('VALUE_INVALID', `a value of this type must be ${wanted}`)
+  throw new OperationError('VALUE_INVALID', `the value for the target container must be ${wanted}`)
 }
 
 function arrayOf(value: JsonValue): readonly JsonValue[] {

@@ -16,7 +16,7 @@ export function checkConvergence(play: DocumentPlay, random: SeededRandom): void
     for (const { bytes } of random.shuffle(random.some(changes, 2, 3))) doc.apply(bytes)
     supplyMissing(doc, changes)
     for (const { bytes } of random.shuffle([...changes, ...random.some(changes, 1, 4)])) doc.apply(bytes)
-    assertEqual(doc.missing(), [], 'no changes may be missing after all were applied')
+    assertEqual(doc.missing(), [], 'the document reports missing changes after all changes were applied')
   }
   for (const doc of others.slice(1)) play.sync(first, doc)
   const expected = fingerprint(first)
@@ -132,8 +132,8 @@ export function checkBranches({ replicas, changes, schema }: DocumentPlay, rando
   }) as [Doc, Doc]
   const renamed = rename(one)
   assertEqual(renamed.toJSON(), one.toJSON(), 'the value of a document with a renamed branch')
-  assertEqual(renamed.known(branch.actor), branch.after, 'last counter of the old actor after renaming')
-  assertEqual(renamed.known(branch.heir), one.known(branch.actor), 'last counter of the new actor after renaming')
+  assertEqual(renamed.known(branch.actor), branch.after, 'wrong counter for the old actor after renaming')
+  assertEqual(renamed.known(branch.heir), one.known(branch.actor), 'wrong counter for the new actor after renaming')
   renamed.apply(rename(other).snapshot())
   one.apply(other.snapshot())
   assertSame(renamed, fingerprint(rename(one)), 'branches renamed before and after joining')

@@ -26,7 +26,7 @@ export function checkLaws(subject: AnySubject, run: LatticeRun, order: number): 
   for (const state of [states[0] as Uint8Array, final]) {
     const value = subject.decode(state, testActor('observer', 7))
     assertBytes(value.encode(), state, 'the state does not round-trip through decode and encode')
-    assertBytes(join(state), state, 'joining a state into an empty value changed it')
+    assertBytes(join(state), state, 'a state changed when joined into an empty value')
     assertBytes(join(state, state), state, 'joining a state with itself changed it')
   }
 }

@@ -88,8 +88,10 @@ export class Checkers {
   bounds(node: SimNode): void {
     const status = node.engine?.status()
     if (status === undefined) return
-    if (status.pushes > replicationLimits.pushesMax) this.#fail(`${node.name} has ${status.pushes} unconfirmed pushes`)
-    if (status.unstoredBytes > 2 * replicationLimits.unstoredBytesMax) this.#fail(`${node.name} has a write backlog`)
+    if (status.pushes > replicationLimits.pushesMax)
+      this.#fail(`${node.name} has too many unconfirmed pushes (${status.pushes})`)
+    if (status.unstoredBytes > 2 * replicationLimits.unstoredBytesMax)
+      this.#fail(`${node.name} exceeded the write backlog limit`)
   }
 
   /** Checks that the rate of unsolicited messages stays bounded under any faults. */
@@ -107,7 +109,8 @@ export class Checkers {
       return kind === 'end' && state === 'acknowledged' && names.has(node) && !this.excused.has(node)
     })
     for (const node of nodes) {
-      if (isPromised && !node.hasEnded(shortLived)) this.#fail(`${shortLived.document} reappeared on ${node.name}`)
+      if (isPromised && !node.hasEnded(shortLived))
+        this.#fail(`deleted document ${shortLived.document} reappeared on ${node.name}`)
       if (!sameBytes(nodes[0]?.disk.parts(shortLived)[0], node.disk.parts(shortLived)[0]) && isPromised)
         this.#fail(`${node.name} and ${nodes[0]?.name} have different tombstones for ${shortLived.document}`)
     }

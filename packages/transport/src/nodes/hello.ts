@@ -36,7 +36,7 @@ export function decodeHello(bytes: Uint8Array): Hello {
   return decoding(bytes, (reader) => {
     const version = reader.byte()
     if (version !== LINK_VERSION)
-      throw new TransportError('TRANSPORT_VERSION', `the peer uses unsupported version ${version}`)
+      throw new TransportError('TRANSPORT_VERSION', `the peer uses unsupported protocol version ${version}`)
     return {
       cluster: reader.string(clusterNameBytesMax),
       node: nonEmpty(reader, reader.string(nodeNameBytesMax)),

@@ -134,7 +134,7 @@ export class SerfConnection {
     this.#last += 1
     const sequence = this.#last
     const cancel = this.#options.scheduler.after(commandMsMax, () =>
-      this.#fail(new TransportError('TRANSPORT_SILENT', `the Serf agent did not respond to ${name}`)),
+      this.#fail(new TransportError('TRANSPORT_SILENT', `the Serf agent did not respond to the "${name}" command`)),
     )
     return new Promise((resolve, reject) => {
       const done = (found: Body): void => {

@@ -174,7 +174,7 @@ function valueAt(bytes: Buffer, at: number, depth: number): { readonly value: Pa
   const head = headAt(bytes, at) as Head
   const size = Number(head.value)
   let { next } = head
-  if (depth === 0) throw new TransportError('TRANSPORT_MALFORMED', `response nesting exceeds ${DEPTH_MAX} levels`)
+  if (depth === 0) throw new TransportError('TRANSPORT_MALFORMED', `Serf response nesting exceeds ${DEPTH_MAX} levels`)
   const take = (): Packed => {
     const member = valueAt(bytes, next, depth - 1)
     next = member.next

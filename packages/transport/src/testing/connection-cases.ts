@@ -49,7 +49,10 @@ export const connectionCases: readonly TransportCase[] = [
       b.transport.join(a.address)
       await until(() => a.knows(second) && b.knows(first), 'the nodes are connected')
       equal([a.say(second, 'one'), b.say(first, 'two')], [true, true], 'both nodes can send')
-      await until(() => a.texts().includes(`${second}: two`) && b.texts().includes(`${first}: one`), 'both receive')
+      await until(
+        () => a.texts().includes(`${second}: two`) && b.texts().includes(`${first}: one`),
+        'both messages have arrived',
+      )
       equal([a.transport.peers().length, b.transport.peers().length], [1, 1], 'one connection each')
       equal([a.events.at(-1), b.events.at(-1)], [`+${second}`, `+${first}`], 'last event')
     }

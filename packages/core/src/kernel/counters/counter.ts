@@ -64,7 +64,7 @@ export abstract class Counter extends Container {
     const down = this.#states[1]?.total() ?? 0
     // Use bigint for large totals, because rounding could hide a small difference between them.
     const exact = Number.isSafeInteger(up) && Number.isSafeInteger(down) ? up - down : Number(this.bigValue)
-    if (!Number.isSafeInteger(exact)) refuse('CORE_VALUE_UNSAFE', 'value is not a safe integer: read it as bigint')
+    if (!Number.isSafeInteger(exact)) refuse('CORE_VALUE_UNSAFE', 'counter is not a safe integer: use bigValue')
     return exact
   }
 

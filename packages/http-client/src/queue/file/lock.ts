@@ -39,7 +39,7 @@ export function lockDirectory(directory: string): FileLock {
     if (highest(directory) === last + 1) return taken(directory, last + 1, me)
     rmSync(pathOf(directory, last + 1), { force: true })
   }
-  return refuse('CLIENT_QUEUE_LOCKED', `other processes keep locking ${directory}`)
+  return refuse('CLIENT_QUEUE_LOCKED', `cannot lock ${directory}: too much contention`)
 }
 
 /** Returns whether the directory has ever been locked. */

@@ -41,7 +41,7 @@ export const fileErrors = {
 
 /** Creates the error for corrupted content: a plain `Error` with a `code`, so that its message is logged. */
 export function damagedFile(folder: string, problem: string): Error {
-  const message = `the file in ${folder} is damaged: ${problem}. Add it again, or restore it from a backup`
+  const message = `the file in ${folder} is damaged: ${problem}. Upload the file again, or restore it from a backup`
   return Object.assign(new Error(message), { code: 'FILE_DAMAGED' })
 }
 

@@ -113,7 +113,7 @@ export class Upload {
         sent += piece.length
       })
       const progress = await this.#review()
-      if (progress.received < sent) throw elsewhere(progress.received, 'other uploaded parts have since been removed')
+      if (progress.received < sent) throw elsewhere(progress.received, 'earlier parts were removed during the upload')
       return progress
     } finally {
       room.release()

@@ -78,7 +78,7 @@ export class Collections implements DocumentCollections {
     const unused = [...all.values()].find((each) => !each.isUsed && each !== collection)
     all.delete(unused?.prefix ?? prefix)
     if (unused !== undefined) return collection
-    const message = `a tenant can have open lists for at most ${collectionsTenantMax} prefixes: close one first`
+    const message = `a tenant can have open lists for at most ${collectionsTenantMax} prefixes: close unused lists first`
     throw new SessionRefusal('payload_too_large', message)
   }
 

@@ -125,7 +125,7 @@ async function requireOtherOwners(options: ErasureOptions, tenant: string, who: 
     owned.push(...heads.filter((head) => isOnlyOwner(head, who)).map(({ key }) => key.id))
   }
   if (owned.length === 0) return
-  const detail = `${who} is the last owner of ${owned.length === 1 ? 'a document' : `${owned.length} documents`}`
+  const detail = `erasure refused: ${who} is the last owner of ${owned.length === 1 ? 'a document' : `${owned.length} documents`}`
   const documents = owned.slice(0, LISTED_MAX)
   throw new ServerError('PRECONDITION_FAILED', `${detail}: ${documents.slice(0, 10).join(', ')}`, {
     words: LAST_OWNER,

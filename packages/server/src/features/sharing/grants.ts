@@ -141,7 +141,11 @@ export function withGrant(before: Grants | undefined, { who, role }: Grant, call
   // The first grant locks out everyone else, so the caller becomes an owner to be able to correct it.
   if (before === undefined) return caller === undefined ? after : { ...after, [caller]: 'owner' }
   if (hasOwner(before) && !hasOwner(after)) {
-    throw new ServerError('PRECONDITION_FAILED', `${who} is the last owner of this document`, { words: LAST_OWNER })
+    throw new ServerError(
+      'PRECONDITION_FAILED',
+      `${who} is the last owner of this document and cannot be removed or demoted`,
+      { words: LAST_OWNER },
+    )
   }
   return checked(after)
 }

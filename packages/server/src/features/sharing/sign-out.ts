@@ -23,7 +23,7 @@ export async function signOutPerson(
 ): Promise<SignedOut> {
   const { tenant } = caller
   if (!who.startsWith('user:')) {
-    const detail = `expected user:ID, got ${JSON.stringify(who)}: for a device or program, use joinery keys revoke`
+    const detail = `expected user:ID, got ${JSON.stringify(who)}: for a device or program, run "joinery keys revoke"`
     throw new ServerError('ID_INVALID', detail)
   }
   if (who !== ownNameOf(caller)) {

@@ -162,7 +162,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     if (this.#hasEnded) return false
     this.#heardMs = this.scheduler.nowMs()
     const retryAfterMs = this.#frames.take(this.#heardMs)
-    if (retryAfterMs > 0) this.fail(new SessionRefusal('rate_limited', 'frame rate exceeded', { retryAfterMs }))
+    if (retryAfterMs > 0) this.fail(new SessionRefusal('rate_limited', 'rate limit exceeded', { retryAfterMs }))
     return !this.#hasEnded
   }
 

@@ -57,7 +57,7 @@ export class SessionEvents {
     const { limits, scheduler } = this.#owner
     const { length } = event.payload
     if (audience === undefined) return new SessionRefusal('unavailable', 'the document is not open on this connection')
-    if (!audience.isVisible) return new SessionRefusal('permission_denied', 'sending events needs the commenter role')
+    if (!audience.isVisible) return new SessionRefusal('permission_denied', 'events require the commenter role')
     if (length > limits.presenceBytesMax) {
       return new SessionRefusal(
         'payload_too_large',

@@ -108,7 +108,7 @@ const magic: readonly number[] = [0x4a, 0x4e, 0x52, 0x59]
 
 const versions: Field<readonly [number, number]> = {
   read(reader) {
-    for (const byte of magic) if (reader.byte() !== byte) reader.invalid('wrong protocol')
+    for (const byte of magic) if (reader.byte() !== byte) reader.invalid('bad magic number')
     return [reader.varint(), reader.varint()]
   },
   write(writer, [min, max]) {

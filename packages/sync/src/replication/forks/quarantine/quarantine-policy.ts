@@ -33,7 +33,7 @@ const REFUSING: ChangeSeal = {
   sign() {
     throw new ReplicationError(
       'REPLICATION_UNSIGNED',
-      'the document was created before changes were signed: delete and recreate it',
+      'cannot edit a document created before change signing was enabled: delete and recreate it',
     )
   },
 }
