@@ -7,7 +7,7 @@ import { SourceMap } from 'node:module'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { build } from 'esbuild'
+import { build, type Plugin } from 'esbuild'
 
 export interface PageServer {
   readonly port: number
@@ -25,14 +25,19 @@ export interface PageOptions {
   readonly splitting?: boolean
   /** Whether to respond with 404 for this script, as after a deployment. */
   readonly isRemoved?: (path: string) => boolean
+  readonly plugins?: Plugin[]
 }
 
 /** Bundles the script and serves it on a free port of the loopback. */
-export async function servePage(script: URL, { splitting = false, isRemoved }: PageOptions = {}): Promise<PageServer> {
+export async function servePage(
+  script: URL,
+  { splitting = false, isRemoved, plugins = [] }: PageOptions = {},
+): Promise<PageServer> {
   const { outputFiles } = await build({
     entryPoints: { page: fileURLToPath(script) },
     chunkNames: 'chunks/[name]-[hash]',
     splitting,
+    plugins,
     bundle: true,
     write: false,
     outdir: '/',

@@ -14,16 +14,19 @@ const init = (folder: string, ...flags: string[]) => joineryHere(['init', folder
 const manifestOf = (folder: string) => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
 
 describe('the folder', () => {
-  test.each(['react', 'next', 'vanilla', 'node'])('gives %s its name, and gets all files', async (template) => {
-    const folder = join(temporaryDirectory(), 'our-list')
-    const { code, stdout } = await init(folder, '--template', template)
-    expect([code, stdout]).toEqual([0, expect.stringContaining('npm install\n  npm run dev')])
-    expect(manifestOf(folder)).toMatchObject({ name: 'our-list', dependencies: { joinery: '^1.2.3' } })
-    expect(readdirSync(folder)).toEqual(expect.arrayContaining(['.gitignore', 'README.md', 'src', 'test']))
-    const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())
-    const texts = files.map((file) => readFileSync(join(file.parentPath, file.name), 'utf8'))
-    expect(texts.join('\n')).not.toContain('my-app')
-  })
+  test.each(['react', 'next', 'vue', 'svelte', 'vanilla', 'node'])(
+    'gives %s its name, and gets all files',
+    async (template) => {
+      const folder = join(temporaryDirectory(), 'our-list')
+      const { code, stdout } = await init(folder, '--template', template)
+      expect([code, stdout]).toEqual([0, expect.stringContaining('npm install\n  npm run dev')])
+      expect(manifestOf(folder)).toMatchObject({ name: 'our-list', dependencies: { joinery: '^1.2.3' } })
+      expect(readdirSync(folder)).toEqual(expect.arrayContaining(['.gitignore', 'README.md', 'src', 'test']))
+      const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())
+      const texts = files.map((file) => readFileSync(join(file.parentPath, file.name), 'utf8'))
+      expect(texts.join('\n')).not.toContain('my-app')
+    },
+  )
 
   test('may be a new repository', async () => {
     const folder = join(temporaryDirectory(), 'list')

@@ -1,8 +1,10 @@
 // Release test: installs and builds every template.
 /**
  * Creates applications with `joinery init`, installs, checks and builds them, and uses them as two people, also
- * offline. Tests only the default template, unless `JOINERY_SOAK` is set.
+ * offline. Tests one template per framework, unless `JOINERY_SOAK` is set.
  */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { freePort } from '@joinery/test-servers'
 import type { BrowserContext, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -61,7 +63,16 @@ async function checkAndBuild(application: Application): Promise<void> {
   await application.run('npm', 'run', 'build')
 }
 
-test.each(['react', ...(isSoak ? ['next', 'vanilla'] : [])])(
+/** Type-checks and builds a guide's examples, each of which names its file in the first line. */
+async function buildGuide(application: Application, name: string): Promise<void> {
+  const guide = readFileSync(new URL(`../../../docs/guides/${name}.md`, import.meta.url), 'utf8')
+  const files = [...guide.matchAll(/```\w+\n\S+ (src\/\S+).*\n([^`]+)```/g)]
+  expect(files.length).toBe(guide.match(/```\w/g)?.length)
+  for (const [, path = '', code = ''] of files) writeFileSync(join(application.folder, path), code)
+  await application.run('npm', 'run', 'build')
+}
+
+test.each(['react', 'vue', 'svelte', ...(isSoak ? ['next', 'vanilla'] : [])])(
   '%s: two people share a list, and go on while the servers are down',
   async (template) => {
     const application = await newApplication(template)
@@ -95,6 +106,7 @@ test.each(['react', ...(isSoak ? ['next', 'vanilla'] : [])])(
     await statusIs(bo, 'Saved')
     await worksWithoutStorage(url, ['oat milk, please', 'bread'])
     await interrupt(second)
+    if (template === 'vue' || template === 'svelte') await buildGuide(application, template)
   },
   APPLICATION_MS,
 )

@@ -3,7 +3,7 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { ownFile } from '../own-file.ts'
 
-export type TemplateName = 'react' | 'next' | 'vanilla' | 'node'
+export type TemplateName = 'react' | 'next' | 'vue' | 'svelte' | 'vanilla' | 'node'
 
 interface Template {
   /** The framework, for messages. */
@@ -19,6 +19,8 @@ const PAGE = 'Open the page in two windows. A private window counts as another p
 export const templates: Readonly<Record<TemplateName, Template>> = {
   react: { description: 'React and Vite', parts: ['every', 'page', 'components', 'react'], trial: PAGE },
   next: { description: 'React and Next.js', parts: ['every', 'page', 'components', 'next'], trial: PAGE },
+  vue: { description: 'Vue and Vite', parts: ['every', 'page', 'vue'], trial: PAGE },
+  svelte: { description: 'Svelte and Vite', parts: ['every', 'page', 'svelte'], trial: PAGE },
   vanilla: { description: 'Vite and no framework', parts: ['every', 'page', 'vanilla'], trial: PAGE },
   node: {
     description: 'Node.js for the terminal',

@@ -1,6 +1,7 @@
 /** A hook for undoing and redoing local changes. */
 import type { FieldSpecs, JsonValue } from '@joinery/core'
 import { useCallback, useEffect, useMemo, useState, useSyncExternalStore } from 'react'
+import { gesturesOf } from '../binding/gestures.ts'
 import type { LiveDoc, Undo, UndoGestures } from '../document/types.ts'
 import { no } from './provider.ts'
 
@@ -38,23 +39,4 @@ export function useUndo<S extends FieldSpecs>(doc: LiveDoc<S, JsonValue>): UndoS
       endStep: gestures.endStep,
     }
   }, [doc, canUndo, canRedo, gestures])
-}
-
-/** Wraps `beginStep` and `endStep`. `release` ends the step only if this wrapper began it. */
-function gesturesOf(doc: { readonly undo: Undo & Partial<UndoGestures> }): UndoGestures & { release(): void } {
-  let isBegun = false
-  const endStep = (): void => {
-    isBegun = false
-    doc.undo.endStep?.()
-  }
-  return {
-    beginStep() {
-      isBegun = true
-      doc.undo.beginStep?.()
-    },
-    endStep,
-    release() {
-      if (isBegun) endStep()
-    },
-  }
 }

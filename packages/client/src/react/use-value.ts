@@ -1,16 +1,11 @@
 /** A hook that selects data from a document and re-renders only when that data changes. */
 import type { FieldSpecs, JsonValue, RootFields } from '@joinery/core'
 import { useEffect, useMemo, useRef, useSyncExternalStore } from 'react'
-import { Reader, Readers } from '../binding/readers.ts'
+import { Reader } from '../binding/readers.ts'
 import { shownIn } from '../binding/select.ts'
+import { readersOf, type Selected } from '../binding/selected.ts'
 import { share } from '../binding/share.ts'
 import type { LiveDoc } from '../document/types.ts'
-
-interface Selected<T> {
-  readonly value: T
-  /** Snapshots of the live fields and elements in `value`, used to detect changes to them. */
-  readonly shown: readonly unknown[]
-}
 
 /**
  * Returns the result of `selector`, and re-renders only when it changes by value. Unchanged objects within it keep
@@ -34,13 +29,4 @@ export function useValue<S extends FieldSpecs, T>(doc: LiveDoc<S, JsonValue>, se
     last.current = selected
   })
   return selected.value
-}
-
-const readers = new WeakMap<object, Readers<FieldSpecs>>()
-
-/** Returns the `Readers` of a document, cached for its lifetime. */
-function readersOf<S extends FieldSpecs>(doc: LiveDoc<S, JsonValue>): Readers<S> {
-  const known = readers.get(doc) ?? (new Readers(doc) as unknown as Readers<FieldSpecs>)
-  readers.set(doc, known)
-  return known as unknown as Readers<S>
 }

@@ -1,6 +1,6 @@
 /** A page for tests in a browser, with a server that it may use. */
 import { startBrowser, type TestBrowser } from '../../../../scripts/browser/chromium.ts'
-import { type PageServer, servePage } from '../../../../scripts/browser/page-server.ts'
+import { type PageOptions, type PageServer, servePage } from '../../../../scripts/browser/page-server.ts'
 import { type ServerProcess, startServer } from './server-process.ts'
 
 export interface PageHost {
@@ -11,13 +11,13 @@ export interface PageHost {
 }
 
 /** @param page the script of the page. */
-export async function startPageHost(page: URL): Promise<PageHost> {
+export async function startPageHost(page: URL, options?: PageOptions): Promise<PageHost> {
   const stops: (() => Promise<void>)[] = []
   const remove = async () => {
     for (const stop of stops.splice(0).reverse()) await stop()
   }
   try {
-    const pages = await servePage(page)
+    const pages = await servePage(page, options)
     stops.push(() => pages.close())
     const server = await startServer('memory:', undefined, ['--allow-origin', new URL(pages.url).origin])
     stops.push(async () => void (await server.stop()))

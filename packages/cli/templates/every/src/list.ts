@@ -16,17 +16,12 @@ export interface Item {
 }
 
 export function itemsOf({ items }: List): Item[] {
-  return [...items].map(({ name, done }, index) => ({
-    id: items.idAt(index),
-    name: name.toString(),
-    done: done.value ?? false,
-  }))
+  return items.map(({ id, name, done }) => ({ id, name: name.toString(), done: done.value ?? false }))
 }
 
 /** Finds an item by its id, which stays the same when others add or remove items. */
 export function itemOf({ items }: List, id: string) {
-  const index = items.indexOf(id)
-  return index === undefined ? undefined : items.get(index)
+  return items.byId(id)
 }
 
 export function addItem({ items }: List, name: string): void {
@@ -34,6 +29,5 @@ export function addItem({ items }: List, name: string): void {
 }
 
 export function removeItem({ items }: List, id: string): void {
-  const index = items.indexOf(id)
-  if (index !== undefined) items.delete(index)
+  items.deleteById(id)
 }

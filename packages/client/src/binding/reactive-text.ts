@@ -1,0 +1,31 @@
+/** Text fields for the Vue and Svelte bindings. */
+import type { FieldSpecs, Fields } from '@joinery/core'
+import { type BoundText, bindText, type TextOptions } from '../browser/text-binding.ts'
+import type { TextElement } from '../browser/text-field.ts'
+import type { OpenDoc } from '../document/types.ts'
+import { docState } from './reactive.ts'
+import type { Getter, Reactivity } from './reactivity.ts'
+
+/** Returns a function that binds an element and returns its cleanup. Call that function inside an effect. */
+export function reactiveText<S extends FieldSpecs>(
+  reactivity: Reactivity,
+  source: Getter<OpenDoc<S>>,
+  select: (root: Fields<S>) => BoundText | undefined,
+  options: TextOptions | undefined,
+): (element: TextElement) => () => void {
+  const doc = reactivity.derived(source)
+  // The effect depends only on the text's identity, since rebinding would interrupt an IME composition.
+  const text = docState(reactivity, doc, ({ isReady, root }) => (isReady ? select(root) : undefined))
+  return (element) => {
+    const bound = text()
+    return bound === undefined ? blockInput(element) : bindText(element, doc(), () => bound, options)
+  }
+}
+
+/** Ignores typing without setting `readonly`, which belongs to the application. */
+function blockInput(element: TextElement): () => void {
+  const block = (event: Event): void => event.preventDefault()
+  element.value = ''
+  element.addEventListener('beforeinput', block)
+  return () => element.removeEventListener('beforeinput', block)
+}
