@@ -42,7 +42,8 @@ function exported() {
 /** The part of the root's manifest that follows from the others. */
 export function derivedManifest() {
   const dependencies = asked('dependencies')
-  const peerDependencies = asked('peerDependencies')
+  // SvelteKit bundles every package that declares Svelte, which would break the server's native modules.
+  const { svelte: _, ...peerDependencies } = asked('peerDependencies')
   const commands = packages().flatMap(({ name, manifest }) =>
     Object.entries(manifest.bin ?? {}).map(([command, path]) => [command, placeInJoinery(name, path).slice(2)]),
   )

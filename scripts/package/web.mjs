@@ -84,6 +84,7 @@ function filesOf({ entries, modules }) {
 function optionalPeers(names) {
   const { dependencies = {}, peerDependencies = {} } = readManifest(root)
   const rangeOf = (/** @type {string} */ name) => {
+    if (name === 'svelte') return '*'
     if (name in peerDependencies) return peerDependencies[name]
     if (name in dependencies) return `^${dependencies[name]}`
     throw new Error(`an entry point of @joinery/web imports ${name}, which pages do not have`)

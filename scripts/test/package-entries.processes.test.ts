@@ -43,6 +43,17 @@ test('the command runs with its output in a pipe', () => {
   expect([status, stderr]).toEqual([0, expect.stringContaining('There are no keys.')])
 })
 
+test('the Svelte bindings run uncompiled on a server, so that SvelteKit need not bundle the package', () => {
+  expect(readManifest(root).peerDependencies).not.toHaveProperty('svelte')
+  symlinkSync(join(root, 'node_modules/svelte'), join(app, 'node_modules/svelte'))
+  const program = `
+    import { defineSchema, list } from 'joinery'
+    import { setClient, useDoc, useValue } from 'joinery/client/svelte'
+    setClient(() => process.exit(1))
+    console.log(useValue(useDoc('a', defineSchema({ items: list() })), (root) => root.items.length).current)`
+  expect(node(program)).toBe('0\n')
+})
+
 test('the drivers of PostgreSQL and NATS come with it', () => {
   expect(node("await import('pg'); console.log(typeof (await import('joinery/nats-kv')).startAgent)")).toBe(
     'function\n',

@@ -3,9 +3,11 @@
 import type { FieldSpecs, Fields, JsonValue, RootFields, Schema } from '@joinery/core'
 import { getContext, setContext } from 'svelte'
 import type { ShownList } from './binding/held-list.ts'
+import { nothing } from './binding/no-ops.ts'
 import {
   type ClientSource,
   clientOf,
+  isServer,
   type Query,
   reactiveDoc,
   reactiveList,
@@ -17,7 +19,7 @@ import {
   type WithStatus,
 } from './binding/reactive.ts'
 import { reactiveText } from './binding/reactive-text.ts'
-import type { Getter } from './binding/reactivity.ts'
+import type { Getter, Reactivity } from './binding/reactivity.ts'
 import type { BoundText, TextOptions } from './browser/text-binding.ts'
 import type { TextElement } from './browser/text-field.ts'
 import type { Client, ClientStatus } from './client/types.ts'
@@ -42,6 +44,11 @@ export type DocSource<D> = MaybeGetter<D | Current<D>>
 
 const CLIENT = Symbol('joinery')
 
+/** A server renders once, and loads this package without compiling its runes. */
+const svelte: Reactivity = isServer()
+  ? { signal: () => ({ track: nothing, trigger: nothing }), derived: (compute) => compute, effect: nothing }
+  : runes
+
 function getterOf<T>(source: MaybeGetter<T>): Getter<T> {
   return typeof source === 'function' ? (source as Getter<T>) : () => source
 }
@@ -63,11 +70,12 @@ function currentOf<T>(read: Getter<T>): Current<T> {
 
 /** Provides the client to this component and its descendants. Destroying the component does not close the client. */
 export function setClient(client: ClientSource): void {
-  setContext(CLIENT, client)
+  if (!isServer()) setContext(CLIENT, client)
 }
 
 /** Returns the client from `setClient`, or undefined during server rendering. */
 export function useClient(): Client | undefined {
+  if (isServer()) return undefined
   const source = getContext<ClientSource | undefined>(CLIENT)
   if (source === undefined) throw new Error('no Joinery client: call setClient(client) in this component or a parent')
   return clientOf(source)
@@ -84,7 +92,7 @@ export function useDoc<S extends FieldSpecs>(
   schema: Schema<S>,
   options: OpenOptions = {},
 ): Current<OpenDoc<S>> {
-  return currentOf(reactiveDoc(runes, getterOf(useClient()), getterOf(id), schema, options))
+  return currentOf(reactiveDoc(svelte, getterOf(useClient()), getterOf(id), schema, options))
 }
 
 /** Selects data from a document. The selector runs again when the data, props or state that it read have changed. */
@@ -92,7 +100,7 @@ export function useValue<S extends FieldSpecs, T>(
   doc: DocSource<OpenDoc<S>>,
   selector: (root: RootFields<S>) => T,
 ): Current<T> {
-  return currentOf(reactiveValue(runes, docOf(doc), selector))
+  return currentOf(reactiveValue(svelte, docOf(doc), selector))
 }
 
 /** Returns the status of the client. */
@@ -100,7 +108,7 @@ export function useStatus(): Current<ClientStatus>
 /** Returns the status of a document. */
 export function useStatus(doc: DocSource<WithStatus>): Current<DocStatus>
 export function useStatus(doc?: DocSource<WithStatus>): Current<ClientStatus | DocStatus> {
-  return currentOf(reactiveStatus(runes, doc === undefined ? getterOf(useClient()) : docOf(doc)))
+  return currentOf(reactiveStatus(svelte, doc === undefined ? getterOf(useClient()) : docOf(doc)))
 }
 
 /**
@@ -112,12 +120,12 @@ export function usePresence<P = JsonValue>(
   doc: DocSource<Pick<OpenDoc, 'presence'>>,
   mine?: MaybeGetter<P | undefined>,
 ): Current<readonly PresencePeer<P>[]> {
-  return currentOf(reactivePresence(runes, docOf(doc), getterOf(mine)))
+  return currentOf(reactivePresence(svelte, docOf(doc), getterOf(mine)))
 }
 
 /** Returns undo and redo for local changes. `canUndo` and `canRedo` are reactive unless they are destructured. */
 export function useUndo<S extends FieldSpecs>(doc: DocSource<OpenDoc<S>>): UndoControls {
-  return reactiveUndo(runes, docOf(doc))
+  return reactiveUndo(svelte, docOf(doc))
 }
 
 /** Returns the matching documents whose ids begin with `prefix`. Components with the same query share one list. */
@@ -125,7 +133,7 @@ export function useCollection<S extends FieldSpecs, K extends PlainField<S>>(
   prefix: MaybeGetter<string>,
   query: MaybeGetter<Query<S, K>>,
 ): Current<ShownList<S, K>> {
-  return currentOf(reactiveList(runes, getterOf(useClient()), getterOf(prefix), getterOf(query)))
+  return currentOf(reactiveList(svelte, getterOf(useClient()), getterOf(prefix), getterOf(query)))
 }
 
 /**
@@ -138,5 +146,5 @@ export function useText<S extends FieldSpecs>(
   select: (root: Fields<S>) => BoundText | undefined,
   options?: TextOptions,
 ): (element: TextElement) => () => void {
-  return reactiveText(runes, docOf(doc), select, options)
+  return reactiveText(svelte, docOf(doc), select, options)
 }

@@ -7,6 +7,8 @@ import {
   type InjectionKey,
   inject,
   type MaybeRefOrGetter,
+  onActivated,
+  onDeactivated,
   onMounted,
   type Plugin,
   type Ref,
@@ -61,6 +63,19 @@ const vue: Reactivity = {
 
 function getterOf<T>(source: MaybeRefOrGetter<T>): Getter<T> {
   return () => toValue(source)
+}
+
+/** Returns a ref that is false while `<KeepAlive>` hides the component. */
+function useActive(): ReadonlyRef<boolean> {
+  const isActive = shallowRef(true)
+  const setTo = (value: boolean) => (): void => {
+    isActive.value = value
+  }
+  if (getCurrentInstance()) {
+    onActivated(setTo(true))
+    onDeactivated(setTo(false))
+  }
+  return isActive
 }
 
 /** Returns a plugin that provides the client: `app.use(joinery(client))`. Unmounting does not close the client. */
@@ -123,7 +138,8 @@ export function usePresence<P = JsonValue>(
   doc: MaybeRefOrGetter<Pick<OpenDoc, 'presence'>>,
   mine?: MaybeRefOrGetter<P | undefined>,
 ): ReadonlyRef<readonly PresencePeer<P>[]> {
-  return toRef(reactivePresence(vue, getterOf(doc), getterOf(mine)))
+  const isActive = useActive()
+  return toRef(reactivePresence(vue, getterOf(doc), () => (isActive.value ? toValue(mine) : undefined)))
 }
 
 /** Returns undo and redo for local changes. `canUndo` and `canRedo` are reactive unless they are destructured. */
@@ -151,7 +167,8 @@ export function useText<S extends FieldSpecs>(
 ): (element: object | null) => void {
   const bind = reactiveText(vue, getterOf(doc), select, options)
   const field = shallowRef<TextElement | null>(null)
-  vue.effect(() => (field.value ? bind(field.value) : undefined))
+  const isActive = useActive()
+  vue.effect(() => (field.value && isActive.value ? bind(field.value) : undefined))
   return (element) => {
     if (element !== null && !('setSelectionRange' in element)) {
       throw new TypeError('useText() must be the ref of an <input> or <textarea> element')

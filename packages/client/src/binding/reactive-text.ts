@@ -18,7 +18,27 @@ export function reactiveText<S extends FieldSpecs>(
   const text = docState(reactivity, doc, ({ isReady, root }) => (isReady ? select(root) : undefined))
   return (element) => {
     const bound = text()
-    return bound === undefined ? blockInput(element) : bindText(element, doc(), () => bound, options)
+    if (bound === undefined) return blockInput(element)
+    const unbind = bindText(element, doc(), () => bound, options)
+    let isComposing = false
+    const listening = new AbortController()
+    const onComposition = ({ type }: Event): void => {
+      isComposing = type === 'compositionstart'
+    }
+    for (const type of ['compositionstart', 'compositionend']) {
+      element.addEventListener(type, onComposition, { signal: listening.signal })
+    }
+    const unsubscribe = doc().subscribe(() => {
+      // Abandon the composition if this change deleted or replaced its text.
+      isComposing &&= text() === bound
+    })
+    return () => {
+      unsubscribe()
+      listening.abort()
+      // Commit the word being composed, which the browser drops when a field is removed or reused.
+      if (isComposing) element.dispatchEvent(new CompositionEvent('compositionend'))
+      unbind()
+    }
   }
 }
 

@@ -24,9 +24,11 @@ export type WithStatus = Pick<OpenDoc, 'status' | 'onStatus'>
 
 const clients = new WeakMap<() => Client, Client>()
 
+export const isServer = (): boolean => !('document' in globalThis)
+
 /** Returns the client, or undefined on a server. */
 export function clientOf(source: ClientSource): Client | undefined {
-  if (!('document' in globalThis)) return undefined
+  if (isServer()) return undefined
   if (typeof source !== 'function') return source
   if (!clients.has(source)) clients.set(source, source())
   return clients.get(source)

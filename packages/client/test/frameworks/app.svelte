@@ -8,7 +8,7 @@ Object.assign(globalThis, { view })
 setClient(client)
 </script>
 
-{#if view.key > 0}
+{#if view.key > 0 && !view.isHidden}
   {#key view.key}
     <Board {view} />
   {/key}

@@ -7,7 +7,14 @@ import { type PageHost, startPageHost } from '../support/page-host.ts'
 import { frameworks, renderOnServer } from './compile.ts'
 
 declare const fixture: typeof import('./fixture.ts').fixture
-declare const view: { id: string; index: number; key: number; me: { name: string }; where: { label: string } }
+declare const view: {
+  id: string
+  index: number
+  key: number
+  isHidden: boolean
+  me: { name: string }
+  where: { label: string }
+}
 declare function hydrate(): void
 
 let page: Page
@@ -25,6 +32,13 @@ const prepend = (text: string) =>
     async (typed) => void (await fixture.peer('a')).change((root) => root.cards.get(0)?.name.insert(0, typed)),
     text,
   )
+
+async function compose() {
+  const input = await page.context().newCDPSession(page)
+  await page.press('input', 'End')
+  await input.send('Input.imeSetComposition', { text: 'に', selectionStart: 1, selectionEnd: 1 })
+  return input
+}
 
 describe.each([
   ['Vue', 'vue-page.ts', 'vue-page.ts'],
@@ -100,13 +114,34 @@ describe.each([
   })
 
   test('a composition survives a remote edit', async () => {
-    const input = await page.context().newCDPSession(page)
-    await page.press('input', 'End')
-    await input.send('Input.imeSetComposition', { text: 'に', selectionStart: 1, selectionEnd: 1 })
+    const input = await compose()
     await prepend('x')
     await shows('name', 'xa0')
     await input.send('Input.insertText', { text: '日' })
     await shows('name', 'xa0日')
+  })
+
+  test.each([{ id: 'b' }, { index: 1 }, { key: 0 }, { isHidden: true }])('%j commits a composition', async (change) => {
+    await compose()
+    await show(change)
+    await eventually(() => page.evaluate(async () => (await fixture.peer('a')).root.cards.toJSON())).toEqual([
+      { name: 'a0に' },
+      { name: 'a1' },
+    ])
+  })
+
+  test('a composition does not restore a record that was deleted meanwhile', async () => {
+    await compose()
+    await page.evaluate(async () => void (await fixture.peer('a')).change((root) => root.cards.delete(0)))
+    await fieldIs('a1')
+    expect(await page.evaluate(() => fixture.handle('a').doc.root.cards.toJSON())).toEqual([{ name: 'a1' }])
+  })
+
+  test('a hidden component withdraws its presence', async () => {
+    for (const isHidden of [false, true, false]) {
+      await show({ isHidden })
+      await peerSees('a', isHidden ? [] : [{ name: 'Ann' }])
+    }
   })
 
   test('a field ignores typing while its text does not exist', async () => {

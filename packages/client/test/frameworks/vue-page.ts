@@ -1,9 +1,9 @@
-import { createSSRApp, defineComponent, h, reactive } from 'vue'
+import { createSSRApp, defineComponent, h, KeepAlive, reactive } from 'vue'
 import { renderToString } from 'vue/server-renderer'
 import { joinery, useCollection, useDoc, usePresence, useStatus, useText, useUndo, useValue } from '../../src/vue.ts'
 import { client, fixture, nameAt, schema } from './fixture.ts'
 
-const view = reactive({ id: 'a', index: 0, key: 1, me: { name: 'Ann' }, where: { label: 'a' } })
+const view = reactive({ id: 'a', index: 0, key: 1, isHidden: false, me: { name: 'Ann' }, where: { label: 'a' } })
 
 const Board = defineComponent(() => {
   const doc = useDoc(() => view.id, schema)
@@ -25,7 +25,9 @@ const Board = defineComponent(() => {
   ]
 })
 
-const app = createSSRApp(() => view.key > 0 && h(Board, { key: view.key })).use(joinery(client))
+const app = createSSRApp(
+  () => view.key > 0 && h(KeepAlive, { key: view.key }, [view.isHidden ? h('p') : h(Board)]),
+).use(joinery(client))
 
 if ('document' in globalThis) Object.assign(globalThis, { view, hydrate: () => void app.mount('main') })
 else process.stdout.write(await renderToString(app))
