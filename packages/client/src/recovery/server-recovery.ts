@@ -11,11 +11,11 @@ type Copy<S extends FieldSpecs> = Pick<LocalCopy<S>, 'state' | 'access'>
 
 export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
   readonly #copy: Copy<S>
-  readonly #session: Pick<SyncSession, 'storeId' | 'welcome'>
-  /** The id of the server store that refused recovery data from this client. */
-  refusedBy: string | undefined
+  readonly #session: Pick<SyncSession, 'welcome'>
+  /** The `welcome` frame of the connection on which the server refused recovery data. */
+  refusedBy: SyncSession['welcome']
 
-  constructor(copy: Copy<S>, session: Pick<SyncSession, 'storeId' | 'welcome'>) {
+  constructor(copy: Copy<S>, session: Pick<SyncSession, 'welcome'>) {
     this.#copy = copy
     this.#session = session
   }
@@ -29,12 +29,12 @@ export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
   }
 
   snapshot(): Uint8Array | undefined {
-    return this.refusedBy === this.#session.storeId ? undefined : baseOf(this.#copy.state)?.[0]
+    return this.refusedBy === this.#session.welcome ? undefined : baseOf(this.#copy.state)?.[0]
   }
 
   history(): readonly Uint8Array[] | undefined {
-    const { storeId, welcome } = this.#session
-    if (this.refusedBy === storeId || !supports(welcome, 'histories')) return undefined
+    const { welcome } = this.#session
+    if (this.refusedBy === welcome || !supports(welcome, 'histories')) return undefined
     try {
       return partsAt(this.#copy.state.doc, this.version())
     } catch (error) {
@@ -54,8 +54,8 @@ export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
     return parts.length > 0 ? parts : undefined
   }
 
-  /** Records a refusal, so that recovery data is not offered to the same store again. */
+  /** Records a refusal, so that recovery data is not offered again until the next connection. */
   refused(): void {
-    this.refusedBy = this.#session.storeId
+    this.refusedBy = this.#session.welcome
   }
 }

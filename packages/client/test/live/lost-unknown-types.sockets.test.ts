@@ -84,3 +84,15 @@ it('says so if the server does not take it, and sends the edit when another devi
   await expectAtServer(['anna', 'ben', 'offline'])
   await until(() => doc.status.lastError === undefined, 'the error is gone')
 })
+
+it('offers a refused copy again after reconnecting, since the policy may have changed', async () => {
+  let isAllowed = false
+  const { doc, line, expectAtServer } = await afterLoss(true, ({ action }) => action !== 'recover' || isAllowed || 'no')
+  doc.change(({ items }) => items.push('offline'))
+  line.restore()
+  await expect(doc.saved()).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
+  isAllowed = true
+  line.cut()
+  line.restore()
+  await expectAtServer(['anna', 'ben', 'offline'])
+})
