@@ -72,7 +72,7 @@ interface News {
   readonly reset?: string
 }
 
-/** Fetches other nodes' operations after `base`, up to the version of `now`. */
+/** Fetches other nodes' operations that are newer than `base`, up to the version recorded in `now`. */
 async function newsSince(
   options: ReadsOptions,
   now: DocumentValue,

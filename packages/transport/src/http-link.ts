@@ -10,7 +10,7 @@ import { bodyBytesMax, connectMsMax, receivedFrameBytesMax } from './limits.ts'
 import { fetchWrite } from './redirects.ts'
 import { type OpenWebSocket, openPlatformSocket, type WebSocketLike } from './websocket.ts'
 
-/** The part of the platform's `fetch` that is used. */
+/** The subset of the Fetch API that this module requires. */
 export type FetchFrames = (
   url: string,
   init: {

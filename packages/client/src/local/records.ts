@@ -13,7 +13,7 @@ export interface FormerActor {
 }
 
 export interface DocRecord {
-  /** The number of the current stored copy, which increases when the copy is replaced. Other copies are leftovers. */
+  /** The generation of the stored copy, incremented when it is replaced. Other generations are obsolete. */
   readonly generation: number
   readonly actor: ActorId
   /** The epoch of the storage in which the actor may write. */

@@ -100,7 +100,7 @@ function insertSize(writer: Writer, from: number): void {
   writer.prefix(from, from + 1, size)
 }
 
-/** The output buffer of all readers. One per bundle would be slow, and one per reader would use too much memory. */
+/** All readers share this output buffer. One per bundle would be slow, and one per reader would waste memory. */
 const restoredBundles = /* @__PURE__ */ new Slab(0)
 
 export class ShortBundleReader {

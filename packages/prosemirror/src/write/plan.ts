@@ -75,7 +75,7 @@ export function planAround(
   const edits = borders.flatMap(([first, i]) =>
     old[first] === next[i] ? [] : { first, end: first + 1, wanted: next.slice(i, i + 1) },
   )
-  // Edits come last, so that text appended to a block precedes the blocks inserted after it.
+  // Apply text edits after block insertions, so that text appended to a block ends up before the new blocks.
   const plan = withMoves([...gaps.flatMap((gap) => withHomes(gap, present)), ...edits], old)
   return { ...plan, reorder }
 }

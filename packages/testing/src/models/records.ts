@@ -54,7 +54,7 @@ const keys = fc.constantFrom('a', 'b', '')
 /** The expected value of one type under a key. */
 interface Slot {
   readonly model: AnyModel
-  /** The newest of the updates that keep the key present. */
+  /** The latest update to the key that no removal has cancelled. */
   readonly presence: Timed
   readonly value: JsonValue
 }

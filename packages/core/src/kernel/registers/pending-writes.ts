@@ -19,7 +19,7 @@ export class PendingWrites {
   #removedDots: number[] = []
   #removedKeys: string[] = []
 
-  /** Queues a written key. */
+  /** Records a pending write to a key. */
   add(key: string, row: number): void {
     this.#keys.push(key)
     this.#rows.push(row)

@@ -55,7 +55,7 @@ export class SignedLog {
     const removed = own.filter(({ first }) => first >= from)
     const gone = new Set(removed)
     const entry = entryOf(openChange(bytes).header, bytes)
-    // Insert at the first removed change, so that dependent changes by other actors still come after it.
+    // Insert the entry where the first removed change was, ahead of other actors' changes that depend on it.
     const place = removed[0] === undefined ? this.#entries.length : this.#entries.indexOf(removed[0])
     this.#entries.splice(place, 0, entry)
     this.#entries = this.#entries.filter((each) => !gone.has(each))
