@@ -56,7 +56,7 @@ test.each([true, false])('a chain of edges costs the same for each, beside a hid
   expect(lookups).toBeLessThan(30 * count)
   expect(ann.root.tasks.hidden().length).toBe(1)
   const [from, to] = forwards ? [`t${count}`, 't0'] : ['t0', `t${count}`]
-  expect(() => ann.change(({ tasks }) => tasks.connect(from, to))).toThrow('already')
+  expect(() => ann.change(({ tasks }) => tasks.connect(from, to))).toThrow('cycle')
 })
 
 interface Node {

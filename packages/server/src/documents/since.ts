@@ -17,13 +17,9 @@ export function snapshotOf({ head, doc }: ExistingDocument, storeId: string): Re
 
 export function refuseSince(code: ServerErrorCode, existing: ExistingDocument, storeId: string): never {
   const { head } = existing
-  throw new ServerError(
-    code,
-    `invalid "since": document is at version ${head.version}, incarnation ${head.incarnation}`,
-    {
-      extra: snapshotOf(existing, storeId),
-    },
-  )
+  throw new ServerError(code, `unusable "since": latest is version ${head.version}, incarnation ${head.incarnation}`, {
+    extra: snapshotOf(existing, storeId),
+  })
 }
 
 /** Throws `STORE_MISMATCH`, `INCARNATION_MISMATCH` or `SINCE_UNKNOWN`, each with a snapshot. */
@@ -42,9 +38,7 @@ export function checkSince(existing: ExistingDocument, since: Since, storeId: st
 export function checkType({ head }: LoadedDocument, type: DocumentType): void {
   const { type: actual } = documentAttributes(head)
   if (actual !== type) {
-    throw new ServerError('TYPE_MISMATCH', `the document is of type "${actual}", not "${type}"`, {
-      extra: { documentType: actual },
-    })
+    throw new ServerError('TYPE_MISMATCH', `the document is of type "${actual}"`, { extra: { documentType: actual } })
   }
 }
 

@@ -86,7 +86,7 @@ test('a renewed token that is too long is reported with the limit, until there i
   doc.change(({ items }) => items.push('bread'))
   const headers = { Authorization: `Bearer ${await login.sign('anna', { groups: groups(count) })}` }
   const refused = await fetch(`${url}/v1/docs`, { headers })
-  expect(await refused.json()).toMatchObject({ status: 431, detail: expect.stringContaining('more than 16384 bytes') })
+  expect(await refused.json()).toMatchObject({ status: 431, detail: expect.stringContaining('exceed 16384 bytes') })
   count = 200
   await doc.saved()
 })

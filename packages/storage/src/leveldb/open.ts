@@ -129,7 +129,7 @@ function claimDirectory(path: string): string {
   } else if (!names.includes(DATABASE) && names.includes('fence') && formats.every(isKnown)) {
     throw new DamagedStoreError(
       'STORE_FORMAT',
-      `the store is damaged: subdirectory "${DATABASE}" is missing; to start over, remove ${directory} entirely`,
+      `the store is damaged: subdirectory ${DATABASE} is missing; to start over, remove ${directory} entirely`,
     )
   } else if (formats.length === 0) {
     throw new StoreError('STORE_FORMAT', 'the directory contains other files but no store')

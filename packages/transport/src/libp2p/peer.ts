@@ -113,7 +113,7 @@ async function load() {
     ])
     return { ...libp2p, ...gossipsub, ...identify, ...multiaddr, ...noise, ...tcp, ...yamux }
   } catch (cause) {
-    const message = `libp2p packages are missing: run "npm install ${packages}"`
+    const message = `libp2p packages are missing: npm install ${packages}`
     throw new TransportError('TRANSPORT_LIBP2P_MISSING', message, { cause })
   }
 }
