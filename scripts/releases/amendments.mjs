@@ -37,6 +37,7 @@ const amendments = {
       ['go together', 'must be used together'],
       ['there is no store of kind', 'unknown store URL scheme'],
     ),
+    reworded('packages/client/test/live/server-side.test.ts', ["'stops'", "'shutting down'"]),
     reworded('packages/core/test/document/plain.test.ts', ['another type', 'unexpected type']),
     reworded('packages/testing/test/suites.test.ts', [
       'is not what its definition says',
@@ -177,6 +178,7 @@ const amendments = {
     reworded('packages/query/test/table.test.ts', ['neither text nor an object', 'expected a string or an object']),
     reworded('packages/server/test/audit/audit-file.test.ts', ['is no audit log', 'is not an audit log']),
     reworded('packages/server/test/embedded/sync-server.sockets.test.ts', ['the server stops', 'server shutting down']),
+    reworded('packages/client/test/live/server-side.processes.test.ts', ["'stops'", "'shutting down'"]),
     reworded('packages/server/test/live/invitations.sockets.test.ts', [
       'sign in first: an invitation is for a person',
       'only a signed-in user can accept an invitation',

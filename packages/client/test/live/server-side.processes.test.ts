@@ -89,7 +89,7 @@ describe('a server that stops', () => {
     await doc.saved()
     await first.stop()
     await until(() => doc.status.connection === 'offline', 'offline')
-    expect(one.status.lastError?.message).toContain('stops')
+    expect(one.status.lastError?.message).toContain('shutting down')
     edit(doc, 'meanwhile')
     const second = await start(store)
     line.redirect(second.port)
