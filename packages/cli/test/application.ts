@@ -1,10 +1,9 @@
 /** An application created by `joinery init`, run like a developer would. */
-import { once } from 'node:events'
 import { join } from 'node:path'
-import { expect } from 'vitest'
+import { expect, onTestFinished } from 'vitest'
 import { processesOf } from '../../../scripts/browser/chromium.ts'
 import { type Program, startProgram } from '../../../scripts/browser/programs.ts'
-import { command, joinery, temporaryDirectory } from './joinery.ts'
+import { joinery, temporaryDirectory } from './joinery.ts'
 
 /** Removes the settings that npm passes to its child processes, such as these tests. */
 const env: Record<string, string | undefined> = {
@@ -15,14 +14,16 @@ const env: Record<string, string | undefined> = {
 
 export interface Application {
   readonly folder: string
-  /** Runs a program in the folder of the application and returns its output. Throws if it fails. */
-  run(...words: readonly string[]): Promise<string>
+  /** Runs a program in the folder of the application and waits for it. Throws if it fails. */
+  run(...words: readonly string[]): Promise<void>
   /** Starts a program in its folder. */
   start(...words: readonly string[]): Program
 }
 
-/** Installs the dependencies of an application. */
-const INSTALL = ['npm', 'install', '--prefer-offline', '--no-audit', '--no-fund']
+const COMMAND_MS = 300_000
+
+/** Installs the dependencies of an application. By default, npm waits five minutes before it retries a request. */
+const INSTALL = ['npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', '--fetch-timeout=60000']
 
 /**
  * Creates an application and installs its dependencies.
@@ -36,11 +37,16 @@ export async function newApplication(template: string, install = INSTALL, userAg
   const application: Application = {
     folder,
     async run(...words) {
-      const { code, stdout, stderr } = await command('sh', ['-c', script, folder, ...words], env)
-      if (code !== 0) throw new Error(`${words.join(' ')} ended with ${code}: ${stdout}${stderr}`)
-      return stdout
+      const program = application.start(...words)
+      program.child.stdin?.end()
+      await exited(program, COMMAND_MS)
+      expect(program.child.exitCode, `${words.join(' ')}: ${program.said()}`).toBe(0)
     },
-    start: (...words) => startProgram('sh', ['-c', script, folder, ...words], env),
+    start(...words) {
+      const program = startProgram('sh', ['-c', script, folder, ...words], env)
+      onTestFinished(() => program.end())
+      return program
+    },
   }
   await application.run(...install)
   return application
@@ -55,10 +61,14 @@ export async function printed({ child, said }: Program, what: RegExp): Promise<s
 }
 
 /** Stops a program and its child processes, like Ctrl-C in a terminal. */
-export async function interrupt({ child }: Program): Promise<void> {
-  const group = child.pid as number
-  const exit = once(child, 'exit')
+export async function interrupt(program: Program): Promise<void> {
+  const group = program.child.pid as number
   process.kill(-group, 'SIGINT')
-  await exit
+  await exited(program, 60_000)
   await expect.poll(() => processesOf(group), { timeout: 20_000 }).toEqual([])
+}
+
+async function exited({ child }: Program, timeout: number): Promise<void> {
+  const message = `${child.spawnargs.slice(4).join(' ')} did not exit`
+  await expect.poll(() => child.exitCode ?? child.signalCode, { timeout, message }).not.toBeNull()
 }

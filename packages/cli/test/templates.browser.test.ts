@@ -7,7 +7,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freePort } from '@joinery/test-servers'
 import type { BrowserContext, Page } from 'playwright-core'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, test } from 'vitest'
 import { startBrowser, type TestBrowser } from '../../../scripts/browser/chromium.ts'
 import { type Application, interrupt, newApplication, printed } from './application.ts'
 
@@ -16,11 +16,12 @@ const isSoak = process.env.JOINERY_SOAK !== undefined
 
 let browser: TestBrowser
 
-beforeAll(async () => {
+// One browser per test, since the pages of a stopped Vite server keep polling its port.
+beforeEach(async () => {
   browser = await startBrowser()
 })
 
-afterAll(() => browser?.remove())
+afterEach(() => browser?.remove())
 
 async function open(url: string, context: BrowserContext): Promise<Page> {
   const page = await context.newPage()
