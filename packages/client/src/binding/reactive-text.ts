@@ -17,26 +17,17 @@ export function reactiveText<S extends FieldSpecs>(
   // The effect depends only on the text's identity, since rebinding would interrupt an IME composition.
   const text = docState(reactivity, doc, ({ isReady, root }) => (isReady ? select(root) : undefined))
   return (element) => {
-    const bound = text()
+    let bound = text()
     if (bound === undefined) return blockInput(element)
     const unbind = bindText(element, doc(), () => bound, options)
-    let isComposing = false
-    const listening = new AbortController()
-    const onComposition = ({ type }: Event): void => {
-      isComposing = type === 'compositionstart'
-    }
-    for (const type of ['compositionstart', 'compositionend']) {
-      element.addEventListener(type, onComposition, { signal: listening.signal })
-    }
+    let isReplaced = false
     const unsubscribe = doc().subscribe(() => {
-      // Abandon the composition if this change deleted or replaced its text.
-      isComposing &&= text() === bound
+      isReplaced = text() !== bound
     })
     return () => {
       unsubscribe()
-      listening.abort()
-      // Commit the word being composed, which the browser drops when a field is removed or reused.
-      if (isComposing) element.dispatchEvent(new CompositionEvent('compositionend'))
+      // Unbinding commits a composition, which must not restore a deleted text.
+      if (isReplaced) bound = undefined
       unbind()
     }
   }

@@ -49,6 +49,8 @@ export function bindText<S extends FieldSpecs>(
   let caret: Caret | undefined
   /** Remote edits received during IME composition. Undefined when not composing. */
   let missed: Edit[] | undefined
+  /** The text in which the last composition began. */
+  let composed: BoundText | undefined
   /** True while writing a local edit that the field already shows, so that no refresh is needed. */
   let isTyping = false
 
@@ -90,19 +92,21 @@ export function bindText<S extends FieldSpecs>(
     const edit = editBetween(missed.reduce(applied, field.text), next)
     if (edit) missed.push(edit)
   }
+  const commit = (): void => {
+    const over = missed
+    missed = undefined
+    write(over)
+    changed()
+  }
   const ends = [
     doc.subscribe(changed),
     listen(element.ownerDocument, 'selectionchange', selected),
     listen(element, 'input', () => write()),
     listen(element, 'compositionstart', () => {
       missed = []
+      composed = text()
     }),
-    listen(element, 'compositionend', () => {
-      const over = missed
-      missed = undefined
-      write(over)
-      changed()
-    }),
+    listen(element, 'compositionend', commit),
     listen(element, 'beforeinput', (event) => {
       const [, step] = (event as InputEvent).inputType.split('history')
       if (!step) return
@@ -114,6 +118,13 @@ export function bindText<S extends FieldSpecs>(
   ]
   return () => {
     for (const end of ends) end()
+    try {
+      // Browsers drop the word being composed when a field is removed or reused.
+      if (missed && text() === composed) commit()
+    } catch (error) {
+      // Throwing from a cleanup function would unmount a React application.
+      reportError(error)
+    }
     if (caret) onSelect?.(undefined)
   }
 }

@@ -420,6 +420,16 @@ describe('useText', () => {
     expect(await field()).toMatchObject({ start: 7, end: 7 })
   })
 
+  it.each(['notes', 'all'] as const)('commits a composition when %s of another document are shown', async (name) => {
+    await page.focus('#field')
+    const ime = await page.context().newCDPSession(page)
+    await ime.send('Input.imeSetComposition', { text: 'に', selectionStart: 1, selectionEnd: 1 })
+    await show(name, `${id}-other`)
+    await notesAre('に')
+    const other = await page.evaluate(async (doc) => `${(await bench.here(doc)).root.notes}`, `${id}-other`)
+    expect({ other, errors }).toEqual({ other: '', errors: [] })
+  })
+
   it('takes back what was typed, and not what others wrote', async () => {
     await page.focus('#field')
     await page.keyboard.type('mine')
