@@ -156,7 +156,7 @@ function announce(
   server: JoineryServer,
   url: StoreUrl,
   { demo, demoPeople, command, jwks, jwtSecretFile, console }: ServeOptions,
-  { stdout, version }: Environment,
+  { stdout, stderr, version }: Environment,
 ): void {
   const heading = `Joinery ${version} is listening on ${server.url}\n`
   const access = server.loopbackOnly
@@ -179,4 +179,5 @@ function announce(
   ]
   // Under `joinery dev`, print only the heading, to leave room for the child command's output.
   stdout.write(command === undefined ? heading + details.join('\n') : heading)
+  if (command !== undefined && stderr.isTTY) stderr.write(`  console ${server.url}/console\n`)
 }

@@ -1,7 +1,7 @@
 /** `joinery dev`: a server together with a command that knows its address. */
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { command, joinery, serve, temporaryDirectory } from './joinery.ts'
+import { command, joinery, joineryHere, serve, temporaryDirectory } from './joinery.ts'
 
 const dev = (...words: readonly string[]) =>
   joinery(['dev', '--store', `sqlite:${join(temporaryDirectory(), 'dev.sqlite')}`, '--', ...words])
@@ -12,6 +12,13 @@ test('the command finds the server in JOINERY_URL, and joinery exits with its st
     code: 7,
     stdout: expect.stringMatching(/^Joinery \S+ is listening on http:\/\/127\.0\.0\.1:\d+\nAPI 200\n$/),
   })
+})
+
+test('prints the address of the console in a terminal', async () => {
+  const ask = `fetch(process.env.JOINERY_URL + '/console').then(({ ok }) => { process.exitCode = ok ? 0 : 1 })`
+  const args = ['dev', '--store', 'memory:', '--', process.execPath, '-e', ask]
+  const { code, stdout, stderr } = await joineryHere(args, {}, true)
+  expect([code, stderr]).toEqual([0, expect.stringContaining(`console ${/http:\S+/.exec(stdout)}/console\n`)])
 })
 
 test('reports a command that does not exist', async () => {
