@@ -71,7 +71,7 @@ ${markdown(structures)}
 
 ## Known limits
 
-Cases that were chosen because Joinery fails them. The [guide](../../docs/guides/rich-text.md#limits) lists further limits.
+Cases that were chosen because Joinery fails them. The [guide](../../docs/guides/rich-text/limits.md) lists further limits.
 
 ${markdown(limits)}
 

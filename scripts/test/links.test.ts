@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
+import { guideFiles } from '../vitest/guides.ts'
 
 const root = join(import.meta.dirname, '..', '..')
 const pages = markdownIn('')
@@ -39,11 +40,18 @@ function anchors(file: string): Set<string> {
 
 test.each(pages)('%s has no dead links', (page) => {
   const links = prose(join(root, page)).matchAll(/\]\((?!https?:|mailto:)([^)#\s]*)#?([^)\s]*)\)/g)
-  const dead = [...links].filter(([, path = '', anchor = '']) => {
+  const images = prose(join(root, page)).matchAll(/ src(?:set)?="([^"]+\.png)"/g)
+  const dead = [...links, ...images].filter(([, path = '', anchor = '']) => {
     const file = path === '' ? join(root, page) : join(root, dirname(page), path)
     return !existsSync(file) || (anchor !== '' && !anchors(file).has(anchor))
   })
   expect(dead.map(([link]) => link)).toEqual([])
+})
+
+test('each page of a guide is in its table of contents, so that its examples are tested', () => {
+  const guides = markdownIn('docs/guides')
+  const listed = guides.filter((page) => dirname(page) === 'docs/guides').flatMap(guideFiles)
+  expect(listed.toSorted()).toEqual(guides.map((page) => join(root, page)).toSorted())
 })
 
 test('paths in the pages exist', () => {
@@ -72,7 +80,7 @@ test('guides and protocols name limits, errors and metrics that exist', () => {
   const names =
     /`(\w+Max|joinery_\w+|(?:CATALOG|CLIENT|CLUSTER|CORE|DATA|NODE|REPLICATION|STORE|TRANSPORT)_[A-Z_]+[A-Z])`/g
   const unknown = pages
-    .filter((page) => /^(README|SECURITY|docs\/(guides|protocol|decisions)\/[\w-]+)\.md$/.test(page))
+    .filter((page) => /^(README|SECURITY|docs\/(guides|protocol|decisions)\/[\w/-]+)\.md$/.test(page))
     .flatMap((page) => [...prose(join(root, page)).matchAll(names)].map(([, name = '']) => `${page}: ${name}`))
     .filter((found) => !known.has(found.split(': ')[1]) && !/: (NODE_KEY|CLUSTER_URL)$/.test(found))
   expect(unknown).toEqual([])

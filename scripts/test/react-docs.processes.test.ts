@@ -3,18 +3,15 @@
  * says to print is printed.
  */
 import { execFile } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { codeBlocks } from '../vitest/guides.ts'
 
 const run = promisify(execFile)
 const root = join(import.meta.dirname, '..', '..')
-const read = (path: string) => readFileSync(join(root, path), 'utf8')
 let directory = ''
-
-const blocks = (page: string, language: string) =>
-  [...page.matchAll(new RegExp(`\`\`\`${language}\n([\\s\\S]*?)\`\`\``, 'g'))].map((match) => match[1] as string)
 
 beforeAll(() => {
   // Inside of the package `joinery`, which finds itself by its name.
@@ -53,10 +50,10 @@ declare const nodeId: string
 `
 
 test('every program compiles, strictly', async () => {
-  const programs = ['react', 'files'].flatMap((page) => blocks(read(`docs/guides/${page}.md`), 'tsx'))
+  const programs = ['react', 'files'].flatMap((page) => codeBlocks(`docs/guides/${page}.md`, 'tsx'))
   expect(programs.length).toBeGreaterThan(5)
   for (const page of ['client', 'files', 'modelling', 'permissions', 'rich-text']) {
-    programs.push(...blocks(read(`docs/guides/${page}.md`), 'ts'))
+    programs.push(...codeBlocks(`docs/guides/${page}.md`, 'ts'))
   }
   programs.push(given)
   for (const [i, program] of programs.entries()) writeFileSync(join(directory, `program-${i}.tsx`), program)
@@ -88,15 +85,15 @@ test('examples import what applications install', () => {
     'docs/guides/library.md',
     'docs/guides/react.md',
   ]
-  const programs = pages.flatMap((page) => ['js', 'ts', 'tsx'].flatMap((language) => blocks(read(page), language)))
+  const programs = pages.flatMap((page) => ['js', 'ts', 'tsx'].flatMap((language) => codeBlocks(page, language)))
   expect(programs.filter((program) => program.includes("from 'joinery")).length).toBeGreaterThan(15)
   expect(programs.filter((program) => program.includes('@joinery/'))).toEqual([])
 })
 
 test('every program prints what the page says', async () => {
-  const page = read('docs/guides/react.md')
-  const programs = blocks(page, 'js')
-  const outputs = blocks(page, 'text')
+  const page = 'docs/guides/react.md'
+  const programs = codeBlocks(page, 'js')
+  const outputs = codeBlocks(page, 'text')
   expect(programs.length).toBeGreaterThan(0)
   expect(programs.length).toBe(outputs.length)
   for (const [i, program] of programs.entries()) {

@@ -1,10 +1,11 @@
-// Release test: compiles and starts the programs of the README.
+// Release test: compiles and starts the programs of the guides.
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { joineryCommand } from '@joinery/test-servers'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { codeBlocks } from '../vitest/guides.ts'
 
 /** Pages that promise output: every command and program in them is run, and what it prints is compared. */
 const run = promisify(execFile)
@@ -12,11 +13,6 @@ const root = join(import.meta.dirname, '..', '..')
 let server: ChildProcess
 let url = ''
 let directory = ''
-
-function blocks(page: string, language: string): string[] {
-  const text = readFileSync(join(root, page), 'utf8')
-  return [...text.matchAll(new RegExp(`\`\`\`${language}\n([\\s\\S]*?)\`\`\``, 'g'))].map((match) => match[1] as string)
-}
 
 /** What differs from run to run is written as an ellipsis. */
 function mask(output: string): string {
@@ -54,7 +50,7 @@ afterAll(async () => {
 
 describe('the tour', () => {
   test('by curl prints what it says', async () => {
-    const lines = blocks('docs/guides/getting-started.md', 'console').join('\n').split('\n')
+    const lines = codeBlocks('docs/guides/getting-started.md', 'console').join('\n').split('\n')
     let commands = 0
     for (const [i, line] of lines.entries()) {
       if (!line.startsWith('$ ')) continue
@@ -69,15 +65,15 @@ describe('the tour', () => {
 
 describe('programs', () => {
   test.each([
-    'README.md',
+    'docs/guides/getting-started.md',
     'docs/guides/client.md',
     'docs/guides/files.md',
     'docs/guides/library.md',
     'docs/guides/modelling.md',
     'docs/guides/rich-text.md',
   ])('those of %s print what it says', async (page) => {
-    const programs = blocks(page, 'js')
-    const outputs = blocks(page, 'text')
+    const programs = codeBlocks(page, 'js')
+    const outputs = codeBlocks(page, 'text')
     expect(programs.length).toBeGreaterThan(0)
     expect(programs.length).toBe(outputs.length)
     for (const [i, program] of programs.entries()) {

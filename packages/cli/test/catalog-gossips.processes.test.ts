@@ -1,6 +1,6 @@
 // Release test: needs Serf.
 /**
- * "Beside Serf" and "Beside libp2p" of docs/guides/catalog.md, with real agents and peers: runs the commands in order
+ * docs/guides/catalog/gossip.md, with real agents and peers: runs the commands in order
  * and compares the output. Then one node receives many writes, which all nodes must get.
  *
  * `JOINERY_SOAK=1 npx vitest run packages/cli/test/catalog-gossips.processes.test.ts --reporter verbose` uses more
@@ -56,7 +56,9 @@ test.for([
   'nodes beside %s find each other, and all have what one was given at once',
   { timeout: 180_000 },
   async ([gossip, commands], { annotate }) => {
-    const [, section = ''] = readFileSync(join(ROOT, 'docs/guides/catalog.md'), 'utf8').split(`## Beside ${gossip}\n`)
+    const [, section = ''] = readFileSync(join(ROOT, 'docs/guides/catalog/gossip.md'), 'utf8').split(
+      `## Beside ${gossip}\n`,
+    )
     const page = await withFreePorts(section.split('\n## ')[0] as string)
     const blocks = [...page.matchAll(BLOCK)]
     expect([blocks.length, page.match(/^```bash/gm)?.length]).toEqual([commands, commands])

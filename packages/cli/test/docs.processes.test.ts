@@ -3,12 +3,11 @@
  * `JOINERY_UPDATE_DOCS=1 npx vitest run packages/cli/test/docs.processes.test.ts` updates the output.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { guideFiles } from '../../../scripts/vitest/guides.ts'
 import { printed } from './documented.ts'
-import { command, ROOT, serve } from './joinery.ts'
+import { command, serve } from './joinery.ts'
 
-const FILE = join(ROOT, 'docs/guides/http-api.md')
 const EXAMPLE = /```sh\n([\s\S]*?)```\n```json(?: status=(\d+))?\n([\s\S]*?)```/g
 
 /** Defines the names that the page uses, and prints the status after each response. */
@@ -35,15 +34,14 @@ function shownOf(got: unknown, answer: string): unknown {
   return Object.fromEntries(Object.entries(got as object).filter(([name]) => name in shown))
 }
 
-test('every command of docs/guides/http-api.md answers what the page says', async () => {
-  const server = await serve(['--store', 'memory:'])
-  const page = readFileSync(FILE, 'utf8')
+/** Runs the examples of one page, and returns their number. */
+async function runExamples(file: string, url: string): Promise<number> {
+  const page = readFileSync(file, 'utf8')
   const examples = [...page.matchAll(EXAMPLE)]
-  expect(examples.length).toBeGreaterThan(35)
-  expect(page.match(/^```sh\n/gm)).toHaveLength(examples.length)
+  expect(page.match(/^```sh\n/gm) ?? []).toHaveLength(examples.length)
   let written = page
   for (const [whole, script = '', status = '', answer = ''] of examples) {
-    const { stdout } = await command('bash', ['-c', prelude + script], { BASE: server.url })
+    const { stdout } = await command('bash', ['-c', prelude + script], { BASE: url })
     const split = stdout.lastIndexOf('\n')
     const got = shownOf(JSON.parse(stdout.slice(0, split)), answer)
     if (process.env.JOINERY_UPDATE_DOCS) {
@@ -54,5 +52,13 @@ test('every command of docs/guides/http-api.md answers what the page says', asyn
     expect(stdout.slice(split + 1), `${script}${stdout}`).toBe(status)
     expect(settled(got), script).toEqual(settled(JSON.parse(answer)))
   }
-  if (process.env.JOINERY_UPDATE_DOCS) writeFileSync(FILE, written)
+  if (process.env.JOINERY_UPDATE_DOCS) writeFileSync(file, written)
+  return examples.length
+}
+
+test('every command of docs/guides/http-api.md answers what the page says', async () => {
+  const { url } = await serve(['--store', 'memory:'])
+  let count = 0
+  for (const file of guideFiles('docs/guides/http-api.md')) count += await runExamples(file, url)
+  expect(count).toBeGreaterThan(35)
 })

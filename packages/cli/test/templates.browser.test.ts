@@ -9,6 +9,7 @@ import { freePort } from '@joinery/test-servers'
 import type { BrowserContext, Page } from 'playwright-core'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { startBrowser, type TestBrowser } from '../../../scripts/browser/chromium.ts'
+import { codeBlocks } from '../../../scripts/vitest/guides.ts'
 import { type Application, interrupt, newApplication, printed } from './application.ts'
 
 const APPLICATION_MS = 600_000
@@ -57,6 +58,7 @@ async function worksWithoutStorage(url: string, items: readonly string[]): Promi
   const page = await open(url, context)
   await showsItems(page, items)
   await expect.poll(() => warningIn(page)).not.toBe('')
+  await context.close()
 }
 
 async function checkAndBuild(application: Application): Promise<void> {
@@ -71,6 +73,17 @@ async function buildGuide(application: Application, name: string): Promise<void>
   expect(files.length).toBe(guide.match(/```\w/g)?.length)
   for (const [, path = '', code = ''] of files) writeFileSync(join(application.folder, path), code)
   await application.run('npm', 'run', 'build')
+}
+
+async function tryReadme(application: Application): Promise<void> {
+  writeFileSync(join(application.folder, 'src/app.tsx'), codeBlocks('README.md', 'tsx').join(''))
+  await application.run('npm', 'run', 'build')
+  const dev = application.start('npm', 'run', 'dev', '--', '--port', `${await freePort()}`)
+  const url = await printed(dev, /Local:\s+(http:\S+)/)
+  const ann = await open(url, browser.context)
+  const bo = await open(url, await browser.browser.newContext())
+  await ann.getByLabel('Notes').fill('Bring bread')
+  await expect.poll(() => bo.getByLabel('Notes').inputValue()).toBe('Bring bread')
 }
 
 test.each(['react', 'vue', 'svelte', ...(isSoak ? ['next', 'vanilla'] : [])])(
@@ -106,7 +119,9 @@ test.each(['react', 'vue', 'svelte', ...(isSoak ? ['next', 'vanilla'] : [])])(
     for (const page of [ann, annToo, bo]) await showsItems(page, ['oat milk, please', 'bread'])
     await statusIs(bo, 'Saved')
     await worksWithoutStorage(url, ['oat milk, please', 'bread'])
+    for (const page of [ann, annToo, bo]) await page.close()
     await interrupt(second)
+    if (template === 'react') await tryReadme(application)
     if (template === 'vue' || template === 'svelte') await buildGuide(application, template)
   },
   APPLICATION_MS,

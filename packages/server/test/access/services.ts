@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { type JWTPayload, SignJWT } from 'jose'
 import { listenForJson } from './issuer.ts'
 
-const GUIDE = join(import.meta.dirname, '..', '..', '..', '..', 'docs/guides/sign-in.md')
+const GUIDE = join(import.meta.dirname, '..', '..', '..', '..', 'docs/guides/sign-in/services.md')
 
 export interface Service {
   /** Its heading in the guide. */
@@ -175,7 +175,7 @@ export const services: readonly Service[] = [
 
 /** The arguments of `joinery serve` below a heading of the guide. */
 function flagsInGuide(name: string): string[] {
-  const section = readFileSync(GUIDE, 'utf8').split(`\n### ${name}\n`)[1] ?? ''
+  const section = readFileSync(GUIDE, 'utf8').split(`\n## ${name}\n`)[1] ?? ''
   const [, command = ''] = /```text\njoinery serve ([\s\S]*?)```/.exec(section) ?? []
   return command.split(/[\s\\]+/).filter((word) => word !== '')
 }

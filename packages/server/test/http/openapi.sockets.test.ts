@@ -1,7 +1,7 @@
 /** `/openapi.json` is OpenAPI 3.1, closed in itself, and says what the server does. */
-import { readFileSync } from 'node:fs'
 import { conditionErrors } from '@joinery/http'
 import { beforeAll, describe, expect, test } from 'vitest'
+import { readGuide } from '../../../../scripts/vitest/guides.ts'
 import { quotaErrors } from '../../src/documents/errors.ts'
 import { errorTable } from '../../src/errors.ts'
 import { fileErrors } from '../../src/features/files/errors.ts'
@@ -111,7 +111,7 @@ test('examples pass the schemas they stand in', () => {
 })
 
 describe('docs/guides/http-api.md', () => {
-  const text = readFileSync(new URL('../../../../docs/guides/http-api.md', import.meta.url), 'utf8')
+  const text = readGuide('docs/guides/http-api.md')
 
   test.each(Object.entries(codes))('%s is in the table of errors, with its status', (code, { status }) => {
     expect(text).toMatch(new RegExp(`\\| \`${code}\` \\| ${status} \\|`))
@@ -132,6 +132,6 @@ describe('docs/guides/http-api.md', () => {
   })
 
   test.each(documentTypes)('%s has its section', (type) => {
-    expect(text).toMatch(new RegExp(`^### .*\`${type}\``, 'm'))
+    expect(text).toMatch(new RegExp(`^## .*\`${type}\``, 'm'))
   })
 })
