@@ -107,14 +107,17 @@ function loaded(bench, { end }, bytes) {
 }
 
 /** Most engines send updates as they are. */
-const PLAIN = { send: (update) => update, receive: (message) => message }
+const plain = (author, reader) => ({
+  send: (mutate) => author.change(mutate),
+  receive: (message) => reader.apply(message),
+})
 
 function synced(bench, edits) {
   const [author, reader] = [bench.open('text', 0), bench.open('text', 1)]
-  const { send, receive } = bench.peer.connect?.() ?? PLAIN
+  const { send, receive } = (bench.peer.connect ?? plain)(author, reader)
   const pass = (mutate) => {
-    const message = send(author.change(mutate))
-    reader.apply(receive(message))
+    const message = send(mutate)
+    receive(message)
     return message.length
   }
   bench.time('session', {

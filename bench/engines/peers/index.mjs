@@ -10,8 +10,8 @@
  *   objects           whether the values of a map may be objects
  *   open(kind, index, id)     an empty replica, the same document for every index; `id` names another one
  *   load(kind, bytes, index)
- *   connect()         where updates have another form on a connection that keeps the order:
- *   `{ send(update), receive(message) }`
+ *   connect(from, to) where updates have another form on a connection that keeps the order:
+ *   `{ send(mutate), receive(message) }`
  *   mergesUpdates     whether states cannot be merged, so that updates must be
  *   stores            false where the stored form is not measured
  *   wasm              its WebAssembly files, which a bundler does not count

@@ -18,6 +18,10 @@ class Replica {
     this.#field = doc.root[FIELDS[kind]]
   }
 
+  get doc() {
+    return this.#doc
+  }
+
   change(mutate) {
     return this.#doc.change(mutate)
   }
@@ -115,14 +119,20 @@ class Replica {
   }
 }
 
-/** What is sent over a connection, from the version on that has it. */
+/** Passes records through short bundles, as the client SDK does. Older checkouts pass bytes. */
 function connectionOf({ ShortBundleReader, ShortBundleWriter }) {
   if (ShortBundleWriter === undefined) return undefined
-  return () => {
+  return ({ doc: from }, { doc: to }) => {
     const [writer, reader] = [new ShortBundleWriter(), new ShortBundleReader()]
+    if (from.transact === undefined) {
+      return {
+        send: (mutate) => writer.write([from.change(mutate)]).bytes,
+        receive: (message) => to.apply(reader.read(message)),
+      }
+    }
     return {
-      send: (update) => writer.write([update]).bytes,
-      receive: (message) => reader.read(message),
+      send: (mutate) => writer.write([from.transact(mutate)]).bytes,
+      receive: (message) => to.applyAll(reader.readRecords(message)),
     }
   }
 }

@@ -42,6 +42,7 @@ export {
   type Head,
   openChange,
   readChange,
+  type ChangeRecord,
 } from './document/change.ts'
 export { HybridClock, type HybridClockOptions } from './causality/hybrid-clock.ts'
 export { GCounter } from './types/g-counter.ts'

@@ -4,9 +4,10 @@
  */
 import {
   type Actor,
+  type ChangeRecord,
   CoreError,
   type FieldSpecs,
-  openChange,
+  readChange,
   type Schema,
   SchemaDoc,
   type Seed,
@@ -252,9 +253,9 @@ export class LocalCopy<S extends FieldSpecs> {
       position: undefined,
       remote: undefined,
       refusal: undefined,
-      unsubscribe: doc.subscribe(({ origin, header, bytes, patches }) => {
+      unsubscribe: doc.subscribe(({ origin, header, record, patches }) => {
         // Queue the change before notifying listeners, since their own changes would depend on it.
-        if ((origin === 'local' || this.#isTaking) && bytes !== undefined) this.#add(state, bytes)
+        if ((origin === 'local' || this.#isTaking) && record !== undefined) this.#add(state, record)
         this.#isTaking = false
         // The author of this change has sent the seed, or will.
         state.seed = undefined
@@ -285,12 +286,12 @@ export class LocalCopy<S extends FieldSpecs> {
   queueSeed(state: ReplicaState<S> = this.#state): void {
     const { seed } = state
     state.seed = undefined
-    if (seed !== undefined) this.#add(state, seed)
+    if (seed !== undefined) this.#add(state, readChange(seed))
   }
 
-  #add(state: ReplicaState<S>, bytes: Uint8Array): void {
+  #add(state: ReplicaState<S>, record: ChangeRecord): void {
     if (state.seed !== undefined) this.queueSeed(state)
-    const change = localChange(bytes, this.#nextOrder(), 'made')
+    const change = localChange(record, this.#nextOrder(), 'made')
     state.pending.push(change)
     this.#write(change)
   }
@@ -333,14 +334,15 @@ export class LocalCopy<S extends FieldSpecs> {
    */
   take(bytes: Uint8Array): boolean {
     const { doc } = this.#state
-    const { actor, first, length, deps } = openChange(bytes).header
+    const record = readChange(bytes)
+    const { actor, first, length, deps } = record.header
     const isKnown = (): boolean => doc.known(actor) >= first + length - 1
     if (isKnown()) return true
     // Check dependencies first: a change that is buffered and applied later would never be queued for sending.
     if (doc.known(actor) < first - 1 || deps.some((dep) => doc.known(dep.actor) < dep.counter)) return false
     this.#isTaking = true
     try {
-      doc.apply(bytes)
+      doc.applyAll([record])
     } finally {
       this.#isTaking = false
     }

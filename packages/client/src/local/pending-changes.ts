@@ -2,7 +2,7 @@
  * Local changes that the server has not stored. Each document has one list, oldest first, shared by the storage, the
  * session and other tabs. A change goes from `made` to `written` to `sent`, and is removed once acknowledged.
  */
-import { editedPlace, isSeedActor, openChange } from '@joinery/core'
+import { type ChangeRecord, editedPlace, isSeedActor, readChange } from '@joinery/core'
 import type { Outgoing, PendingChange } from '@joinery/sync'
 
 export interface LocalChange extends PendingChange {
@@ -16,11 +16,16 @@ export interface LocalChange extends PendingChange {
   readonly place: string | undefined
 }
 
-export function localChange(bytes: Uint8Array, order: number, state: LocalChange['state']): LocalChange {
-  const change = openChange(bytes)
-  const { actor, first, length, timeMicros } = change.header
-  const place = editedPlace(change)
-  return { bytes, actor, first, last: first + length - 1, timeMicros, order, state, restamped: false, place }
+export function localChange(
+  change: Uint8Array | ChangeRecord,
+  order: number,
+  state: LocalChange['state'],
+): LocalChange {
+  const record = ArrayBuffer.isView(change) ? readChange(change) : change
+  const bytes = ArrayBuffer.isView(change) ? change : change.bytes
+  const { actor, first, length, timeMicros } = record.header
+  const place = editedPlace(record)
+  return { bytes, record, actor, first, last: first + length - 1, timeMicros, order, state, restamped: false, place }
 }
 
 /** Returns whether the first change is a seed. A seed precedes the first edit and does not count as one. */

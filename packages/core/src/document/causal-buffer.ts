@@ -10,7 +10,7 @@ import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
 import { pushTo } from '../lists.ts'
 import { firstWhere } from '../search.ts'
-import { type Change, lastOf } from './change.ts'
+import { type ChangeRecord, lastOf } from './change.ts'
 
 /** A range of an actor's counters, `from..to`, that this replica is missing. */
 export interface MissingRange {
@@ -22,14 +22,14 @@ export interface MissingRange {
 interface Filed {
   /** The change waits until this counter of the actor is known. */
   readonly counter: number
-  readonly change: Change
+  readonly change: ChangeRecord
 }
 
 /** A shared empty map. Most documents never buffer a change, so the real maps are created lazily. */
 const NOTHING = new Map<never, never>()
 
 export class CausalBuffer {
-  #waiting: Map<string, Change> = NOTHING
+  #waiting: Map<string, ChangeRecord> = NOTHING
   /** Buffered changes, keyed by the actor they await. Sorted by descending counter, so removal is from the end. */
   #filed: Map<ActorId, Filed[]> = NOTHING
   #bytes = 0
@@ -44,12 +44,12 @@ export class CausalBuffer {
     return false
   }
 
-  changes(): readonly Change[] {
+  changes(): readonly ChangeRecord[] {
     return this.#waiting.size === 0 ? NONE : [...this.#waiting.values()]
   }
 
   /** Replaces the buffered changes during a rollback, so that released changes are buffered again. */
-  restore(changes: readonly Change[], needOf: (change: Change) => Dot | undefined): void {
+  restore(changes: readonly ChangeRecord[], needOf: (change: ChangeRecord) => Dot | undefined): void {
     this.#waiting = NOTHING
     this.#filed = NOTHING
     this.#bytes = 0
@@ -60,7 +60,7 @@ export class CausalBuffer {
   }
 
   /** Returns the buffered change that starts at the same dot as `change`, if any. */
-  duplicateOf(change: Change): Change | undefined {
+  duplicateOf(change: ChangeRecord): ChangeRecord | undefined {
     return this.#waiting.get(keyOf(change))
   }
 
@@ -73,7 +73,7 @@ export class CausalBuffer {
   }
 
   /** Buffers a change until `need` is known. Returns false for a duplicate. Call `requireRoom` first. */
-  add(change: Change, need: Dot): boolean {
+  add(change: ChangeRecord, need: Dot): boolean {
     const key = keyOf(change)
     if (this.#waiting.has(key)) return false
     if (this.#waiting === NOTHING) {
@@ -89,7 +89,7 @@ export class CausalBuffer {
   }
 
   /** Removes and returns the changes that were waiting for one of the actor's counters up to `known`. */
-  release(actor: ActorId, known: number): Change[] {
+  release(actor: ActorId, known: number): ChangeRecord[] {
     const filed = this.#filed.get(actor)
     if (filed === undefined) return []
     const released = filed.splice(placeOf(filed, known)).map(({ change }) => change)
@@ -110,7 +110,7 @@ export class CausalBuffer {
     const want = (actor: ActorId, counter: number): void => {
       if (counter > Math.max(known(actor), wanted.get(actor) ?? 0)) wanted.set(actor, counter)
     }
-    const own = new Map<ActorId, Change[]>()
+    const own = new Map<ActorId, ChangeRecord[]>()
     for (const change of this.#waiting.values()) {
       const { actor, first, deps } = change.header
       want(actor, first - 1)
@@ -121,9 +121,9 @@ export class CausalBuffer {
   }
 }
 
-const NONE: readonly Change[] = []
+const NONE: readonly ChangeRecord[] = []
 
-function keyOf({ header }: Change): string {
+function keyOf({ header }: ChangeRecord): string {
   return `${header.first}@${header.actor}`
 }
 
@@ -133,7 +133,7 @@ function placeOf(filed: readonly Filed[], counter: number): number {
 }
 
 /** Returns the parts of a range that are not covered by `own`, the actor's buffered changes. */
-function gaps(own: Change[], { actor, from, to }: MissingRange): MissingRange[] {
+function gaps(own: ChangeRecord[], { actor, from, to }: MissingRange): MissingRange[] {
   own.sort((a, b) => a.header.first - b.header.first)
   const waiting = own.flatMap(({ header }) => [header.first, lastOf(header)])
   const missing: MissingRange[] = []

@@ -73,12 +73,6 @@ export class ChangeLog {
     this.#byteLength += to - from
   }
 
-  /** Trims the buffer most recently passed to `adopt` to `length`, releasing the bytes that the log does not use. */
-  cutLast(slab: Uint8Array, length: number): void {
-    const last = this.#slabs.length - 1
-    if (this.#slabs[last] === slab) this.#slabs[last] = slab.slice(0, length)
-  }
-
   /** Returns the bytes of a change, as a view of a buffer shared with other changes. */
   bytes(index: number): Uint8Array {
     const entries = this.#entries

@@ -1,8 +1,7 @@
 /** Decodes and applies incoming changes, reusing one reader and decoder for all of them. */
 import { packDot } from '../causality/dot.ts'
-import { checksumOf } from '../codec/checksum.ts'
 import { Reader } from '../codec/reader.ts'
-import { borrowView } from '../codec/words.ts'
+import { viewOf } from '../codec/words.ts'
 import { FAST_PATHS } from '../fast-paths.ts'
 import { Decoder } from '../kernel/codec.ts'
 import type { Container, ContainerSite } from '../kernel/container.ts'
@@ -11,8 +10,9 @@ import { Interval } from '../kernel/dots.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
 import type { Beginning } from './beginnings.ts'
-import { type ChangeHeader, readHeader } from './change.ts'
-import { readRecord } from './change-record.ts'
+import { bytesOf, type ChangeRecord, readRecord } from './change.ts'
+import type { ChangeLog } from './change-log.ts'
+import { STAGED_BYTES_MAX } from './change-log-layout.ts'
 import type { Past } from './past.ts'
 
 const NO_BYTES = new Uint8Array(0)
@@ -21,14 +21,12 @@ export class ChangeReader {
   readonly #site: ContainerSite
   readonly #past: Past
   readonly #root: Container
-  /** A reader limited to the bytes of the change last passed to `open`. */
+  /** Reads the log's copy of the open change. Containers may keep views of that copy. */
   readonly reader: Reader = new Reader(NO_BYTES)
   readonly #claim = new Interval(0, 0)
   readonly #input: Decoder<ContainerSite>
-  /** The offset, header prefix and checksum of the open change. */
+  /** The offset of the open change in the reader's buffer. */
   from = 0
-  #beginning!: Beginning
-  check = 0
   /** The header prefix of the last applied change. Set only while `#input` still holds its actors. */
   #applied: Beginning | undefined
 
@@ -39,42 +37,44 @@ export class ChangeReader {
     this.#input = new Decoder(this.reader, site, { actors: [SELF], claim: this.#claim, ownLast: 0 })
   }
 
-  /** Reads the header of the change in `from..to`. `view` is a view of `bytes`. Throws `CORE_DECODE_*`. */
-  open(bytes: Uint8Array, from: number, to: number, view: DataView): ChangeHeader {
-    const reader = this.reader
-    reader.restart(bytes, from, to)
-    const record = readRecord(reader, view, this.#site.actors)
-    this.from = from
-    this.#beginning = record.beginning
-    this.check = checksumOf(view, from, to, record.beginning.start)
-    return readHeader(reader, record)
+  /** Copies a change for the log and returns its record. Throws `CORE_DECODE_*`. */
+  open(change: Uint8Array | ChangeRecord, log: ChangeLog): ChangeRecord {
+    const bytes = bytesOf(change)
+    const { reader } = this
+    const { writer } = log.slab
+    const isStaged = bytes.length <= STAGED_BYTES_MAX
+    this.from = isStaged ? log.stage(bytes) : 0
+    reader.restart(isStaged ? writer.bytes : new Uint8Array(bytes), this.from, this.from + bytes.length)
+    if (change !== bytes) return change as ChangeRecord
+    return readRecord(bytes, reader, isStaged ? writer.view() : viewOf(reader.bytes), this.#site.actors)
   }
 
-  /** Whether the open change belongs to this document, is its author's next change, and has all dependencies. */
-  isNext(header: ChangeHeader, incarnation: string): boolean {
+  /** Whether a change belongs to this document, is its author's next change, and has all dependencies. */
+  isNext({ prefix, header }: ChangeRecord, incarnation: string): boolean {
     const site = this.#site
-    const isRepeated = this.#beginning === this.#applied
+    const isRepeated = prefix === this.#applied
     if (!isRepeated && header.incarnation !== incarnation) return false
     const author = isRepeated ? this.#input.author : site.actors.find(header.actor)
     return (author !== SELF || site.resuming) && this.#past.isNext(author, header)
   }
 
   /** Validates a change without applying it. Its dependencies may be missing. Throws `CORE_DECODE_*`. */
-  validate(bytes: Uint8Array): void {
-    this.#begin(this.open(bytes, 0, bytes.length, borrowView(bytes)), false)
+  validate(record: ChangeRecord): void {
+    this.reader.restart(record.bytes, 0, record.bytes.length)
+    this.#begin(record, record.payloadAt, false)
     this.#read()
   }
 
   /** Applies the open change, and returns the index of its author. Throws `CORE_DECODE_*`, with nothing changed. */
-  perform(header: ChangeHeader): number {
+  perform(record: ChangeRecord): number {
     const input = this.#input
-    const { at } = this.reader
-    this.#begin(header, true)
+    const at = this.from + record.payloadAt
+    this.#begin(record, at, true)
     if (!FAST_PATHS || input.strangers !== undefined || !this.#root[$.joinPlain](input)) {
       this.reader.at = at
       this.#read()()
     }
-    this.#applied = this.#beginning
+    this.#applied = record.prefix
     return input.author as number
   }
 
@@ -83,12 +83,14 @@ export class ChangeReader {
     return this.#input.opaque
   }
 
-  /** Prepares the decoder for the payload of the open change. */
-  #begin(header: ChangeHeader, isDue: boolean): void {
+  /** Prepares the decoder for the payload of a change. */
+  #begin(record: ChangeRecord, payloadAt: number, isDue: boolean): void {
+    const { header } = record
     const input = this.#input
     const site = this.#site
     input.strangers = undefined
-    if (this.#beginning !== this.#applied) this.#internActors(header)
+    this.reader.at = payloadAt
+    if (record.prefix !== this.#applied) this.#internActors(record)
     input.first = header.first
     input.time = header.timeMicros
     input.ownLast = site.resuming ? Number.POSITIVE_INFINITY : site.last
@@ -100,16 +102,16 @@ export class ChangeReader {
     this.#claim.to = this.#claim.from + header.length - 1
   }
 
-  #internActors({ deps }: ChangeHeader): void {
+  #internActors({ actors, header }: ChangeRecord): void {
     const input = this.#input
     const table = this.#site.actors
     const met = table.ids.length
     this.forget()
-    input.actors = this.#beginning.actors.map((id) => table.intern(id))
+    input.actors = actors.map((id) => table.intern(id))
     input.author = input.actors[0]
     if (table.ids.length === met || input.actors.length === 1) return
     input.strangers = new Set(input.actors.slice(1).filter((actor) => actor >= met))
-    for (const { actor } of deps) input.strangers.delete(table.intern(actor))
+    for (const { actor } of header.deps) input.strangers.delete(table.intern(actor))
   }
 
   /** Reads the payload. */

@@ -13,8 +13,19 @@ import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
 import { type Beginning, readBeginning } from './beginnings.ts'
-import { type ChangeNote, flagsOf, openChange, writeNote } from './change.ts'
-import { writeRecord } from './change-record.ts'
+import {
+  type ChangeHeader,
+  type ChangeNote,
+  type ChangeRecord,
+  flagsOf,
+  type Head,
+  headerOf,
+  NO_DEPS,
+  readChange,
+  withBytes,
+  writeLink,
+  writeNote,
+} from './change.ts'
 import type { Replica } from './replica.ts'
 
 /** The empty metadata of a change made without options. */
@@ -27,6 +38,9 @@ export class ChangeWriter {
   /** The header prefix of the previous change, and the indices of its actors. */
   #beginning: Beginning | undefined
   #table: readonly number[] = [SELF]
+  /** Offsets in the header that was written last. */
+  #depsAt = 0
+  #noteAt = 0
 
   constructor(replica: Replica) {
     this.#replica = replica
@@ -34,10 +48,10 @@ export class ChangeWriter {
   }
 
   /**
-   * Records the change in the log and the causal history, and returns a view of its bytes. Throws `CORE_LIMIT_EXCEEDED`
+   * Appends the change to the log and the causal history, and returns its record. Throws `CORE_LIMIT_EXCEEDED`
    * above `limits.changeBytesMax`, and `CORE_DECODE_*` for a note that peers would reject.
    */
-  write(given: ChangeNote): Uint8Array {
+  write(given: ChangeNote): ChangeRecord {
     const { site, past, root, history } = this.#replica
     const { log } = history
     const { slab } = log
@@ -49,19 +63,27 @@ export class ChangeWriter {
     out.restart()
     // The header lists the payload's actors. Write it up front only if the author is likely to be the sole actor.
     const isAlone = FAST_PATHS && this.#table.length === 1 && past.isLinear(SELF)
-    if (isAlone) this.#writeHeader(note)
+    let header = isAlone ? this.#writeHeader(note, NO_DEPS) : undefined
     const payloadAt = writer.length
     root[$.writePending](out)
-    if (!isAlone || out.table.length > 1) this.#replaceHeader(from, payloadAt, note)
-    const { start } = this.#beginning as Beginning
+    if (header === undefined || out.table.length > 1) header = this.#replaceHeader(from, payloadAt, note)
     const bytes = slab.since(from)
     if (bytes.length > limits.changeBytesMax) refuse('CORE_LIMIT_EXCEEDED', 'limits.changeBytesMax exceeded')
-    if (given !== NO_NOTE) openChange(bytes)
     seal?.sign(bytes)
+    // Metadata comes from the application, so read it back as a peer would.
+    const record = this.#beginning?.flags === 0 ? this.#recordOf(header, bytes) : readChange(bytes)
     log.adopt(writer.bytes, from, writer.length, SELF, site.last)
     if (!past.isOnlyHead(SELF)) past.followAll()
-    past.append(SELF, site.last, checksumOf(writer.view(), from, writer.length, start), site.time())
-    return bytes
+    past.append(SELF, site.last, record.check, header.timeMicros)
+    return record
+  }
+
+  #recordOf(header: ChangeHeader, bytes: Uint8Array): ChangeRecord {
+    const { writer } = this.#out
+    const prefix = this.#beginning as Beginning
+    const noteAt = this.#noteAt
+    const check = checksumOf(writer.view(), writer.length - bytes.length, writer.length, prefix.start)
+    return withBytes({ header, prefix, depsAt: this.#depsAt, noteAt, payloadAt: noteAt, check }, bytes)
   }
 
   /** Discards the pending state of a change that had no effect. */
@@ -72,30 +94,40 @@ export class ChangeWriter {
     this.#out.writer.length = from
   }
 
-  #replaceHeader(from: number, payloadAt: number, note: ChangeNote): void {
+  #replaceHeader(from: number, payloadAt: number, note: ChangeNote): ChangeHeader {
     const { past } = this.#replica
     const out = this.#out
     const { writer } = out
     const payload = writer.bytes.slice(payloadAt, writer.length)
     writer.length = from
-    const deps: number[] = []
-    for (const actor of past.headsBut(SELF)) deps.push(out.reference(actor), past.context.prefix(actor))
-    this.#writeHeader(note, deps)
+    const heads = past.headsBut(SELF)
+    const deps = heads.map((actor) => past.head(actor))
+    const references = heads.map((actor) => out.reference(actor))
+    const header = this.#writeHeader(note, deps, references)
     writer.append(payload)
+    return header
   }
 
-  /** @param deps the dependencies, as flat pairs of actor reference and counter. */
-  #writeHeader(note: ChangeNote, deps?: readonly number[]): void {
+  /** @param references the reference number of each dependency's actor. */
+  #writeHeader(note: ChangeNote, deps: readonly Head[], references?: readonly number[]): ChangeHeader {
     const { site, past } = this.#replica
     const { writer } = this.#out
+    const from = writer.length
     const flags = note === NO_NOTE ? 0 : flagsOf(note)
-    const beginning = this.#repeated(flags) ?? this.#begin(flags)
+    const prefix = this.#repeated(flags) ?? this.#begin(flags)
     const { first, last } = site
     const previous = past.checks[SELF] ?? 0
-    writeRecord(writer, { beginning, first, length: last - first + 1, previous, timeMicros: site.time() })
-    writer.varint((deps?.length ?? 0) >> 1)
-    if (deps !== undefined) for (let i = 0; i < deps.length; i += 1) writer.varint(deps[i] as number)
+    const header = headerOf(prefix, { first, length: last - first + 1, previous, timeMicros: site.time() }, deps)
+    writeLink(writer, prefix, header)
+    this.#depsAt = writer.length - from
+    writer.varint(deps.length)
+    for (let i = 0; i < deps.length; i += 1) {
+      writer.varint(references?.[i] as number)
+      writer.varint((deps[i] as Head).counter)
+    }
+    this.#noteAt = writer.length - from
     if (flags !== 0) writeNote(writer, note)
+    return header
   }
 
   /** Returns the header prefix of the previous change if this change can reuse it. */

@@ -8,16 +8,16 @@
 
 import type { ActorId, ActorTable } from '../causality/actor.ts'
 import { readBlock, writeBlock } from '../codec/blocks.ts'
-import { checksum32 } from '../codec/checksum.ts'
-import { Reader } from '../codec/reader.ts'
+import { checksumOf } from '../codec/checksum.ts'
+import { plainBytes, Reader } from '../codec/reader.ts'
 import { isWellFormed, takesMore } from '../codec/utf8.ts'
 import { borrowView } from '../codec/words.ts'
-import type { Writer } from '../codec/writer.ts'
+import { putVarint, type Writer } from '../codec/writer.ts'
 import { refuse } from '../errors.ts'
 import { checkMicros } from '../kernel/registers/writes.ts'
 import * as limits from '../limits.ts'
+import { type Beginning, readBeginning } from './beginnings.ts'
 import { AUTHOR, MESSAGE, SCHEMA_VERSION, SIGNATURE } from './change-layout.ts'
-import { type ChangeRecord, readRecord } from './change-record.ts'
 
 /** A point in the history of one actor. */
 export interface Head {
@@ -109,31 +109,97 @@ export interface CheckedChange extends Change {
   readonly check: number
 }
 
-/** Reads the header of a change and leaves the payload alone. Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`. */
-export function readChange(bytes: Uint8Array): CheckedChange {
-  return { ...openChange(bytes), check: checksum32(bytes) }
+/**
+ * A decoded change. Documents and short bundles return and accept records, so that a change is parsed and hashed at
+ * most once in a process. A record is valid only while its `bytes` are unmodified.
+ */
+export interface ChangeRecord extends CheckedChange {
+  /** The decoded header prefix. Treat it as opaque. */
+  readonly prefix: Beginning
+  /** The byte offsets of the dependencies and of the optional metadata. */
+  readonly depsAt: number
+  readonly noteAt: number
 }
+
+/** The fields that all copies of a change have in common. */
+export type Decoded = Omit<ChangeRecord, 'bytes' | 'actors' | 'beginning'>
+
+/** Creates the record for one copy of a change. */
+export function withBytes(
+  { header, prefix, depsAt, noteAt, payloadAt, check }: Decoded,
+  bytes: Uint8Array,
+): ChangeRecord {
+  const beginning = prefix.flags === 0 ? prefix.bytes.length : 0
+  return { bytes, header, actors: prefix.actors, payloadAt, beginning, check, prefix, depsAt, noteAt }
+}
+
+/** Returns a record that does not share its buffer. */
+export function copyOf(record: ChangeRecord): ChangeRecord {
+  return withBytes(record, plainBytes(record.bytes).slice())
+}
+
+export function bytesOf(change: Uint8Array | ChangeRecord): Uint8Array {
+  return ArrayBuffer.isView(change) ? change : change.bytes
+}
+
+/** Returns the record of a change, decoding its header if necessary. Throws like `readChange`. */
+export function recordOf(change: Uint8Array | ChangeRecord): ChangeRecord {
+  return ArrayBuffer.isView(change) ? readChange(change) : change
+}
+
+/** Reads the header of a change and leaves the payload alone. Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`. */
+export function readChange(bytes: Uint8Array): ChangeRecord {
+  const reader = new Reader(bytes)
+  return readRecord(reader.bytes, reader, borrowView(bytes))
+}
+
+/** The same as `readChange`. The second parameter remains for compatibility. */
+export const openChange: (bytes: Uint8Array, known?: ActorTable) => Change = readChange
 
 /**
- * Like `readChange`, but skips the checksum, which costs more than decoding the header.
+ * @param reader a reader of `bytes` or of a copy, and `view` a view of that reader's buffer.
  * @param known actors whose ids are already validated.
  */
-export function openChange(bytes: Uint8Array, known?: ActorTable): Change {
-  const reader = new Reader(bytes)
-  const record = readRecord(reader, borrowView(bytes), known)
-  const header = readHeader(reader, record)
-  const { actors, flags, bytes: shared } = record.beginning
-  return { bytes: reader.bytes, header, actors, payloadAt: reader.at, beginning: flags === 0 ? shared.length : 0 }
+export function readRecord(bytes: Uint8Array, reader: Reader, view: DataView, known?: ActorTable): ChangeRecord {
+  if (bytes.length > limits.changeBytesMax) reader.invalid('out of range')
+  const from = reader.at
+  const prefix = readBeginning(reader, view, known)
+  const first = reader.varint(limits.dotCounterMax)
+  const length = reader.varint(limits.dotCounterMax)
+  reader.skip(4)
+  const previous = view.getUint32(reader.at - 4, true)
+  const timeMicros = reader.varint()
+  checkDots(reader, first, length)
+  const depsAt = reader.at - from
+  const header = headerOf(prefix, { first, length, previous, timeMicros }, readDeps(reader, prefix.actors))
+  const noteAt = reader.at - from
+  if (prefix.flags !== 0) readNote(reader, prefix.flags, header)
+  const check = checksumOf(view, from, reader.end, prefix.start)
+  return withBytes({ header, prefix, depsAt, noteAt, payloadAt: reader.at - from, check }, bytes)
 }
 
-/** Reads the rest of a header after its `ChangeRecord`: the dependencies and the optional metadata. */
-export function readHeader(reader: Reader, record: ChangeRecord): ChangeHeader {
-  const { beginning, first, length, previous, timeMicros } = record
-  const { incarnation, author: actor, actors, flags } = beginning
+/** The header fields that place a change in its author's history. */
+type Link = Pick<ChangeHeader, 'first' | 'length' | 'previous' | 'timeMicros'>
+
+export function headerOf(prefix: Beginning, link: Link, deps: readonly Head[]): ChangeHeader {
+  const { first, length, previous, timeMicros } = link
+  return { incarnation: prefix.incarnation, actor: prefix.author, first, length, previous, timeMicros, deps }
+}
+
+export function checkDots(reader: Reader, first: number, length: number): void {
   if (first === 0 || length === 0 || first + length - 1 > limits.dotCounterMax) reader.invalid('out of range')
-  const header = { incarnation, actor, first, length, previous, timeMicros, deps: readDeps(reader, actors) }
-  if (flags !== 0) readNote(reader, flags, header)
-  return header
+}
+
+/** Writes a header up to its dependencies. */
+export function writeLink(writer: Writer, prefix: Beginning, { first, length, previous, timeMicros }: Link): void {
+  const size = prefix.bytes.length
+  // Reserve room for the prefix, three varints and a checksum.
+  writer.reserve(size + 28)
+  const { bytes } = writer
+  bytes.set(prefix.bytes, writer.length)
+  const at = putVarint(bytes, putVarint(bytes, writer.length + size, first), length)
+  writer.view().setUint32(at, previous, true)
+  writer.length = putVarint(bytes, at + 4, timeMicros)
 }
 
 /** Reads change metadata directly into a header that is not yet shared, which avoids copying the header. */
@@ -150,7 +216,7 @@ type Noted = { -readonly [K in keyof ChangeHeader]: ChangeHeader[K] }
 export const NO_DEPS: readonly Head[] = []
 export const NO_HEADERS: readonly ChangeHeader[] = []
 
-function readDeps(reader: Reader, actors: readonly ActorId[]): readonly Head[] {
+export function readDeps(reader: Reader, actors: readonly ActorId[]): readonly Head[] {
   const count = reader.count(2)
   if (count === 0) return NO_DEPS
   const deps: Head[] = []

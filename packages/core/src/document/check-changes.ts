@@ -7,7 +7,7 @@ import { checksum32 } from '../codec/checksum.ts'
 import { refuse } from '../errors.ts'
 import { reusedActor } from '../kernel/codec.ts'
 import type { CausalBuffer } from './causal-buffer.ts'
-import { type Change, lastOf } from './change.ts'
+import { type ChangeRecord, lastOf } from './change.ts'
 import type { Past } from './past.ts'
 
 /** The document state that changes are validated against. */
@@ -20,14 +20,14 @@ export interface History {
   logged(actor: ActorId, last: number): Uint8Array | undefined
   readonly buffer: CausalBuffer
   /** Reads a change's payload and throws if it is malformed. */
-  read(change: Change): unknown
+  read(change: ChangeRecord): unknown
 }
 
 /** Throws `CORE_INCARNATION_MISMATCH`, `CORE_ACTOR_*`, `CORE_DECODE_*`, `CORE_BUFFER_FULL`. */
-export function checkChanges(changes: readonly Change[], history: History): void {
+export function checkChanges(changes: readonly ChangeRecord[], history: History): void {
   const { incarnation, buffer } = history
-  const heads = new Map<ActorId, Change>()
-  const early = new Map<string, Change>()
+  const heads = new Map<ActorId, ChangeRecord>()
+  const early = new Map<string, ChangeRecord>()
   let earlyBytes = 0
   const knownOf = (actor: ActorId): number => {
     const head = heads.get(actor)
@@ -46,7 +46,7 @@ export function checkChanges(changes: readonly Change[], history: History): void
     const key = `${header.first}@${header.actor}`
     const waiting = buffer.duplicateOf(change)
     const duplicate = waiting ?? early.get(key)
-    if (duplicate !== undefined && checksum32(duplicate.bytes) !== checksum32(change.bytes)) forked()
+    if (duplicate !== undefined && duplicate.check !== change.check) forked()
     if (duplicate === undefined) earlyBytes += change.bytes.length
     if (waiting === undefined) early.set(key, change)
   }
@@ -54,7 +54,7 @@ export function checkChanges(changes: readonly Change[], history: History): void
 }
 
 /** Checks a change against its actor's chain, which ends at `head`. Returns false if it is already known. */
-function isNews(change: Change, head: Change | undefined, history: History): boolean {
+function isNews(change: ChangeRecord, head: ChangeRecord | undefined, history: History): boolean {
   const { header } = change
   const { actor, first, previous } = header
   const here = history.past.known(actor)
@@ -62,7 +62,7 @@ function isNews(change: Change, head: Change | undefined, history: History): boo
   if (actor === history.own && lastOf(header) > here) reusedActor()
   if (lastOf(header) <= known) {
     const check = checkAt(lastOf(header), actor, head, history)
-    if (check !== undefined && check !== checksum32(change.bytes)) forked()
+    if (check !== undefined && check !== change.check) forked()
     return false
   }
   if (first <= known) forked()
@@ -75,10 +75,10 @@ function isNews(change: Change, head: Change | undefined, history: History): boo
 function checkAt(
   last: number,
   actor: ActorId,
-  head: Change | undefined,
+  head: ChangeRecord | undefined,
   { past, logged }: History,
 ): number | undefined {
-  if (head !== undefined && last === lastOf(head.header)) return checksum32(head.bytes)
+  if (head !== undefined && last === lastOf(head.header)) return head.check
   if (last === past.known(actor)) return past.checkOf(actor)
   const change = logged(actor, last)
   return change && checksum32(change)

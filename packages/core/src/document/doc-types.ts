@@ -3,7 +3,7 @@ import type { Actor } from '../causality/actor.ts'
 import type { Dot } from '../causality/dot.ts'
 import type { Container, TypeTable } from '../kernel/container.ts'
 import type { Patch } from '../kernel/patch.ts'
-import type { ChangeHeader, ChangeNote } from './change.ts'
+import type { ChangeHeader, ChangeNote, ChangeRecord } from './change.ts'
 import type { FieldSpecs, Schema } from './schema.ts'
 
 export interface DocOptions<S extends FieldSpecs> {
@@ -96,4 +96,6 @@ export interface DocEvent {
   /** Bytes of the change, to be stored or sent; absent for a snapshot. */
   readonly bytes: Uint8Array | undefined
   readonly patches: readonly Patch[]
+  /** The decoded change, for `applyAll` or `ShortBundleWriter`; absent for a snapshot. */
+  readonly record?: ChangeRecord
 }

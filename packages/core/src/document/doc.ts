@@ -19,7 +19,7 @@ import { SELF } from '../kernel/site.ts'
 import { jsonBy, type Spec } from '../kernel/spec.ts'
 import type { TypeName } from '../types/tags.ts'
 import type { MissingRange } from './causal-buffer.ts'
-import { checkIncarnation, checkNote, type Head, openChange } from './change.ts'
+import { type ChangeRecord, checkIncarnation, checkNote, copyOf, type Head } from './change.ts'
 import { ChangeWriter, NO_NOTE } from './change-writer.ts'
 import type {
   ApplyOptions,
@@ -125,6 +125,19 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
    */
   change<R>(mutate: (root: Fields<S>) => R, options?: ChangeOptions): Uint8Array | undefined
   change(mutate: (root: Fields<S>) => unknown, options: ChangeOptions & { readonly result?: true } = NO_NOTE): unknown {
+    return options.result ? this.#resultOf(mutate, options) : this.transact(mutate, options)?.bytes
+  }
+
+  #resultOf(mutate: (root: Fields<S>) => unknown, options: ChangeOptions): unknown {
+    let result: unknown
+    this.transact((root) => {
+      result = mutate(root)
+    }, options)
+    return result
+  }
+
+  /** Like `change`, but returns the change as a record, which `applyAll` and `ShortBundleWriter` need not parse. */
+  transact(mutate: (root: Fields<S>) => unknown, options: ChangeOptions = NO_NOTE): ChangeRecord | undefined {
     const site = this.#site
     if (site.open) refuse('CORE_PRECONDITION_FAILED', 'doc.change() cannot be nested')
     if (options !== NO_NOTE) {
@@ -133,16 +146,15 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     }
     const writer = this.#writer ?? this.#makeWriter()
     const patches = this.#replica.events.record(this.#site)
-    let bytes: Uint8Array | undefined
-    let result: unknown
+    let record: ChangeRecord | undefined
     const effects: Effect[] | undefined = this.#undo && []
     site.inverses = effects
     try {
       if (options.timeMicros !== undefined) site.startAt(options.timeMicros)
       site.open = true
-      result = mutate(this.root)
+      mutate(this.root)
       if (options.evenIfEmpty) site.mark()
-      if (site.last >= site.first) bytes = writer.write(options)
+      if (site.last >= site.first) record = writer.write(options)
     } catch (error) {
       this.#replica.rollBack(this.#replica.history.log.count)
       throw error
@@ -153,15 +165,15 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
       site.twin = undefined
       site.patches = undefined
     }
-    if (bytes !== undefined) {
+    if (record !== undefined) {
       if (effects !== undefined && options.undo !== false) this.#undo?.note(effects)
-      if (this.#copies) bytes = bytes.slice()
-      this.#commit(bytes, patches)
+      if (this.#copies) record = copyOf(record)
+      this.#commit(record, patches)
     } else {
       writer.drop()
       site.next()
     }
-    return options.result ? result : bytes
+    return record
   }
 
   /** Enables signing of local changes and verification of remote ones. */
@@ -170,14 +182,12 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
   }
 
   /** Ends a change that was written, and notifies subscribers. */
-  #commit(bytes: Uint8Array, patches: readonly Patch[]): void {
+  #commit(record: ChangeRecord, patches: readonly Patch[]): void {
     const site = this.#site
     const { events } = this.#replica
     this.#replica.actorsKept = site.actors.ids.length
     site.next()
-    if (events.heard) {
-      events.emit({ origin: 'local', header: openChange(bytes).header, bytes, patches })
-    }
+    if (events.heard) events.changed('local', record, patches)
     this.#replica.boundLog()
   }
 
@@ -188,6 +198,11 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
    */
   apply(bytes: Uint8Array, options?: ApplyOptions): ApplyResult {
     return this.#replica.apply(bytes, options)
+  }
+
+  /** Applies records atomically, like a bundle of their changes. Throws like `apply`. */
+  applyAll(records: readonly ChangeRecord[], options?: ApplyOptions): ApplyResult {
+    return this.#replica.apply(records, options)
   }
 
   /** Returns the version vector of the changes that this replica has applied. */

@@ -2,6 +2,7 @@
 
 import type { Patch } from '../kernel/patch.ts'
 import type { Site } from '../kernel/site.ts'
+import type { ChangeRecord } from './change.ts'
 import type { DocEvent } from './doc-types.ts'
 
 const NO_PATCHES: readonly Patch[] = []
@@ -64,6 +65,10 @@ export class Events {
 
   drop(): void {
     this.#held = undefined
+  }
+
+  changed(origin: DocEvent['origin'], record: ChangeRecord, patches: readonly Patch[]): void {
+    this.emit({ origin, header: record.header, bytes: record.bytes, patches, record })
   }
 
   emit(event: DocEvent): void {

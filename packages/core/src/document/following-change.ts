@@ -4,17 +4,26 @@
  *     [length]  time  [deps]  payload
  */
 import { checksumOf } from '../codec/checksum.ts'
-import { Reader } from '../codec/reader.ts'
+import type { Reader } from '../codec/reader.ts'
 import { borrowView, readWords } from '../codec/words.ts'
 import type { Writer } from '../codec/writer.ts'
 import * as limits from '../limits.ts'
 import type { Beginning } from './beginnings.ts'
-import { type ChangeRecord, readRecord, writeRecord } from './change-record.ts'
+import {
+  type ChangeRecord,
+  checkDots,
+  type Decoded,
+  headerOf,
+  NO_DEPS,
+  readChange,
+  readDeps,
+  writeLink,
+} from './change.ts'
 import { DEPS, EXPECTED_BYTES_MAX, LENGTH, PAYLOAD_BYTES_MAX } from './short-bundle-layout.ts'
 import { readPayload, writePayload } from './similar-payload.ts'
 
 /** The state that a channel keeps about a recent change. Instances are reused. */
-export class RecentChange implements ChangeRecord {
+export class RecentChange {
   beginning!: Beginning
   /** The sequence number of the change in the channel. */
   number = -1
@@ -22,7 +31,7 @@ export class RecentChange implements ChangeRecord {
   length = 0
   previous = 0
   timeMicros = 0
-  /** The byte offsets of the dependencies and the payload. */
+  /** The byte offsets of the dependencies and the payload, which here includes any metadata. */
   depsAt = 0
   payloadAt = 0
   check = 0
@@ -39,24 +48,25 @@ export class RecentChange implements ChangeRecord {
   /** Reads the change in `from..to`. Throws `CORE_DECODE_*`. The last two parameters remain for compatibility. */
   read(bytes: Uint8Array, from?: number, to?: number, beginning?: object, view?: DataView): void
   read(bytes: Uint8Array, from = 0, to: number = bytes.length): void {
-    const reader = new Reader(bytes, from, to)
-    const view = borrowView(bytes)
-    const { beginning, first, length, previous, timeMicros } = readRecord(reader, view)
-    this.beginning = beginning
-    this.first = first
-    this.length = length
-    this.previous = previous
-    this.timeMicros = timeMicros
-    this.depsAt = reader.at
-    skipDeps(reader)
-    this.payloadAt = reader.at
-    this.#keep(view, from, reader.at, to)
+    this.take(readChange(to - from === bytes.length ? bytes : bytes.subarray(from, to)))
   }
 
-  /** Keeps the checksum and the payload of the change in `from..to`. */
-  #keep(view: DataView, from: number, payloadAt: number, to: number): void {
+  /** Copies what later changes can refer to, without retaining the record's buffer. @internal */
+  take(record: ChangeRecord): void {
+    this.#keep(record, borrowView(record.bytes), 0, record.bytes.length)
+  }
+
+  #keep({ header, prefix, depsAt, noteAt, check }: Decoded, view: DataView, from: number, to: number): void {
+    this.beginning = prefix
+    this.first = header.first
+    this.length = header.length
+    this.previous = header.previous
+    this.timeMicros = header.timeMicros
+    this.depsAt = depsAt
+    this.payloadAt = noteAt
+    this.check = check
+    const payloadAt = from + noteAt
     const size = to - payloadAt
-    this.check = checksumOf(view, from, to, this.beginning.start)
     this.payloadSize = size > PAYLOAD_BYTES_MAX ? 0 : size
     readWords(view, payloadAt, payloadAt + Math.min(size, EXPECTED_BYTES_MAX), this.words)
   }
@@ -76,35 +86,34 @@ export class RecentChange implements ChangeRecord {
     const { fields, payloadAt } = this
     if (fields & LENGTH) writer.varint(this.length)
     writer.varint(this.timeMicros - last.timeMicros)
-    if (fields & DEPS) writer.append(bytes.subarray(this.depsAt, payloadAt))
+    if (fields & DEPS) writer.append(bytes, payloadAt - this.depsAt, this.depsAt)
     writePayload(writer, bytes, payloadAt, this.words, last)
   }
 
   /**
-   * Reads the output of `shorten`, consuming the rest of the reader, and writes the full change. Throws
-   * `CORE_DECODE_*`. @internal
+   * Reads the output of `shorten`, consuming the rest of the reader, and writes the full change. The result
+   * treats any metadata as payload. Throws `CORE_DECODE_*`. @internal
    */
-  restore(reader: Reader, writer: Writer, fields: number, last: RecentChange, beginning: Beginning): void {
+  restore(reader: Reader, writer: Writer, fields: number, last: RecentChange, prefix: Beginning): Decoded {
     const from = writer.length
-    this.beginning = beginning
-    this.first = last.first + last.length
-    this.length = fields & LENGTH ? reader.varint(limits.dotCounterMax) : 1
-    this.previous = last.check
-    this.timeMicros = last.timeMicros + reader.varint()
-    if (this.timeMicros > Number.MAX_SAFE_INTEGER) reader.invalid('out of range')
-    writeRecord(writer, this)
-    this.depsAt = writer.length - from
-    if (fields & DEPS) {
-      const { at } = reader
-      skipDeps(reader)
-      writer.append(reader.bytes.subarray(at, reader.at))
-    } else writer.byte(0)
-    this.payloadAt = writer.length - from
+    const first = last.first + last.length
+    const length = fields & LENGTH ? reader.varint(limits.dotCounterMax) : 1
+    const timeMicros = last.timeMicros + reader.varint()
+    if (timeMicros > Number.MAX_SAFE_INTEGER) reader.invalid('out of range')
+    checkDots(reader, first, length)
+    const { at } = reader
+    const deps = fields & DEPS ? readDeps(reader, prefix.actors) : NO_DEPS
+    const header = headerOf(prefix, { first, length, previous: last.check, timeMicros }, deps)
+    writeLink(writer, prefix, header)
+    const depsAt = writer.length - from
+    if (fields & DEPS) writer.append(reader.bytes, reader.at - at, at)
+    else writer.byte(0)
+    const noteAt = writer.length - from
     readPayload(reader, writer, last)
-    this.#keep(writer.view(), from, from + this.payloadAt, writer.length)
+    const view = writer.view()
+    const check = checksumOf(view, from, writer.length, prefix.start)
+    const decoded = { header, prefix, depsAt, noteAt, payloadAt: noteAt, check }
+    this.#keep(decoded, view, from, writer.length)
+    return decoded
   }
-}
-
-function skipDeps(reader: Reader): void {
-  for (let left = 2 * reader.count(2); left > 0; left -= 1) reader.varint()
 }

@@ -1,6 +1,7 @@
 /** The most recent changes on a channel, which later changes can refer to (see `short-bundle.ts`). */
 import type { ActorId } from '../causality/actor.ts'
 import { type Beginning, isSameBeginning } from './beginnings.ts'
+import type { ChangeRecord } from './change.ts'
 import { BEGINNING_BYTES_MAX } from './change-layout.ts'
 import { RecentChange } from './following-change.ts'
 import { REACH_MAX } from './short-bundle-layout.ts'
@@ -42,10 +43,10 @@ export class RecentChanges {
     return change
   }
 
-  /** Reads a full change, and caches it unless it has metadata or too many actors. Throws `CORE_DECODE_*`. */
-  add(number: number, bytes: Uint8Array): RecentChange {
+  /** Caches a change unless it has metadata or too many actors. */
+  add(number: number, record: ChangeRecord): RecentChange {
     const change = this.vacate(number)
-    change.read(bytes)
+    change.take(record)
     const { beginning } = change
     if (beginning.flags === 0 && beginning.bytes.length <= BEGINNING_BYTES_MAX) change.number = number
     return change

@@ -7,7 +7,6 @@
  */
 import type { Actor } from '../causality/actor.ts'
 import { plainBytes } from '../codec/reader.ts'
-import { viewOf } from '../codec/words.ts'
 import { CoreError, refuse } from '../errors.ts'
 import { FAST_PATHS } from '../fast-paths.ts'
 import { reusedActor, unknownTypes } from '../kernel/codec.ts'
@@ -16,10 +15,9 @@ import { KIND_BUNDLE } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
 import { Struct } from '../types/struct.ts'
-import { boundsIn, bundleResult, changesIn, onlyChangeAt } from './bundle.ts'
+import { batchResult, changesIn, onlyChangeIn } from './bundle.ts'
 import { CausalBuffer } from './causal-buffer.ts'
-import { type Change, type ChangeHeader, lastOf, NO_HEADERS, openChange } from './change.ts'
-import { STAGED_BYTES_MAX } from './change-log-layout.ts'
+import { type ChangeHeader, type ChangeRecord, copyOf, lastOf, NO_HEADERS } from './change.ts'
 import { ChangeReader } from './change-reader.ts'
 import { checkChanges, forked, otherIncarnation } from './check-changes.ts'
 import type { ApplyOptions, ApplyResult } from './doc-types.ts'
@@ -92,7 +90,7 @@ export class Replica {
     // Decode eagerly, so that corrupt stored state throws before this replica is modified.
     rebuilt.#isLazy = false
     for (const part of history.base) rebuilt.apply(part)
-    for (let i = 0; i < count; i += 1) rebuilt.#applyChange(history.log.bytes(i))
+    for (let i = 0; i < count; i += 1) rebuilt.#perform(rebuilt.#open(history.log.bytes(i)))
     const snapshot = readSnapshot(encodeSnapshot(rebuilt.root, this.incarnation, rebuilt.past), site)
     for (const task of this.beforeReload) task()
     site.patches = undefined
@@ -107,19 +105,16 @@ export class Replica {
     history.log.truncate(count)
   }
 
-  /** See `SchemaDoc.apply`. */
-  apply(given: Uint8Array, options?: ApplyOptions): ApplyResult {
-    const bytes = plainBytes(given)
+  /** See `SchemaDoc.apply` and `SchemaDoc.applyAll`. */
+  apply(input: Uint8Array | readonly ChangeRecord[], options?: ApplyOptions): ApplyResult {
     const { site } = this
     const { actors } = site
     if (site.open) refuse('CORE_PRECONDITION_FAILED', 'cannot apply changes inside doc.change()')
     if (options?.timeMaxMicros !== undefined) site.timeMax = options.timeMaxMicros
     const known = actors.ids.length
     try {
-      if (isSnapshot(bytes)) return this.#applySnapshot(bytes.slice())
-      if (bytes[0] !== KIND_BUNDLE) return this.#applyOne(bytes, 0)
-      const from = FAST_PATHS ? onlyChangeAt(bytes) : 0
-      return from > 0 ? this.#applyOne(bytes, from) : this.#applyBundle(bytes.slice())
+      if (!Array.isArray(input)) return this.#applyBytes(plainBytes(input as Uint8Array))
+      return FAST_PATHS && input.length === 1 ? this.#applyOne(input[0]) : this.#applyBatch([...input])
     } finally {
       // Drop the actors of rejected, duplicate or buffered changes, so that a sender cannot fill the table.
       actors.truncate(Math.max(known, this.actorsKept))
@@ -130,80 +125,69 @@ export class Replica {
     }
   }
 
-  /** Applies the single change that starts at offset `from`. */
-  #applyOne(bytes: Uint8Array, from: number): ApplyResult {
-    const header = this.#openCopy(bytes, from)
-    if (!this.#isNext(header)) return this.#applyAll([openChange(bytes.slice(from))])
-    this.#perform(header)
-    return { applied: [header], refused: NO_HEADERS, duplicates: 0, waiting: 0, changed: true }
+  #applyBytes(bytes: Uint8Array): ApplyResult {
+    if (isSnapshot(bytes)) return this.#applySnapshot(bytes.slice())
+    const only = bytes[0] === KIND_BUNDLE ? FAST_PATHS && onlyChangeIn(bytes) : bytes
+    return only ? this.#applyOne(only) : this.#applyBatch(changesIn(bytes.slice()))
   }
 
-  /** Copies `bytes` for the log and opens the change at `from`. Copying the whole array avoids creating a subarray. */
-  #openCopy(bytes: Uint8Array, from: number): ChangeHeader {
-    const { length } = bytes
-    if (length > STAGED_BYTES_MAX) {
-      const copy = bytes.slice()
-      return this.#next().open(copy, from, length, viewOf(copy))
-    }
-    const { log } = this.history
-    const { writer } = log.slab
-    const at = log.stage(bytes)
-    return this.#next().open(writer.bytes, at + from, at + length, writer.view())
+  #open(change: Uint8Array | ChangeRecord): ChangeRecord {
+    return this.#next().open(change, this.history.log)
   }
 
-  /** Whether the open change can be applied without further checks. */
-  #isNext(header: ChangeHeader): boolean {
-    return FAST_PATHS && this.buffer.size === 0 && this.#next().isNext(header, this.incarnation)
+  #applyOne(change: Uint8Array | ChangeRecord): ApplyResult {
+    const record = this.#open(change)
+    if (!this.#isNext(record)) return this.#applyUnordered([copyOf(record)])
+    this.#perform(record)
+    return { applied: [record.header], refused: NO_HEADERS, duplicates: 0, waiting: 0, changed: true }
   }
 
-  #applyChange(bytes: Uint8Array): void {
-    this.#perform(this.#openCopy(bytes, 0))
+  /** Whether a change can be applied without further checks. */
+  #isNext(record: ChangeRecord): boolean {
+    return FAST_PATHS && this.buffer.size === 0 && this.#next().isNext(record, this.incarnation)
   }
 
   /** Applies the open change, appends it to the log and advances the version. */
-  #perform(header: ChangeHeader): void {
+  #perform(record: ChangeRecord): void {
     const { site, past, events } = this
+    const { header } = record
     const next = this.#next()
     const { log } = this.history
     const patches = events.record(site)
-    const actor = next.perform(header)
+    const actor = next.perform(record)
     site.patches = undefined
     if (next.opaque) this.opaque = true
     site.clock.observe(header.timeMicros)
     if (header.deps.length > 0) for (const dep of header.deps) past.follow(site.actors.intern(dep.actor), dep.counter)
     this.actorsKept = site.actors.ids.length
     const last = lastOf(header)
-    const { bytes, end: to } = next.reader
-    const { from } = next
-    log.adopt(bytes, from, to, actor, last)
-    past.append(actor, last, next.check, header.timeMicros)
-    if (events.heard) events.emit({ origin: 'remote', header, bytes: bytes.slice(from, to), patches })
+    log.adopt(next.reader.bytes, next.from, next.reader.end, actor, last)
+    past.append(actor, last, record.check, header.timeMicros)
+    if (events.heard) events.changed('remote', copyOf(record), patches)
   }
 
   /**
-   * Applies changes on the fast path while they are in order, then the rest as a batch. Bundles are atomic: if a change
-   * is rejected, the earlier ones are rolled back.
+   * Applies changes on the fast path while they are in order, then the rest together. A batch is atomic: if a change is
+   * rejected, the earlier ones are rolled back.
    */
-  #applyBundle(bundle: Uint8Array): ApplyResult {
+  #applyBatch(changes: Iterable<Uint8Array | ChangeRecord>): ApplyResult {
+    const { made } = this.site
     const { buffer, events, opaque, actorsKept } = this
     const { log } = this.history
-    const bounds = boundsIn(bundle)
     const from = log.count
-    const { made } = this.site
     const waiting = buffer.changes()
-    let at = 0
     events.hold()
     try {
-      const view = viewOf(bundle)
-      for (; at < bounds.length; at += 2) {
-        const header = this.#next().open(bundle, bounds[at] as number, bounds[at + 1] as number, view)
-        if (!this.#isNext(header)) break
-        this.#perform(header)
+      const rest: ChangeRecord[] = []
+      for (const change of changes) {
+        const record = this.#open(change)
+        if (rest.length === 0 && this.#isNext(record)) this.#perform(record)
+        else rest.push(copyOf(record))
       }
-      if (at > 0 && at < bounds.length) log.cutLast(bundle, bounds[at - 1] as number)
-      const rest = at < bounds.length ? this.#applyAll(changesIn(bundle, bounds, at)) : this.#nothing()
+      const count = log.count - from
+      const result = rest.length > 0 ? this.#applyUnordered(rest) : this.#nothing()
       events.release()
-      return at === 0 ? rest : bundleResult(bundle, bounds.subarray(0, at), rest)
+      return count === 0 ? result : batchResult(changes, count, result)
     } catch (error) {
       events.drop()
       if (log.count > from) {
@@ -217,8 +201,8 @@ export class Replica {
     }
   }
 
-  /** Applies changes in any order. All are checked before the first is applied. */
-  #applyAll(changes: readonly Change[]): ApplyResult {
+  /** Applies changes in any order. All are checked before the first is applied, and may stay buffered. */
+  #applyUnordered(changes: readonly ChangeRecord[]): ApplyResult {
     const { site, past, buffer } = this
     checkChanges(changes, {
       incarnation: this.incarnation || changes[0]?.header.incarnation,
@@ -226,12 +210,12 @@ export class Replica {
       past,
       logged: (actor, last) => this.history.log.find(site.actors.find(actor) ?? NO_ACTOR, last),
       buffer,
-      read: (change) => this.#next().validate(change.bytes),
+      read: (change) => this.#next().validate(change),
     })
     this.incarnation ||= changes[0]?.header.incarnation ?? ''
     // Skip the time check: these changes were validated above, and buffered changes when they arrived.
     site.timeMax = Number.POSITIVE_INFINITY
-    const queue: Change[] = []
+    const queue: ChangeRecord[] = []
     const outcome: Outcome = { applied: [], refused: [] }
     let duplicates = 0
     for (const change of changes) {
@@ -256,12 +240,12 @@ export class Replica {
    * Applies a queue of ready changes, and the buffered changes that they unblock.
    * @param given the change passed to `apply`. Its errors are thrown; other invalid changes go to `outcome.refused`.
    */
-  #drain(queue: Change[], outcome: Outcome, given?: Change): void {
+  #drain(queue: ChangeRecord[], outcome: Outcome, given?: ChangeRecord): void {
     for (const change of queue) {
       // A listener may have applied this change in the meantime.
       if (this.past.isKnown(change.header)) continue
       try {
-        this.#applyChange(change.bytes)
+        this.#perform(this.#open(change))
       } catch (error) {
         // A buffered change can turn out to refer to data that its author never saw. Report it instead of throwing.
         if (change === given || !(error instanceof CoreError)) throw error
@@ -275,7 +259,7 @@ export class Replica {
   }
 
   /** Rechecks the changes that were waiting for an actor, and queues, rebuffers or rejects each one. */
-  #admitWaiting(actor: ChangeHeader['actor'], queue: Change[], { refused }: Outcome): void {
+  #admitWaiting(actor: ChangeHeader['actor'], queue: ChangeRecord[], { refused }: Outcome): void {
     const { past, buffer } = this
     for (const change of buffer.release(actor, past.known(actor))) {
       if (past.isKnown(change.header)) continue
@@ -309,7 +293,7 @@ export class Replica {
     site.clock.observe(snapshot.timeMicros)
     if (!history.join(bytes)) history.restart(this.snapshot())
     events.emit({ origin: 'remote', header: undefined, bytes: undefined, patches })
-    const queue: Change[] = []
+    const queue: ChangeRecord[] = []
     const outcome: Outcome = { applied: [], refused: [] }
     for (const actor of news) this.#admitWaiting(site.actors.id(actor), queue, outcome)
     this.#drain(queue, outcome)

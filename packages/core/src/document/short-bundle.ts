@@ -9,13 +9,14 @@
  */
 
 import type { ActorId } from '../causality/actor.ts'
-import { plainBytes, Reader } from '../codec/reader.ts'
+import { Reader } from '../codec/reader.ts'
 import { Slab } from '../codec/slab.ts'
 import { Writer } from '../codec/writer.ts'
 import { KIND_BUNDLE } from '../kernel/frame.ts'
 import * as limits from '../limits.ts'
 import { added } from '../lists.ts'
-import { encodeBundle } from './bundle.ts'
+import { encodeBundle, readBundle } from './bundle.ts'
+import { bytesOf, type ChangeRecord, type Decoded, readChange, recordOf, withBytes } from './change.ts'
 import type { RecentChange } from './following-change.ts'
 import { RecentChanges } from './recent-changes.ts'
 import {
@@ -37,6 +38,11 @@ export interface ShortBundle {
   readonly authors: readonly ActorId[]
 }
 
+/** Returns whether the bytes are a short bundle, which only a `ShortBundleReader` can decode. */
+export function isShortBundle(bytes: Uint8Array): boolean {
+  return bytes[0] === KIND_SHORT_BUNDLE
+}
+
 /** A scratch buffer shared by all writers, which return copies of it. */
 const shortBundles = /* @__PURE__ */ new Writer(0)
 
@@ -48,9 +54,10 @@ export class ShortBundleWriter {
    * Encodes a short bundle, or a plain one if the changes exceed `limits.shortBundleBytesMax`. Throws `CORE_DECODE_*`.
    * @param number the sequence number of the first change. By default, numbering continues from the last bundle.
    */
-  write(changes: readonly Uint8Array[], number: number = this.#next): ShortBundle {
-    const size = changes.reduce((sum, { length }) => sum + length + PREFIX_BYTES_MAX, PREFIX_BYTES_MAX)
-    if (size > limits.shortBundleBytesMax) return { bytes: encodeBundle(changes), needs: number, authors: [] }
+  write(changes: readonly (Uint8Array | ChangeRecord)[], number: number = this.#next): ShortBundle {
+    const size = changes.reduce((sum, change) => sum + bytesOf(change).length + PREFIX_BYTES_MAX, PREFIX_BYTES_MAX)
+    if (size > limits.shortBundleBytesMax)
+      return { bytes: encodeBundle(changes.map(bytesOf)), needs: number, authors: [] }
     const writer = shortBundles
     writer.length = 0
     writer.byte(KIND_SHORT_BUNDLE)
@@ -58,9 +65,9 @@ export class ShortBundleWriter {
     let needs = number
     let authors: ActorId[] = []
     for (let i = 0; i < changes.length; i += 1) {
-      const change = changes[i] as Uint8Array
+      const change = recordOf(changes[i] as Uint8Array | ChangeRecord)
       const from = writer.length
-      const refersTo = this.#write(writer, plainBytes(change), number + i)
+      const refersTo = this.#write(writer, change, number + i)
       if (i + 1 < changes.length) insertSize(writer, from + 1)
       if (refersTo === undefined) continue
       needs = Math.min(needs, refersTo.number)
@@ -72,9 +79,10 @@ export class ShortBundleWriter {
   }
 
   /** Writes one change. Returns the earliest change that it refers to, or undefined if it was written in full. */
-  #write(writer: Writer, bytes: Uint8Array, number: number): RecentChange | undefined {
+  #write(writer: Writer, record: ChangeRecord, number: number): RecentChange | undefined {
+    const { bytes } = record
     const recent = this.#recent
-    const change = recent.add(number, bytes)
+    const change = recent.add(number, record)
     const { beginning } = change
     const last = recent.lastOf(beginning.author, number)
     const table = last?.beginning === beginning ? last : recent.lastLike(beginning, number)
@@ -113,7 +121,22 @@ export class ShortBundleReader {
    * @param behind the sequence number after the last change. By default, numbering continues from the last bundle.
    */
   read(bytes: Uint8Array, behind?: number): Uint8Array {
-    if (bytes[0] !== KIND_SHORT_BUNDLE) return bytes
+    return isShortBundle(bytes) ? restoredBundles.since(this.#expand(bytes, behind)) : bytes
+  }
+
+  /**
+   * Like `read`, but returns records for `doc.applyAll`. Accepts short and plain bundles. The records' bytes are views
+   * of a shared buffer or of the input.
+   */
+  readRecords(bytes: Uint8Array, behind?: number): readonly ChangeRecord[] {
+    if (!isShortBundle(bytes)) return readBundle(bytes).map(readChange)
+    const records: ChangeRecord[] = []
+    this.#expand(bytes, behind, records)
+    return records
+  }
+
+  /** Appends the full bundle to `restoredBundles`, and returns its offset. */
+  #expand(bytes: Uint8Array, behind: number | undefined, records?: ChangeRecord[]): number {
     const reader = new Reader(bytes, 1)
     const count = reader.count(2)
     const next = behind ?? this.#next + count
@@ -130,28 +153,31 @@ export class ShortBundleReader {
       reader.end = reader.at + size
       const start = writer.length
       writer.byte(0)
-      this.#read(reader, writer, flags, next - left)
-      writer.prefix(start, start + 1, writer.length - start - 1)
+      const decoded = this.#read(reader, writer, flags, next - left)
+      const restoredSize = writer.length - start - 1
+      writer.prefix(start, start + 1, restoredSize)
+      records?.push(withBytes(decoded, restoredBundles.since(writer.length - restoredSize)))
       reader.end = end
       if (writer.length - at > limits.shortBundleBytesMax) reader.invalid('out of range')
     }
     reader.finish()
-    return restoredBundles.since(at)
+    return at
   }
 
-  #read(reader: Reader, writer: Writer, flags: number, number: number): void {
+  #read(reader: Reader, writer: Writer, flags: number, number: number): Decoded {
     if (flags === WHOLE) {
-      const bytes = reader.view(reader.remaining)
-      this.#recent.add(number, bytes)
-      writer.append(bytes)
-      return
+      const record = readChange(reader.view(reader.remaining))
+      this.#recent.add(number, record)
+      writer.append(record.bytes)
+      return record
     }
     if (flags & ~(TABLE | LENGTH | DEPS)) reader.invalid('unknown flags')
     const last = this.#back(reader, number)
     const { beginning } = flags & TABLE ? this.#back(reader, number) : last
     const change = this.#recent.vacate(number)
-    change.restore(reader, writer, flags, last, beginning)
+    const decoded = change.restore(reader, writer, flags, last, beginning)
     change.number = number
+    return decoded
   }
 
   #back(reader: Reader, number: number): RecentChange {

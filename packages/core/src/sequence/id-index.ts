@@ -43,8 +43,9 @@ export class IdIndex {
 
   #search(key: number): number {
     const chunks = this.#chunks
-    let low = 0
     let high = chunks.length - 1
+    // New ids usually sort last, so try the end first at both levels.
+    let low = this.#key(chunks[high]![0]!) <= key ? high : 0
     while (low < high) {
       const middle = (low + high + 1) >>> 1
       if (this.#key(chunks[middle]![0]!) <= key) low = middle
@@ -52,8 +53,8 @@ export class IdIndex {
     }
     this.#chunk = low
     const chunk = chunks[low]!
-    low = 0
     high = chunk.length - 1
+    low = this.#key(chunk[high]!) <= key ? high : 0
     while (low < high) {
       const middle = (low + high + 1) >>> 1
       if (this.#key(chunk[middle]!) <= key) low = middle

@@ -6,6 +6,7 @@
 import {
   type Change,
   type ChangeHeader,
+  type ChangeRecord,
   CoreError,
   changedFields,
   Doc,
@@ -222,15 +223,15 @@ function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules): Applied | undef
       const arrived = recover(doc, bytes, { type: rules.type, timeMaxMicros })
       return arrived.length === 0 ? undefined : arrived
     }
-    const change = openChange(bytes)
+    const change = readChange(bytes)
     const { header } = change
     if (header.incarnation !== doc.incarnation) {
       throw new SessionRefusal('incarnation_mismatch', 'the change belongs to another incarnation of the document')
     }
     checkAuthor(change, rules.principal, rules.arrivals)
     if (header.first + header.length - 1 <= doc.known(header.actor)) {
-      checkSame(doc, bytes, header)
-      doc.apply(bytes)
+      checkSame(doc, change)
+      doc.applyAll([change])
       return undefined
     }
     checkMigration(change, doc)
@@ -241,7 +242,7 @@ function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules): Applied | undef
     checkDependencies(doc, header)
     if (header.timeMicros > timeMaxMicros) tooFarAhead(rules)
     checkFields(change, rules.type)
-    if (!doc.apply(bytes, { timeMaxMicros }).changed) return undefined
+    if (!doc.applyAll([change], { timeMaxMicros }).changed) return undefined
     // Bind the actor immediately, because the next batch in this commit may come from someone else.
     bindAuthor(change, rules.principal, rules.arrivals)
     return header
@@ -263,8 +264,8 @@ function refuse(reason: string | undefined): void {
 }
 
 /** Compares chain checksums to detect a fork at an actor's latest change, even if it is no longer in the log. */
-function checkSame(doc: Doc, bytes: Uint8Array, { actor, first, length }: ChangeHeader): void {
-  if (first + length - 1 === doc.known(actor) && readChange(bytes).check !== doc.checkOf(actor)) {
+function checkSame(doc: Doc, { header: { actor, first, length }, check }: ChangeRecord): void {
+  if (first + length - 1 === doc.known(actor) && check !== doc.checkOf(actor)) {
     throw new SessionRefusal('forked', 'this actor has already made a different change with the same counter')
   }
 }

@@ -113,7 +113,7 @@ export class Intake {
       return
     }
     try {
-      const { applied, refused } = this.#document.apply(bytes)
+      const { applied, refused } = this.#document.applyAll([change])
       if (applied.length === 0 && refused.length === 0) this.#keepEarly(dotsOf(change.header), bytes)
       this.#note(applied, bytes, change)
       // If nothing was applied, the incoming change was refused. Keep any other branch buffered under the same dots.

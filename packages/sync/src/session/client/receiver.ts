@@ -1,5 +1,5 @@
 /** Receives one document's payloads: reassembles chunks, expands delta encoding and grants flow-control credit. */
-import { ShortBundleReader } from '@joinery/core'
+import { type ChangeRecord, encodeBundle, isShortBundle, ShortBundleReader } from '@joinery/core'
 import { Assembly } from '../wire/assembly.ts'
 import type { Chunk, Resume, Update } from '../wire/frames.ts'
 import type { DocumentSession } from './remote-types.ts'
@@ -8,6 +8,13 @@ import type { DocumentSession } from './remote-types.ts'
 export const TRANSFER_BYTES_MAX = 268_435_456
 
 type Received = Pick<Update, 'version' | 'payload'>
+
+export interface Restored {
+  /** A full bundle or snapshot. */
+  readonly payload: Uint8Array
+  /** The bundle's changes, if expanding it has decoded them. */
+  readonly records: readonly ChangeRecord[] | undefined
+}
 
 export class Receiver {
   /** Expands delta-encoded bundles, using the changes received on the current connection. */
@@ -36,11 +43,11 @@ export class Receiver {
   }
 
   /** Inflates and expands a payload into a full bundle or snapshot. */
-  restore({ version, payload }: Received, packer: DocumentSession['packer']): Uint8Array {
+  restore({ version, payload }: Received, packer: DocumentSession['packer']): Restored {
     const unpacked = packer?.unpack(payload, TRANSFER_BYTES_MAX) ?? payload
-    const restored = this.#restorer.read(unpacked, version)
-    // Copied, because IndexedDB stores the whole buffer of a view.
-    return restored === unpacked ? unpacked : restored.slice()
+    if (!isShortBundle(unpacked)) return { payload: unpacked, records: undefined }
+    const records = this.#restorer.readRecords(unpacked, version)
+    return { payload: encodeBundle(records.map(({ bytes }) => bytes)), records }
   }
 
   /** Adds a chunk. Returns the complete payload after the last one. */

@@ -15,7 +15,7 @@ import { protocolVersions, supports } from '../wire/versions.ts'
 import { LogPosition } from './log-position.ts'
 import { compareHistory } from './own-history.ts'
 import { PartialDocument } from './partial-document.ts'
-import { Receiver } from './receiver.ts'
+import { Receiver, type Restored } from './receiver.ts'
 import type {
   DocumentSession,
   FollowedEvents,
@@ -253,9 +253,9 @@ export class RemoteDocument {
 
   update(frame: Pick<Update, 'version' | 'payload'>): void {
     const { version } = frame
-    const payload = this.#receiver.restore(frame, this.#session?.packer)
-    if (this.#doc === undefined) this.#gather(payload, version)
-    else this.#attempt(() => this.#apply(payload, version))
+    const restored = this.#receiver.restore(frame, this.#session?.packer)
+    if (this.#doc === undefined) this.#gather(restored.payload, version)
+    else this.#attempt(() => this.#apply(restored, version))
   }
 
   /** Runs a task, turning a core error into a refusal of this document so that the others keep syncing. */
@@ -268,8 +268,8 @@ export class RemoteDocument {
     }
   }
 
-  #apply(payload: Uint8Array, version: number): void {
-    const { waiting = 0 } = this.#doc?.apply(payload) ?? {}
+  #apply({ payload, records }: Restored, version: number): void {
+    const { waiting = 0 } = (records && this.#doc?.applyAll?.(records)) ?? this.#doc?.apply(payload) ?? {}
     const before = this.position?.version
     // An update was lost in transit. Throwing forces a reconnect, which resumes after the last complete update.
     if (waiting > 0 && before !== this.#lackingAt) {

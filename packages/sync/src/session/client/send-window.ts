@@ -2,7 +2,7 @@
  * Tracks the change batches in flight to the server. The caller owns the list of pending changes, which are sent in
  * order. Changes still unacknowledged when a connection ends are resent on the next one.
  */
-import { type ActorId, encodeBundle } from '@joinery/core'
+import { type ActorId, type ChangeRecord, encodeBundle, type ShortBundleWriter } from '@joinery/core'
 
 export interface Outgoing {
   readonly bytes: Uint8Array
@@ -16,6 +16,8 @@ export interface Outgoing {
 export interface PendingChange extends Outgoing {
   /** `made`: not stored locally yet, so it must not be sent. `written`: ready to send. `sent`: in flight. */
   state: 'made' | 'written' | 'sent'
+  /** The decoded `bytes`, if available, so that sending does not parse them. */
+  readonly record?: ChangeRecord
 }
 
 export interface Batch {
@@ -91,7 +93,7 @@ export class SendWindow {
     pending: readonly PendingChange[],
     bytesMax: number,
     nowMs: number,
-    encode: typeof encodeBundle = encodeBundle,
+    shortener?: ShortBundleWriter,
   ): Batch | undefined {
     if (this.#batches.length >= (this.#isLate ? 1 : BATCHES_AHEAD_MAX)) return undefined
     if (this.#recovery?.batch === 0) {
@@ -101,7 +103,8 @@ export class SendWindow {
     const changes = nextChanges(this.#lost, bytesMax) ?? nextChanges(pending, bytesMax)
     if (changes === undefined) return undefined
     for (const change of changes) change.state = 'sent'
-    return this.#send(changes, encode(changes.map(({ bytes }) => bytes)), nowMs)
+    const short = shortener?.write(changes.map(({ record, bytes }) => record ?? bytes))
+    return this.#send(changes, short?.bytes ?? encodeBundle(changes.map(({ bytes }) => bytes)), nowMs)
   }
 
   #send(changes: readonly PendingChange[], payload: Uint8Array, sentMs: number): Batch {

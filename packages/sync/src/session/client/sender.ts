@@ -1,5 +1,5 @@
 /** Sends one document's changes in batches over the current connection, starting with any the server has lost. */
-import { encodeBundle, ShortBundleWriter } from '@joinery/core'
+import { ShortBundleWriter } from '@joinery/core'
 import type { Refused } from '../wire/frames.ts'
 import { frameOverheadBytes } from '../wire/limits.ts'
 import type { DocumentSession } from './remote-types.ts'
@@ -79,8 +79,8 @@ export class Sender {
     const { pending, maySend } = this.#options
     const bytesMax = session.frameBytesMax - frameOverheadBytes
     while (this.#uploading === 0 && (maySend() || this.#window.hasRecovery)) {
-      const encode = session.shortens ? this.#shorten : encodeBundle
-      const batch = this.#window.next(pending(), bytesMax, session.nowMs(), encode)
+      const shortener = session.shortens ? this.#shortener : undefined
+      const batch = this.#window.next(pending(), bytesMax, session.nowMs(), shortener)
       if (batch === undefined) return
       const { number, restart } = batch
       const payload = session.packer?.pack(batch.payload) ?? batch.payload
@@ -93,8 +93,6 @@ export class Sender {
       }
     }
   }
-
-  readonly #shorten = (changes: readonly Uint8Array[]): Uint8Array => this.#shortener.write(changes).bytes
 
   /** Handles an acknowledgement, and returns the changes that it covers. */
   acknowledged(batch: number): readonly Outgoing[] {
