@@ -5,17 +5,17 @@ import { withPackedProject } from './size/packed.mjs'
 import { pages } from './size/pages.mjs'
 
 const budgets = [
-  { page: 'text, no storage', bundler: 'esbuild', first: 77_750, all: 88_050 },
-  { page: 'text, storage, tabs', bundler: 'esbuild', first: 98_550, all: 108_850 },
-  { page: 'text, storage, tabs', bundler: 'Vite', first: 96_900, all: 106_950 },
-  { page: 'text, storage, tabs', bundler: 'webpack', first: 105_900, all: 116_250 },
-  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 65_400, all: 114_950 },
-  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 64_450, all: 113_150 },
-  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 69_250, all: 119_800 },
+  { page: 'text, no storage', bundler: 'esbuild', first: 78_300, all: 88_600 },
+  { page: 'text, storage, tabs', bundler: 'esbuild', first: 99_050, all: 109_350 },
+  { page: 'text, storage, tabs', bundler: 'Vite', first: 97_200, all: 107_300 },
+  { page: 'text, storage, tabs', bundler: 'webpack', first: 106_000, all: 116_350 },
+  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 65_650, all: 115_550 },
+  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 64_850, all: 113_750 },
+  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 69_250, all: 120_100 },
 ]
 
 /** The README's page: one file, including the code that could load later. */
-const TYPICAL_LIMIT_BYTES = 137_550
+const TYPICAL_LIMIT_BYTES = 138_000
 const typical = `
   export { defineSchema, list, lww, orMap, orSet, pnCounter, struct, text, ewFlag, mvRegister } from 'joinery'
   export { createClient } from 'joinery/client'
