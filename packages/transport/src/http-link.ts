@@ -249,6 +249,7 @@ export function webSocketOrHttp(options: FallbackOptions): OpenWebSocket {
       failures = 0
       cancel()
     })
+    socket.addEventListener('error', failed)
     socket.addEventListener('close', failed)
     return socket
   }

@@ -105,9 +105,11 @@ export function connectWebSocket(options: WebSocketConnectionOptions): WebSocket
       // Avoid `instanceof ArrayBuffer`, which fails for a socket from another realm.
       session.receive(typeof data === 'object' ? new Uint8Array(data as ArrayBuffer) : new Uint8Array(0))
     })
-    // A `close` event follows. Browsers provide no error details.
+    // Browsers provide no error details.
     current.addEventListener('error', (event?: { readonly error?: unknown }) => {
       if (event?.error !== undefined && socket === current) onError(event.error)
+      // Node 22 emits no `close` event after a failed handshake.
+      if (opened !== current) ended()
     })
     current.addEventListener('close', ended)
   }

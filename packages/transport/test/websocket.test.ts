@@ -56,6 +56,19 @@ test('clients of a server that stops come back within its window, those with edi
   expect(attempts()).toBe(3)
 })
 
+test.each([['error'], ['error', 'close']])(
+  'a failed handshake is retried once, without a timeout (%s, %s)',
+  (...events) => {
+    const { time, play, attempts } = abandoned()
+    play('message', encodeFrame(stopping))
+    play('close')
+    time.pass(WINDOW_MS)
+    for (const event of events) play(event)
+    time.pass(WINDOW_MS)
+    expect(attempts()).toBe(3)
+  },
+)
+
 /** Where a page is hidden, browsers run its timers once a minute. */
 class HiddenTime extends TestTime {
   override after(ms: number, task: () => void): () => void {

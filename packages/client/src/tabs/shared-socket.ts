@@ -94,7 +94,8 @@ export class SharedSocket {
       if (typeof data === 'object' && this.#socket === socket) this.#received(new Uint8Array(data as ArrayBuffer))
     })
     socket.addEventListener('error', () => {
-      // Browsers give no reason, and a `close` event follows.
+      // Browsers give no reason. Node 22 emits no `close` event after a failed handshake.
+      this.#closed(socket)
     })
     socket.addEventListener('close', () => this.#closed(socket))
   }
