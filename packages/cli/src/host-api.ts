@@ -84,18 +84,23 @@ export function hostApi({ url, key, advice }: HostTarget, settings: HostSettings
     if (!response.ok) throw await refusalIn(response, advice, settings)
     return response
   }
+  let mountPath: string | undefined
+  const locate = async (path: string): Promise<URL> => {
+    mountPath ??= await mountPathOf(url, (probe) => reach(probe, advice, {}, settings))
+    return new URL(mountPath + path, url)
+  }
   return {
     async get(path, query = {}, parts = {}) {
-      const target = new URL(path, url)
+      const target = await locate(path)
       for (const [name, value] of Object.entries(query)) if (value !== undefined) target.searchParams.set(name, value)
       return jsonIn(await request('GET', target, parts), advice)
     },
     async send(method, path, body, headers = {}) {
-      return jsonIn(await request(method, new URL(path, url), { headers, ...(body !== undefined && { body }) }), advice)
+      return jsonIn(await request(method, await locate(path), { headers, ...(body !== undefined && { body }) }), advice)
     },
     async *events(path, signal, silentMs = 40_000) {
       const silence = new AbortController()
-      const response = await request('GET', new URL(path, url), { signal: AbortSignal.any([signal, silence.signal]) })
+      const response = await request('GET', await locate(path), { signal: AbortSignal.any([signal, silence.signal]) })
       try {
         yield* eventsOf(watched(response.body as unknown as AsyncIterable<Uint8Array>, silence, silentMs))
       } catch (cause) {
@@ -104,6 +109,25 @@ export function hostApi({ url, key, advice }: HostTarget, settings: HostSettings
       throw new UsageError(`${new URL(url).origin} stopped responding`, advice)
     },
   }
+}
+
+/**
+ * Returns the path that the server is mounted at. Earlier releases ignored the path of a URL, so it is still ignored,
+ * with a warning, if the health check answers only at the root.
+ */
+async function mountPathOf(url: string, get: (url: string) => Promise<Response>): Promise<string> {
+  const { origin, pathname } = new URL(url)
+  const path = pathname.replace(/\/+/g, '/').replace(/\/$/, '')
+  if (path === '') return path
+  const mounted = await get(`${origin}${path}/healthz`)
+  if ((await isHealthy(mounted)) || mounted.status >= 500 || !(await isHealthy(await get(`${origin}/healthz`))))
+    return path
+  process.emitWarning(`no server answers at ${origin}${path}: using ${origin}`)
+  return ''
+}
+
+async function isHealthy(response: Response): Promise<boolean> {
+  return ((await bodyOf(response)) as { readonly status?: unknown } | undefined)?.status === 'ok'
 }
 
 /** Yields each page of a listing that is paginated by `cursor`. */

@@ -1,7 +1,8 @@
 /** A proxy or gateway may answer in place of a host. Its responses must not be mistaken for those of the host. */
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { afterEach, expect, test } from 'vitest'
+import { createSyncServer } from '@joinery/server'
+import { afterEach, expect, onTestFinished, test } from 'vitest'
 import { hostApi } from '../src/host-api.ts'
 import { joineryHere } from './joinery.ts'
 
@@ -74,4 +75,21 @@ test('an event stream ends with an error when the host is silent for too long', 
   })()
   await expect(listening).rejects.toThrow(`http://127.0.0.1:${port} stopped responding`)
   expect(heard).toEqual(['reset'])
+})
+
+test.each([
+  ['/sync', '/sync'],
+  ['/sync', '/sync/'],
+  ['', '/v1'],
+  ['', '/any/page'],
+])('commands reach a server mounted at %j through a URL with the path %j', async (path, given) => {
+  const sync = await createSyncServer({ store: 'memory:', path })
+  onTestFinished(sync.close)
+  const server = createServer(sync.handler)
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+  ends.push(() => server.close().closeAllConnections())
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}${given}`
+  for (const command of ['docs', 'webhooks']) {
+    expect(await joineryHere([command, 'ls', '--url', url, '--tenant', 'home'])).toMatchObject({ code: 0 })
+  }
 })
