@@ -11,7 +11,8 @@ export async function serverOptionsOf(
   options: SyncServerOptions,
 ): Promise<Omit<OpenServerOptions, 'logger' | 'metrics'>> {
   // Read each option explicitly: a spread would miss inherited ones, such as a `policy` getter on a class.
-  const { policy, audit, sessionLimits, fileLimits, historyLimits, privateWebhooks, webhookLimits, traces } = options
+  const { policy, audit, sessionLimits, fileLimits, historyLimits, webhookLimits, traces } = options
+  const privateWebhooks = isEnabled(options.privateWebhooks)
   const same = { policy, audit, sessionLimits, fileLimits, historyLimits, privateWebhooks, webhookLimits, traces }
   const { files, peers, tracer, serviceLimits: limits } = options
   if (tracer && !tracer.startSpan) throw new TypeError("tracer must be a Tracer, such as trace.getTracer('joinery')")
@@ -29,6 +30,11 @@ export async function serverOptionsOf(
     random: randomBytes,
     nowMs: Date.now,
   }
+}
+
+/** Reads an option that lifts a restriction. A string such as "false" from an environment variable must not lift it. */
+export function isEnabled(option: unknown): boolean {
+  return Boolean(option) && !/^\s*(false|0|no|off)?\s*$/i.test(String(option))
 }
 
 function storeUrlOf(given: string): StoreUrl {

@@ -40,7 +40,7 @@ import { fetchHandler, type HandlerOptions, nodeHandler, upgradeHandler } from '
 import { localSockets, withHost } from './host-client.ts'
 import { optionWarnings } from './option-warnings.ts'
 import type { SyncServer, SyncServerOptions } from './options.ts'
-import { serverOptionsOf } from './server-options.ts'
+import { isEnabled, serverOptionsOf } from './server-options.ts'
 
 /** Shown in `/openapi.json`. */
 const API_VERSION = '1'
@@ -52,7 +52,7 @@ const API_VERSION = '1'
 export async function createSyncServer(options: SyncServerOptions = {}): Promise<SyncServer> {
   for (const warning of optionWarnings(options)) process.emitWarning(`createSyncServer: ${warning}`)
   const mountPath = checkMountPath(options.path ?? '')
-  const allowOrigins = (options.allowOrigins ?? []).map(checkOrigin)
+  const allowOrigins = [options.allowOrigins ?? []].flat().map(checkOrigin)
   const logger = options.logger ?? pino({ level: 'warn', base: null }, destination(2))
   if (options.tokens !== undefined && options.authenticate !== undefined) {
     throw new TypeError('pass either `tokens` or `authenticate`, not both')
@@ -117,7 +117,7 @@ function served(opened: Opened): SyncServer {
     now,
     version: API_VERSION,
     allowOrigins,
-    loopbackOnly: options.authenticate === undefined && !options.insecure,
+    loopbackOnly: options.authenticate === undefined && !isEnabled(options.insecure),
     tls: false,
     metrics,
     mountPath,
@@ -156,7 +156,8 @@ function accessOf(
   { options, tokens, backend, logger }: Opened,
   { limits, log }: { readonly limits: ServerLimits; readonly log: BoundedLog },
 ): Access {
-  const { authenticate, insecure = false } = options
+  const { authenticate } = options
+  const insecure = isEnabled(options.insecure)
   const { keys, service } = backend
   if (authenticate === undefined) {
     if (tokens !== undefined) {

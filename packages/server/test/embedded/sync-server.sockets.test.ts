@@ -87,6 +87,13 @@ describe('without authenticate', () => {
     expect((await sync.fetch(named, from('127.0.0.1'))).status).toBe(421)
   })
 
+  it.each(['false', 'FALSE', '0', 'off'])('keeps its restrictions if an option is the string %j', async (value) => {
+    const { sync, url } = await started({ insecure: value, privateWebhooks: value } as unknown as SyncServerOptions)
+    expect((await sync.fetch(request(), from('192.0.2.7'))).status).toBe(401)
+    const added = fetch(`${url}/v1/webhooks`, { method: 'POST', headers: json, body: JSON.stringify({ url }) })
+    expect((await problem(added)).status).toBe(400)
+  })
+
   it('admits remote clients with `insecure`, and logs a warning', async () => {
     const { sync, logged } = await started({ insecure: true })
     expect((await sync.fetch(request(), from('192.0.2.7'))).status).toBe(200)
