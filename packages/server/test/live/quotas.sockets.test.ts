@@ -145,6 +145,17 @@ describe('in sessions', () => {
     expect(await client.next('goodbye')).toMatchObject({ code: 'rate_limited', retryAfterMs: 5_000 })
   })
 
+  test('a long wait for operations is reported, and ends when the limit is removed', async () => {
+    const at = await limited({ operationsPerSecond: 0 })
+    const doc = at.client('anna').open('plan', schema)
+    await doc.ready
+    doc.change((root) => root.title.set('Soup'))
+    await expect.poll(() => doc.status.lastError?.code).toBe('CLIENT_QUOTA_EXCEEDED')
+    await at.sync.tenantLimits.set({ tenant: 'acme', settings: { operationsPerSecond: null } })
+    await doc.saved()
+    expect(doc.status).toMatchObject({ lastError: undefined, pending: 0 })
+  }, 40_000)
+
   test('changes count as operations', async () => {
     const at = await limited({ operationsPerSecond: 20 })
     const doc = at.client('anna').open('plan', schema)

@@ -1,6 +1,6 @@
 /** Limits the storage, connections and operations of each tenant. */
 
-import { SessionRefusal } from '@joinery/sync'
+import { quotaExceeded, SessionRefusal } from '@joinery/sync'
 import type { Feature } from '../../feature.ts'
 import type { Quotas } from './open-quotas.ts'
 import { countOperations, countRequest } from './rate-limit.ts'
@@ -8,8 +8,14 @@ import { addLimitsRoutes } from './routes.ts'
 import { tenantQuotas } from './service.ts'
 import type { TenantQuotas } from './types.ts'
 
-const tooFast = (retryAfterMs: number): SessionRefusal =>
-  new SessionRefusal('rate_limited', 'the tenant exceeded its limit of operations per second', { retryAfterMs })
+/** Clients retry at least this often, because the limit may be raised. They report longer waits to the application. */
+const WAIT_MS_MAX = 5_000
+
+function tooFast(waitMs: number): SessionRefusal {
+  const code = waitMs > WAIT_MS_MAX ? quotaExceeded : 'rate_limited'
+  const retryAfterMs = Math.min(waitMs, WAIT_MS_MAX)
+  return new SessionRefusal(code, 'the tenant exceeded its limit of operations per second', { retryAfterMs })
+}
 
 export const quotasFeature: Feature<{ quotas?: Quotas }, { quotas?: TenantQuotas | undefined }> = {
   attach: (parts, { quotas }) =>
