@@ -5,17 +5,17 @@ import { withPackedProject } from './size/packed.mjs'
 import { pages } from './size/pages.mjs'
 
 const budgets = [
-  { page: 'text, no storage', bundler: 'esbuild', first: 78_300, all: 88_600 },
-  { page: 'text, storage, tabs', bundler: 'esbuild', first: 99_050, all: 109_350 },
-  { page: 'text, storage, tabs', bundler: 'Vite', first: 97_200, all: 107_300 },
-  { page: 'text, storage, tabs', bundler: 'webpack', first: 106_000, all: 116_350 },
-  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 65_650, all: 115_550 },
-  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 64_850, all: 113_750 },
-  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 69_250, all: 120_100 },
+  { page: 'text, no storage', bundler: 'esbuild', first: 78_450, all: 88_700 },
+  { page: 'text, storage, tabs', bundler: 'esbuild', first: 99_200, all: 109_500 },
+  { page: 'text, storage, tabs', bundler: 'Vite', first: 97_400, all: 107_450 },
+  { page: 'text, storage, tabs', bundler: 'webpack', first: 106_150, all: 116_500 },
+  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 65_750, all: 115_650 },
+  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 64_950, all: 113_900 },
+  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 69_350, all: 120_200 },
 ]
 
 /** The README's page: one file, including the code that could load later. */
-const TYPICAL_LIMIT_BYTES = 138_000
+const TYPICAL_LIMIT_BYTES = 138_100
 const typical = `
   export { defineSchema, list, lww, orMap, orSet, pnCounter, struct, text, ewFlag, mvRegister } from 'joinery'
   export { createClient } from 'joinery/client'

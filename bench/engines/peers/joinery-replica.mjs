@@ -120,19 +120,19 @@ class Replica {
 }
 
 /** Passes records through short bundles, as the client SDK does. Older checkouts pass bytes. */
-function connectionOf({ ShortBundleReader, ShortBundleWriter }) {
+function connectionOf({ applyRecords, recordChange, ShortBundleReader, ShortBundleWriter }) {
   if (ShortBundleWriter === undefined) return undefined
   return ({ doc: from }, { doc: to }) => {
     const [writer, reader] = [new ShortBundleWriter(), new ShortBundleReader()]
-    if (from.transact === undefined) {
+    if (recordChange === undefined) {
       return {
         send: (mutate) => writer.write([from.change(mutate)]).bytes,
         receive: (message) => to.apply(reader.read(message)),
       }
     }
     return {
-      send: (mutate) => writer.write([from.transact(mutate)]).bytes,
-      receive: (message) => to.applyAll(reader.readRecords(message)),
+      send: (mutate) => writer.write([recordChange(from, mutate)]).bytes,
+      receive: (message) => applyRecords(to, reader.readRecords(message)),
     }
   }
 }

@@ -24,6 +24,7 @@ export {
   replicaOf,
 } from './causality/actor.ts'
 export { CausalContext } from './causality/causal-context.ts'
+export { applyRecords, recordChange } from './document/change-records.ts'
 export { encodeBundle, readBundle } from './document/bundle.ts'
 export { KIND_CHANGE } from './kernel/frame.ts'
 export { type TypeName, tags } from './types/tags.ts'
@@ -42,6 +43,7 @@ export {
   type Head,
   openChange,
   readChange,
+  readChangeRecord,
   type ChangeRecord,
 } from './document/change.ts'
 export { HybridClock, type HybridClockOptions } from './causality/hybrid-clock.ts'

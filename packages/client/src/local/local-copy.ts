@@ -4,10 +4,11 @@
  */
 import {
   type Actor,
+  applyRecords,
   type ChangeRecord,
   CoreError,
   type FieldSpecs,
-  readChange,
+  readChangeRecord,
   type Schema,
   SchemaDoc,
   type Seed,
@@ -286,7 +287,7 @@ export class LocalCopy<S extends FieldSpecs> {
   queueSeed(state: ReplicaState<S> = this.#state): void {
     const { seed } = state
     state.seed = undefined
-    if (seed !== undefined) this.#add(state, readChange(seed))
+    if (seed !== undefined) this.#add(state, readChangeRecord(seed))
   }
 
   #add(state: ReplicaState<S>, record: ChangeRecord): void {
@@ -334,7 +335,7 @@ export class LocalCopy<S extends FieldSpecs> {
    */
   take(bytes: Uint8Array): boolean {
     const { doc } = this.#state
-    const record = readChange(bytes)
+    const record = readChangeRecord(bytes)
     const { actor, first, length, deps } = record.header
     const isKnown = (): boolean => doc.known(actor) >= first + length - 1
     if (isKnown()) return true
@@ -342,7 +343,7 @@ export class LocalCopy<S extends FieldSpecs> {
     if (doc.known(actor) < first - 1 || deps.some((dep) => doc.known(dep.actor) < dep.counter)) return false
     this.#isTaking = true
     try {
-      doc.applyAll([record])
+      applyRecords(doc, [record])
     } finally {
       this.#isTaking = false
     }

@@ -2,7 +2,7 @@
  * Local changes that the server has not stored. Each document has one list, oldest first, shared by the storage, the
  * session and other tabs. A change goes from `made` to `written` to `sent`, and is removed once acknowledged.
  */
-import { type ChangeRecord, editedPlace, isSeedActor, readChange } from '@joinery/core'
+import { type ChangeRecord, editedPlace, isSeedActor, readChangeRecord } from '@joinery/core'
 import type { Outgoing, PendingChange } from '@joinery/sync'
 
 export interface LocalChange extends PendingChange {
@@ -21,7 +21,7 @@ export function localChange(
   order: number,
   state: LocalChange['state'],
 ): LocalChange {
-  const record = ArrayBuffer.isView(change) ? readChange(change) : change
+  const record = ArrayBuffer.isView(change) ? readChangeRecord(change) : change
   const bytes = ArrayBuffer.isView(change) ? change : change.bytes
   const { actor, first, length, timeMicros } = record.header
   const place = editedPlace(record)

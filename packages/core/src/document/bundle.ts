@@ -4,7 +4,7 @@ import { Reader } from '../codec/reader.ts'
 import { Writer } from '../codec/writer.ts'
 import { KIND_BUNDLE, readKind } from '../kernel/frame.ts'
 import * as limits from '../limits.ts'
-import { type ChangeHeader, type ChangeRecord, recordOf } from './change.ts'
+import { type ChangeHeader, openChange } from './change.ts'
 import type { ApplyResult } from './doc-types.ts'
 
 /** The minimum size of a change with its length prefix, assuming one-byte names and numbers. */
@@ -23,7 +23,7 @@ export function encodeBundle(changes: readonly Uint8Array[]): Uint8Array {
 
 /** Returns the encoded changes in a bundle, as views of its bytes. */
 export function readBundle(bytes: Uint8Array): Uint8Array[] {
-  return [...viewsOf(bytes)]
+  return [...changesIn(bytes)]
 }
 
 /** Returns the change in a single-change bundle (the common case), or undefined for other bundles. */
@@ -33,13 +33,8 @@ export function onlyChangeIn(bytes: Uint8Array): Uint8Array | undefined {
   return reader.varint() === reader.remaining ? bytes.subarray(reader.at) : undefined
 }
 
-/** Like `readBundle`, but creates the views during each iteration. Retaining them would slow down large bundles. */
-export function changesIn(bytes: Uint8Array): Iterable<Uint8Array> {
-  return { [Symbol.iterator]: () => viewsOf(bytes) }
-}
-
-/** Validates the framing before it yields the first change. */
-function* viewsOf(bytes: Uint8Array): Generator<Uint8Array, undefined> {
+/** Validates the framing, then yields one view at a time. Retaining all views would slow down large bundles. */
+export function* changesIn(bytes: Uint8Array): Generator<Uint8Array, undefined> {
   const reader = new Reader(bytes)
   if (readKind(reader) !== KIND_BUNDLE) reader.invalid('unexpected type')
   const count = reader.count(CHANGE_BYTES_MIN)
@@ -50,18 +45,14 @@ function* viewsOf(bytes: Uint8Array): Generator<Uint8Array, undefined> {
   while (reader.remaining > 0) yield reader.view(reader.varint())
 }
 
-/** Builds the result for a batch whose first `count` changes were applied in order. Their headers are read lazily. */
-export function batchResult(
-  changes: Iterable<Uint8Array | ChangeRecord>,
-  count: number,
-  rest: ApplyResult,
-): ApplyResult {
+/** Builds the result for a batch whose first changes were applied in order. Their headers are read lazily. */
+export function batchResult(inOrder: () => Uint8Array[], rest: ApplyResult): ApplyResult {
   let headers: readonly ChangeHeader[] | undefined
   return {
     ...rest,
     changed: true,
     get applied() {
-      headers ??= [...[...changes].slice(0, count).map((change) => recordOf(change).header), ...rest.applied]
+      headers ??= [...inOrder().map((change) => openChange(change).header), ...rest.applied]
       return headers
     },
   }

@@ -75,10 +75,15 @@ export class ChangeLog {
 
   /** Returns the bytes of a change, as a view of a buffer shared with other changes. */
   bytes(index: number): Uint8Array {
-    const entries = this.#entries
-    const at = index * ENTRY
-    const slab = this.#slabs[entries[at + SLAB] as number] as Uint8Array
-    return slab.subarray(entries[at + START], entries[at + END])
+    return bytesAt(this.#entries, this.#slabs, index)
+  }
+
+  /** Returns a function that lists the changes from `index` to the current end, even after the log has dropped them. */
+  since(index: number): () => Uint8Array[] {
+    const entries = this.#entries.slice(index * ENTRY, this.#count * ENTRY)
+    const firstSlab = entries[SLAB]
+    const slabs = this.#slabs.slice(firstSlab)
+    return () => Array.from({ length: entries.length / ENTRY }, (_, i) => bytesAt(entries, slabs, i, firstSlab))
   }
 
   #actor(index: number): number {
@@ -131,4 +136,10 @@ export class ChangeLog {
     entries.set(this.#entries)
     this.#entries = entries
   }
+}
+
+function bytesAt(entries: Int32Array, slabs: readonly Uint8Array[], index: number, firstSlab = 0): Uint8Array {
+  const at = index * ENTRY
+  const slab = slabs[(entries[at + SLAB] as number) - firstSlab] as Uint8Array
+  return slab.subarray(entries[at + START], entries[at + END])
 }

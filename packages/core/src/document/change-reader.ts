@@ -10,7 +10,7 @@ import { Interval } from '../kernel/dots.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
 import type { Beginning } from './beginnings.ts'
-import { bytesOf, type ChangeRecord, readRecord } from './change.ts'
+import { bytesOf, type ChangeRecord, isRecord, readRecord } from './change.ts'
 import type { ChangeLog } from './change-log.ts'
 import { STAGED_BYTES_MAX } from './change-log-layout.ts'
 import type { Past } from './past.ts'
@@ -45,7 +45,7 @@ export class ChangeReader {
     const isStaged = bytes.length <= STAGED_BYTES_MAX
     this.from = isStaged ? log.stage(bytes) : 0
     reader.restart(isStaged ? writer.bytes : new Uint8Array(bytes), this.from, this.from + bytes.length)
-    if (change !== bytes) return change as ChangeRecord
+    if (isRecord(change)) return change
     return readRecord(bytes, reader, isStaged ? writer.view() : viewOf(reader.bytes), this.#site.actors)
   }
 

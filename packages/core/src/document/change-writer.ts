@@ -21,7 +21,7 @@ import {
   type Head,
   headerOf,
   NO_DEPS,
-  readChange,
+  readChangeRecord,
   withBytes,
   writeLink,
   writeNote,
@@ -71,7 +71,7 @@ export class ChangeWriter {
     if (bytes.length > limits.changeBytesMax) refuse('CORE_LIMIT_EXCEEDED', 'limits.changeBytesMax exceeded')
     seal?.sign(bytes)
     // Metadata comes from the application, so read it back as a peer would.
-    const record = this.#beginning?.flags === 0 ? this.#recordOf(header, bytes) : readChange(bytes)
+    const record = this.#beginning?.flags === 0 ? this.#recordOf(header, bytes) : readChangeRecord(bytes)
     log.adopt(writer.bytes, from, writer.length, SELF, site.last)
     if (!past.isOnlyHead(SELF)) past.followAll()
     past.append(SELF, site.last, record.check, header.timeMicros)

@@ -110,8 +110,8 @@ export interface CheckedChange extends Change {
 }
 
 /**
- * A decoded change. Documents and short bundles return and accept records, so that a change is parsed and hashed at
- * most once in a process. A record is valid only while its `bytes` are unmodified.
+ * A decoded change. Documents and short bundles return and accept records, so that they need not parse and hash
+ * a change again. A record is valid only while its `bytes` are unmodified.
  */
 export interface ChangeRecord extends CheckedChange {
   /** The decoded header prefix. Treat it as opaque. */
@@ -138,23 +138,31 @@ export function copyOf(record: ChangeRecord): ChangeRecord {
   return withBytes(record, plainBytes(record.bytes).slice())
 }
 
+export function isRecord(change: Uint8Array | ChangeRecord): change is ChangeRecord {
+  return (change as ChangeRecord).prefix !== undefined
+}
+
 export function bytesOf(change: Uint8Array | ChangeRecord): Uint8Array {
-  return ArrayBuffer.isView(change) ? change : change.bytes
+  return (change as ChangeRecord).bytes ?? change
 }
 
-/** Returns the record of a change, decoding its header if necessary. Throws like `readChange`. */
-export function recordOf(change: Uint8Array | ChangeRecord): ChangeRecord {
-  return ArrayBuffer.isView(change) ? readChange(change) : change
-}
-
-/** Reads the header of a change and leaves the payload alone. Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`. */
-export function readChange(bytes: Uint8Array): ChangeRecord {
+/** Like `readChange`, but returns a record for `applyRecords` or `ShortBundleWriter`. */
+export function readChangeRecord(bytes: Uint8Array): ChangeRecord {
   const reader = new Reader(bytes)
   return readRecord(reader.bytes, reader, borrowView(bytes))
 }
 
-/** The same as `readChange`. The second parameter remains for compatibility. */
-export const openChange: (bytes: Uint8Array, known?: ActorTable) => Change = readChange
+/** Reads the header of a change and leaves the payload alone. Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`. */
+export function readChange(change: Uint8Array): CheckedChange {
+  const { bytes, header, actors, payloadAt, beginning, check } = readChangeRecord(change)
+  return { bytes, header, actors, payloadAt, beginning, check }
+}
+
+/** Like `readChange`, without the checksum. The second parameter remains for compatibility. */
+export function openChange(change: Uint8Array, _known?: ActorTable): Change {
+  const { bytes, header, actors, payloadAt, beginning } = readChangeRecord(change)
+  return { bytes, header, actors, payloadAt, beginning }
+}
 
 /**
  * @param reader a reader of `bytes` or of a copy, and `view` a view of that reader's buffer.

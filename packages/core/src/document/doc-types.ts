@@ -96,6 +96,6 @@ export interface DocEvent {
   /** Bytes of the change, to be stored or sent; absent for a snapshot. */
   readonly bytes: Uint8Array | undefined
   readonly patches: readonly Patch[]
-  /** The decoded change, for `applyAll` or `ShortBundleWriter`; absent for a snapshot. */
+  /** The decoded change, for `applyRecords` or `ShortBundleWriter`; absent for a snapshot. */
   readonly record?: ChangeRecord
 }

@@ -10,6 +10,7 @@ import type { Actor, ActorId } from '../causality/actor.ts'
 import { type Dot, dotActor, dotCounter } from '../causality/dot.ts'
 import type { VersionVector } from '../causality/version-vector.ts'
 import type { JsonValue } from '../codec/json.ts'
+import { plainBytes } from '../codec/reader.ts'
 import { refuse } from '../errors.ts'
 import type { Container, ContainerSite, Effect } from '../kernel/container.ts'
 import { Handle } from '../kernel/handle.ts'
@@ -125,19 +126,19 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
    */
   change<R>(mutate: (root: Fields<S>) => R, options?: ChangeOptions): Uint8Array | undefined
   change(mutate: (root: Fields<S>) => unknown, options: ChangeOptions & { readonly result?: true } = NO_NOTE): unknown {
-    return options.result ? this.#resultOf(mutate, options) : this.transact(mutate, options)?.bytes
+    return options.result ? this.#resultOf(mutate, options) : this[$.transact](mutate, options)?.bytes
   }
 
   #resultOf(mutate: (root: Fields<S>) => unknown, options: ChangeOptions): unknown {
     let result: unknown
-    this.transact((root) => {
+    this[$.transact]((root) => {
       result = mutate(root)
     }, options)
     return result
   }
 
-  /** Like `change`, but returns the change as a record, which `applyAll` and `ShortBundleWriter` need not parse. */
-  transact(mutate: (root: Fields<S>) => unknown, options: ChangeOptions = NO_NOTE): ChangeRecord | undefined {
+  /** @internal */
+  [$.transact](mutate: (root: Fields<S>) => unknown, options: ChangeOptions): ChangeRecord | undefined {
     const site = this.#site
     if (site.open) refuse('CORE_PRECONDITION_FAILED', 'doc.change() cannot be nested')
     if (options !== NO_NOTE) {
@@ -197,12 +198,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
    * `CORE_ACTOR_FORKED`, `CORE_ACTOR_REUSED`, `CORE_BUFFER_FULL` or `CORE_TIME_AHEAD`.
    */
   apply(bytes: Uint8Array, options?: ApplyOptions): ApplyResult {
-    return this.#replica.apply(bytes, options)
-  }
-
-  /** Applies records atomically, like a bundle of their changes. Throws like `apply`. */
-  applyAll(records: readonly ChangeRecord[], options?: ApplyOptions): ApplyResult {
-    return this.#replica.apply(records, options)
+    return this.#replica.apply(plainBytes(bytes), options)
   }
 
   /** Returns the version vector of the changes that this replica has applied. */

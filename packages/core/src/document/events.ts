@@ -68,7 +68,9 @@ export class Events {
   }
 
   changed(origin: DocEvent['origin'], record: ChangeRecord, patches: readonly Patch[]): void {
-    this.emit({ origin, header: record.header, bytes: record.bytes, patches, record })
+    const event = { origin, header: record.header, bytes: record.bytes, patches }
+    // Not enumerable, so that logged or forwarded events do not contain the change twice.
+    this.emit(Object.defineProperty(event, 'record', { value: record, writable: true, configurable: true }))
   }
 
   emit(event: DocEvent): void {

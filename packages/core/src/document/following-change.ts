@@ -15,7 +15,7 @@ import {
   type Decoded,
   headerOf,
   NO_DEPS,
-  readChange,
+  readChangeRecord,
   readDeps,
   writeLink,
 } from './change.ts'
@@ -48,7 +48,7 @@ export class RecentChange {
   /** Reads the change in `from..to`. Throws `CORE_DECODE_*`. The last two parameters remain for compatibility. */
   read(bytes: Uint8Array, from?: number, to?: number, beginning?: object, view?: DataView): void
   read(bytes: Uint8Array, from = 0, to: number = bytes.length): void {
-    this.take(readChange(to - from === bytes.length ? bytes : bytes.subarray(from, to)))
+    this.take(readChangeRecord(to - from === bytes.length ? bytes : bytes.subarray(from, to)))
   }
 
   /** Copies what later changes can refer to, without retaining the record's buffer. @internal */

@@ -6,7 +6,6 @@
  * changes are validated first (`check-changes.ts`), and wait in `CausalBuffer` for their dependencies.
  */
 import type { Actor } from '../causality/actor.ts'
-import { plainBytes } from '../codec/reader.ts'
 import { CoreError, refuse } from '../errors.ts'
 import { FAST_PATHS } from '../fast-paths.ts'
 import { reusedActor, unknownTypes } from '../kernel/codec.ts'
@@ -105,7 +104,7 @@ export class Replica {
     history.log.truncate(count)
   }
 
-  /** See `SchemaDoc.apply` and `SchemaDoc.applyAll`. */
+  /** See `SchemaDoc.apply` and `applyRecords`. */
   apply(input: Uint8Array | readonly ChangeRecord[], options?: ApplyOptions): ApplyResult {
     const { site } = this
     const { actors } = site
@@ -113,8 +112,8 @@ export class Replica {
     if (options?.timeMaxMicros !== undefined) site.timeMax = options.timeMaxMicros
     const known = actors.ids.length
     try {
-      if (!Array.isArray(input)) return this.#applyBytes(plainBytes(input as Uint8Array))
-      return FAST_PATHS && input.length === 1 ? this.#applyOne(input[0]) : this.#applyBatch([...input])
+      if (!Array.isArray(input)) return this.#applyBytes(input as Uint8Array)
+      return FAST_PATHS && input.length === 1 ? this.#applyOne(input[0]) : this.#applyBatch(input)
     } finally {
       // Drop the actors of rejected, duplicate or buffered changes, so that a sender cannot fill the table.
       actors.truncate(Math.max(known, this.actorsKept))
@@ -128,7 +127,7 @@ export class Replica {
   #applyBytes(bytes: Uint8Array): ApplyResult {
     if (isSnapshot(bytes)) return this.#applySnapshot(bytes.slice())
     const only = bytes[0] === KIND_BUNDLE ? FAST_PATHS && onlyChangeIn(bytes) : bytes
-    return only ? this.#applyOne(only) : this.#applyBatch(changesIn(bytes.slice()))
+    return only ? this.#applyOne(only) : this.#applyBatch(changesIn(bytes))
   }
 
   #open(change: Uint8Array | ChangeRecord): ChangeRecord {
@@ -184,10 +183,10 @@ export class Replica {
         if (rest.length === 0 && this.#isNext(record)) this.#perform(record)
         else rest.push(copyOf(record))
       }
-      const count = log.count - from
+      const inOrder = log.count > from && log.since(from)
       const result = rest.length > 0 ? this.#applyUnordered(rest) : this.#nothing()
       events.release()
-      return count === 0 ? result : batchResult(changes, count, result)
+      return inOrder ? batchResult(inOrder, result) : result
     } catch (error) {
       events.drop()
       if (log.count > from) {

@@ -16,7 +16,7 @@ import { KIND_BUNDLE } from '../kernel/frame.ts'
 import * as limits from '../limits.ts'
 import { added } from '../lists.ts'
 import { encodeBundle, readBundle } from './bundle.ts'
-import { bytesOf, type ChangeRecord, type Decoded, readChange, recordOf, withBytes } from './change.ts'
+import { bytesOf, type ChangeRecord, type Decoded, isRecord, readChangeRecord, withBytes } from './change.ts'
 import type { RecentChange } from './following-change.ts'
 import { RecentChanges } from './recent-changes.ts'
 import {
@@ -54,6 +54,9 @@ export class ShortBundleWriter {
    * Encodes a short bundle, or a plain one if the changes exceed `limits.shortBundleBytesMax`. Throws `CORE_DECODE_*`.
    * @param number the sequence number of the first change. By default, numbering continues from the last bundle.
    */
+  write(changes: readonly (Uint8Array | ChangeRecord)[], number?: number): ShortBundle
+  /** Encodes a short bundle from the bytes of changes. */
+  write(changes: readonly Uint8Array[], number?: number): ShortBundle
   write(changes: readonly (Uint8Array | ChangeRecord)[], number: number = this.#next): ShortBundle {
     const size = changes.reduce((sum, change) => sum + bytesOf(change).length + PREFIX_BYTES_MAX, PREFIX_BYTES_MAX)
     if (size > limits.shortBundleBytesMax)
@@ -65,9 +68,9 @@ export class ShortBundleWriter {
     let needs = number
     let authors: ActorId[] = []
     for (let i = 0; i < changes.length; i += 1) {
-      const change = recordOf(changes[i] as Uint8Array | ChangeRecord)
+      const change = changes[i] as Uint8Array | ChangeRecord
       const from = writer.length
-      const refersTo = this.#write(writer, change, number + i)
+      const refersTo = this.#write(writer, isRecord(change) ? change : readChangeRecord(bytesOf(change)), number + i)
       if (i + 1 < changes.length) insertSize(writer, from + 1)
       if (refersTo === undefined) continue
       needs = Math.min(needs, refersTo.number)
@@ -125,11 +128,11 @@ export class ShortBundleReader {
   }
 
   /**
-   * Like `read`, but returns records for `doc.applyAll`. Accepts short and plain bundles. The records' bytes are views
-   * of a shared buffer or of the input.
+   * Like `read`, but returns records for `applyRecords`. Accepts short and plain bundles. The records' bytes are
+   * views of a shared buffer or of the input.
    */
   readRecords(bytes: Uint8Array, behind?: number): readonly ChangeRecord[] {
-    if (!isShortBundle(bytes)) return readBundle(bytes).map(readChange)
+    if (!isShortBundle(bytes)) return readBundle(bytes).map(readChangeRecord)
     const records: ChangeRecord[] = []
     this.#expand(bytes, behind, records)
     return records
@@ -166,7 +169,7 @@ export class ShortBundleReader {
 
   #read(reader: Reader, writer: Writer, flags: number, number: number): Decoded {
     if (flags === WHOLE) {
-      const record = readChange(reader.view(reader.remaining))
+      const record = readChangeRecord(reader.view(reader.remaining))
       this.#recent.add(number, record)
       writer.append(record.bytes)
       return record

@@ -1,7 +1,15 @@
 import { describe, expect, it } from 'vitest'
-import { type ChangeRecord, readChange, ShortBundleReader, ShortBundleWriter } from '../../src/index.ts'
+import {
+  applyRecords,
+  type ChangeRecord,
+  openChange,
+  readChangeRecord,
+  recordChange,
+  ShortBundleReader,
+  ShortBundleWriter,
+} from '../../src/index.ts'
 import { changeAtRandom, openDoc } from '../fuzz/documents.ts'
-import { hex } from '../fuzz/harness.ts'
+import { hex, refusal } from '../fuzz/harness.ts'
 import { type Random, seeded } from '../fuzz/random.ts'
 
 /** The local records of three authors, in causal order. Some have dependencies, metadata or a large payload. */
@@ -11,9 +19,9 @@ function recordsOf(random: Random): ChangeRecord[] {
   for (const doc of docs) doc.subscribe(({ origin, record }) => origin === 'local' && records.push(record!))
   while (records.length < 50) {
     const doc = docs[random.int(docs.length)]!
-    if (random.chance(0.3)) doc.applyAll(records)
-    if (random.chance(0.1)) doc.transact(({ title }) => title.set('x'), { message: 'noted' })
-    else if (random.chance(0.15)) doc.transact(({ title }) => title.set('x'.repeat(random.int(6_000))))
+    if (random.chance(0.3)) applyRecords(doc, records)
+    if (random.chance(0.1)) recordChange(doc, ({ title }) => title.set('x'), { message: 'noted' })
+    else if (random.chance(0.15)) recordChange(doc, ({ title }) => title.set('x'.repeat(random.int(6_000))))
     else changeAtRandom(doc, random)
   }
   return records
@@ -31,7 +39,7 @@ describe.each(seeds)('the records of history %i', (seed) => {
       const changes = sent.map(({ bytes }) => bytes)
       const { bytes } = writer.write(sent)
       expect(hex(bytes)).toBe(hex(ofBytes.write(changes).bytes))
-      expect(sent).toEqual(changes.map(readChange))
+      expect(sent).toEqual(changes.map(readChangeRecord))
       expect(reader.readRecords(bytes)).toEqual(sent)
     }
   })
@@ -46,8 +54,8 @@ describe.each(seeds)('the records of history %i', (seed) => {
     while (records.length > 0) {
       const batch = records.splice(random.chance(0.2) ? random.int(records.length) : 0, 1 + random.int(4))
       const applied = batch.flatMap(({ bytes }) => model.apply(bytes).applied)
-      const copies = batch.map(({ bytes }) => readChange(Buffer.from(bytes)))
-      const result = doc.applyAll(copies)
+      const copies = batch.map(({ bytes }) => readChangeRecord(Buffer.from(bytes)))
+      const result = applyRecords(doc, copies)
       for (const { bytes } of copies.splice(0)) bytes.fill(0)
       expect(result.applied).toEqual(applied)
     }
@@ -59,19 +67,35 @@ describe.each(seeds)('the records of history %i', (seed) => {
 describe('records', () => {
   it('are applied atomically', () => {
     const [author, doc] = [openDoc('ann'), openDoc('bob')]
-    const [first, second] = ['a', 'b'].map((value) => author.transact(({ title }) => title.set(value))!)
-    expect(() => doc.applyAll([first!, readChange(second!.bytes.subarray(0, -1))])).toThrow(/byte/)
+    const [first, second] = ['a', 'b'].map((value) => recordChange(author, ({ title }) => title.set(value))!)
+    expect(() => applyRecords(doc, [first!, readChangeRecord(second!.bytes.subarray(0, -1))])).toThrow(/byte/)
     expect(doc.version().size).toBe(0)
-    expect(doc.applyAll([first!, second!]).applied).toEqual([first!.header, second!.header])
+    const result = applyRecords(doc, [first!, second!])
+    doc.compact()
+    doc.change(({ title }) => title.set('c'))
+    expect(result.applied).toEqual([first!.header, second!.header])
+  })
+
+  it('add nothing to serialized events or to the result of `openChange`', () => {
+    const doc = openDoc('ann')
+    const keys: string[] = []
+    doc.subscribe((event) => keys.push(...Object.keys(event)))
+    const change = openChange(doc.change(({ title }) => title.set('x'))!)
+    expect(keys).toEqual(['origin', 'header', 'bytes', 'patches'])
+    expect(Object.keys(change)).toEqual(['bytes', 'header', 'actors', 'payloadAt', 'beginning'])
+  })
+
+  it('are not confused with an array of numbers', () => {
+    expect(refusal(() => openDoc('ann').apply([1, 2] as unknown as Uint8Array))?.code).toBe('CORE_DECODE_TRUNCATED')
   })
 
   it('are not returned for an empty change', () => {
     const doc = openDoc('ann')
-    expect(doc.transact(() => {})).toBeUndefined()
+    expect(recordChange(doc, () => {})).toBeUndefined()
   })
 
   it('are read from the plain bundle that carries a large change', () => {
-    const record = openDoc('ann').transact(({ title }) => title.set('x'.repeat(70_000)))!
+    const record = recordChange(openDoc('ann'), ({ title }) => title.set('x'.repeat(70_000)))!
     expect(new ShortBundleReader().readRecords(new ShortBundleWriter().write([record]).bytes)).toEqual([record])
   })
 })

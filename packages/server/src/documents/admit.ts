@@ -4,6 +4,7 @@
  * batch. A batch's changes are applied in order until one is refused.
  */
 import {
+  applyRecords,
   type Change,
   type ChangeHeader,
   type ChangeRecord,
@@ -14,7 +15,7 @@ import {
   isSnapshot,
   openChange,
   openSnapshot,
-  readChange,
+  readChangeRecord,
   specOf,
 } from '@joinery/core'
 import {
@@ -223,7 +224,7 @@ function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules): Applied | undef
       const arrived = recover(doc, bytes, { type: rules.type, timeMaxMicros })
       return arrived.length === 0 ? undefined : arrived
     }
-    const change = readChange(bytes)
+    const change = readChangeRecord(bytes)
     const { header } = change
     if (header.incarnation !== doc.incarnation) {
       throw new SessionRefusal('incarnation_mismatch', 'the change belongs to another incarnation of the document')
@@ -231,7 +232,7 @@ function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules): Applied | undef
     checkAuthor(change, rules.principal, rules.arrivals)
     if (header.first + header.length - 1 <= doc.known(header.actor)) {
       checkSame(doc, change)
-      doc.applyAll([change])
+      applyRecords(doc, [change])
       return undefined
     }
     checkMigration(change, doc)
@@ -242,7 +243,7 @@ function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules): Applied | undef
     checkDependencies(doc, header)
     if (header.timeMicros > timeMaxMicros) tooFarAhead(rules)
     checkFields(change, rules.type)
-    if (!doc.applyAll([change], { timeMaxMicros }).changed) return undefined
+    if (!applyRecords(doc, [change], { timeMaxMicros }).changed) return undefined
     // Bind the actor immediately, because the next batch in this commit may come from someone else.
     bindAuthor(change, rules.principal, rules.arrivals)
     return header

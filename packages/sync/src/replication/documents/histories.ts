@@ -2,11 +2,11 @@
  * The per-document part of a fork policy: tracks each actor's history and checks incoming parts against it. An actor
  * forks when it writes two histories under the same dots, usually because its disk was copied or restored.
  */
-import type { ActorId, ChangeHeader, readChange } from '@joinery/core'
+import type { ActorId, ChangeHeader, readChangeRecord } from '@joinery/core'
 import type { ForkProof } from '../messages/fork-proof.ts'
 import type { FrontierEntry } from '../messages/messages.ts'
 
-export type ReadChange = ReturnType<typeof readChange>
+export type ReadChange = ReturnType<typeof readChangeRecord>
 
 /** Evidence that an actor forked, or that this node and a peer use different names for the actor's branches. */
 export type ForkFinding =

@@ -2,7 +2,7 @@
  * Applies received parts (changes and snapshots) to a document. Known changes are skipped, changes with missing
  * dependencies are buffered, and refused parts have no effect. The result lists the new parts to store and forward.
  */
-import { type ChangeHeader, CoreError, openChange, readChange, type SchemaDoc } from '@joinery/core'
+import { applyRecords, type ChangeHeader, CoreError, openChange, readChangeRecord, type SchemaDoc } from '@joinery/core'
 import { dotsOf } from './early-changes.ts'
 import type { ForkFinding, Histories, ReadChange, Verdict } from './histories.ts'
 import type { StagedPart, Via } from './parts.ts'
@@ -66,7 +66,7 @@ export class Intake {
 
   /** Applies a locally created void change, which replaces the changes of a forked actor. */
   takeVoid(bytes: Uint8Array): IntakeResult {
-    this.#takeChange(readChange(bytes), bytes)
+    this.#takeChange(readChangeRecord(bytes), bytes)
     this.#dropKnown()
     return this.#result
   }
@@ -113,7 +113,7 @@ export class Intake {
       return
     }
     try {
-      const { applied, refused } = this.#document.applyAll([change])
+      const { applied, refused } = applyRecords(this.#document, [change])
       if (applied.length === 0 && refused.length === 0) this.#keepEarly(dotsOf(change.header), bytes)
       this.#note(applied, bytes, change)
       // If nothing was applied, the incoming change was refused. Keep any other branch buffered under the same dots.
@@ -156,7 +156,7 @@ export class Intake {
       const early = key === arrived ? undefined : this.#replica.early.get(key)
       this.#replica.early.delete(key)
       const part = early?.bytes ?? (bytes as Uint8Array)
-      const check = early === undefined && change !== undefined ? change.check : readChange(part).check
+      const check = early === undefined && change !== undefined ? change.check : readChangeRecord(part).check
       const knows = [{ actor: header.actor, counter: header.first + header.length - 1, check }]
       const via = early === undefined ? this.#via : early.via
       this.#result.news.push({ bytes: part, knows, headers: [header], via })

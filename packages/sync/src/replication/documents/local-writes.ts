@@ -1,5 +1,5 @@
 /** Local edits, submissions and deletions. Each is reported to the host as durable or refused under its ticket. */
-import { readChange, type SchemaDoc } from '@joinery/core'
+import { readChangeRecord, type SchemaDoc } from '@joinery/core'
 import type { Context } from '../context.ts'
 import { ReplicationError, type ReplicationErrorCode } from '../errors.ts'
 import type { IncarnationKey } from '../messages/messages.ts'
@@ -22,7 +22,7 @@ export class LocalWrites {
       const bytes = write(document)?.slice()
       if (bytes === undefined) this.#admit(ticket)
       else {
-        const change = readChange(bytes)
+        const change = readChangeRecord(bytes)
         const { header, check } = change
         replica.histories?.written(change)
         const knows = [{ actor: header.actor, counter: header.first + header.length - 1, check }]

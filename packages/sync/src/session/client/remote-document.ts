@@ -3,7 +3,7 @@
  * stores its changes first, and owns the list of unacknowledged changes.
  */
 
-import { CoreError, encodeBundle } from '@joinery/core'
+import { applyRecords, CoreError, encodeBundle, SchemaDoc } from '@joinery/core'
 import type { EventFrame } from '../wire/event-frames.ts'
 import type { AuthorName, Chunk, From, Known, Peers, Refused, Subscribe, Subscribed, Update } from '../wire/frames.ts'
 import { encodeHistory } from '../wire/history-payload.ts'
@@ -269,7 +269,10 @@ export class RemoteDocument {
   }
 
   #apply({ payload, records }: Restored, version: number): void {
-    const { waiting = 0 } = (records && this.#doc?.applyAll?.(records)) ?? this.#doc?.apply(payload) ?? {}
+    const doc = this.#doc
+    // A document with its own `apply` must still see every update.
+    const takesRecords = doc instanceof SchemaDoc && doc.apply === SchemaDoc.prototype.apply
+    const { waiting = 0 } = (records && takesRecords ? applyRecords(doc, records) : doc?.apply(payload)) ?? {}
     const before = this.position?.version
     // An update was lost in transit. Throwing forces a reconnect, which resumes after the last complete update.
     if (waiting > 0 && before !== this.#lackingAt) {

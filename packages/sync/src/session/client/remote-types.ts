@@ -45,11 +45,7 @@ export type FollowState =
   | 'refused'
 
 /** The document on this device, of any schema. */
-export type LocalDocument = Pick<
-  SchemaDoc,
-  'apply' | 'changesSince' | 'checkOf' | 'incarnation' | 'known' | 'version'
-> &
-  Partial<Pick<SchemaDoc, 'applyAll'>>
+export type LocalDocument = Pick<SchemaDoc, 'apply' | 'changesSince' | 'checkOf' | 'incarnation' | 'known' | 'version'>
 
 export interface RemoteOptions {
   readonly id: string

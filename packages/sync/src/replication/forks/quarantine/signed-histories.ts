@@ -12,7 +12,7 @@ import {
   KIND_CHANGE,
   limits,
   openChange,
-  readChange,
+  readChangeRecord,
 } from '@joinery/core'
 import { documentParts } from '../../documents/chained-snapshot.ts'
 import { dotsOf, type EarlyChanges } from '../../documents/early-changes.ts'
@@ -101,7 +101,7 @@ export class SignedHistories implements Histories {
 
   examine(part: Uint8Array): Verdict {
     if (part[0] !== KIND_CHANGE || this.isPrivate) return { is: 'refused', code: 'REPLICATION_UNSIGNED' }
-    const change = readChange(part)
+    const change = readChangeRecord(part)
     const { actor, first, length } = change.header
     const fork = this.forks.get(actor)
     if (fork !== undefined && first >= forkedFrom(fork)) {
@@ -212,7 +212,7 @@ export class SignedHistories implements Histories {
     if (head?.isVoid === true && head.first <= from) return undefined
     if ((head?.last ?? 0) < from - 1) return undefined
     const before = from > 1 ? this.log.at(actor, from - 1) : undefined
-    const check = before === undefined ? 0 : readChange(before.bytes).check
+    const check = before === undefined ? 0 : readChangeRecord(before.bytes).check
     const bytes = voidChange(this.#key.incarnation, actor, from, check)
     const boundary = before && { actor, counter: before.last, check }
     return { actor, from, bytes, boundary, removes: (head?.last ?? 0) >= from }
@@ -235,7 +235,7 @@ export class SignedHistories implements Histories {
   isForkNews({ actor }: ForkProof, theirs: FrontierEntry | undefined): boolean {
     const head = this.log.head(actor)
     if (head?.isVoid !== true) return theirs !== undefined
-    return theirs?.counter !== limits.dotCounterMax || theirs.check !== readChange(head.bytes).check
+    return theirs?.counter !== limits.dotCounterMax || theirs.check !== readChangeRecord(head.bytes).check
   }
 
   isSound(): boolean {

@@ -14,7 +14,7 @@ import {
   KIND_CHANGE,
   openChange,
   readBundle,
-  readChange,
+  readChangeRecord,
   type SchemaDoc,
   VersionVector,
 } from '@joinery/core'
@@ -62,7 +62,7 @@ export class ChainedHistories implements Histories, ChangeSeal {
   examine(part: Uint8Array): Verdict {
     if (part[0] === KIND_CHAINED || isSnapshot(part)) return this.#examineSnapshot(part.slice())
     if (part[0] !== KIND_CHANGE) return { is: 'refused', code: 'CORE_DECODE_INVALID' }
-    const change = readChange(part)
+    const change = readChangeRecord(part)
     const { actor, first, length } = change.header
     // A renamed actor only holds an old branch, and never writes.
     if (isRenamedActor(actor)) return { is: 'refused', code: 'REPLICATION_MALFORMED' }
@@ -263,7 +263,7 @@ export class ChainedHistories implements Histories, ChangeSeal {
     if (waiting === undefined) return false
     return this.renamedActors.includes(header.actor, {
       counter: header.first + header.length - 1,
-      check: readChange(waiting.bytes).check,
+      check: readChangeRecord(waiting.bytes).check,
     })
   }
 
