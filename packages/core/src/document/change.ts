@@ -139,17 +139,18 @@ export function copyOf(record: ChangeRecord): ChangeRecord {
 }
 
 export function isRecord(change: Uint8Array | ChangeRecord): change is ChangeRecord {
-  return (change as ChangeRecord).prefix !== undefined
+  // Test for bytes first: reading a missing property of a typed array is slow.
+  return !ArrayBuffer.isView(change) && change.prefix !== undefined
 }
 
 export function bytesOf(change: Uint8Array | ChangeRecord): Uint8Array {
-  return (change as ChangeRecord).bytes ?? change
+  return isRecord(change) ? change.bytes : change
 }
 
 /** Like `readChange`, but returns a record for `applyRecords` or `ShortBundleWriter`. */
 export function readChangeRecord(bytes: Uint8Array): ChangeRecord {
   const reader = new Reader(bytes)
-  return readRecord(reader.bytes, reader, borrowView(bytes))
+  return readRecord(reader.bytes, reader, borrowView(reader.bytes))
 }
 
 /** Reads the header of a change and leaves the payload alone. Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`. */

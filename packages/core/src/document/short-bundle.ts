@@ -70,7 +70,7 @@ export class ShortBundleWriter {
     for (let i = 0; i < changes.length; i += 1) {
       const change = changes[i] as Uint8Array | ChangeRecord
       const from = writer.length
-      const refersTo = this.#write(writer, isRecord(change) ? change : readChangeRecord(bytesOf(change)), number + i)
+      const refersTo = this.#write(writer, isRecord(change) ? change : readChangeRecord(change), number + i)
       if (i + 1 < changes.length) insertSize(writer, from + 1)
       if (refersTo === undefined) continue
       needs = Math.min(needs, refersTo.number)
