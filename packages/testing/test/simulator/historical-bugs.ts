@@ -53,7 +53,7 @@ export const historicalBugs: readonly HistoricalBug[] = [
     file: `${replication}/documents/intake.ts`,
     find: '    this.#result.waiting = this.#early.filter((dots) => this.#replica.early.get(dots) !== undefined).length',
     replace: `    for (const [, { bytes }] of this.#replica.early.entries()) {
-      const { header, check } = readChange(bytes)
+      const { header, check } = readChangeRecord(bytes)
       this.#replica.markDurable([{ actor: header.actor, counter: header.first + header.length - 1, check }])
     }`,
     history: { seed: 1, scenario: 'everything' },
