@@ -60,6 +60,8 @@ interface HostSettings {
   readonly mapRefusal?: (refusal: HostRefusal) => Error
 }
 
+const doubtedOrigins = new Set<string>()
+
 export function hostApi({ url, key, advice }: HostTarget, settings: HostSettings = {}): HostApi {
   if (!URL.canParse(url))
     throw new UsageError(`${JSON.stringify(url)} is not a URL`, 'Use a URL such as http://HOST:PORT.')
@@ -96,7 +98,8 @@ export function hostApi({ url, key, advice }: HostTarget, settings: HostSettings
       return jsonIn(await request('GET', target, parts), advice)
     },
     async send(method, path, body, headers = {}) {
-      return jsonIn(await request(method, await locate(path), { headers, ...(body !== undefined && { body }) }), advice)
+      const response = await request(method, await locate(path), { headers, ...(body !== undefined && { body }) })
+      return jsonIn(response, advice, { mayBeEmpty: true })
     },
     async *events(path, signal, silentMs = 40_000) {
       const silence = new AbortController()
@@ -152,10 +155,16 @@ async function refusalIn(
 }
 
 /** Parses a JSON response. Throws `UsageError` for anything else, such as a proxy's login page. */
-async function jsonIn<T>(response: Response, advice: string): Promise<T> {
+async function jsonIn<T>(response: Response, advice: string, { mayBeEmpty = false } = {}): Promise<T> {
   const isJson = /^application\/json\b/.test(response.headers.get('content-type') ?? '')
   const answer = isJson ? await bodyOf(response) : undefined
-  if (answer === undefined) throw foreignAnswer(response, advice)
+  if (typeof answer !== 'object' || answer === null) throw foreignAnswer(response, advice)
+  if (response.headers.has('x-request-id')) return answer as T
+  // Every host sends this header, but a proxy may remove it, so its absence alone is not an error.
+  if (!mayBeEmpty && Object.keys(answer).length === 0) throw foreignAnswer(response, advice)
+  const { origin } = new URL(response.url)
+  if (!doubtedOrigins.has(origin)) process.emitWarning(`${origin} may not be a Joinery server: it sent no X-Request-ID`)
+  doubtedOrigins.add(origin)
   return answer as T
 }
 

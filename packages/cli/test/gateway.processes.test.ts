@@ -1,10 +1,11 @@
 /** A proxy or gateway may answer in place of a host. Its responses must not be mistaken for those of the host. */
+import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { createSyncServer } from '@joinery/server'
-import { afterEach, expect, onTestFinished, test } from 'vitest'
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { hostApi } from '../src/host-api.ts'
-import { joineryHere } from './joinery.ts'
+import { joineryHere, temporaryDirectory } from './joinery.ts'
 
 const ends: (() => void)[] = []
 afterEach(() => {
@@ -24,6 +25,8 @@ const answers: readonly (readonly [string, number, string, string])[] = [
   ['a page', 502, 'text/html', '<h1>Bad Gateway</h1>'],
   ['nothing', 401, 'text/plain', ''],
   ['a page to log in', 200, 'text/html', '<form>'],
+  ['an empty object', 200, 'application/json', '{}'],
+  ['null', 200, 'application/json', 'null'],
 ]
 
 test.each(answers)('%s is reported as the answer of something else', async (_, status, type, body) => {
@@ -92,4 +95,20 @@ test.each([
   for (const command of ['docs', 'webhooks']) {
     expect(await joineryHere([command, 'ls', '--url', url, '--tenant', 'home'])).toMatchObject({ code: 0 })
   }
+})
+
+test('responses without a request id are accepted with one warning', async () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+  onTestFinished(() => warn.mockRestore())
+  const url = await gateway(200, 'application/json', '{}')
+  const join = () => joineryHere(['cluster', 'join', url.replace('http', 'tcp'), '--url', url])
+  expect([await join(), await join()]).toMatchObject([{ code: 0 }, { code: 0 }])
+  expect(warn.mock.calls).toEqual([[`${url} may not be a Joinery server: it sent no X-Request-ID`]])
+})
+
+test('cluster import prints JSON with --json', async () => {
+  const [file, url] = [`${temporaryDirectory()}/vms`, await gateway(200, 'application/json', '{"written":2}')]
+  writeFileSync(file, '[{"id":"a"},{"id":"b"}]')
+  const { stdout } = await joineryHere(['cluster', 'import', file, '--url', url, '--json'])
+  expect(JSON.parse(stdout)).toEqual({ written: 2 })
 })

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer, type Server } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { closedAddress } from '../../../scripts/vitest/closed-port.ts'
-import { joineryHere, temporaryDirectory } from './joinery.ts'
+import { joinery, joineryHere, temporaryDirectory } from './joinery.ts'
 
 const FREE = '127.0.0.1:0'
 let server: Server
@@ -46,6 +46,14 @@ test('the NATS agent fails before it connects', async () => {
   const nowhere = ['--nats-url', `nats://${closedAddress}`, '--node-id', 'a']
   const { code, stderr } = await joineryHere(['nats-kv', 'sync', ...nowhere, '--metrics-addr', taken])
   expect([code, stderr]).toEqual([1, expect.stringContaining('START_ADDRESS_UNAVAILABLE')])
+})
+
+test('a node exits if it cannot open its control socket', async () => {
+  const secret = join(temporaryDirectory(), 'secret')
+  await joineryHere(['node', 'keygen', '--secret', secret])
+  const node = ['--name', 'a', '--secret', secret, '--listen', `tcp://${FREE}`, '--store', 'memory:']
+  const { code, stderr } = await joinery(['node', 'start', ...node, '--control', secret])
+  expect([code, stderr]).toEqual([1, expect.stringContaining('is not a socket')])
 })
 
 function multiaddr(): string {

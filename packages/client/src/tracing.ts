@@ -1,6 +1,6 @@
 /** Traces of edits for OpenTelemetry: from the key press on one device to the screen of another. */
 import { type ChangeHeader, isSnapshot, openChange, readBundle, replicaOf } from '@joinery/core'
-import { isRecorded, spanIdOf, traceOf } from '@joinery/transport/edit-trace'
+import { checkRatio, isRecorded, spanIdOf, traceOf } from '@joinery/transport/edit-trace'
 import { type SendSpans, type Span, SpanExporter } from '@joinery/transport/span-exporter'
 import type { EditObserver } from './client/context.ts'
 import { partsOf } from './client/parts.ts'
@@ -35,6 +35,7 @@ export function traceEdits(client: Client, options: TraceEditsOptions): EditTrac
   const { context } = partsOf(client)
   const { tenant, nodeId, host, clock } = context
   const { ratio = 1, send = (url, init) => fetch(url, init), onFailure = warn } = options
+  checkRatio(ratio, console.warn)
   const exporter = new SpanExporter({
     ...options,
     send,

@@ -3,7 +3,7 @@
 import { type Comparison, checkRecord, type InventoryRecord, joinRecords, vmNumbers, vmTexts } from '@joinery/cluster'
 import { batches } from '@joinery/core/internal'
 import type { Environment } from '../environment.ts'
-import { type HostTarget, hostApi, type QueryOptions } from '../host-api.ts'
+import { hostApi, type QueryOptions } from '../host-api.ts'
 import { printLine } from '../output.ts'
 import { printable } from '../printable.ts'
 import { type FileRecord, type RecordShape, refuseLine } from '../records/record.ts'
@@ -41,7 +41,7 @@ async function inventoryOf(file: string): Promise<Iterable<FileRecord>> {
   return records
 }
 
-export async function importInventory(file: string, target: HostTarget, { stdout }: Environment): Promise<void> {
+export async function importInventory(file: string, target: QueryOptions, { stdout }: Environment): Promise<void> {
   const api = hostApi(target)
   const ids = new Set<string>()
   const records = await inventoryOf(file)
@@ -56,7 +56,7 @@ export async function importInventory(file: string, target: HostTarget, { stdout
     }
   }
   await writeRecords(jobs())
-  printLine(stdout, `${ids.size} virtual machines written`)
+  printLine(stdout, target.json ? { written: ids.size } : `${ids.size} virtual machines written`)
 }
 
 /** Compares an inventory file with the cluster. Returns exit status 1 if they differ and `mirror` is off. */

@@ -1,5 +1,5 @@
 /** `joinery node start`: sets up a node with its store, identity and transports, and shuts them down in order. */
-import { type JoineryNode, nodeLog, nodeMetrics, observers, serveNodeControl, startNode } from '@joinery/node'
+import { type NodeControl, nodeLog, nodeMetrics, observers, serveNodeControl, startNode } from '@joinery/node'
 import { warnOfMissingWrites } from '@joinery/storage/internal'
 import { formatStoreUrl, openStore, parseStoreUrl } from '@joinery/storage/url'
 import { nodeScheduler } from '@joinery/transport/scheduler'
@@ -46,9 +46,15 @@ export async function startCommand(options: StartOptions, environment: Environme
       randomBytes,
       observer: observers([metrics, nodeLog({ logger, scheduler })]),
     })
-    await joinAll(node, options.join)
     metrics.watch(() => node.status())
-    const socket = await serveNodeControl(control, { node, metrics, logger, wallMs, onLeave: leaving })
+    let socket: NodeControl
+    try {
+      for (const address of options.join) node.join(address)
+      socket = await serveNodeControl(control, { node, metrics, logger, wallMs, onLeave: leaving })
+    } catch (error) {
+      await node.stop()
+      throw error
+    }
     const { node: name, region, address } = node.status()
     const lines = [
       `Joinery ${version}: node ${name} is listening on ${address === '' ? 'no address' : address}`,
@@ -68,14 +74,5 @@ export async function startCommand(options: StartOptions, environment: Environme
     return why === 'leave' ? 0 : why
   } finally {
     await store.close()
-  }
-}
-
-async function joinAll(node: JoineryNode, addresses: readonly string[]): Promise<void> {
-  try {
-    for (const address of addresses) node.join(address)
-  } catch (error) {
-    await node.stop()
-    throw error
   }
 }

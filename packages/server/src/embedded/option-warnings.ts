@@ -1,7 +1,14 @@
 /** Finds likely mistakes in an embedded server's options. Only warns, because earlier releases accepted them. */
+import { sessionLimits } from '@joinery/sync'
+import { serviceLimits } from '../documents/limits.ts'
+import { fileLimits } from '../features/files/limits.ts'
+import { historyLimits } from '../features/history/limits.ts'
+import { webhookLimits } from '../features/webhooks/limits.ts'
+import { defaultServerLimits } from '../limits.ts'
 import type { SyncServerOptions } from './options.ts'
 
-const types: Readonly<Record<keyof SyncServerOptions, string>> = {
+/** The type of each option. A group of limits is described by its defaults. */
+const types: Readonly<Record<keyof SyncServerOptions, string | object>> = {
   store: 'string or object',
   files: 'string or object',
   path: 'string',
@@ -17,19 +24,26 @@ const types: Readonly<Record<keyof SyncServerOptions, string>> = {
   peers: 'object',
   traces: 'object',
   tracer: 'object',
-  limits: 'object',
-  serviceLimits: 'object',
-  sessionLimits: 'object',
-  fileLimits: 'object',
-  historyLimits: 'object',
-  webhookLimits: 'object',
+  limits: defaultServerLimits,
+  serviceLimits,
+  sessionLimits,
+  fileLimits,
+  historyLimits,
+  webhookLimits,
 }
 
-export function optionWarnings(options: SyncServerOptions): string[] {
+export function optionWarnings(options: object, known: object = types, prefix = ''): string[] {
   return Object.entries(options).flatMap(([name, value]) => {
-    if (!Object.hasOwn(types, name)) return `unknown option "${name}" is ignored`
-    const [expected, found] = [types[name as keyof SyncServerOptions], Array.isArray(value) ? 'array' : typeof value]
-    if (value === undefined || (value === null && name !== 'authenticate') || expected.includes(found)) return []
-    return `option "${name}" must be of type ${expected}, got ${value === null ? 'null' : found}`
+    if (!Object.hasOwn(known, name)) return `unknown option "${prefix}${name}" is ignored`
+    if (value === undefined || (value === null && prefix === '' && name !== 'authenticate')) return []
+    const type: string | number | object = Reflect.get(known, name)
+    const [expected, found] = [typeof type === 'string' ? type : typeOf(type), typeOf(value)]
+    if (!expected.includes(found)) return `option "${prefix}${name}" must be of type ${expected}, got ${found}`
+    return typeOf(type) === 'object' ? optionWarnings(value, type as object, `${name}.`) : []
   })
+}
+
+function typeOf(value: unknown): string {
+  if (value === null || Number.isNaN(value)) return String(value)
+  return Array.isArray(value) ? 'array' : typeof value
 }

@@ -39,6 +39,22 @@ test('misspelt options and values of the wrong type are reported, and the server
   ])
 })
 
+test('misspelt limits and limits that are not numbers are reported', async () => {
+  const warnings = watchWarnings()
+  await start({ limits: { pageSize: 1, pageSizeMax: 5 }, fileLimits: { fileBytesMax: Number('1 MB') } } as never)
+  expect(warnings()).toEqual([
+    'createSyncServer: unknown option "limits.pageSize" is ignored',
+    'createSyncServer: option "fileLimits.fileBytesMax" must be of type number, got NaN',
+  ])
+})
+
+test('a misspelt tenant limit is reported and not stored', async () => {
+  const [warnings, { tenantLimits }] = [watchWarnings(), await start({})]
+  await tenantLimits.set({ tenant: 'acme', settings: { docs: 1, bytes: 2 } as never })
+  expect(await tenantLimits.list()).toEqual([{ tenant: 'acme', settings: { bytes: 2 } }])
+  expect(warnings()).toEqual([expect.stringContaining('unknown tenant limit "docs"')])
+})
+
 test('a server warns if another one still uses its store', async () => {
   const [store, { lines, logger }] = [memoryStore(), recordedLog()]
   await (await start({ store, logger })).close()

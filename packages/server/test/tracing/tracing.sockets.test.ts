@@ -2,7 +2,7 @@
 import { traceEdits } from '@joinery/client/tracing'
 import { defineSchema, text } from '@joinery/core'
 import { isRecorded, traceOf } from '@joinery/transport/edit-trace'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { startPeople } from '../live/people.ts'
 import { startCollector } from './collector.ts'
 
@@ -31,6 +31,16 @@ test('each edit of a merged update has a trace of its own', async () => {
   await anna?.saved()
   await traces[0]?.flush()
   expect(spans.filter(({ name }) => name === 'edit')).toHaveLength(20)
+})
+
+test('a ratio out of range is reported by server and client, and an invalid endpoint is refused', async () => {
+  const warnings = [vi.spyOn(process, 'emitWarning').mockReturnValue(), vi.spyOn(console, 'warn').mockReturnValue()]
+  onTestFinished(() => void vi.restoreAllMocks())
+  const traces = { endpoint: (await startCollector()).endpoint, serviceName: 'app', ratio: 10 }
+  const client = (await startPeople({ traces })).client('anna')
+  await traceEdits(client, traces).close()
+  for (const warn of warnings) expect(warn).toHaveBeenCalledWith('expected a trace ratio from 0 to 1, got 10')
+  expect(() => traceEdits(client, { ...traces, endpoint: '/traces' })).toThrow('must be an http or https URL')
 })
 
 test('closing one tracer of a client leaves another one running', async () => {

@@ -44,6 +44,11 @@ export function isRecorded({ traceId }: EditTrace, ratio: number): boolean {
   return end >= 1 - ratio
 }
 
+/** Reports a sampling ratio that is out of range. It is not an error, because earlier releases accepted it. */
+export function checkRatio(ratio: number | undefined, warn: (message: string) => void): void {
+  if (ratio !== undefined && !(ratio >= 0 && ratio <= 1)) warn(`expected a trace ratio from 0 to 1, got ${ratio}`)
+}
+
 const hashOf = (parts: readonly (string | number)[]): Uint8Array =>
   sha256(new TextEncoder().encode(JSON.stringify(parts)))
 

@@ -94,7 +94,7 @@ export class SpanExporter {
   /** Throws `TypeError` for an invalid endpoint. */
   constructor(options: SpanExporterOptions) {
     this.#options = options
-    const url = new URL(options.endpoint)
+    const url = new URL(/^\s*https?:/i.test(options.endpoint) ? options.endpoint : 'invalid:')
     if (url.protocol !== 'http:' && url.protocol !== 'https:')
       throw new TypeError('the trace endpoint must be an http or https URL')
     // `fetch` rejects URLs with credentials, and would include the password in its error message.

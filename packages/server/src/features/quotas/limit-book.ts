@@ -95,7 +95,7 @@ function limitsOf(settings: LimitSettings): TenantLimits {
 }
 
 function defined(change: LimitChange): LimitChange {
-  return Object.fromEntries(Object.entries(change).filter(([, max]) => max !== undefined))
+  return Object.fromEntries(limitNames.filter((name) => change[name] !== undefined).map((name) => [name, change[name]]))
 }
 
 function check(name: LimitName, max: LimitChange[LimitName]): void {

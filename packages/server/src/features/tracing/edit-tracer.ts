@@ -1,7 +1,7 @@
 /** Traces edits: one span for storing a change, and one for relaying a change that another server stored. */
 import { CoreError, isSnapshot, openChange } from '@joinery/core'
 import { type DocumentKey, type LogEntry, readLog, type Store } from '@joinery/sync'
-import { isRecorded, spanIdOf, traceOf } from '@joinery/transport/edit-trace'
+import { checkRatio, isRecorded, spanIdOf, traceOf } from '@joinery/transport/edit-trace'
 import { type Span, SpanExporter, type SpanExporterOptions } from '@joinery/transport/span-exporter'
 import { documentAttributes, loggedOperation } from '../../documents/attributes.ts'
 import { type CollectorOptions, spanSender } from './send-spans.ts'
@@ -36,6 +36,7 @@ export class EditTracer {
   /** Checks the collector in the background. Throws `TypeError` for an invalid endpoint. */
   constructor(options: EditTracerOptions) {
     this.#options = options
+    checkRatio(options.ratio, process.emitWarning)
     this.#exporter = new SpanExporter({
       ...options,
       serviceName: options.serviceName ?? 'joinery',
