@@ -84,7 +84,7 @@ function hold(buffered: Budget, tenant: string, bytes: number): () => void {
   if (release !== undefined) return release
   throw new HttpError(
     buffered.isFull(bytes) ? 'OVERLOADED' : 'RATE_LIMITED',
-    'too much request data is being uploaded at the same time',
+    'too much request data is being uploaded at the same time: retry later',
   )
 }
 

@@ -31,7 +31,10 @@ export class HandOver {
   constructor(options: HandOverOptions) {
     this.#options = options
     const { scheduler, handOverMsMax } = options
-    const late = new NodeError('NODE_NOT_HANDED_OVER', 'the handover timed out before any peer had all the data')
+    const late = new NodeError(
+      'NODE_NOT_HANDED_OVER',
+      'the handover timed out before any peer had all the data: check that a peer is connected',
+    )
     const cancelLate = scheduler.after(handOverMsMax, () => this.#reject(late))
     this.done = new Promise<void>((resolve, reject) => {
       this.#resolve = resolve

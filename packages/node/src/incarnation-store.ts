@@ -35,7 +35,10 @@ export class IncarnationStore {
   /** Throws `NODE_STORE_SHARED`. */
   constructor(store: Store, limits: StoreLimits) {
     if (store.identity.seat !== undefined) {
-      throw new NodeError('NODE_STORE_SHARED', 'a node requires an exclusive store, not a multi-process store')
+      throw new NodeError(
+        'NODE_STORE_SHARED',
+        'a node requires an exclusive store, not a multi-process store such as PostgreSQL',
+      )
     }
     this.#store = store
     this.#limits = limits

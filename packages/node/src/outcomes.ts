@@ -64,7 +64,12 @@ export class Outcomes {
   /** Resolves when another node has stored the change. Throws `NODE_NOT_REPLICATED`. */
   replication(incarnation: IncarnationKey, header: ChangeHeader): Promise<void> {
     if (this.#replications.size >= this.#limits.replicationWaitersMax) {
-      return Promise.reject(new NodeError('NODE_NOT_REPLICATED', 'too many changes are waiting to be replicated'))
+      return Promise.reject(
+        new NodeError(
+          'NODE_NOT_REPLICATED',
+          'too many changes are waiting to be replicated: retry when other nodes are reachable',
+        ),
+      )
     }
     return new Promise<void>((resolve, reject) => {
       const cancel = this.#scheduler.after(this.#limits.replicationMsMax, () => {

@@ -80,7 +80,8 @@ const FLAGS_KNOWN = 15
 function checkChange(text: string, options: AdmissionOptions): CheckedChange {
   const bytes = decodeBase64(text, options.limits)
   // Flags added by a later format version cannot be represented in the fields of a delta.
-  if ((bytes[1] ?? 0) > FLAGS_KNOWN) refuse('MALFORMED', 'the change has flags that this version does not support')
+  if ((bytes[1] ?? 0) > FLAGS_KNOWN)
+    refuse('MALFORMED', 'the change has flags that this version does not support: upgrade this node')
   const change = readCatalogChange(bytes)
   const { shard, header, effects } = change
   if (header.incarnation !== INCARNATION) refuse('FOREIGN', 'the change belongs to a document other than this catalog')

@@ -43,7 +43,7 @@ export async function openOrRebuild(
 /** Renames the files of a store. Returns the new path. */
 export function putAside(url: StoreUrl, nowMs: number): string {
   const path = storePath(url)
-  if (path === undefined) throw new UsageError('--rebuild needs a store on disk', 'Use sqlite:PATH or leveldb:DIR.')
+  if (path === undefined) throw new UsageError('--rebuild requires a store on disk', 'Use sqlite:PATH or leveldb:DIR.')
   const kept = `${path}.damaged-${nowMs}`
   const ends = url.kind === 'sqlite' ? BESIDE_SQLITE : ['']
   for (const end of ends) if (existsSync(path + end)) renameSync(path + end, kept + end)

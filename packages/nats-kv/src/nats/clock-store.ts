@@ -109,7 +109,11 @@ export class ClockStore {
       // An earlier attempt may have succeeded even though its response was lost.
       const isOwn = (await this.#read(key)) === value && (await this.#read(OWNER)) === this.#own
       if (isOwn) return
-      const replaced = new NatsKvError('NATS_KV_REPLACED', 'another agent has taken over the bucket', { cause: error })
+      const replaced = new NatsKvError(
+        'NATS_KV_REPLACED',
+        'another agent has taken over the bucket: run only one agent per bucket and site',
+        { cause: error },
+      )
       this.#onReplaced(replaced)
       throw replaced
     }

@@ -161,7 +161,7 @@ function requireUsable(options: TokenOptions): void {
   const { issuer, audience, jwks, secret, tenant, tenantClaim, backdatedSeconds = 0 } = options
   if (!issuer || !audience) refuseStart('token verification requires an issuer and an audience')
   if ((jwks === undefined) === (secret === undefined))
-    refuseStart('token options need exactly one of "jwks" or "secret"')
+    refuseStart('token options require exactly one of "jwks" or "secret"')
   if (tenant !== undefined && !isName(tenant, nameBytesMax)) {
     refuseStart('the token tenant name is invalid', `Use 1 to ${nameBytesMax} bytes without control characters.`)
   }

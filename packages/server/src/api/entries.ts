@@ -165,7 +165,8 @@ function changeCopy(caller: Caller, doc: Doc, copy: OfflineCopy, task: Task, mom
 }
 
 function refuseRights(): never {
-  const message = '"since" is outdated: read the document again, or target the bounded counter with "path"'
+  const message =
+    'the document has changed after the version in "since": read it again, or address the bounded counter with "path"'
   throw new OperationError('PRECONDITION_FAILED', message)
 }
 

@@ -267,7 +267,10 @@ function refuse(reason: string | undefined): void {
 /** Compares chain checksums to detect a fork at an actor's latest change, even if it is no longer in the log. */
 function checkSame(doc: Doc, { header: { actor, first, length }, check }: ChangeRecord): void {
   if (first + length - 1 === doc.known(actor) && check !== doc.checkOf(actor)) {
-    throw new SessionRefusal('forked', 'this actor has already made a different change with the same counter')
+    throw new SessionRefusal(
+      'forked',
+      'this actor has already made a different change with the same counter: the client storage may have been copied',
+    )
   }
 }
 

@@ -124,7 +124,9 @@ export class Inbox {
 
   #full(): SessionRefusal {
     const { retryAfterMs } = this.#options.limits
-    return new SessionRefusal('rate_limited', 'too many changes to this document are queued', { retryAfterMs })
+    return new SessionRefusal('rate_limited', 'too many changes to this document are queued: retry later', {
+      retryAfterMs,
+    })
   }
 
   #stopping(): Verdict {
@@ -292,7 +294,7 @@ export class Inbox {
     const message = `the document ${JSON.stringify(id)} of tenant ${JSON.stringify(tenant)} was recovered but is closed`
     this.#options.onWarning?.(
       message,
-      new Error('a restore may have reverted roles: review with "joinery access closed"'),
+      new Error('restoring a backup may have reverted permissions: review them with "joinery access closed"'),
     )
   }
 

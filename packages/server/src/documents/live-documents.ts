@@ -198,7 +198,10 @@ export class LiveDocuments implements SessionDocuments {
   #followMigrated(head: DocumentHead, principal: Caller): Opened {
     this.#losses.report(head.key, { what: 'a migration', principal })
     const document = this.#options.registry.follow(head.key, head)
-    const refusal = new SessionRefusal('schema_mismatch', 'the document was migrated again after a restore')
+    const refusal = new SessionRefusal(
+      'schema_mismatch',
+      'the document was migrated again after a restore from a backup',
+    )
     return { document, ...UNKNOWN, isLacking: false, isLost: true, unmergeable: { as: MIGRATED_AGAIN, refusal } }
   }
 

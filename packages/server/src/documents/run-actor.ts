@@ -20,7 +20,8 @@ export class StoredActorNeeded extends Error {}
 
 /** Throws `StoredActorNeeded` if the document was loaded with a temporary actor. */
 export function requireStoredActor({ actor }: Doc): void {
-  if (storedActors.has(actor)) throw new StoredActorNeeded('bounded counter rights require the persistent actor id')
+  if (storedActors.has(actor))
+    throw new StoredActorNeeded('a bounded counter cannot be changed with a temporary actor id')
 }
 
 /** Returns an epoch that sorts after earlier ones. A set orders its elements by actor, so new ones come last. */

@@ -17,9 +17,13 @@ export function snapshotOf({ head, doc }: ExistingDocument, storeId: string): Re
 
 export function refuseSince(code: ServerErrorCode, existing: ExistingDocument, storeId: string): never {
   const { head } = existing
-  throw new ServerError(code, `unusable "since": latest is version ${head.version}, incarnation ${head.incarnation}`, {
-    extra: snapshotOf(existing, storeId),
-  })
+  throw new ServerError(
+    code,
+    `"since" does not match the document, which is at version ${head.version}, incarnation ${head.incarnation}`,
+    {
+      extra: snapshotOf(existing, storeId),
+    },
+  )
 }
 
 /** Throws `STORE_MISMATCH`, `INCARNATION_MISMATCH` or `SINCE_UNKNOWN`, each with a snapshot. */

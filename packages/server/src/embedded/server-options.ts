@@ -44,7 +44,7 @@ function storeUrlOf(given: string): StoreUrl {
 
 function networkOf({ listen, secret }: Required<SyncServerOptions>['peers'], store: OpenServerOptions['store']) {
   if (store.url?.kind !== 'postgres' && !store.open?.watch)
-    throw new TypeError('option peers requires a PostgreSQL store')
+    throw new TypeError('option "peers" requires a PostgreSQL store')
   if (!/^tcp:\/\/(?!0\.0\.0\.0:|\[::\]:).+:\d+$/.test(listen)) {
     throw new TypeError(`peers.listen must be tcp://HOST:PORT with a host that other servers can reach, got ${listen}`)
   }

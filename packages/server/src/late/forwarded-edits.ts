@@ -118,5 +118,5 @@ async function storedLog(
     const first = snapshot?.bytes ?? new Doc({ actor, incarnation }).snapshot()
     return { parts: [first, ...entries.slice(0, start).map(({ change }) => change)], entries: entries.slice(start) }
   }
-  throw new Error('log entries after the snapshot are missing')
+  throw new Error('cannot rebuild the document: log entries after its snapshot are missing')
 }

@@ -147,7 +147,10 @@ function withPresentIndices(map: OrMap, steps: JsonValue[], shape: Shape, past: 
     return pointers.some((pointer) => /.\/\d+(?:\/|$)/.test(pointer)) ? undefined : steps
   }
   if (pointers.some((pointer) => /^\/[^/]*\/.*\/\d+(?:\/|$)/.test(pointer))) {
-    refuse('OP_INVALID', 'a patch based on an earlier "since" cannot use list indices inside a record: use "path"')
+    refuse(
+      'OP_INVALID',
+      'a patch against an earlier version cannot use list indices inside a record: address the list with "path"',
+    )
   }
   return steps
 }

@@ -73,7 +73,8 @@ class Lines {
       const text = fields.text('text')
       fields.end()
       bytes += text.length + PART_BYTES
-      if (bytes > this.documentBytesMax) throw fields.damaged('the "part" lines exceed the document size limit')
+      if (bytes > this.documentBytesMax)
+        throw fields.damaged('a record split into "part" lines exceeds the document size limit')
       pieces.push(text)
     }
   }

@@ -73,7 +73,7 @@ export class Fields {
   end(): void {
     const [name] = this.#left
     if (name !== undefined) throw this.damaged(`unexpected field ${JSON.stringify(name)}`)
-    if (this.#used !== this.#pieces.length) throw this.damaged('the preceding "part" lines do not belong to this line')
+    if (this.#used !== this.#pieces.length) throw this.damaged('unexpected "part" lines before this record')
   }
 
   damaged(rule: string, options: ErrorOptions = {}): DataError {
@@ -87,7 +87,8 @@ export class Fields {
 
   #join(count: number): string {
     const pieces = this.#pieces.slice(this.#used, this.#used + count)
-    if (count < 1 || pieces.length !== count) throw this.damaged('the "part" lines for this line are missing')
+    if (count < 1 || pieces.length !== count)
+      throw this.damaged('expected "part" lines with the data of this record before it')
     this.#used += count
     return pieces.join('')
   }

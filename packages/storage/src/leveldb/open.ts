@@ -132,7 +132,7 @@ function claimDirectory(path: string): string {
       `the store is damaged: subdirectory ${DATABASE} is missing; to start over, remove ${directory} entirely`,
     )
   } else if (formats.length === 0) {
-    throw new StoreError('STORE_FORMAT', 'the directory contains other files but no store')
+    throw new StoreError('STORE_FORMAT', 'the directory contains other files but no store: use an empty directory')
   } else if (!names.includes(DATABASE) || !formats.every(isKnown)) {
     const newest = Math.max(...formats.map(Number))
     throw new StoreError('STORE_FORMAT', `the store has format ${newest}, but this version reads only up to ${format}`)

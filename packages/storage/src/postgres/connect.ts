@@ -108,9 +108,13 @@ export async function prepare(client: Client, { schema, limits }: Address): Prom
   )
   const { version, durable, isReplica } = rows[0]!
   if (Number(version) < serverVersionMin) throw new StoreError('STORE_IO', 'PostgreSQL 13 or later is required')
-  if (isReplica) throw new StoreError('STORE_IO', 'the PostgreSQL server is a replica and cannot be written to')
+  if (isReplica)
+    throw new StoreError(
+      'STORE_IO',
+      'the PostgreSQL server is a replica and cannot be written to: connect to the primary',
+    )
   if (durable === 'off') {
-    throw new StoreError('STORE_IO', 'synchronous_commit is off: acknowledged writes could be lost')
+    throw new StoreError('STORE_IO', 'synchronous_commit is off: acknowledged writes could be lost, so set it to on')
   }
 }
 

@@ -32,7 +32,7 @@ export class LostCommit extends Error {
   readonly outcomes: readonly Outcome[]
 
   constructor(commits: string, outcomes: readonly Outcome[], cause: unknown) {
-    super('the commit was not confirmed', { cause })
+    super('the commit was not confirmed by PostgreSQL', { cause })
     this.commits = commits
     this.outcomes = outcomes
   }

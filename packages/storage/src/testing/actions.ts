@@ -167,7 +167,8 @@ async function arrived(store: Store, document: StoredDocument, last: number): Pr
   const { key } = document.head
   const tombstone = await store.tombstone(key)
   const log = await store.log(key, { after: 0, limit: 1_000_000 })
-  for (const { position } of [...(tombstone ? [tombstone] : []), ...log]) assert(position > last, 'position too low')
+  for (const { position } of [...(tombstone ? [tombstone] : []), ...log])
+    assert(position > last, 'the log position must exceed all earlier positions')
   const positions = log.map(({ position }) => position)
   const placed = document.log.map((entry, i) => ({ ...entry, position: positions[i]! }))
   const end = document.tombstone && tombstone && { ...document.tombstone, position: tombstone.position }

@@ -106,7 +106,10 @@ export const fileStoreCases: readonly FileStoreCase[] = [
     async run({ store }) {
       const texts = Array.from({ length: 20 }, (_, i) => String(i).repeat(10_000))
       await Promise.all(texts.map((text) => store.write('a/b', bytesOf(text))))
-      assert(texts.includes((await textOf(store, 'a/b')) ?? ''), 'one write must win intact')
+      assert(
+        texts.includes((await textOf(store, 'a/b')) ?? ''),
+        'after concurrent writes, the content must equal one of them',
+      )
     },
   },
   {

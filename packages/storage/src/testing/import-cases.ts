@@ -88,7 +88,7 @@ export const importCases: readonly StoreCase[] = [
         await assertRefused(store.commit(begin(key, { on: version, incarnation })), 'STORE_CONFLICT', 'ended')
       const [stored] = await store.commit(next)
       assertEqual(stored!.version, version + 1, 'version')
-      assert(stored!.position > position, 'positions must rise')
+      assert(stored!.position > position, 'log positions must increase')
       position = stored!.position
     }
     await store.compact(keys[0]!, snapshotOf(5), 5)

@@ -57,7 +57,10 @@ export const ownerCases: readonly StoreCase[] = needing('manyOwners', [
     await second.commit(begin(doc))
     await again.commit(append(doc, 1))
     const third = await openAgain()
-    assert(![second, again].some((other) => other.identity.seat === third.identity.seat), 'slots must be unique')
+    assert(
+      ![second, again].some((other) => other.identity.seat === third.identity.seat),
+      'each open store instance must have a unique owner slot',
+    )
   }),
   test('of owners that commit on one version exactly one wins', async ({ store, openAgain }) => {
     const owners = [store, await openAgain(), await openAgain()]
@@ -136,7 +139,7 @@ export const ownerCases: readonly StoreCase[] = needing('manyOwners', [
     )
     other.watch!(({ type }) => assertEqual(type, 'commit', 'type'))
     await other.commit(append(doc, 2))
-    await until(() => mine.length === 1, 'expected a notification in the other direction')
+    await until(() => mine.length === 1, 'each store instance must be notified of commits by the other')
     assertEqual(mine, [{ type: 'commit', key: doc, version: 3 }], 'only commits by the other owner')
     assertEqual((await store.head(doc))?.version, 3, 'a notified commit can be read')
     assertEqual(theirs.length, 2, 'no notification of own commits')

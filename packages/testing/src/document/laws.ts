@@ -105,7 +105,10 @@ export function checkRestart({ replicas, changes, schema }: DocumentPlay, random
     const all = encodeBundle(changes.map(({ bytes }) => bytes))
     for (const bytes of [all, final.doc.snapshot()]) {
       const code = refusal(() => reborn.apply(bytes))
-      assert(code === 'CORE_ACTOR_REUSED' || code === 'CORE_ACTOR_FORKED', `state loss was not detected: ${code}`)
+      assert(
+        code === 'CORE_ACTOR_REUSED' || code === 'CORE_ACTOR_FORKED',
+        `expected an error from a replica that lost its state, got ${code}`,
+      )
       assertBytes(reborn.snapshot(), before, 'a rejected change modified the document')
     }
   }
@@ -131,7 +134,7 @@ export function checkBranches({ replicas, changes, schema }: DocumentPlay, rando
     return Doc.load(bundle, { schema, actor: testActor('loader', 7) })
   }) as [Doc, Doc]
   const renamed = rename(one)
-  assertEqual(renamed.toJSON(), one.toJSON(), 'the value of a document with a renamed branch')
+  assertEqual(renamed.toJSON(), one.toJSON(), 'the document value changed when a branch was renamed')
   assertEqual(renamed.known(branch.actor), branch.after, 'wrong counter for the old actor after renaming')
   assertEqual(renamed.known(branch.heir), one.known(branch.actor), 'wrong counter for the new actor after renaming')
   renamed.apply(rename(other).snapshot())

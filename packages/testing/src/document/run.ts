@@ -184,7 +184,11 @@ export class DocumentPlay {
   }
 
   compareMirror({ doc, mirror }: Replica): void {
-    assertEqual(this.#shown(mirror.toJSON()), this.#shown(doc.toJSON()), `the mirror of ${this.model.name}`)
+    assertEqual(
+      this.#shown(mirror.toJSON()),
+      this.#shown(doc.toJSON()),
+      `the patches of ${this.model.name} do not reproduce its value`,
+    )
   }
 
   #shown(json: JsonValue): JsonValue {

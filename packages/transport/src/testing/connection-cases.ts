@@ -38,7 +38,7 @@ export const connectionCases: readonly TransportCase[] = [
     const leaveToo = c.transport.join(address)
     for (const end of [leave, leaveToo, leaveToo]) end()
     const b = await bench.node('b', { at: address })
-    await until(() => c.knows('b') && b.knows('c'), 'b and c are connected')
+    await until(() => c.knows('b') && b.knows('c'), 'nodes b and c are connected')
     equal([a.events, b.events], [[], ['+c']], 'events')
   }),
   test('two nodes that dial each other at once have one connection', async (bench) => {

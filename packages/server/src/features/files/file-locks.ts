@@ -46,7 +46,8 @@ export class FileLocks {
     try {
       return await task(async () => {
         const nowMs = this.#nowMs()
-        if (nowMs - renewedMs > HELD_MS_MAX) throw new ServerError('OVERLOADED', 'the lock on the file has expired')
+        if (nowMs - renewedMs > HELD_MS_MAX)
+          throw new ServerError('OVERLOADED', 'the lock on the file has expired: retry the request')
         if (nowMs - renewedMs < RENEW_MS) return
         await this.#store.setValue(entry, String(nowMs))
         renewedMs = nowMs
@@ -72,6 +73,6 @@ export class FileLocks {
       await this.#store.setValue(entry, undefined)
       await sleep(equalJitter(backoffMs(attempt, BACKOFF), randomInt))
     }
-    throw new ServerError('OVERLOADED', 'another server is changing this file')
+    throw new ServerError('OVERLOADED', 'another server is changing this file: retry later')
   }
 }

@@ -138,7 +138,8 @@ export class NamedVersions implements DocumentVersions {
     checkVersion(head, version)
     const [entry] = await store.log(head.key, { after: version - 1, limit: 1 })
     const past = await loader.at(head, version)
-    if (past?.doc === undefined) throw new StoreError('STORE_CONFLICT', 'the log was compacted while being read')
+    if (past?.doc === undefined)
+      throw new StoreError('STORE_CONFLICT', 'the log was compacted while being read: retry the request')
     return { snapshot: past.doc.snapshot(), atMs: entry?.version === version ? originOf(entry).atMs : undefined }
   }
 

@@ -102,7 +102,7 @@ export class Slots {
     const bytes = content && blocksOf(content).at(-1)
     const now = await this.#options.store.head(head.key)
     if (bytes !== undefined && now?.version === head.version) return bytes
-    throw new StoreError('STORE_CONFLICT', 'a saved version was removed while being read')
+    throw new StoreError('STORE_CONFLICT', 'a saved version was removed while being read: retry the request')
   }
 
   async load(slot: Slot): Promise<Doc> {

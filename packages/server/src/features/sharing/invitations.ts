@@ -126,7 +126,11 @@ export class InvitationEditor implements DocumentInvitations {
       const open = this.#open(existing)
       const invitation = open.find(({ hash }) => isHashOf(hash, token)) ?? invalid()
       if (suspendedOf(existing.head) !== undefined) {
-        throw new ServerError('PERMISSION_DENIED', 'the document was closed after a restore', { words: CLOSED })
+        throw new ServerError(
+          'PERMISSION_DENIED',
+          'the document was closed after a restore from a backup: an operator must reopen it',
+          { words: CLOSED },
+        )
       }
       // If the caller created the invitation, recheck their ownership: their credential may have lost a group or role.
       if (invitation.by === who && this.#denial(caller, existing) !== undefined) {

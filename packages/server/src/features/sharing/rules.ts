@@ -137,7 +137,11 @@ function denialOf(permission: Permission, { action, field }: ExplainRequest): st
 
 /** Builds a principal for `who`, as if its credential carried no role. */
 function principalNamed(tenant: string, who: string, groups: readonly string[]): Principal {
-  if (!isWho(who)) throw new ServerError('BODY_INVALID', `${JSON.stringify(who)} is not a valid value for "who"`)
+  if (!isWho(who))
+    throw new ServerError(
+      'BODY_INVALID',
+      `${JSON.stringify(who)} is not a valid value for "who": expected a name such as user:ID`,
+    )
   const id = who.slice(who.indexOf(':') + 1)
   const somebody = { tenant, node: '' }
   if (who === EVERYBODY) return { ...somebody, groups }

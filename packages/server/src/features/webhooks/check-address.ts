@@ -14,7 +14,7 @@ export function checkAddress(text: string, { unitsMax, mayBePrivate }: AddressRu
     throw new WebhookError('WEBHOOK_URL', reason)
   }
   if (text.length > unitsMax) refuse(`the webhook URL has ${text.length} characters; the limit is ${unitsMax}`)
-  if (!URL.canParse(text)) refuse('the webhook address is not a valid URL')
+  if (!URL.canParse(text)) refuse('the webhook address is not a valid URL: expected https://HOST/PATH')
   const url = new URL(text)
   if (url.protocol !== 'http:' && url.protocol !== 'https:') refuse('the webhook URL must use http or https')
   if (url.username !== '' || url.password !== '') refuse('the webhook URL must not contain a user name or password')

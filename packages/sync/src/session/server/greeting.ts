@@ -67,7 +67,7 @@ export class Greeting {
   keep(bytes: Uint8Array): void {
     this.#earlyBytes += bytes.length
     if (this.#earlyBytes > this.#limits.frameBytesMax) {
-      throw new SessionRefusal('payload_too_large', 'too much data before the welcome frame')
+      throw new SessionRefusal('payload_too_large', 'the client sent too much data before the handshake completed')
     }
     this.#early.push(bytes.slice())
   }

@@ -66,7 +66,7 @@ export class SessionEvents {
     }
     return (
       tooMany(this.#rate.take(scheduler.nowMs()), `more than ${eventsPerSecondMax} events sent per second`) ??
-      tooMany(PresenceBoard.broadcast(audience.board, event), 'too many events in this document')
+      tooMany(PresenceBoard.broadcast(audience.board, event), 'too many events in this document: send them less often')
     )
   }
 }

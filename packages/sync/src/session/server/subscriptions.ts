@@ -154,7 +154,10 @@ export class Subscriptions implements ChannelOwner {
       return new SessionRefusal('rate_limited', 'too many subscribe requests', { retryAfterMs: waitMs })
     }
     const release = following.take(tenant, 1)
-    return release ?? new SessionRefusal('rate_limited', 'too many document subscriptions', { retryAfterMs })
+    return (
+      release ??
+      new SessionRefusal('rate_limited', 'too many document subscriptions: close unused documents', { retryAfterMs })
+    )
   }
 
   #begin(opened: Opened, request: Subscribe, release: () => void): void {
