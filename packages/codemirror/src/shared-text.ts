@@ -81,7 +81,7 @@ class SharedText<R> implements PluginValue {
     Promise.resolve(doc.ready).then(
       () => this.#show([]),
       () => {
-        // The document cannot be loaded, which `doc.ready` reports to the application.
+        // Ignore load errors here: `doc.ready` reports them to the application.
       },
     )
   }

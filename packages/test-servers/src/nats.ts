@@ -151,7 +151,7 @@ class Server implements NatsSite {
 async function until(what: string, isTrue: () => Promise<boolean>): Promise<void> {
   const endMs = performance.now() + READY_MS_MAX
   while (!(await isTrue())) {
-    if (performance.now() > endMs) throw new Error(`timed out waiting until ${what}`)
+    if (performance.now() > endMs) throw new Error(`timed out waiting for the condition "${what}"`)
     await delay(LOOK_MS)
   }
 }

@@ -51,7 +51,7 @@ export class Subscription<S extends FieldSpecs> {
     return (this.#storeId ?? log?.record.storeId ?? state.position?.storeId) === this.storeId
   }
 
-  /** Whether the local incarnation is known to have been deleted and recreated on the server, rather than lost. */
+  /** Whether the document is known to have been deleted and recreated on the server. False if the server lost it. */
   get isSuperseded(): boolean {
     return this.isSameStore && !this.#copy.state.remote?.isLost
   }

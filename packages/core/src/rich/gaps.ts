@@ -18,7 +18,7 @@ export interface Gap {
   readonly kept?: Difference
   /** For an edit: whether the edited position is unknown, so that the text must be diffed word by word. */
   readonly isRewritten?: boolean
-  /** For an insertion: whether the blocks, such as images or cells, must not absorb a neighbour's text or line. */
+  /** If true, the inserted blocks, such as images or cells, are never merged with adjacent text or lines. */
   readonly isApart?: boolean
 }
 

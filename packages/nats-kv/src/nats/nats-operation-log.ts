@@ -22,9 +22,9 @@ export interface LogSubjects {
   readonly all: string
 }
 
-/** The receivers of messages on the common subject. */
+/** Describes who receives messages on the NATS subject that all sites share. */
 export interface Reach {
-  /** Whether any other site receives messages on the common subject. */
+  /** Whether any other site receives messages on that subject. */
   readonly others: boolean
   /** Whether any site runs a third-party program instead of a Joinery agent. */
   readonly foreign: boolean

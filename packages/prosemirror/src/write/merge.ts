@@ -72,7 +72,8 @@ export interface FormerRuns {
 const textOf = (runs: readonly Run[]): string => runs.map(({ text }) => text).join('')
 
 /**
- * @param head the old leaf that the edited one starts with; `tail` is the one that it ends with.
+ * @param head the original leaf at the start of the edited leaf.
+ * @param tail the original leaf at its end.
  * @param changedAt the offset in `head` at which the edit begins, if known.
  */
 export function mergeRuns(

@@ -72,8 +72,8 @@ class Planner {
   }
 
   /**
-   * Whether an edit depends on earlier edits of the request in a way that requires the offline copy. Without the copy,
-   * earlier edits are tracked only within each container.
+   * Whether an edit must be applied to the offline copy because it depends on earlier edits in the same request.
+   * Without the copy, dependencies are tracked only within each container.
    */
   #buildsOnRequest(op: Operation, scopes: readonly Scope[], depth: number): boolean {
     if (this.#onCopy.overlaps(scopes)) return true

@@ -185,10 +185,10 @@ async function enumerate({ store, model, trace }: RunState, dice: Dice): Promise
   assertEqual(
     items.filter((name) => known.includes(name)),
     known,
-    'tenants',
+    'listed tenants',
   )
   const receipts = await allOf((page) => store.receipts(tenant, page), limit)
-  assertEqual(receipts, model.receiptsOf(tenant), 'receipts')
+  assertEqual(receipts, model.receiptsOf(tenant), 'listed receipts')
 }
 
 async function read({ store, model, trace }: RunState, dice: Dice): Promise<void> {
@@ -198,10 +198,10 @@ async function read({ store, model, trace }: RunState, dice: Dice): Promise<void
   const positions = [0, ...model.entries.map(({ position }) => position)]
   const ofTenant = { after: pick(dice, positions), limit: 1 + dice(6) }
   trace.push(`read ${JSON.stringify({ key, ofLog, ofTenant })}`)
-  assertEqual(await store.head(key), head, 'head')
-  assertEqual(await store.snapshot(key), model.snapshot(key), 'snapshot')
-  assertEqual(await store.tombstone(key), model.tombstone(key), 'tombstone')
-  assertEqual(await store.log(key, ofLog), model.log(key, ofLog), 'log')
+  assertEqual(await store.head(key), head, 'document head')
+  assertEqual(await store.snapshot(key), model.snapshot(key), 'stored snapshot')
+  assertEqual(await store.tombstone(key), model.tombstone(key), 'stored tombstone')
+  assertEqual(await store.log(key, ofLog), model.log(key, ofLog), 'log entries')
   assertEqual(await store.tenantLog(key.tenant, ofTenant), model.tenantLog(key.tenant, ofTenant), 'tenant log')
 }
 
@@ -211,14 +211,14 @@ async function list({ store, model, trace }: RunState, dice: Dice): Promise<void
   trace.push(`list ${JSON.stringify({ tenant, options })}`)
   const expected = model.documents(tenant, options)
   const items = await allOf((page) => store.documents(tenant, { ...options, ...page }), options.limit)
-  assertEqual(items, expected, 'listing')
+  assertEqual(items, expected, 'document listing')
 }
 
 async function receipts({ store, model, trace }: RunState, dice: Dice): Promise<void> {
   if (dice(4) === 0) {
     const nowMs = dice(20)
     trace.push(`purge ${nowMs}`)
-    assertEqual(await store.purgeReceipts(nowMs), model.purgeReceipts(nowMs), 'purged')
+    assertEqual(await store.purgeReceipts(nowMs), model.purgeReceipts(nowMs), 'number of purged receipts')
   }
   for (const tenant of tenants) {
     for (const scope of names) {
@@ -236,7 +236,7 @@ async function values({ store, model, trace }: RunState, dice: Dice): Promise<vo
   trace.push(`set ${name} = ${value}`)
   await store.setValue(name, value)
   model.setValue(name, value)
-  assertEqual(await store.value(name), value, 'value')
+  assertEqual(await store.value(name), value, 'stored value')
   for (const prefix of ['', ...names]) assertEqual(await store.values(prefix), model.listValues(prefix), 'values')
 }
 
@@ -245,7 +245,7 @@ async function reopen(state: RunState): Promise<void> {
   const { identity } = state.store
   state.trace.push('reopen')
   state.store = await state.reopen()
-  assertEqual(state.store.identity, { ...identity, continuous: true }, 'identity')
+  assertEqual(state.store.identity, { ...identity, continuous: true }, 'store identity')
 }
 
 const actions: Readonly<Record<string, (state: RunState, dice: Dice) => Promise<void>>> = {

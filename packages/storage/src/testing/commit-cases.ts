@@ -64,9 +64,9 @@ export const commitCases: readonly StoreCase[] = [
     const stored = await store.commit(begin(doc, { changes: ['a', 'b'] }))
     assertEqual(brief(stored), ['1:a', '2:b'], 'the entries in the order given')
     const [first] = stored
-    assertEqual(first!.key, doc, 'key')
-    assertEqual(first!.incarnation, 'i1', 'incarnation')
-    assertEqual(first!.attributes, 'of a', 'attributes')
+    assertEqual(first!.key, doc, 'document key')
+    assertEqual(first!.incarnation, 'i1', 'incarnation id')
+    assertEqual(first!.attributes, 'of a', 'stored attributes')
     assertEqual(await store.log(doc, { after: 0, limit: 10 }), stored, 'the log has the same entries')
   }),
   test('the head tells version, incarnation and attributes of the document', async ({ store }) => {
@@ -79,8 +79,8 @@ export const commitCases: readonly StoreCase[] = [
   test('an append may replace the attributes of the document, in the same step as its changes', async ({ store }) => {
     await store.commit(begin(doc, { attributes: 'old' }))
     await store.commit({ ...append(doc, 1, { changes: ['b'] }), attributes: 'new' })
-    assertEqual((await store.head(doc))?.attributes, 'new', 'replaced')
-    await assertConflict(store, { ...append(doc, 1, { changes: ['c'] }), attributes: 'late' }, 'on an old version')
+    assertEqual((await store.head(doc))?.attributes, 'new', 'replaced attributes')
+    await assertConflict(store, { ...append(doc, 1, { changes: ['c'] }), attributes: 'late' }, 'stale append')
     await store.commit(append(doc, 2, { changes: ['c'] }))
     assertEqual((await store.head(doc))?.attributes, 'new', 'attributes after a plain append')
     await store.commit({ ...append(doc, 3, { changes: ['d'] }), attributes: '' })
@@ -93,8 +93,8 @@ export const commitCases: readonly StoreCase[] = [
     await store.commit(begin(doc, { attributes: 'old' }))
     assertEqual(await store.commit({ ...append(doc, 1, { changes: [] }), attributes: 'new' }), [], 'nothing in the log')
     const { version, attributes } = (await store.head(doc))!
-    assertEqual({ version, attributes }, { version: 1, attributes: 'new' }, 'head')
-    await assertConflict(store, { ...append(doc, 2, { changes: [] }), attributes: 'late' }, 'on another version')
+    assertEqual({ version, attributes }, { version: 1, attributes: 'new' }, 'document head')
+    await assertConflict(store, { ...append(doc, 2, { changes: [] }), attributes: 'late' }, 'wrong version')
     await assertRefused(
       store.commit(append(doc, 1, { changes: [] })),
       'STORE_ARGUMENT',
@@ -104,11 +104,11 @@ export const commitCases: readonly StoreCase[] = [
   test('attributes left out are empty', async ({ store }) => {
     const { attributes: _, ...commit } = begin(doc)
     await store.commit(commit)
-    assertEqual((await store.head(doc))?.attributes, '', 'attributes')
+    assertEqual((await store.head(doc))?.attributes, '', 'stored attributes')
   }),
   test('a commit on a document never seen must begin it, on version 0', async ({ store }) => {
-    await assertConflict(store, append(doc, 0), 'append')
-    await assertConflict(store, end(doc, 0), 'end')
+    await assertConflict(store, append(doc, 0), 'conflicting append')
+    await assertConflict(store, end(doc, 0), 'conflicting deletion')
     await assertConflict(store, begin(doc, { on: 1 }), 'begin on version 1')
   }),
   test('a commit on another version than the last is refused and changes nothing', async ({ store }) => {
@@ -121,23 +121,23 @@ export const commitCases: readonly StoreCase[] = [
   }),
   test('a commit of another incarnation is refused and changes nothing', async ({ store }) => {
     await store.commit(begin(doc))
-    await assertConflict(store, append(doc, 1, { incarnation: 'i2' }), 'append')
-    await assertConflict(store, end(doc, 1, { incarnation: 'i2' }), 'end')
+    await assertConflict(store, append(doc, 1, { incarnation: 'i2' }), 'conflicting append')
+    await assertConflict(store, end(doc, 1, { incarnation: 'i2' }), 'conflicting deletion')
   }),
   test('a living document cannot begin', async ({ store }) => {
     await store.commit(begin(doc))
-    await assertConflict(store, begin(doc, { on: 1, incarnation: 'i2' }), 'another incarnation')
-    await assertConflict(store, begin(doc, { on: 1 }), 'the same incarnation')
-    await assertConflict(store, begin(doc, { on: 0, incarnation: 'i2' }), 'as if it were new')
+    await assertConflict(store, begin(doc, { on: 1, incarnation: 'i2' }), 'creation with a new incarnation id')
+    await assertConflict(store, begin(doc, { on: 1 }), 'repeated creation')
+    await assertConflict(store, begin(doc, { on: 0, incarnation: 'i2' }), 'creation of an existing document')
   }),
   test('a deleted document can only begin again, on its last version, in another incarnation', async ({ store }) => {
     await store.commit(begin(doc))
     await store.commit(end(doc, 1))
-    await assertConflict(store, append(doc, 2), 'append')
-    await assertConflict(store, end(doc, 2), 'end')
-    await assertConflict(store, begin(doc, { on: 0, incarnation: 'i2' }), 'begin as if it were new')
+    await assertConflict(store, append(doc, 2), 'conflicting append')
+    await assertConflict(store, end(doc, 2), 'conflicting deletion')
+    await assertConflict(store, begin(doc, { on: 0, incarnation: 'i2' }), 'recreation at version 0')
     await assertConflict(store, begin(doc, { on: 1, incarnation: 'i2' }), 'begin on the previous version')
-    await assertConflict(store, begin(doc, { on: 2, incarnation: 'i1' }), 'the ended incarnation begins again')
+    await assertConflict(store, begin(doc, { on: 2, incarnation: 'i1' }), 'reuse of a deleted incarnation')
     await store.commit(begin(doc, { on: 2, incarnation: 'i2' }))
   }),
   test('a commit that breaks the contract is refused and changes nothing', async ({ store }) => {
@@ -164,9 +164,9 @@ export const commitCases: readonly StoreCase[] = [
     }
     for (const name of awkwardNames) {
       const head = await store.head(docAt(name))
-      assertEqual(head?.key, docAt(name), 'key')
-      assertEqual(head?.incarnation, name, 'incarnation')
-      assertEqual(head?.attributes, name, 'attributes')
+      assertEqual(head?.key, docAt(name), 'document key')
+      assertEqual(head?.incarnation, name, 'incarnation id')
+      assertEqual(head?.attributes, name, 'stored attributes')
       assertEqual(await logOf(store, docAt(name)), [`1:id ${name}`], 'log of an id')
       assertEqual(await logOf(store, docAt('doc', name)), [`1:tenant ${name}`], 'log of a tenant')
       assertEqual((await tenantLogOf(store, name)).length, 1, 'tenant log')
@@ -188,7 +188,7 @@ export const commitCases: readonly StoreCase[] = [
     const changes = Array.from({ length: 2500 }, (_, i) => `c${i}`)
     await store.commit(begin(doc, { changes }))
     const expected = changes.map((change, i) => `${i + 1}:${change}`)
-    assertEqual(await logOf(store, doc), expected, 'log')
+    assertEqual(await logOf(store, doc), expected, 'log entries')
   }),
   test('bytes handed out are private copies', async ({ store }) => {
     const stored = await store.commit(begin(doc, { changes: ['first', 'second'] }))
@@ -201,9 +201,9 @@ export const commitCases: readonly StoreCase[] = [
     }
     await spoil()
     await spoil()
-    assertEqual(await logOf(store, doc), ['1:first', '2:second'], 'log')
+    assertEqual(await logOf(store, doc), ['1:first', '2:second'], 'log entries')
     assertEqual(await tenantLogOf(store), ['doc@i1 1:first', 'doc@i1 2:second'], 'tenant log')
-    assertEqual((await store.snapshot(doc))?.bytes, bytesOf('state'), 'snapshot')
+    assertEqual((await store.snapshot(doc))?.bytes, bytesOf('state'), 'stored snapshot')
   }),
   test('what was committed is read at once', async ({ store }) => {
     await store.commit(begin(doc))

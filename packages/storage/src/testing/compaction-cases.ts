@@ -14,15 +14,15 @@ async function assertCovers(store: Store, snapshotVersion: number, compactedVers
 
 export const compactionCases: readonly StoreCase[] = [
   test('a document without compaction has no snapshot', async ({ store }) => {
-    assertEqual(await store.snapshot(doc), undefined, 'no document')
+    assertEqual(await store.snapshot(doc), undefined, 'snapshot of a missing document')
     await beginTen(store)
-    assertEqual(await store.snapshot(doc), undefined, 'never compacted')
+    assertEqual(await store.snapshot(doc), undefined, 'snapshot before compaction')
   }),
   test('compaction stores the snapshot and cuts the log in one step', async ({ store }) => {
     await beginTen(store)
     await store.compact(doc, snapshotOf(8), 6)
-    assertEqual(await store.snapshot(doc), snapshotOf(8), 'snapshot')
-    assertEqual(await logOf(store, doc), ['7:7', '8:8', '9:9', '10:10'], 'log')
+    assertEqual(await store.snapshot(doc), snapshotOf(8), 'stored snapshot')
+    assertEqual(await logOf(store, doc), ['7:7', '8:8', '9:9', '10:10'], 'log entries')
     assertEqual(await logOf(store, doc, 8), ['9:9', '10:10'], 'log after the snapshot')
     await assertCovers(store, 8, 6)
     assertEqual((await store.head(doc))?.version, 10, 'the version is unchanged')
@@ -43,15 +43,15 @@ export const compactionCases: readonly StoreCase[] = [
     await store.compact(doc, snapshotOf(5), 5)
     const same: StoredSnapshot = { ...snapshotOf(5), bytes: bytesOf('same version, other bytes'), attributes: '' }
     await store.compact(doc, same, 1)
-    assertEqual(await store.snapshot(doc), same, 'same version')
+    assertEqual(await store.snapshot(doc), same, 'snapshot of the same version')
     await assertCovers(store, 5, 5)
     await store.compact(doc, snapshotOf(7), 0)
-    assertEqual(await store.snapshot(doc), snapshotOf(7), 'newer')
+    assertEqual(await store.snapshot(doc), snapshotOf(7), 'newer snapshot')
     await assertCovers(store, 7, 5)
-    assertEqual((await logOf(store, doc))[0], '6:6', 'log')
+    assertEqual((await logOf(store, doc))[0], '6:6', 'log entries')
   }),
   test('a compaction that does not fit the document is refused and changes nothing', async ({ store }) => {
-    await assertRefused(store.compact(doc, snapshotOf(1), 0), 'STORE_CONFLICT', 'no document')
+    await assertRefused(store.compact(doc, snapshotOf(1), 0), 'STORE_CONFLICT', 'snapshot of a missing document')
     await beginTen(store)
     await store.compact(doc, snapshotOf(6), 4)
     const log = await logOf(store, doc)
@@ -63,18 +63,18 @@ export const compactionCases: readonly StoreCase[] = [
     for (const [snapshot, keepAfter, what] of refused) {
       await assertRefused(store.compact(doc, snapshot, keepAfter), 'STORE_CONFLICT', what)
     }
-    assertEqual(await store.snapshot(doc), snapshotOf(6), 'snapshot')
-    assertEqual(await logOf(store, doc), log, 'log')
+    assertEqual(await store.snapshot(doc), snapshotOf(6), 'stored snapshot')
+    assertEqual(await logOf(store, doc), log, 'log entries')
     await assertCovers(store, 6, 4)
   }),
   test('a deleted document is not compacted, nor an incarnation with a snapshot from before it', async ({ store }) => {
     await beginTen(store)
     await store.commit(end(doc, 10))
-    await assertRefused(store.compact(doc, snapshotOf(10), 0), 'STORE_CONFLICT', 'deleted')
-    await assertRefused(store.compact(doc, snapshotOf(11), 0), 'STORE_CONFLICT', 'at its tombstone')
-    assertEqual(await store.snapshot(doc), undefined, 'no snapshot')
+    await assertRefused(store.compact(doc, snapshotOf(10), 0), 'STORE_CONFLICT', 'compaction after deletion')
+    await assertRefused(store.compact(doc, snapshotOf(11), 0), 'STORE_CONFLICT', 'snapshot at the tombstone')
+    assertEqual(await store.snapshot(doc), undefined, 'no snapshot is stored')
     await store.commit(begin(doc, { on: 11, incarnation: 'i2', changes: ['12', '13'] }))
-    await assertRefused(store.compact(doc, snapshotOf(10, 'i2'), 0), 'STORE_CONFLICT', 'before its first change')
+    await assertRefused(store.compact(doc, snapshotOf(10, 'i2'), 0), 'STORE_CONFLICT', 'snapshot before creation')
     await store.compact(doc, snapshotOf(12, 'i2'), 12)
     assertEqual(await logOf(store, doc), ['13:13'], 'log of the second incarnation')
   }),
@@ -94,8 +94,8 @@ export const compactionCases: readonly StoreCase[] = [
       const what = `snapshot ${version}, keep after ${keepAfter}`
       await assertRefused(store.compact(doc, snapshotOf(version), keepAfter), 'STORE_ARGUMENT', what)
     }
-    assertEqual(await store.snapshot(doc), undefined, 'no snapshot')
-    assertEqual((await logOf(store, doc)).length, 10, 'log')
+    assertEqual(await store.snapshot(doc), undefined, 'no snapshot is stored')
+    assertEqual((await logOf(store, doc)).length, 10, 'log entries')
   }),
   test('a snapshot has any bytes: none, many, part of a larger buffer', async ({ store }) => {
     await beginTen(store)
@@ -117,8 +117,8 @@ export const compactionCases: readonly StoreCase[] = [
     for (const key of others) await store.commit(begin(key, { changes: ['x', 'y'] }))
     await store.compact(doc, snapshotOf(10), 10)
     for (const key of others) {
-      assertEqual(await logOf(store, key), ['1:x', '2:y'], 'log')
-      assertEqual(await store.snapshot(key), undefined, 'snapshot')
+      assertEqual(await logOf(store, key), ['1:x', '2:y'], 'log entries')
+      assertEqual(await store.snapshot(key), undefined, 'stored snapshot')
     }
   }),
 ]

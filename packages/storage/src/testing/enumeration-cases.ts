@@ -10,7 +10,7 @@ async function tenantsOf(store: Store, limit = 1000): Promise<string[]> {
 
 export const enumerationCases: readonly StoreCase[] = [
   test('tenants are those that have documents, living or deleted, or receipts', async ({ store }) => {
-    assertEqual(await store.tenants({ limit: 10 }), { items: [] }, 'none')
+    assertEqual(await store.tenants({ limit: 10 }), { items: [] }, 'tenants of an empty store')
     await store.setValue('name', 'value')
     await store.commit(begin(docAt('doc', 'living')))
     await store.commit(begin(docAt('doc', 'deleted')))
@@ -18,7 +18,7 @@ export const enumerationCases: readonly StoreCase[] = [
     const receipt = receiptOf('key', { tenant: 'answered' })
     await store.commit(append(docAt('doc', 'living'), 1, { receipt }))
     await store.importReceipts([receiptOf('key', { tenant: 'receipts alone' })])
-    assertEqual(await tenantsOf(store), ['answered', 'deleted', 'living', 'receipts alone'], 'all')
+    assertEqual(await tenantsOf(store), ['answered', 'deleted', 'living', 'receipts alone'], 'listed tenants')
   }),
   test('tenants come in the order of the bytes of their names, in pages of any size', async ({ store }) => {
     const more = ['nul\0', 'nul\0\0', 'nul\0\u0001', 'a\u{10ffff}', 'b']
@@ -38,13 +38,13 @@ export const enumerationCases: readonly StoreCase[] = [
     await store.importReceipts(receipts)
     await store.importReceipts([])
     for (const receipt of receipts) {
-      assertEqual(await store.receipt(receipt.tenant, 'scope', receipt.key), receipt, 'as given')
+      assertEqual(await store.receipt(receipt.tenant, 'scope', receipt.key), receipt, 'imported receipt')
     }
     assertEqual(await store.purgeReceipts(7), 1, 'number of purged receipts')
-    assertEqual(await store.receipt('tenant', 'scope', 'two'), receipts[1], 'the replaced one has no expiry')
+    assertEqual(await store.receipt('tenant', 'scope', 'two'), receipts[1], 'expiry of a replaced receipt')
     const broken = [receiptOf('three'), receiptOf('four', { expiresAtMs: 0.5 })]
     await assertRefused(store.importReceipts(broken), 'STORE_ARGUMENT', 'a fractional expiry')
-    assertEqual(await store.receipt('tenant', 'scope', 'three'), undefined, 'all or none')
+    assertEqual(await store.receipt('tenant', 'scope', 'three'), undefined, 'a failed import stores nothing')
   }),
   test('receipts are listed by tenant, in the order of the bytes of scope and key, in pages of any size', async ({
     store,
@@ -74,7 +74,7 @@ export const enumerationCases: readonly StoreCase[] = [
     assertEqual(
       left,
       expected.filter(({ expiresAtMs }) => expiresAtMs === undefined),
-      'after a purge',
+      'receipts after a purge',
     )
   }),
   test('listings of tenants and receipts that break the contract are refused', async ({ store }) => {

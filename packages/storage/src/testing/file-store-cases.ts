@@ -33,15 +33,15 @@ export const fileStoreCases: readonly FileStoreCase[] = [
   {
     name: 'a piece is read as it was written, replaced, and removed',
     async run({ store }) {
-      assertEqual(await textOf(store, 'a/b'), undefined, 'before it was written')
+      assertEqual(await textOf(store, 'a/b'), undefined, 'read before writing')
       await store.write('a/b', bytesOf('one'))
-      assertEqual(await textOf(store, 'a/b'), 'one', 'as it was written')
+      assertEqual(await textOf(store, 'a/b'), 'one', 'read after writing')
       await store.write('a/b', bytesOf('two'))
-      assertEqual(await textOf(store, 'a/b'), 'two', 'replaced')
+      assertEqual(await textOf(store, 'a/b'), 'two', 'read after overwriting')
       await store.remove(['a/b', 'a/c'])
-      assertEqual(await textOf(store, 'a/b'), undefined, 'removed')
+      assertEqual(await textOf(store, 'a/b'), undefined, 'read after removal')
       await store.write('a/b', bytesOf('three'))
-      assertEqual(await textOf(store, 'a/b'), 'three', 'written again')
+      assertEqual(await textOf(store, 'a/b'), 'three', 'read after rewriting')
     },
   },
   {
@@ -70,10 +70,10 @@ export const fileStoreCases: readonly FileStoreCase[] = [
       const names = ['a-b/x', 'a.b/x', 'a/x', 'a/y/z', 'a/y0', 'ab/x', 'b']
       for (const name of names.toReversed()) await store.write(name, bytesOf(name))
       const listed = await namesIn(store, '')
-      assertEqual(listed.toSorted(), names, 'all pieces')
+      assertEqual(listed.toSorted(), names, 'listed files')
       const folders = listed.map((name) => name.split('/')[0])
       const changes = folders.filter((folder, i) => folder !== folders[i - 1])
-      assertEqual(changes.length, new Set(folders).size, 'each folder once')
+      assertEqual(changes.length, new Set(folders).size, 'files are grouped by folder')
       assertEqual((await namesIn(store, 'a/')).toSorted(), ['a/x', 'a/y/z', 'a/y0'], 'files listed under a/')
       assertEqual(await namesIn(store, 'a/y/'), ['a/y/z'], 'files listed under a/y/')
       assertEqual(await namesIn(store, 'c/'), [], 'listing of a missing folder')
@@ -84,7 +84,7 @@ export const fileStoreCases: readonly FileStoreCase[] = [
     async run({ store }) {
       await store.write('a', bytesOf('12345'))
       for await (const { bytes, writtenMs } of store.list('')) {
-        assertEqual(bytes, 5, 'its size')
+        assertEqual(bytes, 5, 'listed file size')
         assert(Math.abs(Date.now() - writtenMs) < 60_000, `the write time ${writtenMs} must be recent`)
       }
     },
@@ -96,9 +96,9 @@ export const fileStoreCases: readonly FileStoreCase[] = [
       for (let at = 0; at < MANY; at += 50) {
         await Promise.all(names.slice(at, at + 50).map((name) => store.write(name, bytesOf(name))))
       }
-      assertEqual(await namesIn(store, 'many/'), names, 'many pieces')
+      assertEqual(await namesIn(store, 'many/'), names, 'listing of many files')
       await store.remove(names)
-      assertEqual(await namesIn(store, ''), [], 'after all were removed')
+      assertEqual(await namesIn(store, ''), [], 'listing after removing all files')
     },
   },
   {

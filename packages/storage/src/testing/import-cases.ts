@@ -53,9 +53,9 @@ export const importCases: readonly StoreCase[] = [
     await store.commit(begin(doc, { on: 3, incarnation: 'i2', changes: ['c', 'd'] }))
     assertEqual(await store.tombstone(doc), first, 'tombstone after recreation')
     await store.compact(doc, snapshotOf(5, 'i2'), 5)
-    assertEqual(await store.tombstone(doc), first, 'after compaction')
+    assertEqual(await store.tombstone(doc), first, 'tombstone after compaction')
     const [second] = await store.commit(end(doc, 5, { incarnation: 'i2' }))
-    assertEqual(await store.tombstone(doc), second, 'after the second deletion')
+    assertEqual(await store.tombstone(doc), second, 'tombstone after the second deletion')
   }),
   test('what another store has is here as it was there: versions, positions, snapshot, tombstone, order of arrival', async ({
     store,
@@ -69,7 +69,7 @@ export const importCases: readonly StoreCase[] = [
     }
     assertEqual(await store.tenantLog('tenant', page), await other.tenantLog('tenant', page), 'order of arrival')
     const all = { limit: 100, deleted: true }
-    assertEqual(await store.documents('tenant', all), await other.documents('tenant', all), 'listing')
+    assertEqual(await store.documents('tenant', all), await other.documents('tenant', all), 'document listing')
   }),
   test('an imported document goes on: versions and positions without gap and without repeat', async ({
     store,
@@ -82,12 +82,12 @@ export const importCases: readonly StoreCase[] = [
     let position = last!.position
     for (const key of keys) {
       const { version, deleted, incarnation } = (await store.head(key))!
-      await assertRefused(store.commit(append(key, version - 1, { incarnation })), 'STORE_CONFLICT', 'an old version')
+      await assertRefused(store.commit(append(key, version - 1, { incarnation })), 'STORE_CONFLICT', 'stale append')
       const next = deleted ? begin(key, { on: version, incarnation: 'i9' }) : append(key, version, { incarnation })
       if (deleted)
         await assertRefused(store.commit(begin(key, { on: version, incarnation })), 'STORE_CONFLICT', 'ended')
       const [stored] = await store.commit(next)
-      assertEqual(stored!.version, version + 1, 'version')
+      assertEqual(stored!.version, version + 1, 'document version')
       assert(stored!.position > position, 'log positions must increase')
       position = stored!.position
     }
@@ -128,8 +128,8 @@ export const importCases: readonly StoreCase[] = [
     )
     for (const key of keys) {
       const [mine, theirs] = [await taken(store, key), await taken(other, key)]
-      assertEqual(mine.head, theirs.head, 'head')
-      assertEqual(mine.snapshot, theirs.snapshot, 'snapshot')
+      assertEqual(mine.head, theirs.head, 'document head')
+      assertEqual(mine.snapshot, theirs.snapshot, 'stored snapshot')
     }
   }),
   test('a document that is there, or was, is refused and stays as it is', async ({ store }) => {
@@ -166,13 +166,13 @@ export const importCases: readonly StoreCase[] = [
     await store.importDocument(plain(docAt('first'), [3, 7]), { arrival: 'kept' })
     const clash = store.importDocument(plain(docAt('second'), [5, 7]), { arrival: 'kept' })
     const fine = store.importDocument(plain(docAt('third'), [4, 6]), { arrival: 'kept' })
-    assertEqual([await outcomeOf(clash), await outcomeOf(fine)], ['STORE_CONFLICT', 'stored'], 'outcomes')
-    assertEqual(await store.head(docAt('second')), undefined, 'no head')
+    assertEqual([await outcomeOf(clash), await outcomeOf(fine)], ['STORE_CONFLICT', 'stored'], 'import outcomes')
+    assertEqual(await store.head(docAt('second')), undefined, 'no document is stored')
     const log = await store.tenantLog('tenant', { after: 0, limit: 10 })
     assertEqual(
       log.map(({ key, position }) => `${key.id} ${position}`),
       ['first 3', 'third 4', 'third 6', 'first 7'],
-      'log',
+      'log entries',
     )
     await store.importDocument(plain(docAt('second'), [5, 8]), { arrival: 'kept' })
   }),
@@ -180,8 +180,8 @@ export const importCases: readonly StoreCase[] = [
     for (const [what, document] of Object.entries(impossible)) {
       await assertRefused(store.importDocument(document, { arrival: 'kept' }), 'STORE_ARGUMENT', what)
     }
-    assertEqual(await store.head(doc), undefined, 'no head')
-    assertEqual(await tenantLogOf(store), [], 'no entries')
+    assertEqual(await store.head(doc), undefined, 'no document is stored')
+    assertEqual(await tenantLogOf(store), [], 'the log is empty')
     for (const possible of [plain(), deletedOne]) {
       await store.importDocument(possible, { arrival: 'kept', replaces: true })
       assertEqual(await taken(store), possible, 'a valid document is accepted')
@@ -210,8 +210,8 @@ export const importCases: readonly StoreCase[] = [
     const outcomes = await Promise.all(
       states.map((state, i) => outcomeOf(store.importDocument(state, { arrival: i % 2 === 0 ? 'kept' : 'now' }))),
     )
-    assertEqual(outcomes.filter((one) => one === 'stored').length, 1, 'winners')
-    assertEqual((await tenantLogOf(store)).length, 2, 'entries')
+    assertEqual(outcomes.filter((one) => one === 'stored').length, 1, 'number of successful writes')
+    assertEqual((await tenantLogOf(store)).length, 2, 'number of log entries')
   }),
   ...needing('persistence', [
     test('everything imported is there again after close and open', async ({ store, openOther, reopen }) => {

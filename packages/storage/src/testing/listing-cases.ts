@@ -14,7 +14,7 @@ export const listingCases: readonly StoreCase[] = [
   test('documents come in the order of the bytes of their ids, each with its head', async ({ store }) => {
     await beginAll(store, awkwardNames)
     await store.commit(append(docAt('plain'), 1))
-    assertEqual((await listAll(store, 'tenant')).ids, byBytes(awkwardNames), 'ids')
+    assertEqual((await listAll(store, 'tenant')).ids, byBytes(awkwardNames), 'listed ids')
     const { items } = await store.documents('tenant', { limit: 100 })
     for (const head of items) assertEqual(head, await store.head(head.key), `head of ${head.key.id}`)
   }),
@@ -44,7 +44,7 @@ export const listingCases: readonly StoreCase[] = [
     for (const id of numbered(50)) {
       for (const { change } of await store.log(docAt(id), { after: 0, limit: 10 })) bytes += change.length
     }
-    assertEqual(await store.usage('tenant'), { documents: 49, bytes }, 'usage')
+    assertEqual(await store.usage('tenant'), { documents: 49, bytes }, 'storage usage')
   }),
   test('pages are full, and the last one has no cursor', async ({ store }) => {
     const ids = numbered(20)
@@ -68,11 +68,11 @@ export const listingCases: readonly StoreCase[] = [
     const kept = ids.filter((_, i) => i % 3 === 0)
     for (const id of ids) if (!kept.includes(id)) await store.commit(end(docAt(id), 1))
     assertEqual(await listAll(store, 'tenant', { limit: 4 }), { ids: kept, pages: 3 }, 'documents that are not deleted')
-    assertEqual(await listAll(store, 'tenant', { limit: 4, deleted: false }), { ids: kept, pages: 3 }, 'explicit flag')
-    assertEqual(await listAll(store, 'tenant', { limit: 10, deleted: true }), { ids, pages: 3 }, 'all')
+    assertEqual(await listAll(store, 'tenant', { limit: 4, deleted: false }), { ids: kept, pages: 3 }, 'deleted: false')
+    assertEqual(await listAll(store, 'tenant', { limit: 10, deleted: true }), { ids, pages: 3 }, 'deleted: true')
     await store.commit(begin(docAt(ids[1]!), { on: 2, incarnation: 'i2' }))
     const { ids: withRevived } = await listAll(store, 'tenant')
-    assertEqual(withRevived, [ids[0], ids[1], ...kept.slice(1)], 'after recreating one')
+    assertEqual(withRevived, [ids[0], ids[1], ...kept.slice(1)], 'listing after recreation')
   }),
   test('a listing goes on where it was, also when documents come and go between its pages', async ({ store }) => {
     await beginAll(store, ['b', 'd', 'f', 'h'])
@@ -91,9 +91,9 @@ export const listingCases: readonly StoreCase[] = [
   test('listings of tenants are apart', async ({ store }) => {
     await beginAll(store, ['a', 'b'], 'one')
     await beginAll(store, ['b', 'c'], 'two')
-    assertEqual((await listAll(store, 'one')).ids, ['a', 'b'], 'one')
-    assertEqual((await listAll(store, 'two')).ids, ['b', 'c'], 'two')
-    assertEqual((await listAll(store, '')).ids, [], 'neither')
+    assertEqual((await listAll(store, 'one')).ids, ['a', 'b'], 'documents of the first tenant')
+    assertEqual((await listAll(store, 'two')).ids, ['b', 'c'], 'documents of the second tenant')
+    assertEqual((await listAll(store, '')).ids, [], 'documents of an unknown tenant')
   }),
   test('listings that break the contract are refused', async ({ store }) => {
     await beginAll(store, ['a'])

@@ -26,15 +26,15 @@ export const logCases: readonly StoreCase[] = [
       }
       assertEqual(read, expected, `pages of ${limit}`)
     }
-    assertEqual(await logOf(store, doc, 25), [], 'after the last version')
-    assertEqual(await logOf(store, doc, 1000), [], 'after a future version')
+    assertEqual(await logOf(store, doc, 25), [], 'log after the last version')
+    assertEqual(await logOf(store, doc, 1000), [], 'log after a future version')
   }),
   test('what does not exist has an empty log', async ({ store }) => {
-    assertEqual(await logOf(store, doc), [], 'document')
-    assertEqual(await tenantLogOf(store), [], 'tenant')
+    assertEqual(await logOf(store, doc), [], 'log of a missing document')
+    assertEqual(await tenantLogOf(store), [], 'log of an empty tenant')
     await store.commit(begin(doc))
-    assertEqual(await logOf(store, docAt('other')), [], 'other document')
-    assertEqual(await logOf(store, docAt('doc', 'other')), [], 'other tenant')
+    assertEqual(await logOf(store, docAt('other')), [], 'log of another document')
+    assertEqual(await logOf(store, docAt('doc', 'other')), [], 'log of another tenant')
   }),
   test('pages that break the contract are refused', async ({ store }) => {
     for (const page of badPages) {
@@ -52,7 +52,7 @@ export const logCases: readonly StoreCase[] = [
       )
       expected.push(`${key.id}@i1 ${version + 1}:c${i}`)
     }
-    assertEqual(await tenantLogOf(store), expected, 'order')
+    assertEqual(await tenantLogOf(store), expected, 'log order')
     const read = []
     for (let after = 0; ; ) {
       const page = await store.tenantLog('tenant', { after, limit: 7 })
@@ -63,7 +63,7 @@ export const logCases: readonly StoreCase[] = [
         read.push(entry)
       }
     }
-    assertEqual(read, await store.tenantLog('tenant', { after: 0, limit: 100 }), 'pages')
+    assertEqual(read, await store.tenantLog('tenant', { after: 0, limit: 100 }), 'paginated log')
   }),
   test('tenants do not see each other', async ({ store }) => {
     const tenants = ['t', 'T', 't2', '', ' t', 't%']
@@ -94,7 +94,7 @@ export const logCases: readonly StoreCase[] = [
   test('positions do not come again when the last entries are compacted away', async ({ store }) => {
     const stored = await store.commit(begin(doc, { changes: ['a', 'b'] }))
     await store.compact(doc, snapshotOf(2), 2)
-    assertEqual(await tenantLogOf(store), [], 'nothing is left')
+    assertEqual(await tenantLogOf(store), [], 'the log is empty')
     const [next] = await store.commit(append(doc, 2))
     assert(next!.position > stored[1]!.position, 'log positions must keep increasing after compaction')
   }),

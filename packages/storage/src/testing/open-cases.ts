@@ -87,8 +87,8 @@ export const closeCases: readonly StoreCase[] = [
         'all pending writes must be stored',
       )
       const again = await reopen()
-      assertEqual((await again.documents('tenant', { limit: 100 })).items.length, 51, 'documents')
-      assertEqual(await again.value('name'), 'value', 'value')
+      assertEqual((await again.documents('tenant', { limit: 100 })).items.length, 51, 'number of documents')
+      assertEqual(await again.value('name'), 'value', 'stored value')
       assertEqual(await again.receipt('tenant', 'scope', 'key'), undefined, 'purged receipt')
     }),
   ]),
@@ -105,7 +105,7 @@ export const reopenCases: readonly StoreCase[] = [
     await fill(store)
     const other = await openOther()
     const nothing = { items: [], logs: [], snapshots: [], tenantLog: [], receipt: undefined, values: [] }
-    assertEqual(await everything(other), nothing, 'the other store')
+    assertEqual(await everything(other), nothing, 'other stores are unchanged')
   }),
   ...needing('persistence', [
     test('everything is there again after close and open, identity included', async ({ store, reopen }) => {
@@ -113,34 +113,34 @@ export const reopenCases: readonly StoreCase[] = [
       const before = await everything(store)
       for (let i = 0; i < 3; i += 1) {
         const again = await reopen()
-        assertEqual(await everything(again), before, 'data')
-        assertEqual(again.identity, { ...store.identity, continuous: true }, 'identity')
+        assertEqual(await everything(again), before, 'data after reopening')
+        assertEqual(again.identity, { ...store.identity, continuous: true }, 'store identity')
       }
     }),
     test('an empty store continues too', async ({ store, reopen }) => {
       const again = await reopen()
-      assertEqual(again.identity, { ...store.identity, continuous: true }, 'identity')
+      assertEqual(again.identity, { ...store.identity, continuous: true }, 'store identity')
     }),
     test('versions and positions count on after close and open', async ({ store, reopen }) => {
       const stored = await store.commit(begin(doc, { changes: ['a', 'b'] }))
       await store.compact(doc, snapshotOf(2), 2)
       const again = await reopen()
-      await assertRefused(again.commit(append(doc, 1)), 'STORE_CONFLICT', 'an old version')
+      await assertRefused(again.commit(append(doc, 1)), 'STORE_CONFLICT', 'stale append')
       const [next] = await again.commit(append(doc, 2, { changes: ['c'] }))
-      assertEqual(next!.version, 3, 'version')
+      assertEqual(next!.version, 3, 'document version')
       assert(next!.position > stored[1]!.position, 'positions must rise')
-      assertEqual(await logOf(again, doc), ['3:c'], 'log')
+      assertEqual(await logOf(again, doc), ['3:c'], 'log entries')
     }),
   ]),
   ...needing('singleOwner', [
     test('a store has one owner at a time', async ({ store, reopen, openAgain }) => {
       await store.commit(begin(doc))
-      await assertRefused(openAgain(), 'STORE_LOCKED', 'a second owner')
-      await assertRefused(openAgain(), 'STORE_LOCKED', 'a second attempt')
+      await assertRefused(openAgain(), 'STORE_LOCKED', 'opening a locked store')
+      await assertRefused(openAgain(), 'STORE_LOCKED', 'opening a locked store again')
       await store.commit(append(doc, 1))
       const again = await reopen()
       assertEqual(again.identity.continuous, true, 'the attempts have not harmed the store')
-      assertEqual((await again.head(doc))?.version, 2, 'version')
+      assertEqual((await again.head(doc))?.version, 2, 'document version')
     }),
   ]),
 ]

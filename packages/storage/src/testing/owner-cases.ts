@@ -75,8 +75,8 @@ export const ownerCases: readonly StoreCase[] = needing('manyOwners', [
       const appended = await Promise.all(
         owners.map((owner) => outcomeOf(owner.commit(append(key, 1, { incarnation })))),
       )
-      assertEqual(appended.filter((outcome) => outcome === 'stored').length, 1, 'winners')
-      assertEqual(appended.filter((outcome) => outcome === 'STORE_CONFLICT').length, 2, 'losers')
+      assertEqual(appended.filter((outcome) => outcome === 'stored').length, 1, 'number of successful writes')
+      assertEqual(appended.filter((outcome) => outcome === 'STORE_CONFLICT').length, 2, 'number of conflicts')
     }
   }),
   test('owners that race lose nothing, and a reader of the order of arrival misses nothing', async ({
@@ -107,7 +107,7 @@ export const ownerCases: readonly StoreCase[] = needing('manyOwners', [
     })
     await reading
     const changes = read.filter((change) => change !== 'change')
-    assertEqual(changes.length, 120, 'entries')
+    assertEqual(changes.length, 120, 'number of log entries')
     assertEqual([...changes].sort(), acknowledged.flat().sort(), 'a paging reader sees each entry once')
     for (const key of documents) {
       const log = await store.log(key, { after: 0, limit: 1000 })
@@ -135,9 +135,9 @@ export const ownerCases: readonly StoreCase[] = needing('manyOwners', [
         { type: 'commit', key: doc, version: 2 },
         { type: 'commit', key, version: 1 },
       ],
-      'events',
+      'watch events',
     )
-    other.watch!(({ type }) => assertEqual(type, 'commit', 'type'))
+    other.watch!(({ type }) => assertEqual(type, 'commit', 'event type'))
     await other.commit(append(doc, 2))
     await until(() => mine.length === 1, 'each store instance must be notified of commits by the other')
     assertEqual(mine, [{ type: 'commit', key: doc, version: 3 }], 'only commits by the other owner')
@@ -158,7 +158,7 @@ export const ownerCases: readonly StoreCase[] = needing('manyOwners', [
     assertEqual(
       heard.map((event) => (event.type === 'commit' ? event.version : 0)),
       [1, 2],
-      'versions',
+      'notified versions',
     )
     stop()
     const later = heardBy(other)

@@ -37,8 +37,8 @@ export const raceCases: readonly StoreCase[] = [
           outcomeOf(store.commit(append(doc, version, { changes: [name], receipt: receiptOf(name) }))),
         ),
       )
-      assertEqual(count(outcomes, 'stored'), 1, 'winners')
-      assertEqual(count(outcomes, 'STORE_CONFLICT'), 99, 'losers')
+      assertEqual(count(outcomes, 'stored'), 1, 'number of successful writes')
+      assertEqual(count(outcomes, 'STORE_CONFLICT'), 99, 'number of conflicts')
       const winner = names[outcomes.indexOf('stored')]!
       assertEqual(await logOf(store, doc, version), [`${version + 1}:${winner}`], 'the log has the winner')
       for (const name of names) {
@@ -52,7 +52,7 @@ export const raceCases: readonly StoreCase[] = [
     const outcomes = await Promise.all(
       incarnations.map((incarnation) => outcomeOf(store.commit(begin(doc, { incarnation })))),
     )
-    assertEqual(count(outcomes, 'stored'), 1, 'winners')
+    assertEqual(count(outcomes, 'stored'), 1, 'number of successful writes')
     assertEqual(
       (await store.head(doc))?.incarnation,
       incarnations[outcomes.indexOf('stored')],
@@ -66,11 +66,11 @@ export const raceCases: readonly StoreCase[] = [
       const steps = [append(key, 1), end(key, 1), append(key, 1), end(key, 1)]
       if (i % 2 === 1) steps.reverse()
       const outcomes = await Promise.all(steps.map((step) => outcomeOf(store.commit(step))))
-      assertEqual(count(outcomes, 'stored'), 1, 'winners')
+      assertEqual(count(outcomes, 'stored'), 1, 'number of successful writes')
       const head = await store.head(key)
       const winner = steps[outcomes.indexOf('stored')]!
       assertEqual(head?.deleted, winner.kind === 'end', 'the head has the winner')
-      assertEqual(head?.version, 2, 'version')
+      assertEqual(head?.version, 2, 'document version')
     }
   }),
   test('writers that retry lose nothing and double nothing', async ({ store }) => {
@@ -86,7 +86,7 @@ export const raceCases: readonly StoreCase[] = [
       'versions without gaps',
     )
     const changes = new Set(log.map(({ change }) => new TextDecoder().decode(change)))
-    assertEqual(changes.size, 120, 'each change once')
+    assertEqual(changes.size, 120, 'each change is stored once')
   }),
   test('a commit that is refused does not take its neighbours with it', async ({ store }) => {
     await store.commit(begin(docAt('contested')))
@@ -97,14 +97,14 @@ export const raceCases: readonly StoreCase[] = [
     for (const [i, key] of keys.entries()) {
       assertEqual(outcomes[i], key.id === 'contested' ? 'STORE_CONFLICT' : 'stored', `outcome ${i}`)
     }
-    assertEqual((await tenantLogOf(store)).length, 201, 'entries')
+    assertEqual((await tenantLogOf(store)).length, 201, 'number of log entries')
   }),
   test('positions of concurrent commits differ and rise with the version', async ({ store }) => {
     const stored = await Promise.all(
       Array.from({ length: 200 }, (_, i) => store.commit(begin(docAt(`doc ${i}`), { changes: ['a', 'b', 'c'] }))),
     )
     const positions = stored.flat().map(({ position }) => position)
-    assertEqual(new Set(positions).size, 600, 'positions')
+    assertEqual(new Set(positions).size, 600, 'log positions are unique')
     for (const [a, b, c] of stored)
       assert(a!.position < b!.position && b!.position < c!.position, 'positions must increase within a commit')
     const log = await store.tenantLog('tenant', { after: 0, limit: 1000 })
@@ -112,7 +112,7 @@ export const raceCases: readonly StoreCase[] = [
     assertEqual(
       log.map(({ position }) => position),
       sorted,
-      'the tenant log has them all, ascending',
+      'complete and ordered tenant log',
     )
   }),
   test('a concurrent reader always sees the document while it ends and begins again, and never an older version', async ({
@@ -148,9 +148,9 @@ export const raceCases: readonly StoreCase[] = [
       await Promise.all([appending, compacting])
     }
     const head = (await store.head(doc))!
-    assertEqual([head.version, head.snapshotVersion, head.compactedVersion], [60, 55, 53], 'head')
+    assertEqual([head.version, head.snapshotVersion, head.compactedVersion], [60, 55, 53], 'document head')
     const expected = Array.from({ length: 7 }, (_, i) => `${i + 54}:${i + 54}`)
-    assertEqual(await logOf(store, doc), expected, 'log')
-    assertEqual(await store.snapshot(doc), snapshotOf(55), 'snapshot')
+    assertEqual(await logOf(store, doc), expected, 'log entries')
+    assertEqual(await store.snapshot(doc), snapshotOf(55), 'stored snapshot')
   }),
 ]

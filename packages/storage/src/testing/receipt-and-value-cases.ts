@@ -6,12 +6,12 @@ import { byBytes } from './listings.ts'
 export const receiptCases: readonly StoreCase[] = [
   test('a receipt is stored with its commit and found by tenant, scope and key', async ({ store }) => {
     const receipt = receiptOf('key', { expiresAtMs: 1000 })
-    assertEqual(await store.receipt('tenant', 'scope', 'key'), undefined, 'before')
+    assertEqual(await store.receipt('tenant', 'scope', 'key'), undefined, 'receipt before the commit')
     await store.commit(begin(doc, { receipt }))
-    assertEqual(await store.receipt('tenant', 'scope', 'key'), receipt, 'after')
-    assertEqual(await store.receipt('tenant2', 'scope', 'key'), undefined, 'other tenant')
-    assertEqual(await store.receipt('tenant', 'scope2', 'key'), undefined, 'other scope')
-    assertEqual(await store.receipt('tenant', 'scope', 'key2'), undefined, 'other key')
+    assertEqual(await store.receipt('tenant', 'scope', 'key'), receipt, 'receipt after the commit')
+    assertEqual(await store.receipt('tenant2', 'scope', 'key'), undefined, 'receipt of another tenant')
+    assertEqual(await store.receipt('tenant', 'scope2', 'key'), undefined, 'receipt of another scope')
+    assertEqual(await store.receipt('tenant', 'scope', 'key2'), undefined, 'receipt of another key')
   }),
   test('names and answers of receipts are any text, kept apart', async ({ store }) => {
     const receipts = awkwardNames.flatMap((name) => [
@@ -29,10 +29,10 @@ export const receiptCases: readonly StoreCase[] = [
     await store.commit(begin(doc, { receipt: receiptOf('key', { expiresAtMs: 1000 }) }))
     const second = receiptOf('key', { answer: 'second answer', requestHash: 'second hash' })
     await store.commit(append(doc, 1, { receipt: second }))
-    assertEqual(await store.receipt('tenant', 'scope', 'key'), second, 'no longer expires')
+    assertEqual(await store.receipt('tenant', 'scope', 'key'), second, 'receipt whose expiry was removed')
     await store.commit(end(doc, 2, { receipt: receiptOf('key', { answer: '', expiresAtMs: -5 }) }))
     const third = receiptOf('key', { answer: '', expiresAtMs: -5 })
-    assertEqual(await store.receipt('tenant', 'scope', 'key'), third, 'by the commit that ends the document')
+    assertEqual(await store.receipt('tenant', 'scope', 'key'), third, 'receipt of a deletion')
   }),
   test('a purge forgets receipts that expire at its moment or before, and counts them', async ({ store }) => {
     const moments = [-1, 0, 999, 1000, 1001, 2 ** 50]
@@ -42,14 +42,14 @@ export const receiptCases: readonly StoreCase[] = [
     }
     await store.commit(begin(doc, { receipt: receiptOf('for ever') }))
     assertEqual(await store.purgeReceipts(-2), 0, 'nothing has expired')
-    assertEqual(await store.purgeReceipts(1000), 4, 'purged')
-    assertEqual(await store.purgeReceipts(1000), 0, 'purged twice')
+    assertEqual(await store.purgeReceipts(1000), 4, 'number of purged receipts')
+    assertEqual(await store.purgeReceipts(1000), 0, 'repeated purge')
     for (const at of moments) {
       const receipt = await store.receipt('tenant', 'scope', `at ${at}`)
       assertEqual(receipt !== undefined, at > 1000, `expiring at ${at}`)
     }
-    assertEqual(await store.purgeReceipts(Number.POSITIVE_INFINITY), 2, 'all that expire')
-    assertEqual(await store.receipt('tenant', 'scope', 'for ever'), receiptOf('for ever'), 'never expires')
+    assertEqual(await store.purgeReceipts(Number.POSITIVE_INFINITY), 2, 'purge of all expiring receipts')
+    assertEqual(await store.receipt('tenant', 'scope', 'for ever'), receiptOf('for ever'), 'permanent receipt')
     await assertRefused(store.purgeReceipts(Number.NaN), 'STORE_ARGUMENT', 'a time of NaN')
   }),
   test('a purge of very many counts them all', async ({ store }) => {
@@ -57,24 +57,24 @@ export const receiptCases: readonly StoreCase[] = [
     await Promise.all(
       keys.map((key) => store.commit(begin(docAt(key), { receipt: receiptOf(key, { expiresAtMs: 1 }) }))),
     )
-    assertEqual(await store.purgeReceipts(1), 2600, 'purged')
-    assertEqual(await store.receipt('tenant', 'scope', 'key 2599'), undefined, 'gone')
+    assertEqual(await store.purgeReceipts(1), 2600, 'number of purged receipts')
+    assertEqual(await store.receipt('tenant', 'scope', 'key 2599'), undefined, 'purged receipt')
     assertEqual((await store.head(docAt('key 2599')))?.version, 1, 'documents are not purged')
   }),
 ]
 
 export const valueCases: readonly StoreCase[] = [
   test('a value is set, replaced and removed', async ({ store }) => {
-    assertEqual(await store.value('name'), undefined, 'never set')
+    assertEqual(await store.value('name'), undefined, 'unset value')
     await store.setValue('name', 'one')
     await store.setValue('name', 'two')
-    assertEqual(await store.value('name'), 'two', 'replaced')
+    assertEqual(await store.value('name'), 'two', 'replaced value')
     await store.setValue('name', '')
-    assertEqual(await store.value('name'), '', 'empty is a value')
+    assertEqual(await store.value('name'), '', 'empty value')
     await store.setValue('name', undefined)
-    assertEqual(await store.value('name'), undefined, 'removed')
+    assertEqual(await store.value('name'), undefined, 'removed value')
     await store.setValue('name', undefined)
-    assertEqual(await store.values(''), [], 'removed twice')
+    assertEqual(await store.values(''), [], 'values after a repeated removal')
   }),
   test('values are listed by prefix, ascending by the bytes of their names', async ({ store }) => {
     for (const name of awkwardNames) await store.setValue(name, `value of ${name}`)
@@ -87,8 +87,8 @@ export const valueCases: readonly StoreCase[] = [
   }),
   test('values are apart from documents and receipts', async ({ store }) => {
     await store.setValue('doc', 'value')
-    assertEqual(await store.head(doc), undefined, 'no document')
+    assertEqual(await store.head(doc), undefined, 'a value creates no document')
     await store.commit(begin(doc, { receipt: receiptOf('doc') }))
-    assertEqual(await store.values(''), [{ name: 'doc', value: 'value' }], 'values')
+    assertEqual(await store.values(''), [{ name: 'doc', value: 'value' }], 'listed values')
   }),
 ]

@@ -109,7 +109,7 @@ const TIMEOUT_MS = 30_000
 export async function until(holds: () => boolean, what: string): Promise<void> {
   const endMs = performance.now() + TIMEOUT_MS
   while (!holds()) {
-    if (performance.now() > endMs) throw new Error(`timed out waiting until ${what}`)
+    if (performance.now() > endMs) throw new Error(`timed out waiting for the condition "${what}"`)
     await delay(5)
   }
 }
