@@ -24,7 +24,7 @@ type Served = 'here' | 'perhaps' | 'nowhere'
 const REFRESH_S = defaultServerLimits.keysRefreshMs / 1000
 
 const EFFECT: Readonly<Record<Served, string>> = {
-  here: 'From now on, every request to the running server requires credentials, such as this key.\n',
+  here: 'From now on, every request to the running server requires credentials, such as this key. An embedded server with `authenticate` ignores keys.\n',
   perhaps:
     'Every request to the servers using this database requires an API key for its tenant. ' +
     `Running servers enforce this within ${REFRESH_S} seconds.\n`,

@@ -5,13 +5,17 @@ import { durationMs } from './options.ts'
 import { type TenantFlags, tenantCommand, tenantOptions } from './tenant-flags.ts'
 
 export function addWebhooks(program: Command, environment: Environment): void {
+  const lastPattern = (pattern: string, earlier: string | undefined): string => {
+    if (earlier !== undefined) environment.stderr.write('Only the last --documents applies: add a webhook for each.\n')
+    return pattern
+  }
   const webhooks = program
     .command('webhooks')
     .description('send document change events to your own servers (set JOINERY_API_KEY if the server requires a key)')
   const load = () => import('./webhooks.ts')
   tenantCommand(webhooks, 'add', 'add a webhook and print its secret; it cannot be printed again')
     .argument('<address>', 'where events are sent, such as https://app.example/joinery')
-    .option('--documents <pattern>', "only events about documents that match, such as 'plans/*'")
+    .option('--documents <pattern>', "only events about documents that match, such as 'plans/*'", lastPattern)
     .action(async (url: string, flags: TenantFlags & { readonly documents?: string }) =>
       (await load()).addWebhook({ url, documents: flags.documents }, tenantOptions(flags, environment), environment),
     )

@@ -112,3 +112,10 @@ test('cluster import prints JSON with --json', async () => {
   const { stdout } = await joineryHere(['cluster', 'import', file, '--url', url, '--json'])
   expect(JSON.parse(stdout)).toEqual({ written: 2 })
 })
+
+test('webhooks add warns that a repeated pattern replaces the earlier one', async () => {
+  const url = await gateway(200, 'application/json', '{"id":"wh_1","secret":"s"}')
+  const add = ['webhooks', 'add', url, '--url', url, '--tenant', 'home', '--documents', 'a*']
+  expect((await joineryHere(add)).stderr).not.toContain('--documents')
+  expect((await joineryHere([...add, '--documents', 'b*'])).stderr).toContain('Only the last --documents applies')
+})

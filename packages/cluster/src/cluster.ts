@@ -73,7 +73,7 @@ export class Cluster {
     return this.#running ?? fail('CLUSTER_NOT_RUNNING', 'the cluster node is not running: call start() first')
   }
 
-  /** Throws once the store has failed, because memory may then hold changes that were never persisted. */
+  /** Throws if the store has failed, because the in-memory state may contain changes that were never persisted. */
   get #usable(): RunningCluster {
     if (this.#running?.node.storeLost !== undefined) {
       fail('STORE_UNAVAILABLE', 'the store failed: restart the node')

@@ -19,7 +19,7 @@ const table = {
   CLIENT_QUEUE_FOREIGN: 'The queue has a different node, tenant or format: open the queue for this node.',
   CLIENT_QUEUE_CORRUPT: 'The queue is corrupt beyond crash recovery: restore it or move it aside.',
   CLIENT_QUEUE_IO: 'The queue could not be read or written: free up space, then reopen the client.',
-  CLIENT_OFFLINE: 'The server cannot be reached; edits are kept and sent later.',
+  CLIENT_OFFLINE: 'The server is unreachable, or refused temporarily (see `problem`). Edits are kept and sent later.',
   CLIENT_BAD_ANSWER: 'The response is not from a Joinery server: check the URL and any proxies.',
   CLIENT_REFUSED: 'The server refused the request: see `problem`, or for an edit `cause` and `doc.refused`.',
   CLIENT_UNRESOLVED: 'The request refers to an element that never reached the server.',

@@ -38,7 +38,7 @@ export function parseFilesUrl(text: string): FilesUrl {
   if (scheme === 'folder' && rest !== '') return { kind: 'folder', path: resolve(rest) }
   if (scheme === 's3') return parseS3(text)
   if (scheme !== undefined && scheme !== 'folder' && scheme !== 'memory') return filesBeside(parseStoreUrl(text))
-  return refuse(`${quoteUrl(text)} is not a valid file store URL`)
+  return refuse(`${quoteUrl(text)} is not a valid file store URL, such as folder:PATH`)
 }
 
 /** Formats a location in the syntax of `parseFilesUrl`, without passwords. */

@@ -80,7 +80,12 @@ export async function nameVersion(
 ): Promise<KeptVersion> {
   if (version !== undefined) checkVersion(version)
   else await savedWhileOnline(doc)
-  return fromWire(await send(doc, { method: 'POST', body: JSON.stringify({ name, version, replace }) }))
+  const body = JSON.stringify({ name, version, replace })
+  return send<WireVersion>(doc, { method: 'POST', body }).then(fromWire, (error: ClientError) => {
+    // Queued writes wait for a full quota and are retried, but this request is not.
+    const { message, problem } = error
+    throw problem?.code === 'QUOTA_EXCEEDED' ? new ClientError('CLIENT_REFUSED', message, { problem }) : error
+  })
 }
 
 /** Like `doc.saved()`, but rejects when offline, since waiting could name a version that includes later edits. */

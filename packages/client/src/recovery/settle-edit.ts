@@ -106,8 +106,8 @@ class Rebuilding<S extends FieldSpecs> {
   }
 
   /**
-   * Finds edits that would have the wrong effect if edit `index` were removed: undoing a removed deletion, for example,
-   * would duplicate the content. Replays later edits to the same fields, leaving this object unusable.
+   * Finds edits that depend on edit `index`. For example, if a deletion is dropped, its undo would duplicate content.
+   * This object cannot be used afterwards, because later edits to the same fields are replayed.
    */
   dependentOn(index: number): number[] {
     const fields = this.edits.map((edit) => fieldsOf(edit, this.#tools))

@@ -93,3 +93,14 @@ test("a colleague's name is only replaced on request", async () => {
   await nameVersion(ben, 'Sent', { replace: true })
   expect(await listVersions(ann)).toMatchObject([{ name: 'Sent', namedBy: { who: 'user:ben' } }])
 })
+
+test('a full quota is a refusal, not a lost connection', async () => {
+  const at = await startPeople()
+  const doc = at.client('ann').open('plan', schema)
+  await doc.loaded
+  doc.change(({ body }) => body.insert(0, 'Draft'))
+  await doc.saved()
+  await at.sync.tenantLimits.set({ settings: { bytes: 1 } })
+  const refusal = { code: 'CLIENT_REFUSED', problem: { code: 'QUOTA_EXCEEDED' } }
+  await expect(nameVersion(doc, 'First')).rejects.toMatchObject(refusal)
+})

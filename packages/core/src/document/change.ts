@@ -170,7 +170,7 @@ export function openChange(change: Uint8Array, _known?: ActorTable): Change {
  * @param known actors whose ids are already validated.
  */
 export function readRecord(bytes: Uint8Array, reader: Reader, view: DataView, known?: ActorTable): ChangeRecord {
-  if (bytes.length > limits.changeBytesMax) reader.invalid('out of range')
+  if (bytes.length > limits.changeBytesMax) reader.invalid('value out of range')
   const from = reader.at
   const prefix = readBeginning(reader, view, known)
   const first = reader.varint(limits.dotCounterMax)
@@ -196,7 +196,7 @@ export function headerOf(prefix: Beginning, link: Link, deps: readonly Head[]): 
 }
 
 export function checkDots(reader: Reader, first: number, length: number): void {
-  if (first === 0 || length === 0 || first + length - 1 > limits.dotCounterMax) reader.invalid('out of range')
+  if (first === 0 || length === 0 || first + length - 1 > limits.dotCounterMax) reader.invalid('value out of range')
 }
 
 /** Writes a header up to its dependencies. */
@@ -232,7 +232,7 @@ export function readDeps(reader: Reader, actors: readonly ActorId[]): readonly H
   for (let left = count; left > 0; left -= 1) {
     const actor = actors[reader.varint(actors.length - 1)] as ActorId
     const counter = reader.varint(limits.dotCounterMax)
-    if (counter === 0 || actor === actors[0]) reader.invalid('out of range')
+    if (counter === 0 || actor === actors[0]) reader.invalid('value out of range')
     deps.push({ actor, counter })
   }
   return deps

@@ -99,7 +99,7 @@ export class RecentChange {
     const first = last.first + last.length
     const length = fields & LENGTH ? reader.varint(limits.dotCounterMax) : 1
     const timeMicros = last.timeMicros + reader.varint()
-    if (timeMicros > Number.MAX_SAFE_INTEGER) reader.invalid('out of range')
+    if (timeMicros > Number.MAX_SAFE_INTEGER) reader.invalid('value out of range')
     checkDots(reader, first, length)
     const { at } = reader
     const deps = fields & DEPS ? readDeps(reader, prefix.actors) : NO_DEPS

@@ -143,7 +143,7 @@ export class ShortBundleReader {
     const reader = new Reader(bytes, 1)
     const count = reader.count(2)
     const next = behind ?? this.#next + count
-    if (next < count) reader.invalid('out of range')
+    if (next < count) reader.invalid('value out of range')
     this.#next = next
     const { writer } = restoredBundles
     const at = restoredBundles.begin(SLAB_BYTES)
@@ -161,7 +161,7 @@ export class ShortBundleReader {
       writer.prefix(start, start + 1, restoredSize)
       records?.push(withBytes(decoded, restoredBundles.since(writer.length - restoredSize)))
       reader.end = end
-      if (writer.length - at > limits.shortBundleBytesMax) reader.invalid('out of range')
+      if (writer.length - at > limits.shortBundleBytesMax) reader.invalid('value out of range')
     }
     reader.finish()
     return at

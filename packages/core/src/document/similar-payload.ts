@@ -111,7 +111,7 @@ export function readPayload(reader: Reader, writer: Writer, last: Earlier): void
   writer.length = from + size
   for (let left = head >> 1, at = 0; left > 0; left -= 1, at += 1) {
     at += reader.varint(size)
-    if (at >= size) reader.invalid('out of range')
+    if (at >= size) reader.invalid('value out of range')
     bytes[from + at] = reader.byte()
   }
   reader.finish()

@@ -112,7 +112,7 @@ function readPreamble(bytes: Uint8Array, known?: ActorTable): Preamble {
   const heads: number[] = []
   for (let count = reader.count(); count > 0; count -= 1) {
     const head = reader.varint(ids.length - 1)
-    if (counters[head] === 0) reader.invalid('out of range')
+    if (counters[head] === 0) reader.invalid('value out of range')
     heads.push(head)
   }
   return { incarnation, ids, counters, checks, timeMicros, heads, reader }

@@ -57,7 +57,7 @@ export abstract class CausalContainer extends Container {
   override [$.applyRead]({ claim, ownLast, reader, site }: Decoder, apply: Apply): void {
     const context = claim as CausalContext
     if (lastOwn(context) > ownLast) reusedActor()
-    if (site.resuming && context.runs(SELF).length > 2) reader.invalid('out of range')
+    if (site.resuming && context.runs(SELF).length > 2) reader.invalid('value out of range')
     apply()
     site.context?.join(context)
   }
@@ -76,7 +76,7 @@ function readContext(reader: Reader, actors: readonly number[]): CausalContext {
     for (let i = 0; i < count; i += 1) {
       const first = end + 1 + reader.varint(limits.dotCounterMax)
       const last = first + reader.varint(limits.dotCounterMax)
-      if (last > limits.dotCounterMax) reader.invalid('out of range')
+      if (last > limits.dotCounterMax) reader.invalid('value out of range')
       context.add(actor, first, last)
       end = last + 1
     }

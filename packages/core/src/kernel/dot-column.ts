@@ -71,7 +71,7 @@ function readGroup(input: Decoder, actor: number, count: number, dots: number[],
     const head = reader.varint()
     const more = head % 2
     counter += (head - more) / 2 + 1
-    if (counter > limits.dotCounterMax) reader.invalid('out of range')
+    if (counter > limits.dotCounterMax) reader.invalid('value out of range')
     checkMentioned(input, actor, counter)
     const dot = packDot(actor, counter)
     if (!claim.has(dot)) reader.invalid('unknown id')

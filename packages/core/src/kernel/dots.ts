@@ -24,7 +24,7 @@ export function writeDots(out: Encoder, dots: readonly number[]): void {
 function readPlace({ reader, actors }: Decoder): number {
   const reference = reader.varint(actors.length - 1)
   const counter = reader.varint(limits.dotCounterMax)
-  if (counter === 0) reader.invalid('out of range')
+  if (counter === 0) reader.invalid('value out of range')
   return packDot(reference, counter)
 }
 

@@ -37,7 +37,7 @@ export class Site {
   }
   /** Counter of the last dot handed out. */
   last = 0
-  /** First counter of the change in progress. Dots of the local actor from here on are pending. */
+  /** First counter of the change in progress. Local dots with this counter or a higher one are pending. */
   first = 1
   /** The last pending counter that was included in an encoded full state, and so may be known to other replicas. */
   shown = 0

@@ -38,7 +38,7 @@ export function readLine(text: Text, start: number, end: number, formats: readon
   for (const format of formats) {
     const { name, value, from, to } = format
     if (name !== REMOVED || from < start || from >= Math.min(to, end)) continue
-    // If several adjacent blocks are deleted, the text belongs to the last one that starts before it.
+    // If several adjacent blocks are deleted, surviving text belongs to the nearest block that starts before it.
     const other = deletions.get(from)
     if (value === null || !other || hiddenBefore(text, format) > hiddenBefore(text, other)) deletions.set(from, format)
   }

@@ -125,7 +125,7 @@ function requireUsable(
     )
   }
   if (user !== undefined && !isName(user)) {
-    throw new ServerError('ID_INVALID', 'authenticate must return a user id of 1 to 128 bytes')
+    throw new ServerError('ID_INVALID', 'authenticate must return the user id as a string of 1 to 128 bytes')
   }
   if (!Array.isArray(groups) || groups.length > GROUPS_MAX || !groups.every(isName)) {
     throw new ServerError('ID_INVALID', `authenticate must return at most ${GROUPS_MAX} groups, each of 1 to 128 bytes`)

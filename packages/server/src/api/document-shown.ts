@@ -8,7 +8,7 @@ export function documentShown(document: StoredDocument): unknown {
   try {
     return document.head.deleted ? undefined : valueIn(document)
   } catch {
-    // The document can still be copied as bytes.
+    // Not fatal: a document that cannot be decoded is exported in binary form only.
     return undefined
   }
 }

@@ -34,7 +34,7 @@ export interface Finding {
   readonly mayBeComplete?: boolean
   /** The readable part of the document's value. Set only with the `extracts` option. */
   readonly value?: unknown
-  /** Identifies the damaged saved version, if its head is intact. A checkpoint has no name. */
+  /** The damaged saved version, if its metadata is readable. `name` is absent for an automatic checkpoint. */
   readonly kept?: { readonly version: number; readonly name?: string }
   readonly isRepaired?: boolean
 }

@@ -242,7 +242,9 @@ function mayHaveJustBegun({ from, actor }: Wanted): boolean {
 function obstacleOf(head: DocumentHead, type: string): SessionRefusal | undefined {
   if (head.deleted) return new SessionRefusal('deleted', 'the document was deleted')
   const actual = documentAttributes(head).type
-  return actual === type ? undefined : new SessionRefusal('schema_mismatch', `the document is of type "${actual}"`)
+  return actual === type
+    ? undefined
+    : new SessionRefusal('schema_mismatch', `the document is of type "${actual}", not "${type}"`)
 }
 
 /** Returns whether the client's position predates a repair, so it may have changes that the repair dropped. */

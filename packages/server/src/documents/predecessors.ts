@@ -46,6 +46,6 @@ export function hasReceived(from: From): boolean {
   if (from.by === 'nothing') return false
   // A client that follows a missing document is at version 0, with an incarnation of its own.
   if (from.by === 'position' && from.version > 0) return true
-  // Ignore seeds, which every device creates locally.
+  // Ignore the initial content (seed), which every device creates locally.
   return (from.entries ?? []).some(([actor, counter]) => counter > 0 && !isReservedActor(actor as ActorId))
 }

@@ -16,7 +16,7 @@ export interface TenantRule extends RuleKey {
 
 /** The server's in-memory view of all tenants' rules. */
 export interface TenantRules {
-  /** Returns the same array until the rules change, or undefined (unrestricted) if the tenant never had rules. */
+  /** Returns the rules, or undefined (unrestricted) if there never were any. The array is reused until they change. */
   of(tenant: string): readonly TenantRule[] | undefined
   /** Calls `onChange` when a tenant's rules change. Returns a function that unsubscribes. */
   watch(onChange: (tenant: string) => void): () => void

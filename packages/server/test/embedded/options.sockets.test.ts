@@ -1,6 +1,7 @@
 import { memoryStore } from '@joinery/storage/memory'
 import { pino } from 'pino'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { closedAddress } from '../../../../scripts/vitest/closed-port.ts'
 import { memoryFiles } from '../../../storage/src/files/memory.ts'
 import { createSyncServer, type SyncServer, type SyncServerOptions } from '../../src/index.ts'
 
@@ -111,3 +112,14 @@ test('a server does not claim that files remain in a FileStore that it cannot se
   }
   expect(lines.join()).not.toContain('files remain')
 })
+
+test.each([[null], [['a*']]])(
+  'a webhook with the pattern %j, which could never deliver, is not stored',
+  async (documents) => {
+    const { webhooks } = (await start({ privateWebhooks: true })).service
+    const caller = { tenant: 'acme', node: 'backend' }
+    const added = webhooks?.add(caller, { url: `http://${closedAddress}`, documents } as never)
+    await expect(added).rejects.toThrow('"documents" must be a string')
+    expect(await webhooks?.list(caller)).toEqual([])
+  },
+)

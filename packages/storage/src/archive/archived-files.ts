@@ -60,7 +60,7 @@ export async function readPieces(next: () => Promise<Fields>, onPiece: PieceList
   for (;;) {
     const fields = await next()
     if (fields.kind === 'files') return requireSame(fields, hash.totals())
-    if (fields.kind !== 'piece') throw fields.damaged('expected a line of kind "piece" with the content of a file')
+    if (fields.kind !== 'piece') throw fields.damaged('expected a "piece" record with file data in the archive')
     const piece = { name: fields.text('name'), bytes: fields.bytes('bytes') }
     fields.end()
     if (!NAME.test(piece.name)) throw fields.damaged(`invalid file piece name ${JSON.stringify(piece.name)}`)

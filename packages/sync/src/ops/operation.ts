@@ -79,7 +79,7 @@ export function operation(op: Operation, name: string): Operation {
   const value = member(op, name)
   return typeof value === 'object' && value !== null && !Array.isArray(value)
     ? (value as Operation)
-    : invalid(`"${name}" must be an operation`)
+    : invalid(`"${name}" must be an operation object`)
 }
 
 /** Reads a property that must be a non-negative safe integer. `absent` is the default. */

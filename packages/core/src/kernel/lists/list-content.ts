@@ -211,7 +211,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     return (copied as CopiedItem[]).map((item, i) => {
       const child = this.#children.find(first + i)
       if (child === undefined || item.length === 1 || child[$.tag] !== item[0]) return item
-      // A container that was rebuilt from the log lacks the edits of the change that deleted it.
+      // If one change edits and then deletes a container, a copy rebuilt from the log lacks those edits.
       const isComplete = !item[3] || aheadOfLog.has(child)
       return isComplete ? [...copyOf(child), ...item.slice(3)] : item
     }) as JsonValue
@@ -256,7 +256,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     const items = readItems(reader, count)
     // Check the depth now, because the apply phase must not fail.
     if (this[$.place].depth >= limits.containerDepthMax && items.some((item) => item instanceof Nested)) {
-      reader.invalid('out of range')
+      reader.invalid('value out of range')
     }
     return items
   }

@@ -194,7 +194,7 @@ export function readColumns(input: Decoder): RunColumns {
 }
 
 function checkIds(input: Decoder, actor: number, counter: number, count: number): void {
-  if (counter + count - 1 > limits.dotCounterMax) input.reader.invalid('out of range')
+  if (counter + count - 1 > limits.dotCounterMax) input.reader.invalid('value out of range')
   checkMentioned(input, actor, counter + count - 1)
   if (!input.claim.covers(packDot(actor, counter), count)) {
     input.reader.invalid('unknown id')
@@ -222,16 +222,16 @@ function readParent(input: Decoder, actor: number, counter: number): Placement {
   const side = (code & RIGHT) as 0 | 1
   const rest = Math.floor(code / 4)
   if ((code & OTHER) !== 0) {
-    if (rest >= input.actors.length) reader.invalid('out of range')
+    if (rest >= input.actors.length) reader.invalid('value out of range')
     const parentActor = input.actors[rest] as number
     const parentCounter = reader.varint(limits.dotCounterMax)
     if (parentCounter === 0 || parentActor === actor) reader.invalid('invalid encoding')
     checkMentioned(input, parentActor, parentCounter)
     return { parentActor, parentCounter, side }
   }
-  if (rest >= counter) reader.invalid('out of range')
+  if (rest >= counter) reader.invalid('value out of range')
   if (rest > 0) return { parentActor: actor, parentCounter: counter - rest, side }
-  if (side === 0) reader.invalid('out of range')
+  if (side === 0) reader.invalid('value out of range')
   return ROOT
 }
 
@@ -292,7 +292,7 @@ function readIdRun(input: Decoder): Ids {
   const dot = readDot(input)
   const counter = dotCounter(dot)
   const count = input.reader.varint(limits.dotCounterMax)
-  if (count === 0 || counter + count - 1 > limits.dotCounterMax) input.reader.invalid('out of range')
+  if (count === 0 || counter + count - 1 > limits.dotCounterMax) input.reader.invalid('value out of range')
   checkMentioned(input, dotActor(dot), counter + count - 1)
   return { actor: dotActor(dot), counter, count }
 }

@@ -61,10 +61,10 @@ function follow(reader: Reader, head: number, before: number): number {
   const flags = head % 4
   const step = (head - flags) / 4
   if (flags < BACKWARD) {
-    if (before + step > Number.MAX_SAFE_INTEGER) reader.invalid('out of range')
+    if (before + step > Number.MAX_SAFE_INTEGER) reader.invalid('value out of range')
     return before + step
   }
-  if (step > before) reader.invalid('out of range')
+  if (step > before) reader.invalid('value out of range')
   if (step > 0) return before - step
   const time = reader.varint()
   if (Math.abs(time - before) < STEP_LIMIT) reader.invalid('invalid encoding')

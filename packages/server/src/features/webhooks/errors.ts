@@ -10,7 +10,7 @@ export const webhookErrors = {
   WEBHOOK_UNKNOWN: {
     status: 404,
     title: 'There is no such webhook',
-    advice: 'GET /v1/webhooks lists the ids.',
+    advice: 'List the ids with joinery webhooks ls or GET /v1/webhooks.',
   },
 }
 

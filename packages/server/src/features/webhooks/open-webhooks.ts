@@ -166,6 +166,7 @@ class ServerWebhooks implements Webhooks {
     around: Around = (_, keep) => keep(),
   ): Promise<NewWebhook> {
     const { store, random, nowMs } = this.#options
+    if (documents !== undefined && typeof documents !== 'string') throw new TypeError('"documents" must be a string')
     const url = checkAddress(address, {
       unitsMax: this.#limits.webhookUrlUnitsMax,
       mayBePrivate: this.#options.privateWebhooks,

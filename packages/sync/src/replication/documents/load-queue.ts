@@ -11,7 +11,7 @@ export class LoadQueue {
   readonly #reading = new Set<DocumentReplica>()
   /** Replicas that a task is waiting for. Read first. */
   readonly #awaited = new Set<DocumentReplica>()
-  /** Replicas that are read only to compute their digest item. */
+  /** Replicas that are loaded solely to compute their entry in the digest. */
   readonly #unknown = new Set<DocumentReplica>()
 
   constructor(read: (replica: DocumentReplica) => void) {
