@@ -29,7 +29,7 @@ export const defaultHttpLimits = {
   keepAliveTimeoutMs: 620_000,
   /** Closes a connection, upgraded or not, that makes no progress for this long, as when its client stops reading. */
   idleTimeoutMs: 120_000,
-  /** Unread output across all connections and sessions. Above this limit, the slowest readers are disconnected. */
+  /** Maximum unread output across all connections and sessions. Above it, the slowest readers are disconnected. */
   unreadBytesMax: 268_435_456,
   /** Time for active requests to finish after SIGTERM. Orchestrators usually kill the process after 30 s. */
   shutdownGraceMs: 10_000,

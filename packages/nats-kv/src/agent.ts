@@ -192,7 +192,7 @@ class RunningAgent implements Agent {
       source: this.#source,
       take: (operation) => replica.operation(operation),
       stored: () => this.#metas.stored(),
-      // No relay is needed if the server links forward the subject: the other sites already have the operation.
+      // Skip the relay if links between NATS servers have already delivered the operation to the other sites.
       relay: async ({ operation }) => {
         if (!log.reach.others) await log.publishToOwn(operation, 0)
       },

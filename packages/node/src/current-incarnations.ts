@@ -25,8 +25,8 @@ interface Last {
   readonly number: number
   hasEnded: boolean
   /**
-   * Incarnations that arrived before their predecessors, each mapped to whether it is deleted. They must wait, because
-   * a peer that could skip numbers could exhaust them.
+   * Incarnations that arrived before their predecessors, each with a deleted flag. They are held back until the gap is
+   * filled. Otherwise a peer could skip ahead and use up all incarnation numbers.
    */
   readonly later: Map<number, boolean>
 }

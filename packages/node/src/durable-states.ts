@@ -1,4 +1,4 @@
-/** Looks up ids of stored document states. Not part of `JoineryNode`, which applications may have implemented. */
+/** Looks up ids of stored document states. Kept out of `JoineryNode` to avoid breaking custom implementations. */
 import type { JoineryNode } from './types.ts'
 
 type StateOf = (document: string) => string | undefined

@@ -69,7 +69,7 @@ export class HandOver {
     try {
       return this.#codec.decode(bytes)
     } catch {
-      // The engine reports messages that cannot be read.
+      // Ignore malformed messages: the engine reports them.
       return undefined
     }
   }

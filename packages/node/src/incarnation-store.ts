@@ -142,7 +142,7 @@ export function isUnreadable(error: unknown): boolean {
   return error instanceof DamagedRecordError || (error instanceof StoreError && error.code === 'STORE_IO')
 }
 
-/** Returns a head for a deleted incarnation never stored here. Its version is 2: one creation, one deletion. */
+/** Builds the head of an incarnation known only by its deletion. Version 2 counts the creation and the deletion. */
 function neverHere(key: DocumentKey, incarnation: string): DocumentHead {
   return { key, version: 2, incarnation, deleted: true, attributes: '', snapshotVersion: 0, compactedVersion: 2 }
 }

@@ -35,7 +35,7 @@ export class NodeActor {
   #isDurable = true
   /** Incremented whenever the actors change and need to be stored. */
   #revision = 0
-  /** Whether the actor was created since startup, so no peer can have more of its changes than this node. */
+  /** Whether the actor was created since startup. If so, no peer has a change by it that this node lacks. */
   #isFresh = false
   /** Incarnations that were opened with the current actor. */
   readonly #used = new Set<string>()
@@ -126,7 +126,7 @@ export class NodeActor {
     } catch (error) {
       this.#durable = this.#keep()
       this.#durable.catch(() => {
-        // The next call awaits this attempt, and reports its error.
+        // Avoid an unhandled rejection. The next `durable()` call awaits this retry and throws its error.
       })
       throw error
     }

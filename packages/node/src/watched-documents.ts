@@ -32,7 +32,7 @@ export class WatchedDocuments {
     }
   }
 
-  /** @param isBegun whether the document is new, so that change events cover all of its content. */
+  /** @param isBegun whether the document is new. If so, change events cover all content and no `reset` is sent. */
   opened(document: string, doc: SchemaDoc, isBegun: boolean): void {
     if (!this.#listeners.has(document)) return
     this.#hear(document, doc)

@@ -18,7 +18,7 @@ export function cursorsPlugin(presence: CaretPresence, user: CaretUser): Plugin<
     },
     props: { decorations: (state) => key.getState(state) },
     view(view) {
-      // Starts as true, so that existing carets appear as soon as the text does.
+      // Initially true, so that existing carets are drawn as soon as the editor's content loads.
       let isMissing = true
       const show = (): void => {
         if (view.isDestroyed) return

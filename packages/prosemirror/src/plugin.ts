@@ -13,7 +13,7 @@ export interface BoundDocument<R> {
   readonly ready?: Promise<void>
   readonly isReady?: boolean
   readonly loaded?: Promise<void>
-  /** Handles the browser's Undo and Redo menu commands, if it implements `UndoSteps`. */
+  /** An undo manager. If it implements `UndoSteps`, it handles the browser's Undo and Redo menu commands. */
   readonly undo?: unknown
   readonly access?: { mayWrite(path?: Path): boolean }
   change(mutate: (root: R) => void, options?: { readonly undo?: boolean }): unknown
@@ -83,7 +83,7 @@ export function richTextPlugin<R>(
           attachment.show()
         },
         () => {
-          // The document was refused or closed. Its status already reports this.
+          // Ignore the error: the document's status already reports that it was refused or closed.
         },
       )
       return {

@@ -29,7 +29,7 @@ function parsed(text: string): readonly unknown[] {
   }
 }
 
-/** Returns an FNV-1a checksum. It detects only mistakes; a forged cursor can merely select another page. */
+/** Returns a request's FNV-1a checksum. It need not be secure: a forged cursor can only select another page. */
 function markOf(request: string): number {
   return fnv1a(request)
 }

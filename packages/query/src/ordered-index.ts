@@ -63,7 +63,7 @@ export class OrderedIndex {
     if (block.keys.length > BLOCK_LENGTH_MAX) this.#split(at, block)
   }
 
-  /** The entry must still have the id that it was inserted with. */
+  /** Removes an entry. Its id must not have changed since it was inserted. */
   delete(key: IndexKey, entry: number): void {
     const [at, within] = this.#find((otherKey, other) => this.#order(otherKey, other, key, entry) < 0)
     const block = this.#blocks[at]

@@ -64,7 +64,7 @@ export interface Table<Fields extends object = EntryFields> {
   open(packed: Packed, section?: string): boolean
   /** Returns the changes to a section since it was last packed or opened. */
   changes(section?: string): Iterable<EntryChange>
-  /** Builds the indexes now instead of on the first query. Entries set beforehand are indexed several times faster. */
+  /** Builds the indexes now, not on the first query. Add entries first: bulk indexing is several times faster. */
   build(): void
 }
 

@@ -109,6 +109,6 @@ export interface BaseService {
   compact(options: FoldOptions): Promise<Folded>
   /** Rejects further changes from sessions and waits until earlier ones are stored. HTTP requests still work. */
   drainLive(): Promise<void>
-  /** Refuses writes from now on, and waits for those in progress. The store stays open. */
+  /** Rejects new writes and waits for those in progress. The store stays open. */
   drain(): Promise<void>
 }

@@ -26,7 +26,7 @@ export function shownFailure(thrown: unknown, causes: number = CAUSES_MAX): Fail
   const { name, message, stack, cause } = thrown
   const code = (thrown as { readonly code?: unknown }).code
   const hasCode = typeof code === 'string' && codeShape.test(code)
-  // The stack begins with the message, which may have several lines.
+  // Skip the message at the start of the stack. It may span several lines.
   const below = stack?.slice(message === '' ? 0 : stack.indexOf(message) + message.length)
   const frames = below?.split('\n').filter((line) => frameShape.test(line)) ?? []
   return {

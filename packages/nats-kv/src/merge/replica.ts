@@ -97,7 +97,7 @@ export class Replica {
     const isBehind = this.#past !== undefined && this.#past.revision > last
     this.#past = undefined
     if (!isBehind) return !this.#hasLostEntries
-    // Reset the revisions of lost deletions: the bucket will reuse them, so they could match new entries on restart.
+    // Clear the revision of each deletion that the bucket lost. A new entry could reuse that revision and match it.
     for (const key of this.table.keys()) {
       const known = this.table.get(key) as Known
       if (!known.deleted || (known.revision > 0 && known.revision <= last)) continue
@@ -252,7 +252,7 @@ export class Replica {
   async #settle({ key, value, stamp }: Operation, known: Known, digest: Digest): Promise<Outcome> {
     const { node, clock, log } = this.#options
     const own = await this.#lookUp(key)
-    // The key has been overwritten since, so the tie no longer matters.
+    // A newer write has replaced the entry, so the tie no longer matters.
     if (own !== undefined && own.revision !== known.revision) return 'beaten'
     const winner = isLarger(digest, known.digest) || isPurged(own, known) ? value : own?.value
     // This site applies the winner when it reads the operation back from the log.

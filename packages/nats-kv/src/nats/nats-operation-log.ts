@@ -18,7 +18,7 @@ const ACK_MS = 1_000
 export interface LogSubjects {
   /** The subject from which other Joinery agents fetch. */
   readonly own: string
-  /** The common subject of all programs that use the protocol. */
+  /** The subject shared by Joinery agents and third-party programs. */
   readonly all: string
 }
 

@@ -85,7 +85,7 @@ export function isRecent({ info }: NatsConnection): boolean {
 }
 
 function checkBucket(bucket: string, { config }: StreamInfo): void {
-  // Newer servers also support a TTL for single entries.
+  // Also reject per-entry TTLs (`allow_msg_ttl`), which newer servers support.
   if (config.max_age > 0 || config.allow_msg_ttl) {
     throw new NatsKvError('NATS_KV_BUCKET_EXPIRES', `the bucket ${bucket} has TTLs enabled, which is not supported`)
   }

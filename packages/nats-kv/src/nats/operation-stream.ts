@@ -159,7 +159,7 @@ export class OperationStream {
   async silent(): Promise<ReadonlySet<string>> {
     const { sources = [] } = await this.#site.manager.streams.info(this.options.name)
     const heard = new Set(sources.filter(({ active }) => active >= 0 && millis(active) <= SILENCE_MS).map(domainOf))
-    // Also covers sources that another agent sharing the stream has temporarily removed in `fetchNow`.
+    // A missing source also counts as silent. Another agent on this stream may have removed it in `fetchNow`.
     return new Set([...this.#domains].filter((domain) => !heard.has(domain)))
   }
 
@@ -175,7 +175,7 @@ export class OperationStream {
       'configure the operation stream',
       async () => {
         const before = await manager.streams.info(name)
-        // Agents of several buckets can share the stream, and may know different sites.
+        // Keep the stream's existing domains: agents of other buckets may share the stream and know other sites.
         this.#domains = new Set([...this.#domains, ...domainsOf(before)])
         await manager.streams.update(name, {
           ...before.config,

@@ -86,7 +86,7 @@ function parseMeta(text: string): MetaBody | undefined {
       typeof deleted === 'boolean'
     return isValid ? { ts: ts as number, node_id: node, deleted } : undefined
   } catch {
-    // The caller logs the key of an invalid stamp.
+    // Treat a parse error as an invalid stamp. The caller logs the key.
     return undefined
   }
 }

@@ -88,7 +88,7 @@ export class ForeignSites {
     const { published, acknowledged } = log.counts
     for (const name of acknowledged.keys()) {
       if (this.#known.has(name)) continue
-      // The number of streams is found by `#discover`.
+      // Start with zero streams. `#discover` counts them below.
       this.#known.set(name, { streams: 0, missing: 0 })
       this.#disconnected.add(name)
     }

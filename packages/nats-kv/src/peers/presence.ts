@@ -13,7 +13,7 @@ export interface Presence {
   readonly node_id: string
   readonly domain?: string
   readonly uptime_ms: number
-  /** How often the agent lost its NATS connection. Each time, other sites may have stopped fetching its writes. */
+  /** The number of NATS disconnects. After each one, other sites may have stopped fetching this agent's writes. */
   readonly breaks: number
   /** A digest of all keys, stamps and values, used to check whether two buckets match. */
   readonly sum: string

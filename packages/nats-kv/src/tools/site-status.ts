@@ -32,7 +32,7 @@ export async function siteStatus(connection: NatsConnection, bucket: string): Pr
   }
   const { num_pending: pending, num_ack_pending: ackPending } = consumer
   const agent = await requestStatus({ connection }, owner.instance).catch((error: unknown) => {
-    // Any other failure, such as a missing permission, does not mean that no agent is running.
+    // Only an unanswered request means that no agent is running. Rethrow other errors, such as a missing permission.
     if (!isUnanswered(error)) throw error
     return undefined
   })

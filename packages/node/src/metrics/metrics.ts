@@ -10,7 +10,7 @@ export interface NodeMetrics extends NodeObserver {
   text(): Promise<string>
 }
 
-/** Histogram buckets, ranging from an in-memory commit to a stalled disk. */
+/** Histogram buckets in seconds. They cover latencies from an in-memory commit to a stalled disk. */
 const SECONDS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10]
 
 export function nodeMetrics(): NodeMetrics {

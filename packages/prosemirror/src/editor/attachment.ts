@@ -47,7 +47,7 @@ export class Refusal extends Error {}
 
 export const attached: WeakMap<EditorView, Attachment> = new WeakMap()
 
-/** Editors that support suggestions. The function returns undefined while suggestion mode is off. */
+/** A `Suggester` factory for each editor that supports suggestions. Returns undefined outside suggestion mode. */
 export const suggesting: WeakMap<EditorView, (text: RichText) => Suggester | undefined> = new WeakMap()
 
 /** Per-editor hooks that wrap the storing of each direct (not suggested) edit. */
@@ -273,7 +273,7 @@ export class Attachment {
     })
   }
 
-  /** Reports a failed automatic change. Read-only errors are ignored: a user with write access will make it. */
+  /** Reports a failed plugin edit. Ignores read-only errors: an editor with write access makes the same edit. */
   #reportAutomatic(error: unknown): void {
     if ((error as { code?: unknown }).code !== 'CLIENT_READ_ONLY') this.#source.onError(error)
   }

@@ -52,7 +52,7 @@ export function positionsOf(
   try {
     return cursors.map((cursor) => binding.positionOf(text, resolve(text, cursor)))
   } catch {
-    // The caller maps the selection through the steps instead.
+    // Ignore invalid cursors: the caller falls back to mapping the selection through the steps.
     return []
   }
 }

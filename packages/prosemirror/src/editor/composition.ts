@@ -4,7 +4,7 @@ import type { EditorView } from 'prosemirror-view'
 /** Delay after a composition ends. ProseMirror reads the DOM after 20 ms. */
 const COMPOSED_MS = 50
 
-/** `beforeunload` fires before the client's final save, but mobile browsers do not send it. */
+/** Page exit events. `beforeunload` precedes the client's final save; `pagehide` covers mobile browsers. */
 const EXITS = ['beforeunload', 'pagehide']
 
 /** Views that became read-only during a composition. Their `composing` stays true until the next click or key. */

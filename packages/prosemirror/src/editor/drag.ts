@@ -18,7 +18,7 @@ export function keepDragCurrent(view: EditorView, tr: Transform, dispatch: () =>
   const rangeBefore = tr.before.slice(former.from, former.to)
   const range = doc.slice(present.from, present.to)
   const isSame = present.content().eq(former.content())
-  // Drag handles capture the range without its parent nodes.
+  // If the slice has no parent nodes, as when a drag handle captured it, keep that form.
   const slice = isSame
     ? drag.slice
     : drag.slice.eq(rangeBefore)

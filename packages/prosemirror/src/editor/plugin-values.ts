@@ -6,7 +6,7 @@ import { hasOnlySeed } from '@joinery/core/internal'
 const isBlank = (text: RichText): boolean => text.length === 0 && text.slice(0, 1)[0]?.type === 'paragraph'
 
 export class PluginValues {
-  /** Whether the editor has plugin-assigned values that were withheld because the initial text may be replaced. */
+  /** Whether plugin values were left unstored because the document's initial content may yet be replaced. */
   #areHeld = false
 
   /** Whether to withhold plugin values: storing them could create the document or overwrite the server's values. */
@@ -16,7 +16,7 @@ export class PluginValues {
     return isSeed || isBlank(text)
   }
 
-  /** Whether to clear withheld values from the editor now, so that plugins reassign them in an edit that is stored. */
+  /** Whether to clear the withheld values from the editor. Plugins then reassign them, and that edit is stored. */
   release(text: RichText): boolean {
     if (!this.#areHeld || hasOnlySeed(text)) return false
     this.#areHeld = false

@@ -11,7 +11,7 @@ const REMOTE = 'joinery$'
 const handled = new WeakSet<Transaction>()
 const bindings = new WeakMap<Transaction, Binding>()
 
-/** Logs transactions, to be handled only once a view shows the resulting state. Some states are never shown. */
+/** Queues transactions until a view shows the resulting state, because some states are never shown. */
 export const transactionLog: StateField<readonly Transaction[]> = {
   init: () => [],
   apply: (tr, log) => (tr.docChanged ? [...log.filter((each) => !handled.has(each)), tr] : log),

@@ -51,7 +51,7 @@ export function readHtml(top: Dom.ParentNode, marks: readonly RichMark[] = [], d
   return blocks
 }
 
-/** KaTeX and Wikipedia put a hidden MathML copy next to each formula. */
+/** Whether an element is invisible. Includes the MathML copy that KaTeX and Wikipedia add to each formula. */
 function isHidden(element: Dom.Element): boolean {
   const { tagName, childNodes } = element
   const isCopy = /mathml/.test(attributeOf(element, 'class') ?? '')
@@ -79,7 +79,7 @@ function blocksOf(element: Dom.Element, marks: readonly RichMark[], depth: numbe
   return LINES.test(tag) ? inside() : undefined
 }
 
-/** Editors write an empty paragraph for an empty line. */
+/** Falls back to one empty paragraph, which is how editors represent a blank line. */
 const orEmpty = (blocks: RichNode[]): RichNode[] => (blocks.length > 0 ? blocks : [{ type: 'paragraph' }])
 
 const TEXT_BLOCKS = new Set(['paragraph', 'heading', 'code_block'])

@@ -68,7 +68,7 @@ export function withTasks(nodes: readonly RichNode[]): RichNode[] {
 export const withTaskItems = (nodes: readonly RichNode[]): RichNode[] =>
   mapTree(nodes, (each) => (each.type === 'list_item' ? (taskOf(each)[0] ?? each) : each))
 
-/** Restores checkboxes for export. They were imported as text, as TipTap has no numbered or mixed task lists. */
+/** Turns plain-text checkboxes into tasks for export. TipTap keeps them as text in numbered and mixed lists. */
 export function withTextBoxesAsTasks(nodes: readonly RichNode[]): RichNode[] {
   return mapTree(nodes, (each) => {
     if (each.type !== 'bulletList' && each.type !== 'orderedList') return each

@@ -26,7 +26,7 @@ export function useHistory(doc: PastDocument, listVersions?: () => Promise<reado
   const load = useCallback(
     async (before?: number) => {
       try {
-        // Older servers reject `together`, so send it only if the application lists versions, which they also lack.
+        // Older servers support neither `together` nor version lists, so send it only if the app lists versions.
         const query = { ...(before !== undefined && { before }), ...(list.current && { together: true }) }
         const [loaded, kept] = await Promise.all([doc.history(query), list.current?.()])
         if (kept !== undefined) setVersions(kept)

@@ -28,7 +28,7 @@ export function project(top: Node, blocks: readonly Block[], match: ContentMatch
   return { ...projector.finish(), isComplete }
 }
 
-/** Restores a container that holds only images. `set()` has no schema, so it stores these as text blocks. */
+/** Turns a block back into a container. Lacking a schema, `set()` stores image-only containers as text blocks. */
 export function outsideOwnContainer(schema: Schema, block: Block): Block {
   const { type, attrs = {}, inside, runs } = block
   const known = schema.nodes[type]

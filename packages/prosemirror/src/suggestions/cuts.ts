@@ -9,7 +9,7 @@ import type { Lineage } from '../write/plan.ts'
 
 type Offsets = readonly [present: number, wanted: number]
 
-/** `layout` and `present` (the replaced blocks) describe the document before the edit. */
+/** Returns matching positions before and after an edit. `layout` and `present` (replaced blocks) are pre-edit. */
 export function cutsOf(edit: Edit, layout: Layout, present: readonly Block[], edited: Replacement & Lineage): Cut[] {
   const beside = besideSteps(edit, layout, edited)
   const followed = new Set(beside.map((cut) => cut.present.block))

@@ -7,7 +7,7 @@ import type { Binding } from '../binding.ts'
 import { countLeaves } from '../layout/leaves.ts'
 import type { Edit } from '../write/edit.ts'
 
-/** Call before suggesting an edit. Returns a check to run afterwards, which gives any reason to refuse the edit. */
+/** Call before suggesting an edit, and the returned check afterwards. The check returns a refusal reason, if any. */
 export function guard(text: RichText, { doc, steps }: Edit, { layout }: Binding): () => string | undefined {
   const { schema } = doc.type
   const changesBlockCount = countLeaves(doc) !== layout.leafCount

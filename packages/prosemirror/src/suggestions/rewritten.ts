@@ -28,7 +28,7 @@ export function keepingSuggestions(edit: Edit, before: Binding, text: RichText, 
 
 const isBreak = (node?: Node | null): boolean => node?.text === '\n' || node?.type.spec.linebreakReplacement === true
 
-/** The line break that an edit replaces with another kind, as when a paragraph becomes a code block. */
+/** Returns the range of a line break that an edit converts, as when a paragraph becomes a code block. */
 function convertedBreak({ steps: [step, next] }: Edit, { doc }: Binding): EditorRange | undefined {
   if (!(step instanceof ReplaceStep) || next || step.to - step.from !== 1 || step.slice.size !== 1) return undefined
   return [doc.slice(step.from, step.to), step.slice].every(({ content }) => isBreak(content.firstChild))

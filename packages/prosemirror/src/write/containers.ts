@@ -42,8 +42,8 @@ export class Containers {
   }
 
   /**
-   * Returns the containers for a new leaf between two blocks. Takes a neighbour's containers down to the innermost
-   * visible one that holds the leaf, or all of them if both neighbours share a deeper one that the editor cannot show.
+   * Returns a new leaf's containers, copied from a neighbouring block. Stops at the innermost visible container of the
+   * leaf. If both neighbours share a deeper container that the editor cannot show, copies the whole chain.
    */
   chainBetween({ parents }: Leaf, previous: readonly Link[] = [], next: readonly Link[] = []): readonly Link[] {
     const origins = parents.map((parent) => this.#origins.ofContainer(parent))

@@ -1,6 +1,6 @@
 /**
- * When two users replace the same word concurrently, both replacements survive and would run together. Only the editor
- * whose word comes first inserts a space between them, so that it is not duplicated.
+ * When two users replace the same word concurrently, both replacements survive and would run together. A space is
+ * inserted between them. To avoid a double space, only the editor whose word comes first inserts it.
  */
 import type { RichText } from '@joinery/core'
 import { concurrentTextBehind } from '@joinery/core/internal'

@@ -41,7 +41,7 @@ function widened(planned: BlockGap, present: readonly PlacedBlock[], { at, word,
   const blocks = present.slice(planned.first, planned.end)
   const [from, to] = [blocks[0]?.from, blocks.at(-1)?.to]
   if (from === undefined || to === undefined) return planned
-  // Commands such as `setContent` replace whole blocks, even for a small change.
+  // Detect blocks that were replaced whole, as `setContent` does even for a small change.
   const gap = { ...planned, isRewritten: (at === undefined || at < from) && isDeleted(from) }
   if (gap.wanted.length !== blocks.length) return gap
   const [old, next] = [blocks.map(unitsOf).join('\n'), gap.wanted.join('\n')]

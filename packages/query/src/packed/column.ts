@@ -141,7 +141,7 @@ export class Column {
     return keysOf(parsed(this.#values.at(value)))[0] as IndexKey
   }
 
-  /** Counting sort, as the values are already ordered. Uses plain loops because the first query sorts everything. */
+  /** Sorts the entries by key with a counting sort. Uses plain loops for speed: the first query sorts them all. */
   #sort(): SortedEntries {
     const [keyed, numbers] = [this.#keyed, this.#numbers]
     // Values with equal keys share the bucket of the first one.

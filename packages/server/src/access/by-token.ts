@@ -59,7 +59,7 @@ export function accessByToken(
         await signOuts?.recordToken?.(person)
         return person
       }
-      // While no API keys exist, `keys.admit` would accept every client.
+      // Reject here, because `keys.admit` accepts every client while no API keys exist.
       if (keys.isOpen() && !optional) {
         throw new ServerError('UNAUTHENTICATED', credential ? NOT_A_TOKEN : 'a token or an API key is required', {
           words: SIGN_IN,

@@ -154,7 +154,7 @@ function keysOf(document: Readonly<Record<string, unknown>>, place: string): Pub
   throw new NoSigningKeys(`${shown(place)} has no public signing keys: ${cause}`)
 }
 
-/** Firebase publishes X.509 certificates by key id. */
+/** Converts a map of X.509 certificates by key id, as Firebase publishes it, to JSON Web Keys. */
 function certificateKeys(document: Readonly<Record<string, unknown>>, place: string): JWK[] {
   const entries = Object.entries(document)
   const isCertificate = (value: unknown) => typeof value === 'string' && value.startsWith('-----BEGIN CERTIFICATE')

@@ -9,7 +9,7 @@
 import { DamagedStoreError, type Page, type Store, StoreError } from '@joinery/sync'
 import { overriding } from '../damage/watched-store.ts'
 
-/** Longer than the renewal interval, so that one slow renewal does not interrupt service. */
+/** The lease duration. Exceeds the renewal interval, so that one slow renewal does not interrupt service. */
 const LEASE_MS = 5_000
 
 export interface AccessLeaseOptions {
@@ -63,7 +63,7 @@ export class AccessLease {
     return this.#isFilled
   }
 
-  /** Call after finding a document. Rejects with `STORE_UNFINISHED` during a restore, or as `require` does. */
+  /** Sets `isFilled`; call after finding a document. Rejects on an outage or a restore (`STORE_UNFINISHED`). */
   confirmFilled(): Promise<void> {
     this.#confirmation ??= this.renew()
       .catch(unlessReported)
@@ -99,7 +99,7 @@ function unlessReported(error: unknown): void {
   if (isOutage(error)) throw error
 }
 
-/** Wraps a store so that reads return only under a valid lease. Renewal first closes any revoked sessions. */
+/** Wraps a store so that reads wait for a valid lease. Revoked sessions are thus closed before a read returns. */
 export function leasedStore(store: Store, lease: AccessLease): Store {
   const leased = <T>(result: T): T | Promise<T> => (lease.isValid ? result : lease.require().then(() => result))
   const found = <T>(result: T): T | Promise<T> =>

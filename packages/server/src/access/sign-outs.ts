@@ -40,7 +40,7 @@ const CHANGED = 'sign-outs-changed'
 /** The entry that signs out all users. Backups use it to replace lost sign-outs. Cannot collide with a hash. */
 const ALL = 'all'
 const LOCK = 'sign-outs'
-/** A sign-out dated further ahead than this indicates a faulty clock. A new sign-out replaces it to end the lockout. */
+/** Maximum clock skew. A sign-out dated further ahead is overwritten by the next one, which ends the lockout. */
 const SKEW_MS_MAX = 3_600_000
 
 class StoredSignOuts implements SignOuts {
@@ -135,7 +135,7 @@ class StoredSignOuts implements SignOuts {
     const times = new Map(this.#times)
     for (const [name, knownMs] of this.#times) {
       if (knownMs >= oldMs) continue
-      // Another server may have signed the same person out again since.
+      // Reread the time, because another server may have signed this user out again.
       const storedMs = Number((await store.value(PREFIX + name)) ?? knownMs)
       if (storedMs < oldMs) {
         await store.setValue(PREFIX + name, undefined)

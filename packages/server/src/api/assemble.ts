@@ -147,7 +147,7 @@ function compactorOf(context: ServiceContext, registry: DocumentRegistry, builde
   })
 }
 
-/** Creates the link to other servers, if there is a network. `parts` is lazy because those are created later. */
+/** Creates the link to other servers, if there is a network. `parts` is lazy because the parts do not exist yet. */
 function peersOf(
   { network, store, lease, newIncarnation, observer, onWarning }: BaseServiceOptions,
   hooks: Hooks,

@@ -20,7 +20,7 @@ function valueIn({ head, snapshot, log }: StoredDocument): unknown {
     ...(snapshot ? [snapshot.bytes] : []),
     ...log.filter(({ version }) => version > after).map(({ change }) => change),
   ]
-  // The document is only read, so any actor will do.
+  // Any actor will do, because nothing is written to the document.
   const actor = newActor('reader')
   const doc = parts.length === 0 ? new Doc({ actor, incarnation: head.incarnation }) : Doc.load(parts, { actor })
   return documentValue(doc, type)

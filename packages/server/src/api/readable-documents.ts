@@ -22,7 +22,7 @@ export async function readableDocuments(options: ReadableDocumentsOptions): Prom
   const found: DocumentHead[] = []
   let { cursor } = range
   let hidden = 0
-  // One extra document shows whether another page follows.
+  // Fetch one extra document to find out whether there is another page.
   for (let size = limit + 1; hidden <= hiddenDocumentsMax; size = Math.max(size, Math.min(2 * size, READ_AT_ONCE))) {
     const page = await store.documents(tenant, { ...range, limit: size, ...(cursor !== undefined && { cursor }) })
     const shown = await readable(page.items)

@@ -96,7 +96,7 @@ export class Reader {
     if (document === undefined) return first.answer
     await news(document, { after: first.answer.version, scheduler: this.#options.scheduler, waitMs, signal })
     document.release()
-    // The policy may have changed during the wait.
+    // Check access again, because the policy may have changed during the wait.
     await this.#options.gate.require(reading(caller, id, 'http'))
     return this.read(caller, id, page)
   }
@@ -145,13 +145,13 @@ export class Reader {
     return showDocument(existing, this.#storeId)
   }
 
-  /** Returns the value at an earlier version; undefined if compacted or from another incarnation or store. */
+  /** Returns the value at `since`. Undefined if that version was compacted or is from another incarnation or store. */
   async #valueAt(existing: ExistingDocument, since: Since): Promise<DocumentValue | undefined> {
     const { head } = existing
     const { base, type } = documentAttributes(head)
     const { version, storeId, incarnation } = since
     if (storeId !== this.#storeId || incarnation !== head.incarnation || version <= base) return undefined
-    // Most clients that reconnect have missed nothing.
+    // Fast path: most reconnecting clients already have the latest version.
     if (version === head.version) return this.#valueOf(existing)
     const past = version > head.version ? undefined : await this.#options.pasts.at(head, version)
     if (past?.doc === undefined) return undefined
@@ -217,7 +217,7 @@ export class Reader {
       try {
         return await task(loaded)
       } catch (refusal) {
-        // The caller may refer to a version that it wrote through another server.
+        // Reload and retry if the cached document is stale: the caller may have written through another server.
         if (!(refusal instanceof ServerError) || !(await registry.isOutdated(key, loaded))) throw refusal
         return await task(await registry.load(key))
       }

@@ -57,7 +57,7 @@ export class AuditBacklog implements AuditLog {
 
   #tryAgain(): void {
     this.#flush().catch(() => {
-      // The error is exposed through `failure`, and the timer retries.
+      // Ignore the error: `failure` reports it, and the timer retries.
     })
   }
 

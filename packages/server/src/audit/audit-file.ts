@@ -84,7 +84,7 @@ class ChainedFile implements AuditFile {
 
   #resume(): void {
     this.record({ event: 'log resumed' }).catch(() => {
-      // The error is exposed through `failure`, and the next attempt is already scheduled.
+      // Ignore the error: `failure` reports it, and a retry is already scheduled.
     })
   }
 
@@ -132,7 +132,7 @@ const lastHashPath = (path: string): string => join(dirname(path), `.${basename(
 /** Saves the last hash, so that the chain continues if the server starts with an empty file after rotation. */
 async function keepLastHash(path: string, hash: string): Promise<void> {
   await writeFile(lastHashPath(path), hash, { mode: MODE }).catch(() => {
-    // The log itself is complete. At worst a new chain begins after a restart, which `joinery audit` reports.
+    // Ignore the error: the log is intact. At worst a restart begins a new chain, which `joinery audit` reports.
   })
 }
 

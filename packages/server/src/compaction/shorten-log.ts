@@ -38,7 +38,7 @@ export function dropLongLog(loaded: ExistingDocument): ExistingDocument {
     return { ...loaded, bytes: left, baseBytes: left }
   } catch (error) {
     if (!(error instanceof CoreError)) throw error
-    // A document with unknown types has no snapshot and needs its log. Compaction reports that.
+    // Keep the log: a document with unknown types cannot be snapshotted. Compaction reports the error.
     return { ...loaded, baseBytes: bytes }
   }
 }

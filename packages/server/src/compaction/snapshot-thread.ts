@@ -24,7 +24,7 @@ export class SnapshotThread {
   /** The path of the worker script; undefined if no worker thread can be used. */
   #file: string | undefined
   #worker: Worker | undefined
-  /** The functions that finish the jobs in progress. */
+  /** The completion callback of each running job, keyed by its port. */
   readonly #jobs = new Map<MessagePort, (result: WorkerMessage) => void>()
   #idle: NodeJS.Timeout | undefined
 

@@ -92,7 +92,7 @@ export class ServerGroup {
         try {
           return [(await network?.ask(name, { kind: 'console', question })) as Answer]
         } catch {
-          // The console lists the servers that did not respond.
+          // Record the server as unresponsive, so that the console can list it.
           silent.push(shownAddress(address))
           return []
         }
