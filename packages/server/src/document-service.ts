@@ -46,7 +46,7 @@ export interface DocumentServiceOptions extends BaseServiceOptions {
   readonly openHistory?: (parts: ServiceParts) => KeptHistory
 }
 
-/** Reads, writes and follows documents. Refusals are thrown as `ServerError`. */
+/** Reads, writes and subscribes to documents. Refusals are thrown as `ServerError`. */
 export interface DocumentService extends BaseService {
   readonly access?: DocumentAccess
   readonly invitations?: DocumentInvitations

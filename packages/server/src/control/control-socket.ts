@@ -76,7 +76,7 @@ async function lineIn(line: Buffer, bytesMax: number): Promise<ControlRequest> {
 async function answer(output: Output, asked: Promise<ControlRequest>, context: Context): Promise<void> {
   const { limits, logger } = context
   output.on('error', () => {
-    // The CLI process may exit before it has read the response.
+    // Ignore write errors: the CLI process may exit before it has read the response.
   })
   try {
     const request = await asked

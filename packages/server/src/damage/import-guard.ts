@@ -13,10 +13,10 @@ import { CLOSED } from './repair.ts'
 import { lacksUnnamed } from './unnamed-documents.ts'
 import { unlessDamaged } from './watched-store.ts'
 
-/** `remains`: the store may have later versions or files. `unnamed`: it lost documents with unknown ids. */
+/** Why grants are dropped: newer versions or files may exist (`remains`), or unknown ids were lost (`unnamed`). */
 type Reason = 'remains' | 'unnamed'
 
-/** A `Reason` means that the older copy is in the archive; `withheld` means that it is in the store. */
+/** How to import a document: as is, without grants (a `Reason`), or without its versions and files (`withheld`). */
 type Verdict = 'unchanged' | Reason | 'withheld'
 
 interface ClosedDocument {

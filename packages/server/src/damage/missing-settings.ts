@@ -26,7 +26,7 @@ const witnessOf = ({ name, value }: HostValue): string => (name.startsWith(SIGN_
 const mustExist = ({ name, value }: HostValue, nowMs: number): boolean =>
   !name.startsWith(SIGN_OUT) || Number(value) > nowMs - tokenLifeMsMax + SKEW_MS
 
-/** Returns the witness records, labelled by setting name. Skips damaged ones, which are rewritten later. */
+/** Returns the witnesses (proofs that a setting exists) by setting name. Skips damaged ones; they get rewritten. */
 async function readWitnesses(store: Store, prefix: string): Promise<HostValue[]> {
   if (prefix !== '' && !isGuarded(prefix)) return []
   const found = await store.values(WITNESS + prefix, () => {})

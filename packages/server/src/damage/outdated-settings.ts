@@ -1,4 +1,4 @@
-/** Lost writes can bring back outdated settings, such as a revoked key or a removed rule. */
+/** The settings that were disabled because lost writes may have revived a revoked key or a removed rule. */
 
 export interface Withdrawn {
   /** The last readable rules of each tenant, as JSON. They were replaced by an empty list. */

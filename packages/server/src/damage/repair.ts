@@ -26,7 +26,7 @@ import { RULES } from '../permissions/who.ts'
 import { isDeleted, type Remains } from './remains.ts'
 import type { Salvage } from './salvage.ts'
 
-/** The grants used if a document's head is damaged. They disable tenant rules, as the lost grants may have done. */
+/** Fallback grants for a damaged head. They disable tenant rules, in case the lost grants also disabled them. */
 export const CLOSED: Grants = { [RULES]: 'none' }
 
 export interface Repair {

@@ -40,7 +40,7 @@ export function standIn({ handle, tenant, limits, scheduler, take }: StandInOpti
     incarnation: '',
     catchUp: async () => ({ payload: new Uint8Array(0), version: 0, transfer: '' }),
     async submit(submission) {
-      // Nothing is acknowledged here. The next subscription shows the device what is stored.
+      // Refuse even on success. The device learns what was stored when it resubscribes.
       const later = new SessionRefusal('unavailable', DAMAGED, { retryAfterMs: limits.retryAfterMs })
       try {
         await take(submission)

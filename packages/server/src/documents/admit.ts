@@ -170,7 +170,7 @@ function incarnationOf(bytes: Uint8Array): string | undefined {
   try {
     return isSnapshot(bytes) ? openSnapshot(bytes).incarnation : openChange(bytes).header.incarnation
   } catch {
-    // `admit` reads the same bytes, and refuses them with the reason.
+    // Ignore the error: `admit` parses the same bytes and reports why they are invalid.
     return undefined
   }
 }

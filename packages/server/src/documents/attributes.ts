@@ -35,7 +35,7 @@ export interface DocumentAttributes {
   readonly suspended?: Grants | undefined
 }
 
-/** @param listed is serialized last, so that the other attributes can be parsed without it. */
+/** Serializes document attributes. `listed` comes last, so that the others can be parsed without it. */
 export function writeDocumentAttributes(attributes: DocumentAttributes, listed?: Listing): string {
   return JSON.stringify({ ...attributes, ...(listed && { listed: { ...listed, last: true } }) })
 }

@@ -2,7 +2,7 @@ import type { Store } from '@joinery/sync'
 import { commitGatherMsMax } from './limits.ts'
 import { sleep } from './yield-to-event-loop.ts'
 
-/** The number of commit rounds that are still delayed for batching after clients stop writing concurrently. */
+/** How many more commit rounds use the batching delay after clients stop writing concurrently. */
 const PACED_ROUNDS = 4
 
 export class CommitPace {

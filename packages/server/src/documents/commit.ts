@@ -37,7 +37,7 @@ export interface CommitterOptions extends ServiceContext {
   readonly compactor: Pick<Compactor, 'consider'>
 }
 
-/** An attempt conflicts only when another server's commit succeeded, so some writer always makes progress. */
+/** Maximum attempts per commit. A conflict means that another server committed, so some writer makes progress. */
 const COMMIT_ATTEMPTS_MAX = 30
 
 /** Rebuilds the response to a retried request from its stored summary and the current document. */
@@ -48,7 +48,7 @@ export interface WriteRequest<A> {
   readonly id: string
   readonly idempotency: Idempotency | undefined
   readonly again: Again<A>
-  /** Runs before locking the document. Retries skip it, since the first request may have revoked the needed role. */
+  /** Checks access before locking the document. Skipped on a retry: the first request may have revoked the role. */
   readonly authorize?: () => Promise<void>
 }
 

@@ -32,10 +32,10 @@ const REST = 20
 /** If all history is kept, snapshots are still taken this many versions behind the head, to speed up loading. */
 const SNAPSHOT_BEHIND = 1000
 
-/** An attempt conflicts only when a concurrent write or compaction succeeded. */
+/** Maximum attempts per compaction. An attempt conflicts only when a concurrent write or compaction succeeded. */
 const FOLD_ATTEMPTS_MAX = 5
 
-/** Only compactions with at most this much input overlap with later ones, which bounds their memory. */
+/** The largest input for which a compaction lets the next one start before it finishes. This bounds memory use. */
 const OVERLAP_BYTES_MAX = 1_048_576
 
 /** The number of versions to keep in the log. */
@@ -194,7 +194,7 @@ export class Compactor {
   }
 
   #failed(key: DocumentKey, cause: unknown): void {
-    // The document was deleted, or another server compacted it first.
+    // Ignore conflicts: the document was deleted, or another server compacted it first.
     if (isConflict(cause)) return
     const { onFailed, onWarning } = this.#options
     onFailed()

@@ -47,7 +47,7 @@ export interface InboxOptions {
   readonly previews: Previews
   readonly late: Repairs
   readonly onWarning: ((message: string, cause: unknown) => void) | undefined
-  /** @param isCopy whether the missing document is being recovered from a client's copy rather than created. */
+  /** Looks up a missing document's surviving versions and files. `isCopy` is true for recovery, false for creation. */
   readonly remainsOf?: (key: DocumentKey, isCopy: boolean) => Promise<AdmitOptions['hasRemains']>
   /** Returns whether the server has stopped accepting changes. */
   readonly isDraining: () => boolean

@@ -14,7 +14,7 @@ export interface TextSplice {
 
 /** Returns a patch from `before` to `after`, in time linear in their size. Common prefixes and suffixes are kept. */
 export function diffJson(before: JsonValue, after: JsonValue): JsonPatchOperation[]
-/** @param options with `splices`, only the changed part of a long string is sent. */
+/** With `splices`, the patch contains only the changed part of each long string. */
 export function diffJson(
   before: JsonValue,
   after: JsonValue,

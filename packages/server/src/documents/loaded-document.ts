@@ -32,7 +32,7 @@ export interface LoadedDocument {
   readonly arrivals: Arrivals
   /** The approximate size in memory, estimated from the encoded snapshot and changes. */
   readonly bytes: number
-  /** The part of `bytes` that remains if the log in memory is dropped, if known. */
+  /** The estimated size without the in-memory log, if known. */
   readonly baseBytes?: number | undefined
 }
 

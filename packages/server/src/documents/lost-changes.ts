@@ -1,4 +1,4 @@
-/** Waits until any client has restored the changes that a given client holds and this server has lost. */
+/** Waits for the recovery of changes that a client holds and this server has lost. Any client may resend them. */
 import type { ActorId } from '@joinery/core'
 import type { From } from '@joinery/sync'
 import { labelOf } from './document-name.ts'

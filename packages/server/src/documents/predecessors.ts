@@ -30,7 +30,7 @@ export function isLostIncarnation(from: From, head: DocumentHead, storeId: strin
   if (from.by === 'nothing' || from.incarnation === head.incarnation) return false
   const predecessors = predecessorsOf(head)
   if (predecessors !== undefined) return !predecessors.includes(from.incarnation)
-  // A successor begins after all versions of its predecessors.
+  // Earlier incarnations end at or before `base`, so a higher version cannot belong to one of them.
   return from.by === 'position' && from.storeId === storeId && from.version > documentAttributes(head).base
 }
 
@@ -44,7 +44,7 @@ export function outlivesDeletion(from: From, head: DocumentHead, storeId: string
 /** Returns whether the client has any change that a server once stored. */
 export function hasReceived(from: From): boolean {
   if (from.by === 'nothing') return false
-  // A client that follows a missing document is at version 0, with an incarnation of its own.
+  // Version 0 does not count: the client subscribed to a missing document and created its incarnation locally.
   if (from.by === 'position' && from.version > 0) return true
   // Ignore the initial content (seed), which every device creates locally.
   return (from.entries ?? []).some(([actor, counter]) => counter > 0 && !isReservedActor(actor as ActorId))

@@ -5,7 +5,7 @@
 import { type Actor, type ActorId, parseActorId, replicaOf } from '@joinery/core'
 import { sha256 } from '../sha256.ts'
 
-/** The first half of the epoch. It identifies a server actor even if all of that actor's changes are lost. */
+/** The epoch prefix of successor actors. It identifies a server actor even if all of its changes are lost. */
 const MARK = '~repaired'
 const HASH_LENGTH = 8
 

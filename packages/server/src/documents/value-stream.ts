@@ -70,7 +70,7 @@ export class ValueStream implements Follower {
         if (waitMs > 0) await new Promise<void>((resolve) => this.#scheduler.after(waitMs, resolve))
       }
     } catch {
-      // The document is gone, or the store failed. The next read will report it.
+      // The document is gone, or the store failed. End the stream; the next read reports the cause.
       this.ended('unavailable')
     } finally {
       this.#busy = false

@@ -64,7 +64,7 @@ export function fastifyPlugin({ mountPath, handler, upgrade, close }: FastifyPlu
       method: METHODS,
       // When mounted at the root, claim only `/v1/` and leave other paths to the application.
       url: mountPath === '' ? '/v1/*' : `${mountPath.slice(prefix.length)}/*`,
-      // The @fastify/websocket plugin also wraps route handlers, and would upgrade the connection again.
+      // Hijack upgrade requests here, or @fastify/websocket's handler wrapper would upgrade the connection again.
       preHandler({ raw }, reply, done) {
         if (upgrades.has(raw)) reply.hijack()
         done()

@@ -238,7 +238,7 @@ function checkBeforehand(sent: JsonValue, opsMax: number): void {
   }
 }
 
-/** More members than any valid operation has, but few enough to list the unknown ones in an error. */
+/** Maximum members per operation: more than any valid one has, but few enough to list in an error. */
 const OP_MEMBERS_MAX = 32
 
 const common: readonly ServerErrorCode[] = [

@@ -13,7 +13,7 @@ export interface OpenStream {
 export class Streams {
   readonly #open = new Set<OpenStream>()
 
-  /** Returns a function to call when the stream has ended. */
+  /** Registers a stream. Returns a function to call when the stream has ended. */
   add(stream: OpenStream): () => void {
     this.#open.add(stream)
     return () => this.#open.delete(stream)

@@ -1,4 +1,4 @@
-/** Detects changes that may leave a restored list element without some edits. A log replay must confirm this. */
+/** Detects when a restored list element may be missing edits. A log replay is needed to confirm that it is. */
 import type { ChangeHeader, Doc, Head, Rga } from '@joinery/core'
 import { type Forwarded, isDropped, isReplaced, listName, watchLists } from '@joinery/core/internal'
 import { revisionOf } from '../documents/revision.ts'

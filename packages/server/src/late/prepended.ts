@@ -1,6 +1,6 @@
 /**
- * The first block has no marker, so the start of its text is also where an HTTP request prepends blocks. Text that a
- * client typed there concurrently can end up before the new blocks, and they can inherit the client's block type.
+ * Fixes conflicts between blocks prepended over HTTP and text typed concurrently at the start. The first block has no
+ * marker, so both insert at one position: the text can precede the new blocks, which can inherit its block type.
  */
 import type { Block, PlacedBlock, RichText } from '@joinery/core'
 import { unitsOf } from '@joinery/core/internal'
@@ -54,7 +54,7 @@ function withOwnHead(block: Block, index: number, sent: Block, { base, author }:
   return { ...block, type, attrs, inside: (isWrapped ? written : sent).inside }
 }
 
-/** Sorts prepended blocks first if the original first block is in a container. No rewrite is needed then. */
+/** Moves prepended blocks to the front if the original first block is in a container. This needs no text rewrite. */
 export function withPrependedFirst(order: readonly Placed[], moments: Moments): readonly Placed[] {
   const { base, author, server, merged, isServer } = moments
   const count = server.lines.findIndex((line) => [base, author].some((then) => then.lineEnding(server, line)))

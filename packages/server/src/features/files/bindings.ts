@@ -32,9 +32,9 @@ export function bindingsOf({ incarnation, version, boundMs, others = [] }: FileR
   return [{ incarnation, version, boundMs }, ...others]
 }
 
-/** Whether the file is bound only to incarnations other than the document's current one, if any. */
+/** Whether all of a file's bindings are to other incarnations. A missing or deleted document matches no binding. */
 export function isBoundElsewhere(record: FileRecord, { head }: Pick<DocumentState, 'head'>): boolean {
-  // A record without a version may be stale: it is from a release that did not update it when a file was re-added.
+  // Records without a version may be stale: older releases did not update the record when a file was re-added.
   if (record.incarnation === undefined || record.version === undefined) return false
   return head?.deleted !== false || bindingsOf(record).every(({ incarnation }) => incarnation !== head.incarnation)
 }

@@ -40,7 +40,7 @@ export interface Deletion {
   readonly isUploading: (folder: string) => boolean
 }
 
-/** A tenant that needs space for an upload, so the retained files of its deleted documents can be removed. */
+/** Identifies a tenant that needs space for an upload. Files of its deleted documents may be removed early. */
 interface Shortage {
   readonly tenant: string
 }

@@ -33,7 +33,7 @@ export function precedesDeletion(record: FileRecord, state: DocumentState): bool
 
 /** Whether a file was deleted with its document. If so, it is still retained but not served or backed up. */
 export function hasEnded(record: FileRecord, state: DocumentState): boolean {
-  // A record without a version may be stale: it is from a release that did not update it when a file was re-added.
+  // Records without a version may be stale: older releases did not update the record when a file was re-added.
   const mayBeAddedAgain = record.version === undefined && record.deletedMs === undefined && !state.head?.deleted
   return !mayBeAddedAgain && precedesDeletion(record, state)
 }

@@ -106,9 +106,9 @@ async function isAfterBackup(store: Store, { boundMs = 0 }: FileRecord): Promise
 }
 
 /**
- * Whether a file was added during document history that the store has lost. A role may also have been revoked in that
- * time, so the file is not served until the document refers to it or it is uploaded again. The list records this state,
- * because new writes reuse the lost version numbers.
+ * Whether a file was added at a document version that the store has lost. The lost changes may also have revoked a
+ * role, so the file is not served until the document refers to it or it is uploaded again. The result is recorded in
+ * the file list, because new writes reuse the lost version numbers.
  */
 export async function isAwaited(
   store: Store,
@@ -284,7 +284,7 @@ async function absent(files: FileStore, expected: Iterable<ExpectedFile>): Promi
   const found: ExpectedFile[] = []
   for (const file of expected) {
     const record = await readRecord(files, folderOf(file))
-    // `readFiles` reports a damaged record.
+    // Skip damaged records: `readFiles` reports them.
     if (record === undefined || (record !== DAMAGED && isRefused(record, file))) found.push(file)
   }
   return found

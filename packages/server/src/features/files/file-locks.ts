@@ -57,7 +57,7 @@ export class FileLocks {
     }
   }
 
-  /** Returns the name of the entry that holds the lock. */
+  /** Acquires the lock, and returns the name of the store entry that represents it. */
   async #acquire(prefix: string): Promise<string> {
     const own = `${prefix}${this.#store.identity.seat}/`
     const entry = own + randomUUID()

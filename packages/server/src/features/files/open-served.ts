@@ -12,7 +12,7 @@ export async function openServedFiles(url: FilesUrl, variables?: Variables): Pro
   const files = await openFileStore(url, variables)
   if (url.kind !== 'postgres') return files
   await files.prepare?.().catch(() => {
-    // Documents can still be served. The startup check logs the problem, and each upload retries.
+    // Ignore the error so that documents are still served. The startup check logs it, and each upload retries.
   })
   return files
 }

@@ -1,6 +1,6 @@
 /**
- * The pieces of an unfinished upload are valid only for the incarnation that they were sent to. Piece names do not
- * identify it, so the store records it per folder, from before the first piece until the file is complete.
+ * Records which document incarnation an unfinished upload is for. Its pieces are valid only for that incarnation, which
+ * their names do not identify. Each folder's record is kept from before the first piece until the file is complete.
  */
 import { createHash } from 'node:crypto'
 import { ownValuePrefix, type Store } from '@joinery/sync'

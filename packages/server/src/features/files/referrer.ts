@@ -26,8 +26,8 @@ export async function readReferrer(
 }
 
 /**
- * Returns all text of a document that can refer to a file. Includes the snapshot, which is all that a new replica gets
- * and holds every string, visible or not, as UTF-8. Throws `CORE_FORMAT_UNSUPPORTED` for unknown types.
+ * Returns the text to search for a document's file references. Includes the snapshot, which holds every string that a
+ * new replica gets, visible or not, as UTF-8. Throws `CORE_FORMAT_UNSUPPORTED` for unknown types.
  */
 export function referringText(doc: Doc): string {
   const { buffer, byteOffset, length } = doc.snapshot()

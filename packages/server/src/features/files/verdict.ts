@@ -41,8 +41,8 @@ export function judgeIncomplete(file: StoredFile, times: Times): Verdict {
 }
 
 /**
- * @param referrer `wasUsed` says whether the document has referred to the file since it was found unused, and
- * `isListed` whether the store knows that the file was uploaded after the last deletion.
+ * Decides whether to keep, update or remove a complete file. `wasUsed`: the document has referred to the file since it
+ * was found unused. `isListed`: the store knows that the file was uploaded after the document's last deletion.
  */
 export function judgeComplete(
   file: StoredFile,
@@ -57,7 +57,7 @@ export function judgeComplete(
   // The record of the last upload was overwritten by an older one, so rebind the file.
   if (referrer.isListed && precedesDeletion(record, referrer)) return { action: 'update', record: rebound(rest) }
   if (deletedMs !== undefined) {
-    // A copy of this store has deleted the document, or the store was restored to an earlier time.
+    // Clear `deletedMs` if the deletion happened only in a copy of this store, or was undone by a restore.
     if (!hasEnded(record, referrer)) return { action: 'update', record: rest }
     const isOver = times.heldMs === 0 || times.nowMs - lastMs(file, deletedMs, times) > times.heldMs
     return isOver ? { action: 'remove', reason: 'deleted', listed: file } : { action: 'keep' }

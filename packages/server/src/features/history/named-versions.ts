@@ -68,7 +68,7 @@ export class NamedVersions implements DocumentVersions {
         throw new ServerError('GONE', `the document "${id}" was deleted`)
       }
       const named = await this.#store(now, { version, name, namedAtMs: nowMs(), namedBy }, request.replace === true)
-      // If the document was deleted concurrently, that deletion may have missed the version just saved.
+      // Prune now, because a concurrent deletion of the document may have missed the version just saved.
       await keeper.prune(head.key)
       return { ...stateOf(now, store.identity.storeId), ...shown(named) }
     })

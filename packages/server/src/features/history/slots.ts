@@ -36,7 +36,7 @@ export interface Shelf {
   readonly damage: readonly DamagedRecordError[]
 }
 
-/** `kept` is valid only while the slot is at version `at`. A repair adds a version and may lose the content. */
+/** A slot's metadata. `kept` is valid only at version `at`, since a repair adds a version and may lose content. */
 interface SlotAttributes {
   readonly slot?: { readonly format: number; readonly at: number; readonly kept?: Kept }
 }

@@ -196,7 +196,7 @@ export class Collection {
       if (!this.#isMissing(id)) return
       const key = { tenant: this.#options.tenant, id }
       await this.#describe(key).catch((error: unknown) => {
-        // The next list or edit triggers a retry.
+        // Only warn: the next list request or edit triggers a retry.
         this.#options.onWarning?.(`the fields of ${labelOf(key)} are missing from lists`, error)
       })
     })

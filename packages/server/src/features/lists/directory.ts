@@ -30,7 +30,7 @@ export interface Known extends Pick<DocumentHead, 'version' | 'deleted' | 'attri
   readonly described: DocumentAttributes
 }
 
-/** @param isListing true if nothing other than the document's list fields changed. */
+/** Called when a document's entry changes. `isListing` is true if only its list fields changed. */
 type DirectoryWatcher = (id: string, isListing: boolean) => void
 
 export class Directory {
@@ -46,7 +46,7 @@ export class Directory {
     this.#options = options
     this.#loading = this.#load(false)
     this.#loading.catch(() => {
-      // Callers get the error from `loaded`.
+      // Ignore load errors: `loaded` reports them.
     })
   }
 
@@ -59,11 +59,11 @@ export class Directory {
   reload(onFailure: (error: unknown) => void): void {
     this.#loading = this.#loading.then(() => this.#load(true).catch(onFailure))
     this.#loading.catch(() => {
-      // The first load has failed, which callers learn from `loaded`.
+      // Ignore a failure of the initial load: `loaded` reports it.
     })
   }
 
-  /** @param deleted whether to look for deleted documents as well. */
+  /** Indexes the documents in the store, including deleted ones if `deleted` is true. */
   async #load(deleted: boolean): Promise<void> {
     const { store, tenant, prefix, documentsMax } = this.#options
     for await (const page of pages({ limit: PAGE, deleted, prefix }, (next) => store.documents(tenant, next))) {

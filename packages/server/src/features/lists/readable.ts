@@ -15,7 +15,7 @@ export interface ReadableOptions {
   readonly door: PolicyDoor
 }
 
-/** @param known returns the role last sent to the client, which is kept if the policy fails. */
+/** Returns the client's role in each document. If the policy fails, keeps the role last sent, given by `known`. */
 export async function readable(
   who: Principal,
   ids: readonly string[],

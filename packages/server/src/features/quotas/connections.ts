@@ -31,7 +31,7 @@ export class Connections {
       this.#add(tenant, -1)
       if (max !== undefined && this.#shares.isNeeded)
         this.#shares.publish().catch(() => {
-          // The periodic heartbeat publishes the count again, and logs any failure.
+          // Ignore the error: the next heartbeat publishes the count again, and logs any failure.
         })
     }
     if (max === undefined) return close

@@ -8,7 +8,7 @@ import { addLimitsRoutes } from './routes.ts'
 import { tenantQuotas } from './service.ts'
 import type { TenantQuotas } from './types.ts'
 
-/** Clients retry at least this often, because the limit may be raised. They report longer waits to the application. */
+/** The maximum retry delay, since the limit may be raised. Clients report longer waits to the application. */
 const WAIT_MS_MAX = 5_000
 
 function tooFast(waitMs: number): SessionRefusal {

@@ -75,7 +75,7 @@ export async function openQuotas({ store, random, nowMs, onWarning }: QuotasOpti
     unwatch?.()
     if (shares.isNeeded)
       await shares.end().catch(() => {
-        // This server's published usage expires by itself, as it would after a crash.
+        // Ignore the error: this server's published usage expires anyway, as it would after a crash.
       })
   }
   return {

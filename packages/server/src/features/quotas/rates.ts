@@ -25,7 +25,7 @@ export class Rates {
     this.#lookedMs = nowMs()
   }
 
-  /** @param max the allowed operations per second, which may differ between calls. */
+  /** Charges operations to a tenant's bucket. `max`, the allowed operations per second, may differ between calls. */
   spend(tenant: string, { operations, max, isAllowed = false }: Spending): Allowance {
     const atMs = this.#nowMs()
     const rate = this.#rates.get(tenant) ?? this.#begin(tenant, max)

@@ -10,7 +10,7 @@ import type { TenantQuotas } from './types.ts'
 export function tenantQuotas(quotas: Quotas, { permissions, gate }: ServiceParts): TenantQuotas {
   return {
     async show(caller) {
-      // The document count would reveal documents that the caller may not read.
+      // Restrict to tenant owners, because the document count includes documents that others may not read.
       requireNone(permissions.administers(caller) ? undefined : 'viewing limits requires the tenant-wide owner role')
       await gate.require(reading(caller, EVERYBODY, 'http'))
       return quotas.admin.show(caller.tenant)

@@ -63,7 +63,7 @@ const PAGE = 1_000
 const LISTED_MAX = 1_000
 const LAST_OWNER = { title: 'Documents would have no owner', advice: 'Add another owner to these documents first.' }
 
-/** @param cursor from the previous receipt, if the erasure did not finish in one request. */
+/** Erases a person and returns a receipt. To resume an unfinished erasure, pass the previous receipt's `cursor`. */
 export async function erasePerson(
   options: ErasureOptions,
   caller: Caller,
@@ -174,7 +174,7 @@ async function lastWrites({ store, registry }: ErasureOptions, tenant: string): 
   await registry.settled(tenant)
 }
 
-/** Returns the cursor to resume from if the work does not fit in one request. */
+/** Erases a person from a tenant's documents. Returns a cursor to resume from if one request is not enough. */
 async function eraseFromDocuments(
   options: ErasureOptions,
   caller: Caller,
@@ -199,7 +199,7 @@ async function eraseFromDocuments(
   return undefined
 }
 
-/** Returns whether the history of the document was compacted. */
+/** Erases a person from one document. Returns whether its history was compacted. */
 async function eraseFromDocument(
   { store, gate, invitations, compactor, registry, hooks }: ErasureOptions,
   caller: Caller,
@@ -220,7 +220,7 @@ async function eraseFromDocument(
   // Erase from saved versions first. After compaction, a retried erasure would no longer find the person here.
   await hooks.keptVersions?.forget(key, who)
   if (await compactor.forget(key, who)) erased.histories += 1
-  // A background compaction may have taken checkpoints in the meantime.
+  // Discard any checkpoints that a background compaction took in the meantime.
   await hooks.keptVersions?.discardUnnamed(key)
   registry.live(key)?.authors.forget(who)
   // Evict the cached document, which still contains the name.

@@ -161,7 +161,7 @@ export class InvitationEditor implements DocumentInvitations {
     })
   }
 
-  /** @param change returns undefined if there is nothing to store. */
+  /** Commits the update that `change` computes. `change` returns undefined if there is nothing to store. */
   async #change(
     caller: Caller,
     id: string,

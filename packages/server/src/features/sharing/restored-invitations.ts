@@ -1,4 +1,4 @@
-/** The invitations of a restored store. Any of them may have been used or withdrawn since the backup. */
+/** Handles invitations after a restore, which can revive those that were used or withdrawn since the backup. */
 import { readHeads } from '@joinery/storage/archive'
 import type { Store } from '@joinery/sync'
 import { documentAttributes, invitationsOf, listingOf, writeDocumentAttributes } from '../../documents/attributes.ts'

@@ -14,7 +14,7 @@ export interface SignOutOptions
   readonly signOuts: SignOuts | undefined
 }
 
-/** @param token the `jti` of a single token to revoke. If undefined, all tokens are revoked. */
+/** Revokes the token whose `jti` is `token`, or all of the person's tokens if `token` is undefined. */
 export async function signOutPerson(
   { permissions, signOuts, gate, registry, audit, onWarning }: SignOutOptions,
   caller: Caller,

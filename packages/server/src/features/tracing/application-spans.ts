@@ -23,7 +23,7 @@ export const applicationSpansFeature: Feature<{ applicationTracer?: ApplicationT
       },
       afterBatch(key, changes, { accepted, version }, receivedMs) {
         if (accepted === 0) return
-        // Batches from many clients share a commit, so the active span may be that of an unrelated request.
+        // Start a root span: many clients share a commit, so the active span may belong to an unrelated request.
         const options = { root: true, kind: SPAN_KIND_SERVER, startTime: new Date(receivedMs) }
         tracer.startSpan('store', { ...describe(key, version, changes.slice(0, accepted)), ...options }).end()
       },

@@ -39,7 +39,7 @@ type Around = (webhook: Webhook, store: () => Promise<void>) => Promise<void>
 export interface Webhooks {
   has(tenant: string): boolean
   list(tenant: string): Promise<readonly Webhook[]>
-  /** @param around wraps the write, e.g. to audit it. It gets the validated webhook and a function that stores it. */
+  /** Adds a webhook. `around` gets the validated webhook and a function that stores it, e.g. to audit the write. */
   add(tenant: string, options: WebhookOptions, around?: Around): Promise<NewWebhook>
   remove(tenant: string, id: string): Promise<void>
   try(tenant: string, id: string): Promise<WebhookTrial>
@@ -255,7 +255,7 @@ class ServerWebhooks implements Webhooks {
     this.#courier.close()
     if (!this.#beats.isNeeded) return
     await this.#beats.end().catch(() => {
-      // The other servers take over anyway when this server's heartbeat expires.
+      // Ignore the error: the other servers take over when this server's heartbeat expires.
     })
   }
 }

@@ -71,7 +71,7 @@ export class RefusedEvents {
       .flatMap(({ events }) => events.slice(0, 1))
   }
 
-  /** If the document has refused events, queues this one behind them, resumes abandoned retries and returns true. */
+  /** Queues an event behind its document's refused events (false if there are none). Resumes abandoned retries. */
   queue(event: DocumentEvent, nowMs: number): boolean {
     const refused = this.#documents.get(event.document)
     if (refused === undefined) return false

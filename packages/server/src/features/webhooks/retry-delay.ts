@@ -2,7 +2,7 @@
 import { backoffMs, equalJitter } from '@joinery/sync/backoff'
 import type { WebhookLimits } from './limits.ts'
 
-/** @param failures the number of consecutive failures before this one. */
+/** Returns the delay before the next attempt. `failures` counts the consecutive failures before the latest one. */
 export function retryDelayMs(failures: number, retryAfterMs: number | undefined, limits: WebhookLimits): number {
   const { redeliveryMsMin: minMs, redeliveryMsMax: maxMs, webhookRetryAfterMsMax } = limits
   const ownMs = equalJitter(backoffMs(failures, { minMs, maxMs }), (bound) => Math.floor(Math.random() * bound))

@@ -120,7 +120,7 @@ export class WebhookSender {
       } catch (error) {
         onWarning(`${this.#name} could not read the log or store its position`, error)
         await delay(limits.redeliveryMsMin, undefined, { signal: this.#stopping.signal, ref: false }).catch(() => {
-          // The sender was stopped, which ends the loop.
+          // Ignore the abort error: the sender was stopped, so the loop exits.
         })
       }
     }

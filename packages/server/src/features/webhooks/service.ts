@@ -35,7 +35,7 @@ export function tenantWebhooks(webhooks: Webhooks, { permissions, gate, audit }:
       const tenant = await require(caller)
       const webhook = (await webhooks.list(tenant)).find((other) => other.id === id)
       const remove = (): Promise<void> => webhooks.remove(tenant, id)
-      // An unknown id is refused by `remove`.
+      // Skip the audit log for an unknown id, which `remove` rejects.
       return webhook === undefined
         ? remove()
         : auditedRevocation(audit, entryAbout(caller, 'webhook removed', webhook), remove)

@@ -5,7 +5,7 @@ import { retryDelayMs } from './retry-delay.ts'
 
 const OVERLOADED: ReadonlySet<number | undefined> = new Set([429, 502, 503, 504])
 
-/** One request for retries and one for new events, so that a single document never holds up the others. */
+/** Minimum concurrency: one request for retries and one for new events, so that no document blocks the others. */
 const REQUESTS_MIN = 2
 
 export class Throttle {
