@@ -21,7 +21,7 @@ let turn: Promise<unknown> = Promise.resolve()
 export function freePort(): Promise<number> {
   const next = turn.then(take)
   turn = next.catch(() => {
-    // The caller gets the error from `next`.
+    // Ignore the error here so that later calls can run. The caller receives it through `next`.
   })
   return next
 }
@@ -38,7 +38,7 @@ async function take(): Promise<number> {
   }
 }
 
-/** Reserves a block. Multiplying the PID spreads out processes that start together and have adjacent PIDs. */
+/** Reserves a block of ports. The PID is multiplied so that processes with adjacent PIDs search different blocks. */
 async function claimBlock(): Promise<number[]> {
   for (let i = 0; i < BLOCKS; i++) {
     const first = FIRST + ((process.pid * 7 + i) % BLOCKS) * BLOCK

@@ -15,7 +15,7 @@ export async function startRefusing(): Promise<RefusingServer> {
   const server = createServer((socket) => {
     asked += 1
     socket.on('error', () => {
-      // The socket is destroyed on purpose.
+      // Ignore errors: the socket is destroyed on purpose.
     })
     socket.destroy()
   })

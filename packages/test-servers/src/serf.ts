@@ -33,7 +33,7 @@ export async function serfVersion(): Promise<string | undefined> {
     const { stdout } = await promisify(execFile)(program(), ['version'])
     return /v?(\d+\.\d+\.\d+\S*)/.exec(stdout)?.[1]
   } catch {
-    // Tests that need Serf fail when they start it, and say how to install it.
+    // Ignore the error: tests that need Serf fail with installation advice when they try to start it.
     return undefined
   }
 }

@@ -22,7 +22,7 @@ export function runEffects(tr: Transaction, { onError }: CollaborationOptions): 
   }
 }
 
-/** Makes a change that is not undone together with the typing before or after it. */
+/** Makes a change as its own undo step, separate from the typing before and after it. */
 export function changeAsStep(options: CollaborationOptions, mutate: () => void): void {
   const doc = documentOf(options)
   doc.undo.stopGrouping()

@@ -7,7 +7,7 @@ import { constants, deflateRawSync } from 'node:zlib'
 import { compressedMessageBytesMin, compressedMessagesKeptMax } from './limits.ts'
 import { messageOf } from './whole-message.ts'
 
-/** The extension offer that browsers send. Others may require a smaller deflate window than shared messages use. */
+/** Matches the extension offer that browsers send. Other offers may need a smaller window than shared messages use. */
 const PLAIN_OFFER = /^permessage-deflate(; *client_max_window_bits)?$/
 /** Excludes Safari and browsers on iOS: some of their versions offer the extension and then drop the connection. */
 const RELIABLE_BROWSER = /(Chrome|Firefox)\//

@@ -31,8 +31,8 @@ export type FetchFrames = (
 }>
 
 /**
- * The header with a request's sequence number, counted from 1 separately for GET and POST. Browsers and proxies repeat
- * a request whose response was lost. The frames in that response are gone, so a repeat closes the connection.
+ * The header with a request's sequence number, counted from 1 separately for GET and POST. Browsers and proxies retry a
+ * request if its response is lost. That response may have held frames, so a retry closes the connection.
  */
 export const TURN_HEADER = 'X-Sync-Turn'
 
@@ -218,9 +218,9 @@ export interface FallbackOptions {
 }
 
 /**
- * Opens WebSockets, falling back to HTTP after two in a row have delivered nothing within ten seconds each. The `open`
- * event is not enough, since some proxies pass only the handshake. After an HTTP connection ends, a WebSocket is tried
- * again, because the network may have changed.
+ * Opens WebSockets, falling back to HTTP if two in a row deliver nothing within ten seconds each. An `open` event does
+ * not count as success, since some proxies forward only the handshake. After an HTTP connection ends, a WebSocket is
+ * tried again, because the network may have changed.
  */
 export function webSocketOrHttp(options: FallbackOptions): OpenWebSocket {
   const { scheduler, webSocket = openPlatformSocket, http = httpLinks() } = options

@@ -33,7 +33,7 @@ function inflate(data: Buffer): Buffer | undefined {
   try {
     return inflateRawSync(data, OPTIONS)
   } catch {
-    // The message is large or invalid. `ws` reads it again, and closes the connection if necessary.
+    // Leave a large or invalid message to `ws`, which inflates it again and closes the connection if necessary.
     return undefined
   }
 }

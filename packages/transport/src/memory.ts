@@ -105,7 +105,7 @@ class MemoryTransport implements NodeTransport {
     this.#counted.sentMessages += 1
     this.#counted.sentBytes += bytes.length
     this.#waiting.set(to, waiting + bytes.length)
-    // A copy, so that neither side can change the other's bytes.
+    // Copy the message, so that sender and receiver cannot modify each other's bytes.
     const copy = bytes.slice()
     this.#context.soon(() => {
       this.#waiting.set(to, (this.#waiting.get(to) ?? 0) - copy.length)

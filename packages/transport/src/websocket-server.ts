@@ -226,6 +226,6 @@ function connect({ webSocket, socket, whole, compressed }: Connection, open: (li
   webSocket.on('pong', () => events.pinged())
   webSocket.on('close', () => events.closed())
   webSocket.on('error', () => {
-    // A `close` event follows, which is reported.
+    // Ignore errors: the `close` event that follows reports the end of the connection.
   })
 }

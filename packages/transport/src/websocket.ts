@@ -135,7 +135,7 @@ export function connectWebSocket(options: WebSocketConnectionOptions): WebSocket
         cancelRetry()
         attempt()
       } else if (!isHurried) {
-        // Further calls must not postpone the replacement.
+        // Shorten the timeout only once, so that repeated `retryNow` calls do not postpone the next attempt.
         isHurried = true
         replaceAfter(OVERDUE_MS)
       }
@@ -148,7 +148,7 @@ export function connectWebSocket(options: WebSocketConnectionOptions): WebSocket
       const before = socket
       socket = undefined
       before?.close(1000)
-      // Deferred, because the caller may be the session itself.
+      // Notify the session later, because it may be the caller of `close`.
       if (before !== undefined && before === opened) scheduler.soon(lost)
     },
   }

@@ -10,7 +10,7 @@ export interface ReplicationLimits {
   readonly messageChangesMax: number
   /** Number of batched changes that triggers an immediate push. */
   readonly batchChangesMax: number
-  /** How long the first change of a batch waits for others if another batch was just sent. */
+  /** How long to collect changes for the next batch when a batch was just sent. */
   readonly batchMs: number
   /** Number of peers that a new change is pushed to. */
   readonly fanout: number
@@ -159,7 +159,7 @@ export const chainChangesMax = 1_024
  * limit. It exists because each forged renamed actor makes every node rewrite the document.
  */
 export const renamedActorsMax = 256
-/** Maximum actors in a tombstone. Above this, a deletion also discards changes the deleting node had not seen. */
+/** Maximum actors in a tombstone's frontier. Above this, a deletion also discards concurrent changes. */
 export const seenActorsMax = 1_024
 /** Maximum member entries per message. */
 export const membersPerMessageMax = 256

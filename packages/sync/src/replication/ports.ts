@@ -67,7 +67,7 @@ export type Input =
   | { readonly type: 'stored'; readonly write: number }
   /** A write failed and stored nothing. The engine retries it after a delay. */
   | { readonly type: 'store-failed'; readonly write: number }
-  /** Answers `load` with the stored snapshots and changes, in order. They are damaged if `summary` does not match. */
+  /** The result of `load`: stored snapshots and changes, in order. A `summary` mismatch marks them as damaged. */
   | {
       readonly type: 'loaded'
       readonly life: IncarnationKey
@@ -107,7 +107,7 @@ export type Output =
     }
   /** A document was changed or deleted by a peer. */
   | { readonly type: 'changed'; readonly life: IncarnationKey; readonly headers: readonly ChangeHeader[] }
-  /** This node switched actors for the document, because a restore lost changes by its old actor that peers have. */
+  /** This node switched to a new actor: peers have changes by the old actor that a restore from backup lost. */
   | { readonly type: 'renewed'; readonly life: IncarnationKey }
   /**
    * An actor wrote two histories. If there is a proof, the actor's changes from the fork onwards are removed from the
@@ -151,8 +151,8 @@ export interface NodeOptions {
   /** Opens a document from its stored snapshots and changes, or creates one if `parts` is empty. */
   readonly open: (key: IncarnationKey, parts: readonly Uint8Array[], actor: ActorChoice) => SchemaDoc
   /**
-   * Returns a document's next incarnation, which must be the same on all nodes. A document that was edited concurrently
-   * with its deletion continues there. Without a successor, the concurrent edits are deleted too.
+   * Returns a document's next incarnation, which must be the same on all nodes. If edits are concurrent with a
+   * deletion, the document moves to that incarnation. Without a successor, those edits are discarded.
    */
   readonly successor?: (key: IncarnationKey) => IncarnationKey | undefined
   /** Returns a random integer from 0 to `bound` - 1. */

@@ -92,7 +92,7 @@ export class DocumentPlay {
         return
       case 'undo':
       case 'redo':
-        // Undoing an increment may overflow the counter's decrement total, and vice versa.
+        // Tolerate limit errors: undoing an increment may overflow the counter's decrement total, and vice versa.
         this.#record(unlessRefused(['CORE_LIMIT_EXCEEDED'], () => doc.undoManager()[step.type]()))
         return
       case 'compact':

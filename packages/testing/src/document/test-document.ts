@@ -13,7 +13,7 @@ import { checkBranches, checkClosedSubset, checkConvergence, checkRestart } from
 import { playDocument } from './run.ts'
 import { type DocumentScenario, documentScenarios, undoScenarios } from './scenario.ts'
 
-/** The number of regular histories run for each history with undo. */
+/** The ratio of regular test histories to histories with undo. */
 const UNDO_SHARE = 3
 
 export type TestDocumentOptions = SuiteOptions & { readonly model: AnyModel }

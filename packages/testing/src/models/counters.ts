@@ -1,4 +1,4 @@
-/** Reference models for counters: the sum of the increments that no removal of an enclosing key had seen. */
+/** Reference models for counters. The value sums all increments except those observed by an enclosing key's removal. */
 import { type BoundedCounter, boundedCounter, type GCounter, gCounter, type PnCounter, pnCounter } from '@joinery/core'
 import fc from 'fast-check'
 import { unlessRefused } from '../assert.ts'
@@ -77,7 +77,7 @@ export type Credit =
   | { readonly type: 'spend'; readonly by: number }
   | { readonly type: 'transfer'; readonly to: number; readonly by: number }
 
-/** Actors that rights are transferred to. Some are not replicas in the test. */
+/** Recipients of bounded-counter transfers. Some are not replicas in the test. */
 const receivers = ['node~---------------1', '\uff5e~---------------1', 'zoe~---------------1']
 
 const credits: fc.Arbitrary<Credit> = fc.oneof(

@@ -20,8 +20,8 @@ export interface Write {
   readonly at?: number
   readonly by?: string
   /**
-   * The time assigned to a write without an explicit one. In a root register, this is just after the overwritten
-   * write's time if that write came from a fast clock.
+   * The timestamp assigned when `at` is absent. In a root register, if the overwritten value came from a clock that is
+   * ahead, the new timestamp is just after that value's.
    */
   readonly got?: number
 }

@@ -113,7 +113,7 @@ export const textModel: Model<Text, TextOp> = {
     },
     { weight: 1, arbitrary: deletions },
   ),
-  // A position inside a surrogate pair is refused.
+  // Skip operations whose position falls inside a surrogate pair, which the text type rejects.
   perform: (value, op) =>
     unlessRefused(['CORE_POSITION_INVALID'], () => {
       if (op.type === 'delete') return performDelete(value, op)

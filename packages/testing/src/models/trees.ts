@@ -57,7 +57,7 @@ interface Placing extends Tagged<unknown>, Timed {
   readonly parent: string
 }
 
-/** Caches the extra placements that each move makes to pin the nodes that its author saw displaced by a cycle. */
+/** Extra placements, cached per move. They pin the nodes that a cycle had displaced in the author's view. */
 const confirmed = new WeakMap<object, readonly Placing[]>()
 
 /** The number of recent placements that an author keeps per node. */

@@ -148,7 +148,7 @@ export class Checkers {
       const snapshot = some?.document?.snapshot()
       for (const { node, document } of states) {
         const inMemory = node.engine?.document(incarnation)
-        // A document that no node can read any more is empty in memory.
+        // If no node can read the stored document, accept an empty document in memory.
         const isNothing = some === undefined && inMemory?.version().size === 0
         const isOther = inMemory !== undefined && !isNothing && !sameBytes(snapshot, inMemory.snapshot())
         if (isOther || !sameBytes(snapshot, document?.snapshot()))
@@ -219,7 +219,7 @@ function forkName({ life: incarnation, actor, from }: Fork): string {
 /** Whether a dot is on a node's disk. Falls back to loading the document, as the dot may be in a snapshot. */
 function hasStored(node: SimNode, incarnation: IncarnationKey, actor: ActorId, counter: number): boolean {
   if (node.hasEnded(incarnation) || node.disk.reached(incarnation, actor) >= counter) return true
-  // A branch of the actor may have been renamed.
+  // Also match renamed actors, because the dot may be on a branch that was renamed after a fork.
   const known = node.stored(incarnation)?.chain() ?? []
   return known.some((entry) => (entry.actor === actor || isRenamedFrom(entry.actor, actor)) && entry.counter >= counter)
 }

@@ -82,7 +82,7 @@ export class Intruder {
   }
 
   handle(from: string, bytes: Uint8Array): void {
-    // Honest nodes only send well-formed messages.
+    // No error handling is needed: honest nodes send only well-formed messages.
     const message = this.#heard.read(bytes)
     if (message !== undefined) this.#overheard.push(message)
     if (this.#overheard.length > OVERHEARD_MAX) this.#overheard.shift()

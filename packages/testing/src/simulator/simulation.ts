@@ -206,7 +206,7 @@ class Simulation {
     }
   }
 
-  /** Exempts a restored node's earlier writes from checks. With signing, also its later ones, which a fork voids. */
+  /** Exempts a restored node's past writes from checks. With signing, exempts all of them, as a fork voids new ones. */
   #forget(node: SimNode): void {
     this.#workload.forget(node)
     this.#checkers.restored.add(node.name)

@@ -45,7 +45,7 @@ function follow(view: EditorView, options: CollaborationOptions): PluginView {
     })
   }
   Promise.resolve(doc.ready).then(refreshSoon, () => {
-    // `richTextPlugin` passes this error to `onError`.
+    // Ignore load errors: `richTextPlugin` passes them to `onError`.
   })
   return {
     update(_, before) {

@@ -98,7 +98,7 @@ function cursorRange(view: EditorView, text: RichText, { start, end }: Stored): 
     const [from, to] = [start, end].map((cursor) => editorPosition(view, resolveRestored(text, cursor)))
     return from !== undefined && to !== undefined && from < to ? { from, to } : undefined
   } catch (error) {
-    // Any commenter can store a malformed cursor. That thread is listed without a range.
+    // Tolerate a malformed cursor, which any commenter can store. Its thread is listed without a range.
     if (error instanceof CoreError) return undefined
     throw error
   }

@@ -96,7 +96,7 @@ class Bridge implements GossipBridge {
     try {
       await pubsub.publish(topic, encodeAnnouncement({ node, address, news }))
     } catch {
-      // Usually no peer has subscribed yet. The announcement is repeated periodically and when a peer subscribes.
+      // Publishing usually fails for lack of subscribers. It is retried periodically and when a peer subscribes.
       this.#hasChanged ||= news
     }
   }

@@ -25,7 +25,7 @@ export class PendingHandshakes {
   add(connection: NodeConnection): void {
     this.#connections.add(connection)
     if (this.#connections.size <= this.#limits.handshakesMax) return
-    // Honest peers finish the handshake quickly, so the oldest connection is the least likely to matter.
+    // Drop the oldest connection. Honest peers finish the handshake quickly, so it is the least likely to be one.
     const [oldest] = this.#connections
     oldest?.cut({ code: 'TRANSPORT_FULL', detail: 'too many connections are being opened' })
   }

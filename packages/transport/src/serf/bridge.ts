@@ -78,7 +78,7 @@ class Bridge implements GossipBridge {
     const { scheduler, tag } = this.#options
     const cancelWait = scheduler.after(this.#limits.farewellMsMax, () => this.#cancelConnect())
     await this.#agent?.setTags({}, [tag]).catch(() => {
-      // An agent that does not respond has stopped, and its tags are gone with it.
+      // Ignore errors: an unresponsive agent has stopped, so its tags are already gone.
     })
     cancelWait()
     this.#cancelConnect()

@@ -57,7 +57,7 @@ function bodyOf(text: string): Body {
   try {
     return JSON.parse(text) ?? {}
   } catch {
-    // Proxies respond with plain text, which explains a failure just as well.
+    // Not JSON, so probably a proxy's plain-text response. Use it as the error message.
     return { message: text.trim() }
   }
 }

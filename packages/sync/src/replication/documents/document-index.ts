@@ -9,7 +9,7 @@ import { DeletedIndex } from './deleted-index.ts'
 import type { EarlyBytes } from './early-changes.ts'
 import { DocumentReplica, keyOfName, nameOfKey } from './replica.ts'
 
-/** This many evicted documents together use as much memory as one replica. */
+/** Number of `DeletedIndex` entries that use as much memory as one replica. */
 const DELETED_PER_REPLICA = 4
 
 export class DocumentIndex {

@@ -48,7 +48,7 @@ export class Documents {
     for (const { document, incarnation, ended, summary } of stored) {
       const key = { document, incarnation }
       const deleted = ended ? readDeleted(hashKey, summary) : undefined
-      // An earlier message may already have created the replica.
+      // Skip `DeletedIndex` if an earlier message has already created a replica for this document.
       if (deleted !== undefined && this.index.peek(key) === undefined) {
         this.index.restoreDeleted(key, deleted)
         continue

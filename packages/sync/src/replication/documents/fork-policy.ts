@@ -43,7 +43,7 @@ export interface ForkPolicy {
     theirs: ReadonlyMap<string, FrontierEntry>,
     isAbout: (actor: ActorId) => boolean,
   ): void
-  /** Checks whether the changes that a peer is missing follow on from the last ones it has. */
+  /** Detects a fork by checking whether the changes in `lacking` continue from the peer's frontier. */
   compare(
     from: NodeId,
     replica: DocumentReplica,

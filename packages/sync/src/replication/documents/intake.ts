@@ -17,7 +17,7 @@ export class IntakeResult {
   /** Number of received changes that are waiting for their dependencies. */
   waiting = 0
   readonly findings: ForkFinding[] = []
-  /** Whether peers have changes by this node's actor that are missing here, so an older store was restored. */
+  /** Whether a peer sent this actor's own changes that are missing locally: a sign of a restore from backup. */
   reused = false
   /** Error codes of refused parts. */
   readonly refused: string[]

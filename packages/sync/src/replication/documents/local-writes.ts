@@ -1,4 +1,4 @@
-/** Local edits, submissions and deletions. Each is reported to the host as durable or refused under its ticket. */
+/** Local edits, submissions and deletions. The host is told by ticket number when each is durable or refused. */
 import { readChangeRecord, type SchemaDoc } from '@joinery/core'
 import type { Context } from '../context.ts'
 import { ReplicationError, type ReplicationErrorCode } from '../errors.ts'
@@ -39,7 +39,7 @@ export class LocalWrites {
       if (refused.length > 0 || findings.length > 0) {
         this.#refuse(ticket, 'REPLICATION_MALFORMED', refused[0] ?? 'an actor has two histories')
       } else if (last === undefined) {
-        // Known changes may have arrived a moment ago, and not be durable yet.
+        // Nothing new was staged, but the submitted changes may have just arrived, so wait until they are durable.
         replica.whenDurable(() => this.#admit(ticket))
       } else replica.staged[replica.staged.lastIndexOf(last)] = { ...last, ticket }
     })

@@ -62,7 +62,7 @@ export class PeerDeletions {
     try {
       return parts.every((part) => hadSeen(tombstone as Uint8Array, knownOf(part)))
     } catch (error) {
-      // A damaged part holds nothing to carry over.
+      // Treat a damaged part as seen: it has no content to carry over to the next incarnation.
       if (error instanceof CoreError) return true
       throw error
     }
@@ -89,7 +89,7 @@ export class PeerDeletions {
       if (next.tombstone === undefined) return content && this.#take(next, content) ? next : 'not yet'
       end = next.tombstone
     }
-    // The document has types unknown to this build, or the actor names derived for its successor are taken.
+    // Cannot carry the content over: it has types unknown to this build, or the derived actor names are taken.
     return 'not yet'
   }
 

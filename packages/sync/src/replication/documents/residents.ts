@@ -190,8 +190,8 @@ export class Residents {
   }
 
   /**
-   * Switches to a new actor because peers have changes by this node's actor that are missing here, which means that an
-   * older store was restored. The missing changes are then fetched from peers.
+   * Switches this node to a new actor after a restore from backup, detected when peers have changes by the current
+   * actor that are missing locally. The missing changes are then fetched from peers.
    */
   renew(replica: DocumentReplica, then: () => void): void {
     const lost = replica.document?.actor.id

@@ -22,7 +22,7 @@ const ENTRY_BYTES = 24
 export interface Tombstone {
   readonly actor: ActorId
   readonly timeMicros: number
-  /** The deleting actor's frontier, sorted by actor. If absent, unseen changes are also deleted. */
+  /** The deleting actor's frontier, sorted by actor. If absent, the deletion also discards concurrent changes. */
   readonly seen?: readonly FrontierEntry[] | undefined
   /** Present only if the cluster signs changes. */
   readonly signature?: Uint8Array

@@ -137,7 +137,7 @@ export class WriteQueue {
   wake(): void {
     for (const replica of this.#failed) {
       if ((replica.writeAgainAtMs ?? 0) > this.#context.nowMs) continue
-      // If the failed write was a compaction, there may be nothing left to write or compact.
+      // Clear the failure here, because a failed compaction may leave nothing to retry.
       this.#failed.delete(replica)
       this.writeNext(replica)
       if (replica.writing === undefined) this.#fold(replica)

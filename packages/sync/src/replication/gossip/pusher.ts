@@ -43,8 +43,8 @@ export class Pusher {
   readonly #pushes = new Map<number, Push>()
   #pushesBytes = 0
   /**
-   * The counter of the last local change that was left to anti-entropy instead of pushed, by actor and document. An
-   * entry is removed once a peer's frontier includes the change.
+   * The counter of the last unpushed local change, by actor and document. Anti-entropy delivers these changes. An entry
+   * is removed once a peer's frontier includes the change.
    */
   readonly #unpushed = new Map<string, number>()
   /** The number of pushes sent, and the number resent after a timeout or at a peer's request. */
@@ -141,7 +141,7 @@ export class Pusher {
       if (group === undefined) groups.set(name, { news: some, to: [node] })
       else group.to.push(node)
     }
-    // Local changes without a target still become a push, which is retried until there is a peer.
+    // Create a push for local changes even without a target, so that they are retried until a peer is available.
     if (missed.size > 0) groups.set('', { news: [...missed], to: [] })
     for (const { news: some, to } of groups.values()) {
       for (const packet of packetsOf(some)) this.#send(packet, to, marks)
@@ -188,7 +188,7 @@ export class Pusher {
     return undefined
   }
 
-  /** Leaves the oldest pushes to anti-entropy while there are too many. */
+  /** Drops the oldest pushes until the limits are met. Anti-entropy delivers their changes instead. */
   #leaveOldest(): void {
     const { pushesMax, pushesBytesMax } = this.#context.limits
     for (const push of this.#pushes.values()) {

@@ -44,8 +44,8 @@ const EVEN_TRIES = 4
 const ASK_GROWTH_MAX = 32
 
 /**
- * Rate limit (burst and per second) for forwarding changes received by repair, in known and in new documents. A node
- * that is missing more than this was offline or has just joined, so its peers already have the changes.
+ * Rate limits (burst and per second) for forwarding changes received by anti-entropy, for known and new documents. A
+ * node that exceeds them was offline or has just joined, so its peers already have the changes.
  */
 const MISSED_MAX = { known: 32, unknown: 4 }
 
@@ -154,8 +154,8 @@ export class Receiver {
   }
 
   /**
-   * Forwards newly staged parts, each with its own `via`, since a buffered part may have come from another peer.
-   * Changes that this node wrote and then lost are not forwarded; the peers that still have them spread them.
+   * Forwards newly staged parts, each with its own `via`, since a buffered part may have come from another peer. Skips
+   * this node's own changes recovered from peers, because those peers already distribute them.
    */
   #tell(replica: DocumentReplica, before: number): void {
     const { node } = this.#context.options

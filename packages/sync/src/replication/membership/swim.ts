@@ -95,7 +95,7 @@ export class Swim implements Membership {
     const member = this.#members.get(node)
     const { nowMs, limits } = this.#context
     if (member === undefined || !isGone(member.news) || member.toldMs + limits.probeMs > nowMs) return
-    // Tell the member that it is listed as dead, so it can refute that. Throttled, as its reply calls this again.
+    // Let the member refute its `dead` or `left` state. Throttle the pings, as each reply calls this method again.
     member.toldMs = nowMs
     this.#ping(node, '', [member.news])
   }
@@ -233,11 +233,11 @@ export class Swim implements Membership {
     const { incarnation, region, address } = this.#self
     if (this.#left) return
     if (news.incarnation < incarnation || news.incarnation > incarnation + HEARSAY_STEP) {
-      // The sender missed the refutation, or received a forged incarnation number.
+      // Announce this node again: the sender missed its refutation, or received a forged incarnation number.
       if (news.state !== 'alive') this.#news.add(this.#self)
       return
     }
-    // If this node restarted quickly at a new address, its peers still have the old one.
+    // Also compare the address: after a quick restart at a new one, peers still list the old one as alive.
     const isHere = news.region === region && news.address === address
     if (news.incarnation === incarnation && news.state === 'alive' && isHere) return
     if (news.state !== 'alive') this.#awareness.badly()

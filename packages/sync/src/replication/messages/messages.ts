@@ -61,7 +61,7 @@ export interface ShortChangesMessage extends Pick<ChangesMessage, 'push' | 'hops
   readonly changes: Uint8Array
 }
 
-/** Requests pushes in full, because the sender does not have the changes that their short form refers to. */
+/** Asks a peer to resend delta-encoded pushes in full, because their base changes are missing. */
 export interface WantWholeMessage {
   readonly kind: 'want-whole'
   readonly pushes: readonly number[]
@@ -215,7 +215,7 @@ export interface ChainMessage {
   readonly actor: ActorId
   /** The last counter and chain check of each recent change, ascending and without gaps. */
   readonly boundaries: readonly Boundary[]
-  /** The renamed actors known to the sender that own branches of this actor. */
+  /** The renamed actors that own branches of `actor`, as far as the sender knows. */
   readonly heirs: readonly ActorId[]
 }
 
@@ -277,7 +277,7 @@ export type Message =
   | PresenceMessage
   | ChainMessage
 
-/** `Message` plus the engine-only kinds, which existing external readers of messages do not expect. */
+/** `Message` plus the engine-only kinds. A separate type, as existing external tools do not expect those kinds. */
 export type EngineMessage = Message | ShortChangesMessage | WantWholeMessage
 
 /** The code of each message kind, stored in the second byte of a message. */

@@ -71,7 +71,7 @@ export class Presence {
     }
   }
 
-  /** Advances this node's sequence number past one that peers remember from before a restart. */
+  /** Advances this node's sequence number if peers report a higher one from before its restart. */
   #recall({ sequence }: PresenceNews, known: Present | undefined): void {
     const last = known?.sequence ?? 0
     if (sequence <= last || sequence > last + HEARSAY_STEP) return

@@ -139,7 +139,7 @@ export class FollowedDocument<S extends FieldSpecs = FieldSpecs> extends RemoteD
     return isBegun
   }
 
-  /** Drops acknowledged changes from `#pending`: the local actor's up to `stored`, and others listed in `changes`. */
+  /** Drops acknowledged changes: up to `stored` for the local actor, and those in `changes` for other actors. */
   #drop(stored: number, changes: readonly Outgoing[] = []): void {
     this.#stored = stored
     const own = this.options.actor.id

@@ -12,7 +12,7 @@ type Received = Pick<Update, 'version' | 'payload'>
 export interface Restored {
   /** A full bundle or snapshot. */
   readonly payload: Uint8Array
-  /** The bundle's changes, if expanding it has decoded them. */
+  /** The bundle's decoded changes, if available as a by-product of delta decoding. */
   readonly records: readonly ChangeRecord[] | undefined
 }
 

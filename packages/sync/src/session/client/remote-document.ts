@@ -45,7 +45,7 @@ export class RemoteDocument {
   #sendsOnly = false
   #incarnationThere = ''
   #isLost = false
-  /** The local actor's last change that the server had when the subscription began. */
+  /** How much of the local actor's history the server had when the subscription began. */
   #known: Known = { known: 0, knownCheck: 0 }
   readonly #log: LogPosition
   /**
@@ -270,7 +270,7 @@ export class RemoteDocument {
 
   #apply({ payload, records }: Restored, version: number): void {
     const doc = this.#doc
-    // A document with its own `apply` must still see every update.
+    // Use the decoded records only if `apply` is not overridden, because an override must see every update.
     const takesRecords = doc instanceof SchemaDoc && doc.apply === SchemaDoc.prototype.apply
     const { waiting = 0 } = (records && takesRecords ? applyRecords(doc, records) : doc?.apply(payload)) ?? {}
     const before = this.position?.version
@@ -362,7 +362,7 @@ export class RemoteDocument {
     const { stored, isRecovery } = this.#sender.refused(frame)
     this.#tellStored(stored)
     if (isRecovery) {
-      // Recovery was refused, but another client may succeed. Still send local changes: they are checked separately.
+      // Give up on recovery, which another client may complete. Send local changes anyway: they are checked separately.
       this.#events.onUnwelcome?.()
       this.#recovered()
       this.#sender.flush()

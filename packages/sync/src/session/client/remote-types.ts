@@ -60,7 +60,7 @@ export interface RemoteOptions {
   readonly pending: () => readonly PendingChange[]
   /** The log position to resume from, as passed to `onUpdate` in an earlier session. */
   readonly position?: Position
-  /** The client's copy of the data that the server had stored, used to restore it if the server loses it. */
+  /** A local copy of the data stored on the server, uploaded for recovery if the server loses that data. */
   readonly stored?: StoredThere
   /** Flow-control window: the number of bytes that the server may send before it must wait for credit. */
   readonly windowBytes?: number
@@ -71,7 +71,7 @@ export interface StoredThere {
   version(): VersionVector
   /** Returns a snapshot of the stored changes, or undefined if none is available or the server refuses it. */
   snapshot(): Uint8Array | undefined
-  /** Returns the stored changes unmerged, for when unknown types prevent a snapshot. Since protocol version 6. */
+  /** Returns the stored changes unmerged. Used when unknown types prevent a snapshot. Since protocol version 6. */
   history?(): readonly Uint8Array[] | undefined
   /** Whether the server last reported this client's role as `owner`. Since protocol version 7. */
   owns?(): boolean
@@ -103,7 +103,7 @@ export interface FollowedEvents {
 
 /** A document or document list that a session keeps up to date across connections. */
 export interface Followed {
-  /** At most one subscribe request per `id` is in flight at a time. */
+  /** Identifies the document or list. At most one subscribe request per `id` is in flight at a time. */
   readonly options: { readonly id: unknown }
   /** The handle on the current connection; 0 while not subscribed. */
   readonly handle: number

@@ -160,7 +160,7 @@ export class SyncSession implements DocumentSession {
     return Math.max(this.#goodbye?.retryAfterMs ?? 0, waitMs)
   }
 
-  /** Whether to reconnect early in the time window from the server's `goodbye`, because edits are waiting. */
+  /** Whether unsent edits justify reconnecting early within the `windowMs` of the server's `goodbye`. */
   get isAwaited(): boolean {
     const isFirst = this.#failures === 1 && this.#goodbye !== undefined && this.#goodbye.windowMs > 0
     return isFirst && [...this.#documents].some(({ hasUnsent }) => hasUnsent)

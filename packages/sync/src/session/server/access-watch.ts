@@ -13,7 +13,7 @@ export interface AccessWatchOptions {
   /** Called when the subscriber is no longer allowed to publish presence. */
   readonly hide: () => void
   readonly end: (code: RefusalCode, message: string) => void
-  /** Present if the subscriber has changes that the server has lost, and supports being notified of that. */
+  /** Waits until the server's lost changes are restored. Set if the subscriber has them and supports loss notices. */
   readonly whenBack?: Opened['whenBack']
 }
 

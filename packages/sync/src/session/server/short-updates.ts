@@ -9,7 +9,7 @@ interface Forms {
   alone?: Uint8Array
 }
 
-/** Kept outside `Feed` so that its public type does not change. */
+/** The encoder of each feed. Not a member of `Feed`, so that the public type does not change. */
 const byFeed = new WeakMap<Feed, ShortUpdates>()
 
 /** Returns the short-bundle encoder of a feed, creating it on first use. */

@@ -176,7 +176,7 @@ export class Subscriptions implements ChannelOwner {
       owner.refuseRequest(request, revoked ?? followed)
       return
     }
-    // Flush first: pending updates are only for the existing followers.
+    // Flush before creating the channel, because pending updates are meant only for the existing followers.
     document.feed.flush()
     const channel = new Channel(document, request, this)
     channel.mayRecover = isLacking

@@ -146,7 +146,7 @@ export interface Subscribed extends Known {
   readonly version: number
   /** The granted flow-control window: no more than requested, but at least one frame. */
   readonly window: number
-  /** Whether the server lost changes it had sent this client, and accepts a snapshot of them. Since version 3. */
+  /** Whether the server requests a recovery snapshot, having lost changes it sent this client. Since version 3. */
   readonly isLacking?: boolean
 }
 

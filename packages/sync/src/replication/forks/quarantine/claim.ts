@@ -18,7 +18,7 @@ import { claimBytes, hashBytes, type Signing, sameBytes, signatureBytes } from '
 const DOMAIN = 'joinery change 1\n'
 const NO_CHANGE = new Uint8Array(hashBytes)
 
-/** Extracts the claim of a change. Returns undefined if the change has no signature block of this format. */
+/** Returns a change's claim (its signed summary), or undefined if it has no signature block of this format. */
 export function claimOf(signing: Signing, { bytes, header, payloadAt }: Change): Claim | undefined {
   const { first, length, signature: block } = header
   if (block?.length !== claimBytes) return undefined
@@ -70,7 +70,7 @@ export function changeDigest(signing: Signing, key: IncarnationKey, change: Chan
 }
 
 /**
- * Returns a seal that signs a document's changes as they are made.
+ * Returns a hook that signs a document's changes as they are made.
  * @param head returns the digest of an actor's last change, or undefined if there is none.
  */
 export function sealOf(

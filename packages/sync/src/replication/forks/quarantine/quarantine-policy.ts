@@ -27,7 +27,7 @@ import { SignedHistories, signedOf } from './signed-histories.ts'
 /** Approximate encoded size of a proof, mostly names. */
 const PROOF_BYTES = 512
 
-/** A seal that rejects every edit, used for documents that contain unsigned changes. */
+/** A signing hook that rejects every edit, used for documents that contain unsigned changes. */
 const REFUSING: ChangeSeal = {
   signature: new Uint8Array(0),
   sign() {

@@ -139,7 +139,7 @@ export class SignedHistories implements Histories {
     return proof === undefined ? this.forked(actor) : { is: 'finding', finding: proof }
   }
 
-  /** A change that conflicts only in its chain check proves no fork, but no node can apply it, so it is refused. */
+  /** Refuses a change whose chain check conflicts. That alone does not prove a fork, but no node can apply it. */
   forked(_actor: ActorId): Verdict {
     return { is: 'refused', code: 'CORE_ACTOR_FORKED' }
   }

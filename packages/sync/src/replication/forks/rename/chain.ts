@@ -12,7 +12,7 @@ export const NO_BOUNDARY = -1
 export class Chain {
   #counters: number[] = []
   #checks: number[] = []
-  /** The last counter of the change that follows the last boundary, if known. */
+  /** The end counter of the first change after the recorded boundaries, if known. */
   next: number | undefined
   readonly #max: number
 

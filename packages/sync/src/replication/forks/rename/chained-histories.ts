@@ -268,8 +268,8 @@ export class ChainedHistories implements Histories, ChangeSeal {
   }
 
   /**
-   * Returns whether a change's author knew a different set of renamed actors. Returns false for changes not written by
-   * a node: they do not record the set, and the node that admitted them knew it.
+   * Returns whether a change's author knew a different set of renamed actors. Returns false for changes made outside a
+   * node: they do not record the set, so the node that admitted them is trusted to have known it.
    */
   #hasOtherNames(header: ChangeHeader): boolean {
     const words = wordsOf(header)
