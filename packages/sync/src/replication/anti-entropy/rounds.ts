@@ -21,7 +21,7 @@ const CELLS_FIRST = 16
 /** Maximum number of consecutive differences ignored while changes are in flight. */
 const PASSED_OVER_MAX = 3
 
-/** Approximate number of members that respond to a node's change notification. More would only duplicate data. */
+/** Approximate number of members that compare with one node at once. More would only send duplicate data. */
 const AT_ONCE = 8
 
 const NONE: ReadonlySet<DocumentReplica> = new Set()
