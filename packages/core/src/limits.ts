@@ -52,5 +52,5 @@ export const undoStepIdleMsMax = 5000
 export const undoCopiesMax = 100_000
 /** Maximum timestamp of a write, in microseconds since 1970 (the year 2112). Leaves room for later writes. */
 export const timeMicrosMax = 4_503_599_627_370_496
-/** Clock skew up to which a timestamp is accepted. */
+/** Maximum clock skew allowed for a timestamp. */
 export const clockDriftMsMax = 60_000

@@ -6,7 +6,7 @@
  */
 export type Unless<T, Wrong, Advice extends string> = Verdict<T, Wrong> extends 'wrong' ? Advice : unknown
 
-/** Always 'right' for `never` and `any`. Type parameters must be accepted, and the compiler checks them as `any`. */
+/** Tests whether `T` extends `Wrong`. Accepts `never`, and `any` because type parameters are checked as `any`. */
 type Verdict<T, Wrong> = [T] extends [never]
   ? 'right'
   : [0] extends [1 & T]

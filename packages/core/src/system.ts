@@ -11,7 +11,7 @@ declare const crypto: { getRandomValues(bytes: Uint8Array): Uint8Array }
 /** Returns `count` cryptographically secure random bytes. Two devices must never get the same bytes. */
 export type RandomBytes = (count: number) => Uint8Array
 
-/** Schedules microtasks. In Node, `then` costs a tenth of `queueMicrotask`, which records its caller. */
+/** A promise for scheduling microtasks. In Node, `queueMicrotask` records its caller and is ten times slower. */
 const NOW = /* @__PURE__ */ Promise.resolve()
 /** The number of calls after which the clock is read again within one event loop turn. */
 const USES_PER_READING = 32

@@ -101,7 +101,7 @@ export async function readHistory(
       options,
     )
     const { entries, next } = answer as { readonly entries?: JsonValue; readonly next?: number }
-    // The client exposes the content of a single-type document under the field `value`.
+    // Prefix patch paths with `value`, the field under which the client exposes a single-type document.
     const place = answer.type === 'doc' ? [] : ['value']
     return { entries: (entries as unknown as WireEntry[]).map((entry) => read(entry, place)), next }
   } catch (error) {

@@ -71,7 +71,7 @@ class FileQueue implements Queue {
   #file: number
   #journalBytes: number
   #liveBytes = 0
-  /** Whether the journal ends with a data write that `#seal` has not protected yet. */
+  /** Whether the journal ends with a data write, rather than with the empty writes that `#seal` appends. */
   #endsWithWrite = false
   #broken: unknown
   #closed = false

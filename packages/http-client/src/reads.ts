@@ -93,7 +93,7 @@ async function newsSince(
     return { ops, truncated: false }
   } catch (error) {
     if (error instanceof Refusal && RESETS.has(error.problem.code)) {
-      // On a first pull there is no base version to invalidate: the start of the log has merely been compacted.
+      // Omit `reset` on a first pull, which has no base version. The start of the log has merely been compacted.
       return { ops, truncated: true, ...(base === undefined ? {} : { reset: error.problem.code }) }
     }
     throw toClientError(error)

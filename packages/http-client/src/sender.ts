@@ -50,7 +50,7 @@ export function createSender(options: SenderOptions): Sender {
   let cancelWait: (() => void) | undefined
   let failures = 0
   let closed = false
-  // A request prepared by a previous process may already have been sent.
+  // Treat a request prepared by a previous process as sent, because it may have reached the server.
   const sent = { seal: outbox.seal }
 
   const run = async (): Promise<void> => {

@@ -89,7 +89,7 @@ class SqliteQueue implements Queue {
     try {
       this.#database.exec('ROLLBACK')
     } catch {
-      // SQLite has already rolled back, or the disk is gone. The caller reports the original error.
+      // Ignore the error: SQLite has already rolled back, or the disk is gone. The caller reports the first error.
     }
   }
 
@@ -112,7 +112,7 @@ class SqliteQueue implements Queue {
 /** Creates the file if missing. Never opens an existing one: closing it would drop this process's POSIX locks. */
 function createFile(path: string): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
-  // SQLite would treat the file as a new database and discard the WAL, which holds the latest writes.
+  // Refuse a WAL without its database: SQLite would start a new one and discard the latest writes in the WAL.
   if (sizeOf(path) === 0 && sizeOf(`${path}-wal`) > 0) {
     refuse('CLIENT_QUEUE_CORRUPT', `${path} is missing or empty: restore it, or remove ${path}-wal`)
   }

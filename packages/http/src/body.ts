@@ -138,7 +138,7 @@ async function* brokenOff(chunks: AsyncIterable<Uint8Array>): AsyncIterable<Uint
   }
 }
 
-/** Ending the iteration early must not destroy Node's connection, because the error response is sent over it. */
+/** Iterates over a body's chunks. Stopping early keeps Node's connection open for the error response. */
 function chunksOf(source: IncomingMessage | ReadableStream<Uint8Array>): AsyncIterable<Uint8Array> {
   return 'iterator' in source
     ? (source.iterator({ destroyOnReturn: false }) as AsyncIterable<Uint8Array>)

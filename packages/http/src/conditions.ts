@@ -6,7 +6,7 @@ import type { MiddlewareHandler } from 'hono'
 import type { HttpEnv } from './context.ts'
 import { ConditionError, HttpError } from './errors.ts'
 
-/** `*`, or entity tags as they were sent. */
+/** The value of a conditional header: `*`, or a list of entity tags exactly as sent. */
 type Tags = '*' | readonly string[]
 
 /** The parsed `If-Match` and `If-None-Match` headers of a request. */

@@ -53,9 +53,9 @@ export function watchConnections({ limits, now, onCutOff }: ConnectionsOptions):
     let cut = 0
     for (const [socket, about] of watched) {
       update(socket, about, nowMs)
-      // Node has a timeout for incomplete requests, but not for connections that never start a request.
+      // Close connections that never start a request. Node times out only incomplete requests.
       if (socket.bytesRead === 0 && nowMs - about.sinceMs > limits.headersTimeoutMs) socket.destroy()
-      // Node has no timeout for upgraded connections.
+      // Close connections whose client has stopped reading. Node has no timeout for upgraded connections.
       else if (nowMs - about.takenMs > limits.idleTimeoutMs) {
         socket.destroy()
         cut += 1

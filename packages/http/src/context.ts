@@ -47,7 +47,7 @@ export interface Visit {
 
 /** Checks API keys. */
 export interface KeyCheck {
-  /** Returns true once any key exists. From then on, every API request needs a key. */
+  /** Whether API requests need a key. True as soon as any key exists. */
   required(): boolean
   isValid(key: string | undefined): boolean
 }

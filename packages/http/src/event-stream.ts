@@ -129,7 +129,7 @@ class EventSource {
     try {
       this.#controller?.close()
     } catch {
-      // The reader has already closed the stream.
+      // Ignore the error: the reader has already closed the stream.
     }
   }
 }

@@ -103,7 +103,7 @@ export interface CrossOriginOptions {
   readonly allowOrigins: readonly string[]
   /** Additional request headers that CORS allows. */
   readonly headers: readonly string[]
-  /** Whether a path's routes check the origin themselves. If so, CORS lets any page read their rejection. */
+  /** Whether the routes at a path check the origin themselves. If so, any page may read their error response. */
   readonly explainsOrigin?: (path: string) => boolean
   /** Whether clients authenticate with cookies instead of a key. If so, writes need an origin check against CSRF. */
   readonly cookies?: boolean

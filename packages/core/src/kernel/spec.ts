@@ -32,7 +32,7 @@ export interface RequiringSpec extends Spec {
   readonly required: readonly string[]
 }
 
-/** Writes the difference between the `present` data of a container and a value. */
+/** Updates a container from its current data, `present`, to `value` by writing only the difference. */
 export type Rewrite = (container: Container, spec: Spec, present: JsonValue | undefined, value: JsonValue) => void
 
 /** A tree spec. Its functions for building nodes live here so that bundlers can drop them if trees are unused. */
@@ -71,7 +71,7 @@ export function typesOf(spec: Spec | undefined): TypeTable {
 /** The handle type of a spec. */
 export type HandleOf<S> = S extends Spec<infer H> ? H : never
 
-/** Throws for a type that cannot be reset, and so cannot be removed with its key. */
+/** Throws unless the type can be reset. Removing a map key resets its value, so map values must support that. */
 export function requireResettable({ resettable }: Pick<Spec, 'resettable'>): void {
   if (!resettable) refuse('CORE_SCHEMA_INVALID', 'invalid map value type: use orSet or pnCounter')
 }

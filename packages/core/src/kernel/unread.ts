@@ -27,7 +27,7 @@ export function readUnread<T>({ input: frame, at, end }: Unread, read: (input: D
   const { made, timeMax } = site
   // The timestamps were accepted when the state was loaded. The current limit applies only to new input.
   site.timeMax = Number.POSITIVE_INFINITY
-  // These containers predate the current change, so they must survive its rollback.
+  // Backdate the decoded containers, so that rolling back the current change does not drop them.
   site.made = MADE_BEFORE
   let result: T | undefined
   try {

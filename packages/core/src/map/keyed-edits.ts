@@ -30,7 +30,7 @@ const winnerOf = (register: JsonValue): JsonValue | undefined => withTime(regist
 
 /**
  * Selects the saved fields to restore into a record that other users have recreated. If they wrote several fields, the
- * record counts as replaced and those fields are skipped. If they wrote only one, such as a vote, it is merged.
+ * record counts as replaced, so their fields are skipped. If they wrote only one, such as a vote, none is skipped.
  */
 function fieldsToRestore(record: Container, fields: [name: string][]): JsonValue {
   const unwritten = fields.filter(([name]) => {
@@ -44,7 +44,7 @@ export abstract class KeyedEdits extends KeyedValues {
   /** @internal */
   [$.childTouched](child: Container): void {
     this[$.noteOrder](child[$.place].step as string)
-    // `KeyedWrites` records the writes of plain values.
+    // Only notify the observer: `KeyedWrites` already records writes of plain values.
     if (child[$.tag] === tags.lww) {
       this.observer?.changed(child[$.place].step as string, true)
       return
@@ -238,8 +238,8 @@ export abstract class KeyedEdits extends KeyedValues {
     // If two users created the value concurrently, each user can undo their own writes to it.
     const slot = this.slots.get(key, container[$.tag])
     const isConcurrent = new Set(slot?.state.live().map((write) => isOwn(this, write.dot))).size > 1
-    // Concurrent edits look like a concurrent creation. Keep an existing record or map, or it would lose its other
-    // fields.
+    // Concurrent edits of an existing value also set `isConcurrent`. Keep a record or map unless it is new, or it would
+    // lose its other fields.
     return isConcurrent && (slot?.isNew || (tag !== tags.struct && tag !== tags.ormap)) ? [] : [key]
   }
 

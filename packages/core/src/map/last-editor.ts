@@ -25,8 +25,8 @@ export function noteLastEditor(slot: Slot | undefined): void {
 }
 
 /**
- * Whether undo must keep a key's value because others have edited it. Redo ignores edits by migrations, unless another
- * user edited the value last, because the migration may have converted that edit.
+ * Whether undo must keep a key's value because others have edited it. Redo ignores edits by migrations, but only if the
+ * local user edited the value last. Otherwise a migration may have converted another user's edit.
  */
 export function isEditedByOthers(value: Container, slot: Slot | undefined): boolean {
   const { actors, joint, selves } = value[$.place].site
@@ -40,7 +40,7 @@ export function beforeOwnEdit(slot: Slot): void {
   if (!isCounted) noteLastEditor(slot)
 }
 
-/** Must be called before applying a remote change to a value that the local actor may have edited last. */
+/** Tracks, for undo, a remote edit to a value that was last edited locally. Call before applying the change. */
 export function beforeArrival({ child, state }: Slot, author: number | undefined): void {
   if (child === undefined || author === undefined || state.dot === 0) return
   const { joint, selves } = child[$.place].site

@@ -109,7 +109,7 @@ function rewriteFields(to: Target, { fields = {} }: Spec, present: Members, valu
     const [former, value] = [memberOf(present, name), memberOf(values, name)]
     if (value === undefined ? former === undefined : isSameJson(former, value)) continue
     const field = to.field(name, spec)
-    // If the field is empty, `former` may be a value of another type, written under another schema version.
+    // Ignore `former` if the field is empty: it may be a value of another type, from another schema version.
     if (value !== undefined) rewrite(field, spec, field.isBottom() ? undefined : former, value)
     else if (!field.isBottom()) field.observedReset()
   }
@@ -199,7 +199,7 @@ export function rewriteNodes(tree: Nodes, type: Spec, top: readonly NodeValue[],
   }
 }
 
-/** The indices of the nodes that need not move. */
+/** Returns the indices of the nodes that are already in the right order and need not move. */
 function inPlace(present: readonly { readonly id: string }[], nodes: readonly NodeValue[]): Set<number> {
   const origins = new Map(present.map(({ id }, from) => [id as string | undefined, { from }]))
   return new Set(unmoved(nodes.map(({ id }) => origins.get(id))))

@@ -47,7 +47,7 @@ export class Keys {
    * collection.
    */
   changed(root: object, patches: readonly Patch[]): Set<string> {
-    // The root changes even without patches, as when a deleted node is purged.
+    // Always invalidate the root: some changes, such as purging a deleted node, emit no patches.
     const changed = new Set([CONTENT])
     for (const { path } of patches) {
       const part = this.partAt(root, path)

@@ -48,7 +48,7 @@ export function observe<T>(root: object, run: () => T, keys: Set<string>, onRead
   }
 }
 
-/** The key of the root field that a container is in. */
+/** Returns the dependency key of the root field that encloses a container. */
 export function rootKeyOf(container: Container, key: string = ANYTHING): string {
   const { parent, step } = container[$.place]
   return parent === undefined ? key : rootKeyOf(parent, `/${step}`)

@@ -94,7 +94,7 @@ function copyContainer(it: Copying, tag: number, removable: boolean): void {
   }
 }
 
-/** Counter totals have no dots, so they are renamed only if the actor's entire history is renamed. */
+/** Copies a counter. Totals have no dots, so they are renamed only if the actor's entire history is renamed. */
 function copyCounter(it: Copying, removable: boolean): void {
   copyTotals(it, 1, removable ? 3 : 1)
 }

@@ -84,7 +84,7 @@ export class RepeatedEdits {
   }
 
   #field(was: Target | undefined, is: Target, to: Target, name: string): void {
-    // A field that is empty now may have had content before the edit.
+    // If the edit emptied the field, take its type from the version before the edit.
     const tag = (is[$.find](name) ?? was?.[$.find](name))?.[$.tag]
     const field = tag && is[$.childAt](name, tag)
     if (field) this.repeatIn(was?.[$.find](name, field[$.tag]), field, to[$.childAt](name, field[$.tag]))

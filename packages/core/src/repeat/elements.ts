@@ -120,7 +120,7 @@ function childOf(list: Target | undefined, id: string | undefined): Target | und
   return id === undefined ? undefined : list?.[$.find](list.indexOf(id) ?? -1)
 }
 
-/** The index of an element, or of the copy that undo or an assignment has put in its place. */
+/** Returns the index of an element, or of the copy that replaced it through undo or an assignment. */
 function indexOf(sequence: Target, id: string): number | undefined {
   try {
     return sequence[$.shownAt](sequence[$.standIn](sequence[$.known](id)))

@@ -149,8 +149,8 @@ export class BlockWriter {
 
   /**
    * Moves lines until the display order is `wanted`. A split or join can separate a line from its move targets or split
-   * a container. `keepWhole` then reorders concurrently inserted lines, even moved ones. It leaves lines alone if they
-   * were moved one after another, so each retry moves a wider range around the first misplaced line.
+   * a container. `keepWhole` then reorders concurrently inserted lines, even moved ones, unless they were moved one
+   * after another. Each retry therefore moves a wider range around the first misplaced line.
    */
   #restore(wanted: readonly number[]): void {
     for (let reach = 0; reach < 2 * wanted.length; reach = 2 * reach || 1) {
@@ -209,7 +209,7 @@ export class BlockWriter {
         gapsBetween(units, wanted).map((gap) => ({ ...gap, isRewritten })),
         units,
       )
-    // Moves do not change stored positions.
+    // Moves do not change stored positions, so `present` stays valid for the edits below.
     if (moves.length > 0) this.#moveAll(moves, present, around.former)
     const edits = gaps.flatMap((gap) => this.#editsFor(gap, present, around))
     // Apply edits from last to first, so that positions stay valid. At equal positions, delete first.
@@ -276,8 +276,8 @@ export class BlockWriter {
   }
 
   /**
-   * If a block has no closing tombstone, text typed concurrently at its end can land after the new blocks. Adding a
-   * deleted block there turns such text into a separate paragraph in its original container.
+   * Adds a deleted block after newly inserted blocks. If the block before them has no closing tombstone, text typed
+   * concurrently at its end can land there. Such text then becomes a separate paragraph in its original container.
    */
   #keepOut(position: number, { inside = '' }: StoredBlock): void {
     addHidden(this.#text, undefined, position, (from) =>

@@ -26,7 +26,7 @@ export const anchoring: Anchoring = {
       const { value = null, timeMicros = 0 } = formats.writes(key)[0] ?? {}
       const now = rewritten(text as Text, key, value)
       if (now === value) continue
-      // Keep the timestamp, which orders overlapping formats. Remove the old entry first, as it could win the tie.
+      // Keep the timestamp, which orders overlapping formats. Remove the old entry so it cannot beat the new one.
       formats.remove(key)
       formats.setLww(key, now, { timeMicros })
     }

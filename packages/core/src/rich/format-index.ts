@@ -140,7 +140,7 @@ export class FormatIndex {
   #move(): void {
     const beside = new Set<Format>()
     for (const edit of this.#edits) for (const format of this.#formats.shift(edit)) beside.add(format)
-    // A format anchored to restored text may jump across lines, which must then be invalidated.
+    // Resolve all anchors again: a format on restored text may have moved to other lines, which need invalidating.
     if (this.#hasCopies) for (const format of this.#formats.all()) this.#placeAgain(format)
     for (const format of beside) {
       place(format, this.text)

@@ -1,4 +1,4 @@
-/** Reads the blocks that a line of the text holds. */
+/** Converts a line of the stored text, and the formats that cover it, into blocks. */
 import type { JsonValue } from '../codec/json.ts'
 import type { Text } from '../types/text.ts'
 import { type Attributes, PARAGRAPH, type Run } from './blocks.ts'

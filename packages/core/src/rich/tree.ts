@@ -93,7 +93,7 @@ export function fromTree(
   const add = (node: RichNode, inside: readonly Wrapper[]): void => {
     const { content = [] } = node
     const { type, attrs } = headOfNode(node)
-    // BlockNote's images are blocks, each alone in its container.
+    // Treat every child of a BlockNote `blockContainer` as a block, including images.
     const hasBlocks = content.some((child) => type === 'blockContainer' || !isInline(child.type))
     if (hasBlocks && !content.some((child) => child.type === 'text')) {
       const wrapper = { ref: node, type, attrs }

@@ -36,7 +36,7 @@ function divided(old: string, { at, count, inserted }: TextChange, pattern: RegE
   })
 }
 
-/** Long texts are first divided at the tokens that occur exactly once in both texts, as in patience diff. */
+/** Diffs two token lists. Long lists are first split at tokens that occur once in each, as in patience diff. */
 function gapsOfAnySize(old: readonly string[], next: readonly string[]): Gap[] {
   const anchors = old.length * next.length > PAIRS_MAX ? uniquePairs(old, next) : []
   return [...anchors, [old.length, next.length] as const].flatMap(([end, nextEnd], i) => {

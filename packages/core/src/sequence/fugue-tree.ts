@@ -40,7 +40,7 @@ export class FugueTree {
     this.ids = new IdIndex(this.spans)
   }
 
-  /** Splits a span so that the id at offset `at` is on its edge and can take a child on `side`. Returns its span. */
+  /** Splits a span if needed, so that the id at offset `at` can take a child on `side`. Returns that id's span. */
   expose(row: number, at: number, side: number): number {
     if (side === RIGHT) {
       if (at + 1 < this.spans.count(row)) this.#cut(row, at + 1)

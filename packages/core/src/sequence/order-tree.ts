@@ -207,7 +207,7 @@ export class OrderTree {
     return sibling
   }
 
-  /** Puts a new node above the topmost one. */
+  /** Adds a level to the tree by creating a new root node. */
   #raise(): void {
     const above = this.#create()
     const nodes = this.#nodes

@@ -128,8 +128,8 @@ export class TreeEdits {
   }
 
   /**
-   * Whether `mark` replaces a node's deletion mark. A child or a concurrent edit can keep a deleted node visible. If
-   * another user deletes the node again, their mark replaces the first one, and their undo restores the first one.
+   * Whether `mark` replaces a node's deletion mark. A deleted node can stay visible through a child or concurrent edit,
+   * so a second user can delete it again. That deletion replaces the original mark, and undoing it restores the mark.
    */
   #replacesMark(id: string, mark: Mark): boolean {
     if (!mark) return false
@@ -190,8 +190,8 @@ export class TreeEdits {
   }
 
   /**
-   * Whether another user edited a node after it was recorded as absent, and a local change has since overwritten that
-   * user's presence write.
+   * Whether another user has edited a node since `state` recorded it as absent. Detects only edits whose presence write
+   * was later overwritten by a local change.
    */
   #isTakenOver(state: Showing): boolean {
     const [id, isPresent] = state

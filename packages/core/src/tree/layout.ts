@@ -216,7 +216,7 @@ export class TreeLayout {
   #addMove(moves: Map<TreeNode, Standing>, node: TreeNode, parent: TreeNode, slot: number): void {
     const isPresent = this.isPresent(node.id)
     if (node.parent === parent && node.slot === slot) {
-      // A node that its children already keep visible needs no update when it becomes present.
+      // If the node is already visible through its children, set the flag directly. No move is needed.
       if (isPresent && node.shows) node.isPresent = true
       if (isPresent === node.isPresent) return
     }

@@ -7,7 +7,7 @@ import type { TreeEdits } from './edits.ts'
 import type { TreeJson } from './json.ts'
 import type { TreeNodes } from './nodes.ts'
 
-// Operations of earlier releases that the engine no longer has.
+// Register stubs for methods of earlier releases that have been removed.
 for (const name of [
   'addRecord',
   'checkDepth',

@@ -5,8 +5,8 @@ import type { TreeNode } from '../types/tree-shape.ts'
 import { subtree } from './walks.ts'
 
 /**
- * Pins the nodes that are not at their latest placement, for example because that parent was purged. They would
- * otherwise jump back when the parent is recreated. Call before rewriting a tree.
+ * Pins each displaced node to its current parent. A node is displaced if, for example, its latest parent was purged.
+ * Without pinning, it would jump back when that parent is recreated. Call before rewriting a tree.
  */
 export function pinPlaces(tree: Tree<unknown>): void {
   const nodes = tree[$.nodes]

@@ -12,7 +12,7 @@ export type ValueJson<E> = AsType<E> extends infer V extends JsonValue ? V : Jso
 /** Converts an interface to an equivalent mapped type. */
 type AsType<E> = E extends JsonValue ? E : E extends object ? { [K in keyof E]: AsType<E[K]> } : E
 
-/** The JSON of a struct field or map value. Excludes the null of an unwritten register, which is omitted. */
+/** The JSON type of a struct field or map value. Unwritten registers are omitted, so they do not add `null`. */
 export type MemberJson<H> = H extends LwwRegister<infer T> ? T : ElementJson<H>
 
 /** The type that a map returns for a key: a plain value, or a container's handle. */

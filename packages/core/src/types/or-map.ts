@@ -150,7 +150,7 @@ export class OrMap<
 
   /**
    * Returns all concurrent writes of a plain value under a key, winner first. If a replica removes the winner without
-   * having seen the next write, that one becomes visible. O(1) for a single write.
+   * having seen the runner-up, the runner-up becomes visible. O(1) for a single write.
    */
   writes(key: string): KeyWrite[] {
     const { actors } = this[$.place].site

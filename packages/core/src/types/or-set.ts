@@ -106,7 +106,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     const { site } = this[$.place]
     return this.#table.dotsOf(row).filter((dot) => {
       if (!sees(site, dot)) return true
-      // Allocate the dot only here, because a removal that removes nothing is not a change.
+      // Allocate a dot only when something is removed, so that a no-op does not create a change.
       site.mark()
       if (!isPrivate(site, dot)) this.#gone.push(dot)
       return false

@@ -94,7 +94,7 @@ export class Slots {
     for (const slots of this.#byTag.values()) yield* slots.values()
   }
 
-  /** Empties all entries, and drops those made after the first `madeMax` containers. */
+  /** Empties all entries, and drops those whose creation index (`born`) is at least `madeMax`. */
   clear(madeMax: number): void {
     for (const [tag, slots] of this.#byTag) {
       for (const [key, { state, child, born }] of slots) {

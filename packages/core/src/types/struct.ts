@@ -262,7 +262,7 @@ export class Struct extends LazyContainer implements Parent {
     const count = reader.count(3)
     const fresh: Field[] = []
     const steps: Apply[] = []
-    // Merge fields that a full state omits as empty. This removes any content that the state's author had seen.
+    // Treat fields missing from a full state as empty, so the merge removes content that its author had seen.
     const shown = input.context && this.#fields.size > 0 ? new Set<Container>() : undefined
     const order = new ListOrder(reader, input.context !== undefined)
     for (let left = count; left > 0; left -= 1) {

@@ -39,7 +39,7 @@ export class Standings {
   readonly #site: Site
   /** For each node, how many of its newest placements are skipped to break cycles. */
   readonly #passes = new Map<string, number>()
-  /** For each displaced node, the members of the cycles that it broke. */
+  /** For each node displaced to break cycles, the members of those cycles. */
   readonly #circles = new Map<string, Set<string>>()
   /** For each cycle member, the nodes that were displaced to break its cycles. */
   readonly #gaveWay = new Map<string, Set<string>>()

@@ -147,7 +147,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
     }
   }
 
-  /** Nodes that undo keeps because others have edited them since. @internal */
+  /** Returns the ids of the nodes that undo must keep because other users have edited them. @internal */
   [$.spared]([does, id]: Inverse): readonly string[] {
     return does === 'unmake' && this[$.edits].isKept(id as string) ? [id as string] : []
   }

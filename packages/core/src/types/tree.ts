@@ -186,7 +186,7 @@ export class Tree<N = Struct> extends TreeState {
 
   /** Returns the deleted nodes, except those that `restore` would restore along with a deleted ancestor. O(n). */
   deleted(): N[] {
-    // No patch reports what happens to deleted nodes, so a selector must run after every change.
+    // Make the calling selector depend on the whole document: changes to deleted nodes emit no patches.
     this[$.place].site.onRead?.(rootOf(this))
     return Array.from(this[$.shape].all())
       .filter(

@@ -108,7 +108,7 @@ export interface DocumentRecord {
   readonly anchors?: Readonly<Record<string, string | null>>
   /** The last version returned by `get` or `pull`. Responses to writes advance `base` but not this. */
   readonly told?: Base
-  /** The resulting version and modified parts of this client's writes accepted since the entries were queued. */
+  /** The version reached, and the parts modified, by this client's writes accepted while others were queued. */
   readonly own?: { readonly base: Base; readonly touched: readonly string[] }
 }
 

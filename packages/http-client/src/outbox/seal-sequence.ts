@@ -39,7 +39,7 @@ class Draft {
   /** The element ids as the server will see them. Undefined once a position could not be determined. */
   #ids: string[] | undefined
   readonly #created = new Map<string, JsonValue>()
-  /** Set after a delete by index while ids were unknown: it may have removed elements that this request inserts. */
+  /** Whether a delete by index, added while ids were unknown, may have removed elements this request inserts. */
   #isVague = false
   /** The last element of the previous insertion. An insertion right after it is merged into that operation. */
   #end: string | undefined

@@ -11,7 +11,7 @@ export interface Writer {
 
 function settled(write: Promise<void>): Promise<void> {
   return write.catch(() => {
-    // The error is reported to the callers of the failed write, and to later callers through `broken`.
+    // Ignore the error: callers of the failed write receive it, and later callers get it through `broken`.
   })
 }
 

@@ -69,7 +69,7 @@ export function buildView(record: DocumentRecord | undefined, entries: readonly 
         try {
           applyToView(view, stamped(entry.type, op, entry.micros), entry.uid + index, record?.anchors)
         } catch {
-          // The operation has become invalid, e.g. others depleted a bounded counter. The server will report it.
+          // Skip operations that became invalid, e.g. on a depleted bounded counter. The server will report them.
         }
       }
     }

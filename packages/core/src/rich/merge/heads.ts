@@ -30,7 +30,7 @@ export function changedHead(former: TimedHead, next: NodeHead, now: number): Jso
   return { ...headOf(next), times: timesAfter({ ...former, attrs: flat(former) }, flat(next), now) }
 }
 
-/** Returns the item type that matches a list, in case the item was added while the list's type was changed. */
+/** Returns the item type that matches a list. An item added concurrently with a list type change may not match. */
 export function typeInside(list: TimedHead | undefined, { type }: NodeHead): string {
   const [, kind] = (list?.times[TYPE] && /^(task|bullet|ordered)_?list$/i.exec(list.type)) || []
   return kind ? type.replace(/^(task|list)(?=_?item$)/i, kind === 'task' ? kind : 'list') : type

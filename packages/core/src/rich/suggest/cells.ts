@@ -56,7 +56,7 @@ function isTableReplaced(own: OwnFormatting, added: readonly Block[]): boolean {
   })
 }
 
-/** The number of blocks that lie in a container. */
+/** Counts the blocks inside a container, at any depth. */
 const countIn = (blocks: readonly Block[], id: string): number =>
   blocks.filter(({ inside }) => inside.some(({ ref }) => ref === id)).length
 

@@ -63,7 +63,7 @@ function attributeChanges(
 const cellsIn = (blocks: readonly Block[]): Map<unknown, Wrapper> =>
   new Map(blocks.flatMap(cellsAround).map((cell) => [cell.ref, cell]))
 
-/** Returns the invariants of a cell merge or split: the total area of the cells, and their text. */
+/** Returns the total area and the text of the cells. Merging or splitting cells changes neither. */
 const contentOf = (blocks: readonly Block[]): JsonValue => [
   Array.from(cellsIn(blocks).values(), spanOf).reduce((sum, [height, width]) => sum + height * width, 0),
   blocks.map(unitsOf).filter(Boolean).sort(),

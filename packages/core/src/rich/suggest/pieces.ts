@@ -148,8 +148,8 @@ function cursorOutside(
 }
 
 /**
- * A suggested move inserts a copy of the block. The returned function strips suggested deletions from such copies.
- * Otherwise that text would remain after all suggestions are accepted.
+ * Returns a function that prepares the block copies inserted by a suggested move. It strips text that is suggested for
+ * deletion, which would otherwise survive in the copy after all suggestions are accepted.
  */
 function accepting(text: RichText, originals: readonly PlacedBlock[]) {
   const struck = originals.length < 2 ? [] : suggestedRanges(RichIndex.of(text.parts).suggested, STRUCK)

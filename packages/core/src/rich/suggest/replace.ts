@@ -118,8 +118,8 @@ function withNamedContainers(text: RichText, { pairs }: Change, wanted: readonly
 }
 
 /**
- * An existing block keeps its type until a suggestion is accepted, whereas new blocks get theirs immediately. If the
- * minimal diff would reuse an existing block for an image, cell or heading, returns a better range to replace.
+ * Returns a better range to replace if the minimal diff would reuse an existing block for an image, cell or heading. A
+ * reused block keeps its old type until the suggestion is accepted, whereas a new block gets its type immediately.
  */
 function rangeToReplace(
   { text, by }: Writers,
@@ -188,7 +188,7 @@ function besideOther(
   return suggestBlocks(writers, [first, end], [{ type: 'paragraph', inside: [], runs: [] }], options)
 }
 
-/** Whether a move has separated a block's start marker, in the stored text, from the block displayed before it. */
+/** Whether a move has separated a block from `former` in the stored text, although they are adjacent on screen. */
 const hasBorderApart = ({ parts }: RichText, { from }: PlacedBlock, former: PlacedBlock): boolean =>
   from > 0 && from !== former.to + 1 && parts.text.slice(from - 1, from) === MARKER
 

@@ -64,7 +64,7 @@ export interface ContainerChange {
   readonly label?: Label | undefined
 }
 
-/** The formats of a rich text that are suggestions. */
+/** Reads and writes the formats that store a rich text's suggestions. */
 export class StoredSuggestions {
   /** The result of `storedView()`. All positions in this class are indices in the stored text. */
   readonly text: RichText
@@ -123,7 +123,7 @@ export class StoredSuggestions {
     this.clear(name, ranges)
   }
 
-  /** Extends a suggestion that this replica has written, or writes another one with the same name. */
+  /** Writes a suggestion over a range. Extends this replica's matching format if one touches the range. */
   write(name: string, value: SuggestionValue, from: number, to: number): void {
     const { site } = this.text.parts.text[$.place]
     const me = shortName(site.actors.id(SELF))

@@ -164,7 +164,7 @@ export class Suggesting {
     }
   }
 
-  /** The blocks between two positions, with their indices in the stored text. */
+  /** Returns the blocks between two positions. Their `from` and `to` are indices in the stored text. */
   #blocksAt(from: number, to: number): PlacedBlock[] {
     const ends = [from, to].map((position) => this.#positions.blockAt(position))
     return this.#text.slice(Math.min(...ends), Math.max(...ends) + 1)

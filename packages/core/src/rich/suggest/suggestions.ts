@@ -139,7 +139,7 @@ export class Suggestions {
     const blocks = block || mayBeLoose ? index.blocks() : []
     const retyped = block && retypedBy(blocks, ranges)
     for (const [i, { from, isLoose }] of blocks.entries()) {
-      // Rewrite a deleted block to restore its start marker, or it would stay in the container that its deletion set.
+      // Rewriting a deleted block restores its start marker. Without one, its deletion format fixes its container.
       if (retyped ? retyped.has(from) : isLoose && covers(ranges, from - 1))
         text.replace(
           i,

@@ -57,7 +57,7 @@ function alignedBlocks(table: Table, candidates: readonly ReadonlyMap<string, Ce
 
 const longest = <T>(lists: readonly T[][]): T[] => lists.reduce((a, b) => (b.length > a.length ? b : a), [])
 
-/** Maps rows or columns to new indices. Each follows the majority of its cells, or else its predecessor. */
+/** Maps rows or columns to new indices, by majority vote of their cells. Unmatched ones follow their predecessor. */
 function lineRanks(pairs: readonly Pair[], axis: Axis, count: number): Map<number, number> {
   const votes = new Map<number, number[]>()
   for (const [present, wanted] of pairs) pushTo(votes, present.start[axis], wanted.start[axis])

@@ -53,7 +53,7 @@ function arrange({ path, blocks }: Table, grid: Grid, { rows, width, claims }: L
   )
   return beginning.flatMap((cells, top) =>
     cells.flatMap((cell) => {
-      // A row in which no cell starts has no blocks, and so is not displayed.
+      // Count only rows in which a cell starts. Other rows have no blocks and are not displayed.
       const height = beginning.slice(top, top + cell.span[ROWS]).filter(({ length }) => length > 0).length
       const around = [...path, rows[top] as Wrapper, resized(cell.wrapper, height, cell.span[COLUMNS])]
       return cell.blocks.map((block) => ({ ...block, inside: [...around, ...block.inside.slice(around.length)] }))

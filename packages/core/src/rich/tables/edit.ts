@@ -42,7 +42,7 @@ export function editTables(
     const former = existing.has(grid.id) ? before.get(grid.id) : NO_LINES
     const lines = grid.isWhole ? writeLabels(containers, grid, former) : former
     for (const line of lines?.flat() ?? []) deleted.delete(deletedKey(grid, line))
-    // A table that the user has made irregular is displayed as stored.
+    // If the table is no longer rectangular, remove its column fingerprints so that it is displayed as stored.
     if (!grid.isWhole) for (const row of grid.rows) containers.remove(columnsKey(row))
   }
   for (const key of deleted) containers.setLww(key, true)

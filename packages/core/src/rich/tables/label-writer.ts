@@ -30,8 +30,8 @@ export function writeLabels(map: OrMap, grid: Grid, former?: Label): Label {
   const known = new Set((former ?? lines).flat())
   for (const line of lines.flat()) {
     const key = deletedKey(grid, line)
-    // First flag a new row or column as deleted. Undo then restores the flag, which also hides empty cells that others
-    // added.
+    // Set the deleted flag of a new row or column, then clear it. Undo sets the flag again, which also hides any empty
+    // cells that other users added.
     if (!known.has(line)) update(map, key, true)
     if (map.getLww(key)) map.setLww(key, false)
   }

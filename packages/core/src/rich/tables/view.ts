@@ -35,7 +35,7 @@ export interface ArrangedBlock extends Block {
 type Arrangement = readonly ArrangedBlock[] | undefined
 
 interface Cached {
-  /** The cache key from `stateOf`. The same array is kept as long as only the text of blocks changes. */
+  /** The cache key from `stateOf`. Its identity is stable across edits that change only text. */
   readonly state: readonly unknown[]
   readonly blocks: Arrangement
   /** The versions of the stored blocks; empty if no table needs rearranging. */
