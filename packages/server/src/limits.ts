@@ -31,7 +31,7 @@ const ownServerLimits = {
   keysRefreshMs: 2_000,
 } as const
 
-/** Limits added later. They are optional in `ServerLimits` for backward compatibility. */
+/** Limits that are optional in `ServerLimits`, so that code written before they existed still compiles. */
 const laterServerLimits = {
   /** How long sessions and streams stay open after their token expires, so that the client can renew it. */
   tokenGraceMs: 30_000,

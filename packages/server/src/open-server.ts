@@ -15,7 +15,7 @@ type Source<Url, Open> = { readonly url: Url; readonly open?: never } | { readon
 
 export interface OpenServerOptions extends Omit<BackendOptions, 'store' | 'files'> {
   readonly store: Source<StoreUrl, Store>
-  /** Default: next to the store if it has a URL. Otherwise files are disabled. */
+  /** The file storage. Defaults to a location next to `store.url`; without that URL, files are disabled. */
   readonly files?: Source<FilesUrl, FileStore> | undefined
   /** Environment variables with the credentials for `files`. */
   readonly variables?: Variables

@@ -25,7 +25,7 @@ export interface SyncApp extends Pick<App, 'fetch' | 'load'> {
   farewell(): Promise<void>
   /** Drops every session. */
   terminate(): void
-  /** @param clean whether everything in progress has finished */
+  /** Shuts the application down. `clean` says whether all work in progress has finished. */
   close(clean: boolean): Promise<void>
 }
 

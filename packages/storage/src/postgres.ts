@@ -55,7 +55,7 @@ export interface PostgresStoreOptions {
 
 const platformWait: Wait = async (ms, signal) => {
   await delay(ms, undefined, signal && { signal }).catch(() => {
-    // The signal has cut the wait short, which is not a failure.
+    // Ignore the abort error: the signal only ends the wait early.
   })
 }
 

@@ -9,7 +9,7 @@ export interface BackoffRange {
 /** Caps the exponent so that the delay cannot overflow to `Infinity`. */
 const DOUBLINGS_MAX = 30
 
-/** @param failures the number of consecutive failures minus one, so 0 returns `minMs`. */
+/** Returns the retry delay. `failures` is the number of consecutive failures minus one, so 0 returns `minMs`. */
 export function backoffMs(failures: number, { minMs, maxMs }: BackoffRange): number {
   return Math.min(maxMs, minMs * 2 ** Math.min(failures, DOUBLINGS_MAX))
 }

@@ -1,6 +1,6 @@
 /**
- * Finds an HTTP request's text that concurrent edits displaced, either into a block inserted at the same position or
- * with a cell that changed columns. No client is typing that text, so it is safe to rewrite it where it belongs.
+ * Finds text that an HTTP request wrote and concurrent edits displaced: it ended up in a block inserted at the same
+ * position, or its cell changed columns. No client is typing that text, so it is safe to rewrite it where it belongs.
  */
 import type { Run } from '@joinery/core'
 import { emptyCells } from '../rich-text/empty-cells.ts'
@@ -40,7 +40,7 @@ function isOfRequest(unit: number, { base, author, merged, isServer }: Moments):
   return isUnseen && isServer(merged.actorOf(unit))
 }
 
-/** Returns a function that finds the line of `merged` where a character written by a request belongs. */
+/** Returns a function that maps a character written by a request to the line of `merged` where it belongs. */
 function homesIn({ base, author, server, merged }: Moments): (line: Line, unit: number) => Line | undefined {
   const successors = emptyCells(base, author)
   return (line, unit) => {

@@ -17,7 +17,7 @@ export class RichTextWatch {
     this.#doc = doc
   }
 
-  /** Watches the changes that a function applies. */
+  /** Runs `apply` and records the rich text edits that it makes to the document. */
   during<R>(apply: () => R): R {
     const end = this.#doc.subscribe(({ header, patches }) => {
       if (header !== undefined) for (const patch of patches) this.#note(header, patch)

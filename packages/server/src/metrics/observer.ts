@@ -22,7 +22,7 @@ export type StoreRead = 'head' | 'log' | 'snapshot' | 'documents' | 'tenant_log'
 export interface ServiceObserver {
   /** An operation ended. */
   operation(operation: OperationName, outcome: OperationOutcome, seconds: number): void
-  /** Changes were stored in one commit, all in one document. */
+  /** Reports a commit that stored one or more changes to a single document. */
   stored(door: 'http' | 'session', changes: number, seconds: number, type?: DocumentType): void
   storeRead(read: StoreRead, seconds: number): void
   /** Time from the arrival of a session's changes until they were stored and published. */

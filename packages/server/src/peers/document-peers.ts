@@ -25,7 +25,7 @@ export interface DocumentPeersOptions {
   readonly network: PeerNetwork
   readonly store: Store
   readonly lease?: Pick<AccessLease, 'isValid'> | undefined
-  /** Getters, because these objects are created later, but before the first message arrives. */
+  /** These are getters because their targets do not exist yet. They are created before the first message arrives. */
   readonly registry: () => DocumentRegistry
   readonly writes: () => Parameters<typeof carryOut>[0]
   readonly isDraining: () => boolean
@@ -95,7 +95,7 @@ export class DocumentPeers implements Peers, PeerEvents {
       homeFor: ({ payload }) =>
         payload.length > messageBytesMax / 2 || isSnapshot(payload) || document.isLost ? undefined : this.#homeOf(key),
       forward: (server, submission) => this.#forward(server, key, submission),
-      // Only the server that writes the document needs it in memory.
+      // Evict the document: only the server that writes it needs it in memory.
       onMoved: () => void registry().locked(key, async () => registry().drop(key)),
     })
     return async (submission) => {

@@ -61,7 +61,7 @@ export class EditRoute {
         if (this.#home === home) this.#settle(next, () => next.resolve(verdict))
       },
       () => {
-        // `forward` has logged the failure. The edits are stored here instead.
+        // Fall back to storing the pending edits locally. `forward` has already logged the failure.
         if (this.#home !== home || !this.#open.has(next)) return
         this.#home = undefined
         for (const each of this.#open) this.#store(each)

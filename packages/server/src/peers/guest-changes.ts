@@ -71,7 +71,7 @@ export class GuestChanges {
         this.#options.soon(() => document.release())
       },
       () => {
-        // The caller gets the error from `opened`.
+        // Only clean up here: the caller gets the error from `opened`.
         this.#opening.delete(name)
       },
     )

@@ -18,7 +18,7 @@ export interface Invitation {
   readonly expiresAt: string
   /** SHA-256 of the token, hexadecimal. */
   readonly hash: string
-  /** The invitation's creator. Absent if the caller acted for the whole tenant. */
+  /** The invitation's creator. Absent if the creator acted for the whole tenant. */
   readonly by?: string | undefined
   /** Absent in invitations created by older releases. */
   readonly maker?: InvitationMaker | undefined
@@ -29,6 +29,6 @@ export interface InvitationMaker {
   readonly key?: string | undefined
   /** The role of the creator's key or token. */
   readonly role?: Role | undefined
-  /** The creator's groups that owned the document. Absent if the caller acted for the whole tenant. */
+  /** The groups through which the creator owned the document. Absent if the creator acted for the whole tenant. */
   readonly groups?: readonly string[] | undefined
 }

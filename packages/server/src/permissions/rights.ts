@@ -66,8 +66,8 @@ export class Rights {
   }
 
   /**
-   * Records that the principal resent lost content. If a revocation may have been lost as well, suspends the doubtful
-   * grants and returns the result. Must be called before `applied`.
+   * Records that the principal resent lost content. If a revocation may have been lost too, suspends the affected
+   * grants and returns the remaining and suspended ones. Must be called before `applied`.
    */
   recovered(principal: Principal, { mayLackGrants, hasWritten }: Recovered): Closed | undefined {
     const { permissions, document, grants, suspended } = this.#options

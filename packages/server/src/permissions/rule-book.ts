@@ -4,7 +4,7 @@ import { SharedValues, type SharedValuesOptions } from '../values/shared-values.
 import { type RuleKey, type TenantRule, type TenantRules, unknownRules } from './tenant-rules.ts'
 
 export interface RuleBook extends TenantRules {
-  /** Replaces the rule for the same documents and people, or adds one. Throws `LIMIT_EXCEEDED`. */
+  /** Adds a rule, replacing any with the same `documents` and `who`. Throws `LIMIT_EXCEEDED`. */
   set(tenant: string, rule: TenantRule): Promise<void>
   /** Removes a rule. Returns false if it does not exist. */
   remove(tenant: string, rule: RuleKey): Promise<boolean>

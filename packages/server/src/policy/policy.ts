@@ -34,8 +34,8 @@ export type PolicyRequest =
       readonly fields: readonly string[] | 'all'
     })
   /**
-   * Resending, as a snapshot, changes that the server lost when it was restored from a backup. The snapshot also
-   * contains other authors' changes, which the server cannot verify.
+   * Uploading a snapshot to recover changes that the server lost in a restore from backup. The snapshot also contains
+   * other authors' changes, which the server cannot verify.
    */
   | (OfDocument & { readonly action: 'recover'; readonly type: DocumentType; readonly bytes: Uint8Array })
   | (OfDocument & { readonly action: 'delete' })

@@ -11,7 +11,7 @@ export interface WriteContext extends OperationContext {
   readonly past: Past | undefined
   /** Whether a scalar under a new map key is stored as a plain value instead of taking the type of its siblings. */
   readonly addsPlain?: boolean
-  /** Set if the value results from a JSON Patch, where equal content does not imply the same list element. */
+  /** Where each list element came from. Set for a JSON Patch, where equal content does not imply the same element. */
   readonly lineage?: Lineage
 }
 

@@ -10,7 +10,7 @@ export interface Trace {
   readonly json?: JsonValue | undefined
   readonly container?: Container | undefined
   readonly home?: { readonly parent: Trace; readonly step: string | number } | undefined
-  /** The children after the steps applied so far. Created when a step first traverses this value. */
+  /** The value's children, as patched so far. Created when a patch step first traverses this value. */
   parts?: Trace[] | Map<string, Trace> | undefined
 }
 

@@ -43,7 +43,7 @@ const pathTypes = (context: WriteContext): PathTypes => ({
   },
 })
 
-/** Whether `ormap` in a request refers to a record. GET shows both as objects, and a new map would hide the record. */
+/** Whether to treat the requested type `ormap` as a record. They look alike in GET; a new map would hide the record. */
 function meansRecord(parent: Container, step: JsonValue, context: WriteContext): boolean {
   if (typeof step !== 'string' || !(parent instanceof Struct || parent instanceof OrMap)) return false
   const present = childOf(parent, step)

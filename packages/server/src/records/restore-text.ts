@@ -19,7 +19,7 @@ function gapsOf(target: Text, source: Text): Gap[] {
   let [end, wantedEnd] = [now.length, then.length]
   for (let to = then.length; to >= 0; to -= 1) {
     const index = to === 0 ? -1 : indices[to - 1]
-    // Restored copies of characters can be out of order, unlike their originals, so skip those.
+    // Skip characters that are missing or out of order. Only restored copies can be out of order.
     if (index === undefined || index >= end || now[index] !== then[to - 1]) continue
     const [present, wanted] = [now.slice(index + 1, end), then.slice(to, wantedEnd)]
     if (present !== wanted) gaps.push({ from: index + 1, to, present, wanted })

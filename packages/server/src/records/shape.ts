@@ -19,7 +19,7 @@ const SEARCHED_MAX = 1000
 
 interface Search {
   readonly examples: Examples
-  /** The container where the search starts. Records start from their collection, so siblings share results. */
+  /** The container where the search starts. For a record, this is its collection, so that siblings share results. */
   readonly origin: Container
   /** Whether the search stopped at `SEARCHED_MAX` and skipped elements. */
   isPartial: boolean

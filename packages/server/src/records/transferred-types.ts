@@ -11,7 +11,7 @@ import { type ContentType, JSON_TYPES, specFor, takes, typeOf } from './types.ts
 
 type Step = string | number
 
-/** The field that contains a list or map, and the nesting depth within it. */
+/** The location of a list or map: its enclosing field and its nesting depth in that field. */
 interface Position {
   readonly field: Container
   readonly name: Step | undefined

@@ -188,7 +188,7 @@ export function insertElement(list: Rga, index: number, { type, value, shape }: 
 
 function writeMap(map: OrMap, members: JsonObject, shape: Shape, context: WriteContext): void {
   const removed = map.keys().filter((key) => !Object.hasOwn(members, key))
-  // Infer storage only inside records and lists. Existing clients read other maps with `getLww` after PUT.
+  // Infer storage only for maps in records or lists. Existing clients read other maps with `getLww` after PUT.
   const storage = isInElement(map) ? shape.storage : 'unknown'
   for (const [key, value] of Object.entries(members)) {
     const found = below(map, key)

@@ -68,7 +68,7 @@ export function keyOf(flat: FlatText, { block, start, end }: Line): string {
   return JSON.stringify([block.type, embeds, kindOf(block)]) + flat.text.slice(start, end)
 }
 
-/** Distinguishes blocks without text. Headers count as cells, since Markdown gives every table a header row. */
+/** Returns a key that tells textless blocks apart. Headers count as cells, as Markdown tables always have a header. */
 function kindOf(block: Block): unknown {
   if (isLeaf(block)) return [block.type, addressOf(block)]
   return isBlank(block) && [block.inside.at(-1)?.type.replace(/^table.*/, 'cell')]
@@ -86,7 +86,7 @@ const isWord = ({ text }: Token): boolean => !/^[\s\p{P}]/u.test(text)
 const keyOfToken = ({ key }: Token): string => key
 const inLine = (tokens: readonly Token[], line: Line | undefined): Token[] => tokens.filter((one) => one.line === line)
 
-/** Whether `whole` appears to have been split, because the first of the two lines is a proper prefix of it. */
+/** Whether `whole` appears to have been split into `part` and `rest`: `part` must be a proper prefix of `whole`. */
 function isSplit(whole: Tokenized | undefined, [part, rest]: readonly Tokenized[]): boolean {
   if (whole === undefined || part === undefined || rest === undefined) return false
   return part.tokens.length < whole.tokens.length && part.tokens.every(({ key }, i) => key === whole.tokens[i]?.key)

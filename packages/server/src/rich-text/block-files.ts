@@ -1,4 +1,4 @@
-/** Markdown and HTML show BlockNote's files, videos and audio as links. */
+/** Restores BlockNote's file, video and audio blocks, which Markdown and HTML render as links. */
 import type { Block, RichNode } from '@joinery/core'
 import { addressOf } from './block-kinds.ts'
 

@@ -7,7 +7,7 @@ const CELL = /^table(?:Cell|Header|_cell|_header)$/
 const ITEM = /^(?:list|task)(?:Item|_item)$/
 
 /**
- * Converts standalone images to blocks. Stored images keep their form (block or inline); new images follow them.
+ * Converts standalone images to blocks. Stored images keep their form; new ones are blocks if any stored image is.
  * @param byDefault whether images are blocks if the stored text has no images.
  */
 export function withBlockImages(nodes: readonly RichNode[], stored: readonly Block[], byDefault: boolean): RichNode[] {

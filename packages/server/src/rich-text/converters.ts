@@ -30,7 +30,7 @@ export function writeRichText(stored: Struct, seen: Struct | undefined, content:
   const format = FORMATS.find((name) => Object.hasOwn(content, name)) as Format
   const target = richTextOf(stored)
   settleTables(target)
-  // If the text was and still is empty, use it as its own merge base, so that the content goes into its first block.
+  // If both versions are empty, use `target` as the merge base, so that the content goes into its first block.
   const base =
     seen === stored || target.length + (seen ? richTextOf(seen).length : 0) === 0 ? target : seen && richTextOf(seen)
   const blocks = [...target.blocks(), ...(base === target ? [] : (base?.blocks() ?? []))]

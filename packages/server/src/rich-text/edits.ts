@@ -82,8 +82,8 @@ function deleteIn(versions: Versions, line: Line, isKept: (unit: number) => bool
 }
 
 /**
- * Returns the unrendered characters of `current` that must be deleted: the rest of a collapsed run of spaces that was
- * deleted, and anything hidden in a block converted to code (code blocks allow no nodes and show every space).
+ * Returns the unrendered characters to delete from `current`. Deleting a space also deletes the spaces collapsed into
+ * it. Converting a block to code deletes its hidden content, as code blocks allow no nodes and show every space.
  */
 function leftovers(versions: Versions, kept: Int32Array): number[] {
   const { base, shown, sent } = versions
@@ -99,7 +99,7 @@ function leftovers(versions: Versions, kept: Int32Array): number[] {
   })
 }
 
-/** Whether to skip this line when joining the blocks around it, for example a video that was not rendered. */
+/** Whether a join of two blocks skips this line: it is blank and absent from `sent`, like an unrendered video. */
 export const isPassed = (line: Line, kept: Int32Array): boolean => kept[line.start] === NONE && isBlank(line.block)
 
 /** Keeps a deleted block marker if its remaining text would otherwise be joined to a block without text. */

@@ -1,4 +1,4 @@
-/** The converters need a Markdown and an HTML parser, so only a request with rich text loads them. */
+/** Loads the rich text converters on demand, because they pull in a Markdown parser and an HTML parser. */
 import type * as converters from './converters.ts'
 
 export type Converters = typeof converters

@@ -120,7 +120,7 @@ class Builder {
     return { type: head.type, attrs: head.attrs ?? {}, inside, runs: [], unchanged, isNew: false }
   }
 
-  /** Locates this line's block in `sent`. For a line split off concurrently, locates the original block. */
+  /** Returns an index into this line's block in `sent`. A line split off concurrently maps to its original block. */
   #originOf(line: Line): number {
     const { kept } = this.#edits
     const text = this.#versions.isAdded(line) ? contentOf(line).find((unit) => kept[unit] !== NONE) : undefined
@@ -128,8 +128,8 @@ class Builder {
   }
 
   /**
-   * Locates the block in `sent` whose wrappers this line inherits. For a line added concurrently to the previous line's
-   * container, that is the block holding its text, or else the previous line's block if the types match.
+   * Locates the block in `sent` whose wrappers this line inherits. A line added concurrently to the previous line's
+   * container uses the block that holds its text. Failing that, it follows the previous line if their types match.
    */
   #leaderOf(line: Line): number {
     const versions = this.#versions

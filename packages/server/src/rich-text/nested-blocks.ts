@@ -40,7 +40,7 @@ function withUniqueId(path: Path, before: Path, ids: Set<unknown>): Path {
   return path
 }
 
-/** Indents a new block that is inserted before a nested block, making the two siblings. */
+/** If a new block is inserted before a nested block, indents it so that the two become siblings. */
 function indented(path: Path, before: Path, after: Path): Path {
   const depth = after.slice(0, sharedDepth(before, after) + 1).findLastIndex(isGroup) + 1
   const own = sharedDepth(path, after)

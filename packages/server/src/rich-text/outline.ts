@@ -6,7 +6,7 @@ import type { FlatText, Line } from './flat-text.ts'
 import type { Sibling } from './siblings.ts'
 
 export interface Part extends Sibling {
-  /** Empty if this node is a single line. */
+  /** The child nodes in the outline. Empty if this node is a single line. */
   readonly children: readonly Part[]
   readonly lines: readonly Line[]
 }

@@ -54,7 +54,7 @@ export function withWholeTables(blocks: readonly MergedBlock[], tables: TableGri
   return blocks.flatMap((block) => replaced.get(block) ?? block)
 }
 
-/** Returns `member` with the wrappers outside its table replaced by those of the first argument. */
+/** Returns `member` moved into the containers that enclose the first argument's table. */
 function inTableOf({ block: { inside: path }, depth }: Member, member: Member): Member {
   const { block } = member
   if (depth === member.depth && path.slice(0, depth).every(({ ref }, i) => ref === block.inside[i]?.ref)) return member

@@ -20,7 +20,7 @@ function sourcesOf(blocks: readonly MergedBlock[]): { readonly all: Line[]; read
   return { all, staying: new Set(unmoved(all.map(({ index }) => ({ from: index }))).map((at) => all[at])) }
 }
 
-/** If too many lines would move, they are deleted and written again instead. */
+/** Returns `blocks`, adjusted so that lines are deleted and rewritten if more than `MOVES_MAX` would move. */
 export function withFewMoves(blocks: readonly MergedBlock[]): readonly MergedBlock[] {
   const { all, staying } = sourcesOf(blocks)
   if (all.length - staying.size <= MOVES_MAX) return blocks
@@ -40,7 +40,7 @@ export function rewrite(
   if (blocks.length === lines.length && blocks.every(({ unchanged }, i) => unchanged === lines[i])) return
   const order = moveLines(target, lines, blocks)
   type?.(order)
-  // Fall back to `replace` if the text is empty, or if removing a deleted block's remaining text removed its line.
+  // Fall back to `replace` if the text is empty or lost a line. A deleted block's line vanishes once it has no text.
   if (target.length > 0 && target.versions.length === lines.length) writeBlocks(target, order, blocks)
   else target.replace(0, target.versions.length, blocks)
   settle(target, blocks)
@@ -109,7 +109,7 @@ function move(target: RichText, lines: Lines, wanted: readonly Line[], staying: 
     else if (!behind.get(first)?.push(place)) behind.set(first, [place])
   }
   write(target, [], { gaps: [], moves: Array.from(behind, ([first, blocks]) => ({ first, blocks })) })
-  // Moves do not change the order of the stored text.
+  // Identify the lines by their order in the stored text, which moves do not change.
   const stored = lines.toSorted((a, b) => a.block.from - b.block.from || a.index - b.index)
   const starts = target.blocks().map(({ from }) => from)
   const byStart = new Map(starts.toSorted((a, b) => a - b).map((from, rank) => [from, stored[rank]]))
@@ -196,7 +196,7 @@ function stretchesOf(lines: Lines, blocks: readonly MergedBlock[]): Stretch[] {
   return stretches
 }
 
-/** Returns the container for text typed concurrently in each deleted line, based on its stored predecessor. */
+/** Maps each deleted line to a container for text typed in it concurrently, based on the preceding stored line. */
 function homesOf(lines: Lines, blocks: readonly MergedBlock[]): Map<Line, string> {
   const lastBlocks = new Map(blocks.flatMap(({ sources }, at) => sources.map((line) => [line, at] as const)))
   const homes = new Map<Line, string>()

@@ -44,7 +44,7 @@ export interface Versions {
 }
 
 export interface Parts {
-  /** The edits that overwrite values added after `since`. Run on the copy at `since`, they would create duplicates. */
+  /** The edits that overwrite values added after `since`. Applying them to the offline copy would create duplicates. */
   readonly newer?: Operation
   readonly rest?: Operation
 }

@@ -1,4 +1,4 @@
-/** The actors under which a server writes to copies of earlier versions. */
+/** Chooses the actor that the server uses to edit a copy of an earlier document version. */
 import type { Actor, Doc } from '@joinery/core'
 import { successorOf } from '../documents/successor.ts'
 

@@ -1,6 +1,6 @@
 /**
- * Decides for each edit of a request whether it is applied to the present document or to a copy of the version at
- * `since`. That depends only on the edit itself, and on other edits to overlapping parts of the document.
+ * Decides whether each edit in a request is applied to the current document or to a copy of the version at `since`. The
+ * choice depends only on the edit itself and on other edits to overlapping parts of the document.
  */
 import type { Container, Doc } from '@joinery/core'
 import type { DocumentType, Operation } from '@joinery/sync'
@@ -44,7 +44,7 @@ class Planner {
   readonly #onCopy = new ScopeSet()
   /** The scopes of earlier steps that moved or copied concurrently edited values. */
   readonly #transferred = new ScopeSet()
-  /** The scopes of the edits so far, by the length of the path to their target. */
+  /** The scopes of the edits planned so far, keyed by the depth of each edit's target. */
   readonly #byDepth = new Map<number, ScopeSet>()
   readonly #outdated = new Map<Container, boolean>()
 
@@ -99,7 +99,7 @@ class Planner {
   }
 }
 
-/** Assigns the prerequisites of each edit on the copy to the copy too, as it never receives the document's changes. */
+/** If an edit runs on the copy, runs its prerequisites there too, as the copy never receives the document's changes. */
 function addPrerequisites(edits: readonly Edit[]): void {
   const [written, counted] = [new ScopeSet(), new ScopeSet()]
   for (const edit of edits.toReversed()) {

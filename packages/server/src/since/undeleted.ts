@@ -96,7 +96,7 @@ function depthOf(container: Container): number {
   return parent === undefined ? 0 : depthOf(parent) + 1
 }
 
-/** Call before applying an edit to the copy. The returned function repeats the edit in undeleted elements. */
+/** Call before editing the offline copy. The returned function repeats the edit in elements restored by undo. */
 export function followUndeleted(
   present: Doc,
   copy: OfflineCopy,

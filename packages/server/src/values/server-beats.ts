@@ -50,7 +50,7 @@ export class ServerBeats<Told> {
   publish(): Promise<void> {
     this.#next ??= this.#writing
       .catch(() => {
-        // The previous write's error has already been delivered to its callers.
+        // Ignore the previous write's error: its own callers have received it.
       })
       .then(() => {
         this.#next = undefined

@@ -39,7 +39,7 @@ export interface ImportArchiveOptions {
   readonly onHash?: HashListener
   /** Called for each key-value pair in the archive. These pairs are not imported. */
   readonly onValue?: (name: string, value: string) => void
-  /** Called for each document that the store has deleted or has in another incarnation. Precedes `onPieceFound`. */
+  /** Called, before `onPieceFound`, for each document whose stored counterpart is deleted or of another incarnation. */
   readonly onUnrelated?: (key: DocumentKey) => void
   /** Called for each file piece during the validation pass, after all documents. */
   readonly onPieceFound?: PieceListener

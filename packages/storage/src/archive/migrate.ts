@@ -64,7 +64,7 @@ export async function migrate(options: MigrateOptions): Promise<Migrated> {
   const total = await countDocuments(from)
   const copied = counter((done) => onProgress({ phase: 'copying', done, total }))
   if (isResumed) {
-    // The source may have deleted receipts and values that the interrupted attempt had already copied.
+    // Drop expired receipts and all values copied by the interrupted attempt: the source may have deleted them since.
     await to.purgeReceipts(nowMs)
     await dropValues(to)
   }

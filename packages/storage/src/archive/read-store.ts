@@ -184,7 +184,7 @@ async function* documentsIn(
   const run = (key: DocumentKey) =>
     readDocument(store, key, limits).catch((error: unknown) => {
       if (!onDamaged || !(error instanceof DamagedStoreError)) throw error
-      // The database may report a corrupt page without identifying a record.
+      // If the error names no record, as with a corrupt page, attribute the damage to this document.
       onDamaged(error instanceof DamagedRecordError ? error : new DamagedRecordError({ type: 'change', ...key }))
       return undefined
     })

@@ -24,7 +24,7 @@ function checked<T>({ checksum, ...rest }: Unchecked<T>, checksumOf: (record: T)
   return rest as T
 }
 
-/** @param key the key that was asked for: a damaged index may lead to the intact head of another document. */
+/** Verifies a head against the requested `key`, as a damaged index may lead to another document's intact head. */
 export function checkedHead(head: Unchecked<DocumentHead>, key: DocumentKey = head.key): DocumentHead {
   const checksumOf = (found: DocumentHead) => headChecksum({ ...found, key })
   return checked(head, checksumOf, { type: 'head', tenant: key.tenant, id: key.id })

@@ -12,7 +12,7 @@ export type Unchecked<T> = T & { readonly checksum?: number | undefined }
 const OFFSET_BASIS = 0x811c9dc5
 const PRIME = 0x01000193
 
-/** Hashed as U+FFFD, because stores that keep text as UTF-8 replace lone surrogates with it. */
+/** Lone surrogates are hashed as U+FFFD, because stores that keep text as UTF-8 make the same replacement. */
 const LONE_SURROGATE = /\p{Surrogate}/gu
 
 /** 32-bit FNV-1a with one step per byte or UTF-16 unit. Detects any change to a single byte or unit. */
@@ -28,7 +28,7 @@ function checksum(numbers: readonly number[], texts: readonly string[], bytes?: 
   return hash >>> 0
 }
 
-/** Adds the version after hashing, so that SQL can increment version and checksum without reading the head first. */
+/** Returns a head's checksum: a hash plus the version, so that SQL can increment both without reading the head. */
 export function headChecksum(head: DocumentHead): number {
   const { key, version, deleted, snapshotVersion, compactedVersion, incarnation, attributes } = head
   const numbers = [Number(deleted), snapshotVersion, compactedVersion]

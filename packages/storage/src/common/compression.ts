@@ -22,7 +22,7 @@ export interface Codec {
 
 export interface Compression {
   readonly codec: Codec
-  /** False while earlier releases may still open the store. Compressed snapshots are always readable. */
+  /** Whether to compress new snapshots. False while earlier releases may open the store. Does not affect reads. */
   readonly isEnabled: boolean
 }
 

@@ -36,7 +36,7 @@ export function diskSpace(directory: string): DiskSpace {
     const { bavail, blocks, bsize } = statfsSync(directory)
     return { freeBytes: bavail * bsize, sizeBytes: blocks * bsize }
   } catch {
-    // The free space is unknown, so a full disk is noticed when a write fails.
+    // Report the space as unknown. A full disk is then detected only when a write fails.
     return { freeBytes: 0, sizeBytes: 0 }
   }
 }

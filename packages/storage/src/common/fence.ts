@@ -48,7 +48,7 @@ export function continueFence(path: string, state: FenceState): Fence | undefine
   try {
     file = openSync(path, 'r+')
   } catch {
-    // A new identity is always safe. If the error persists, creating the new fence will report it.
+    // Fall back to a new identity, which is always safe. If the error persists, `createFence` reports it.
     return undefined
   }
   try {
@@ -67,7 +67,7 @@ export function transactionsAhead(path: string, { token, transactions }: FenceSt
     if (!isRecord(record) || !record.subarray(8, 24).equals(token)) return 0
     return Math.max(0, Number(record.readBigUInt64BE(countOffset)) - transactions)
   } catch {
-    // The count is only used in a warning. The store gets a new identity either way.
+    // A missing or unreadable fence is no evidence of lost transactions, so report none.
     return 0
   }
 }
@@ -137,7 +137,7 @@ function fenceOver(file: number, path: string): Fence {
       try {
         writeSync(file, count, 0, count.length, countOffset)
       } catch {
-        // The commit is durable. Without a fence file, the store reopens with a new identity, which is always safe.
+        // Do not fail a durable commit. Remove the fence instead: the store then safely reopens with a new identity.
         broken = true
         removeQuietly(path)
       }

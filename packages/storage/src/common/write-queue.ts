@@ -32,7 +32,7 @@ interface Waiting<W> {
   readonly settle: (outcome: Outcome) => void
 }
 
-/** After concurrent writes were last seen, this many further flushes are spaced `gatherMsMax` apart. */
+/** The number of flushes that stay spaced `gatherMsMax` apart after concurrent writes have stopped. */
 const FLUSHES_APART = 4
 
 export function writeQueue<W>({ flush, schedule, after, limits }: WriteQueueOptions<W>): WriteQueue<W> {

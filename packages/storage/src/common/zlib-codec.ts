@@ -19,7 +19,7 @@ export function plainBytesSync(bytes: Uint8Array): Uint8Array | undefined {
   try {
     return inflateSync(bytes.subarray(HEADER_BYTES), { maxOutputLength: Math.min(length, PLAIN_BYTES_MAX) })
   } catch {
-    // The damage is reported later, when the snapshot is read.
+    // Ignore the error: reading the snapshot reports the damage later.
     return undefined
   }
 }

@@ -50,9 +50,9 @@ export class BucketError extends StoreError {
   }
 }
 
-/** @param closed aborts active requests and pending retries. */
+/** Returns a function that sends signed requests to a bucket. `closed` aborts active requests and pending retries. */
 export function bucketRequests({ endpoint, bucket, ...access }: BucketAccess, closed: AbortSignal): BucketRequest {
-  // Every active request adds a listener to this signal.
+  // Lift the listener limit, because every active request adds a listener to this signal.
   setMaxListeners(0, closed)
   const client = new AwsClient({ ...access, service: 's3', retries: 0 })
   const root = `${endpoint.replace(/\/+$/, '')}/${bucket}`

@@ -31,7 +31,7 @@ export function s3Files({ prefix, ...access }: S3FilesOptions): FileStore {
         await page(PROBE, undefined)
       } catch (error) {
         if (!(error instanceof BucketError) || error.s3Code !== 'NoSuchBucket') throw error
-        // Some services, such as SeaweedFS, create the bucket on the first write. On others, this write fails too.
+        // Try to create the bucket by writing to it. This works on some services, such as SeaweedFS; others throw.
         await send('PUT', at(PROBE), new Uint8Array())
         await send('DELETE', at(PROBE))
       }

@@ -46,7 +46,7 @@ export async function takeLease(options: LeaseOptions): Promise<Lease> {
       stop()
       if (!connection.lost)
         await connection.renew(0).catch(() => {
-          // A lease that cannot be released simply expires.
+          // Ignore the error: the lease will expire on its own.
         })
     },
   }

@@ -32,7 +32,7 @@ export async function readIndexedDb<R>(
     opening.then(
       (database) => database?.close(),
       () => {
-        // The caller has already received this error or the timeout.
+        // Ignore the error: the caller has already received it, or has timed out.
       },
     )
   }

@@ -58,7 +58,7 @@ export class Batch {
       else batch.del(operation.key)
     }
     await batch.write({ sync: true })
-    // Skip verification the next time these keys are read. Keys that were read and written, like heads, often recur.
+    // Keys that were both read and written, like heads, are often read again. Let those reads skip table checks.
     for (const key of this.#read) if (this.#accepted.has(key)) this.#check.stored(key)
   }
 }

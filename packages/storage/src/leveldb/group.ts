@@ -41,7 +41,7 @@ export function groupOver({
   let broken: StoreError | undefined
 
   return async (writes) => {
-    // Check before writing too: LevelDB creates and deletes files by path, which may now belong to another store.
+    // Check for moved files before writing too: LevelDB creates and deletes files by path, and could hit another store.
     broken ??= presence.check()
     if (broken) return writes.map(() => refused(broken!))
     const batch = new Batch(database, tables.begin())
@@ -64,7 +64,7 @@ export function groupOver({
       lose(broken)
       return writes.map(() => refused(broken!))
     }
-    // Check before updating the fence file, which may now belong to another store.
+    // Check for moved files before updating the fence file, which may now belong to another store.
     broken = presence.check()
     if (broken) return writes.map(() => refused(broken!))
     fence.advance(transactions)

@@ -48,12 +48,12 @@ export class LiveTables {
     const offset = this.#end - (this.#end % BLOCK_BYTES)
     const bytes = readPart(this.#manifest, { offset, size: Math.max(0, size - offset) })
     for (const record of logRecords(bytes, this.#end - offset)) {
-      // LevelDB is still writing this record.
+      // Stop at an incomplete record: LevelDB is still writing it.
       if (!record.isWhole) break
       applyEdit(record.bytes, this.#listed, new Map())
       this.#end = offset + record.end
     }
-    // Reads that started before a compaction keep using the tables that it replaced.
+    // Keep tracking compacted tables until their files are deleted, because reads in progress may use them.
     const isStillRead = (table: TableFile) => !this.#listed.has(table.number) && existsSync(this.pathOf(table))
     const replaced = this.#runs.flat().filter(isStillRead)
     this.#runs = [...runsOf(this.#listed.values()), ...replaced.map((table) => [table])]

@@ -88,7 +88,7 @@ export async function openStore({ path, random, limits }: OpenOptions): Promise<
   }
 }
 
-/** Databases open in this process. LevelDB detects a second open too, but loses its inter-process lock doing so. */
+/** The databases that this process has open. LevelDB's own double-open check would drop its inter-process lock. */
 const openHere = new Set<string>()
 
 async function openAlone(path: string, open: () => Promise<Database>): Promise<Database> {

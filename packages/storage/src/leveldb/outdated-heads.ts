@@ -1,4 +1,4 @@
-/** If the latest write to a document's head is lost, an older head reappears and may contain revoked grants. */
+/** Detects stale document heads. If a write is lost, an older head reappears and may contain revoked grants. */
 import type { DocumentHead } from '@joinery/sync'
 import type { Database } from './database.ts'
 import { headKey, withPrefix } from './keys.ts'

@@ -9,7 +9,7 @@ const BEFORE_ALL = '000000.log'
 export function watchFiles(directory: string): FindGone {
   const findLock = watchFile(join(directory, 'LOCK'))
   let log = newestLog(directory, BEFORE_ALL) ?? BEFORE_ALL
-  // LevelDB removes a log only after it has created one with a higher number.
+  // A missing log is normal if a newer one exists: LevelDB creates the next log before it removes the old one.
   const lacksLog = (): boolean => {
     if (existsSync(join(directory, log))) return false
     const newest = newestLog(directory, log)

@@ -17,7 +17,7 @@ export function addressOf(given: string, to: Pick<Address, 'driver' | 'schema' |
   try {
     if (!/^postgres(ql)?:\/\//.test(url)) throw new Error('unsupported URL scheme')
     const { host } = new to.driver.Client({ connectionString: url, ssl: false })
-    // Unix domain sockets cannot be intercepted, and PostgreSQL does not use TLS on them.
+    // Skip TLS on Unix domain sockets: they cannot be intercepted, and PostgreSQL does not use TLS on them.
     return { ...to, url, encryptions: host.startsWith('/') ? [false] : [...encryptions] }
   } catch {
     throw new StoreError('STORE_ARGUMENT', 'expected a PostgreSQL URL such as postgres://user@host:port/database')

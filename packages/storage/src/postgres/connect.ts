@@ -65,7 +65,7 @@ export async function reach(address: Address, pipeline: boolean): Promise<Client
   for (const encryption of [...address.encryptions]) {
     const client = new address.driver.Client({ ...clientConfig(address), ssl: encryption, pipeline })
     client.on('error', () => {
-      // `connect` or the next query fails with the same error.
+      // Ignore the event: `connect` or the next query fails with the same error.
     })
     try {
       await client.connect()

@@ -20,7 +20,7 @@ export function connectionPool(address: Address, max: number): Pool {
       constructor() {
         super(clientConfig(address))
         this.on('error', () => {
-          // If a connection is lost while in use, its next query reports the error.
+          // Ignore the event: if a connection is lost while in use, its next query reports the error.
         })
       }
     },
@@ -32,7 +32,7 @@ export function connectionPool(address: Address, max: number): Pool {
     },
   })
   pool.on('error', () => {
-    // The pool replaces a lost idle connection on demand.
+    // Ignore errors on idle connections: the pool replaces them on demand.
   })
   return pool
 }
@@ -41,7 +41,7 @@ export function connectionPool(address: Address, max: number): Pool {
 function giveUp(pool: Pool, client: Client): void {
   pool.options.max = Math.max(1, pool.totalCount - 1)
   void client.end().catch(() => {
-    // The connection is being abandoned anyway, and its pending query reports the failure.
+    // Ignore errors while closing: the connection's pending query reports the failure.
   })
 }
 

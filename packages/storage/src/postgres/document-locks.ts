@@ -90,7 +90,7 @@ function unlock(client: PoolClient, lock: string): void {
   client.query({ name: 'unlock_document', text: 'SELECT pg_advisory_unlock($1)', values: [lock] }).then(
     () => client.release(),
     () => {
-      // Closing the connection releases the lock, too.
+      // Unlocking failed, so close the connection, which also releases the lock.
       client.release(true)
     },
   )

@@ -38,7 +38,7 @@ export async function tryLock(client: Client, schema: string, slot: number): Pro
   return locked
 }
 
-/** Returns how many writes the source of a migration had lost, or 0 once the operator has accepted the loss. */
+/** Returns the lost-write count inherited from a migration's source store, or 0 if the operator accepted the loss. */
 async function inheritedLoss(client: Client): Promise<number> {
   const { rows } = await client.query<{ value: Buffer }>('SELECT value FROM host_values WHERE name = $1', [
     Buffer.from(missingStepsValue),

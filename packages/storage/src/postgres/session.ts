@@ -133,7 +133,7 @@ export async function openSession({ address, slot: slotOptions, wait }: SessionO
       await restoring
       // Unlock explicitly, because another process may open the store before PostgreSQL notices the disconnect.
       await client?.query('SELECT pg_advisory_unlock_all()').catch(() => {
-        // Closing the connection releases the locks, too.
+        // Ignore the error: closing the connection also releases the locks.
       })
       if (client) await closeQuietly(client)
     },

@@ -25,7 +25,7 @@ export async function restoreWitnesses(client: Client): Promise<void> {
   try {
     await client.query(RESTORE)
   } catch (error) {
-    // Only the owner of a table may rebuild its index. Reads report lost values either way.
+    // Ignore permission errors: only a table's owner may rebuild its index, and reads report lost values either way.
     if (stateOf(error) !== INSUFFICIENT_PRIVILEGE) throw error
   }
 }

@@ -96,7 +96,7 @@ export function openWriter(options: WriterOptions): Writer {
       const { rows } = await connection.query<{ commits: string }>(text, [slot.number, slot.fence])
       return rows[0] && BigInt(rows[0].commits)
     } catch {
-      // The caller retries, and eventually reports `STORE_UNKNOWN`.
+      // Ignore the error: the caller retries, and eventually reports `STORE_UNKNOWN`.
       return undefined
     }
   }

@@ -65,6 +65,6 @@ export function rollBack(database: SqliteDatabase): void {
   try {
     database.exec('ROLLBACK')
   } catch {
-    // SQLite has already rolled back automatically, as it does on a full disk.
+    // Ignore the error: SQLite has already rolled back automatically, as it does on a full disk.
   }
 }

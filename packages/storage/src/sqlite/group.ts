@@ -137,6 +137,6 @@ function takeBack(statements: Statements): void {
   try {
     statements.rollback.run()
   } catch {
-    // SQLite has already rolled back, as it does on a full disk. If not, the next BEGIN reports the error.
+    // Ignore the error: either SQLite has already rolled back, as on a full disk, or the next BEGIN will fail.
   }
 }

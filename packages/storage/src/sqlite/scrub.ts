@@ -4,7 +4,7 @@ import type { OpenedStore } from './open.ts'
 const USED_BYTES = `SELECT (page_count - freelist_count) * page_size AS bytes
   FROM pragma_page_count, pragma_freelist_count, pragma_page_size`
 
-/** Uses VACUUM. `secure_delete` would slow every compaction and miss data deleted before it was enabled. */
+/** Erases deleted data with VACUUM. `secure_delete` would slow every compaction and miss earlier deletions. */
 export function scrub({ database, limits }: OpenedStore): string | undefined {
   const { bytes } = database.prepare(USED_BYTES).get() as { bytes: number }
   if (bytes > limits.scrubBytesMax) {

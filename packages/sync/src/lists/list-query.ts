@@ -93,7 +93,7 @@ function parsed(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
-    // The parser's message could quote the query, which must stay out of logs.
+    // Discard the parser's message: it could quote the query, which must stay out of logs.
     return refuse('the query is not valid JSON')
   }
 }

@@ -74,7 +74,7 @@ export class RemoteList implements Followed {
   suspend(): void {
     this.#session = undefined
     this.#handle = 0
-    // A refused list may be accepted on the next connection, for example after a server upgrade.
+    // Clear the refusal: the next connection may accept the list, for example after a server upgrade.
     this.#refusal = undefined
     if (this.#state !== 'connecting') this.#become('connecting')
   }

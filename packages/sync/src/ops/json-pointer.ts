@@ -112,7 +112,7 @@ export class Pointers {
     return isOwn.get(seen) === true
   }
 
-  /** Whether the client saw a plain array's current value. Its elements have no ids to translate stale indices. */
+  /** Whether the client saw a plain array's current value. Without element ids, stale indices cannot be translated. */
   #sawPlain(path: Path): boolean {
     if (this.#seenLists === undefined) return true
     return sawValue(this.find(path.slice(0, -1)) as OrMap | Rga, path.at(-1) as string | number)

@@ -8,10 +8,10 @@ import type { Store } from './store.ts'
 /** Prefix of the names of values that are never copied into another store. */
 export const ownValuePrefix = 'own/'
 
-/** The value that is set during an import from another store or a file. It names the source. */
+/** The name of the value that marks an unfinished import from another store or a file. The value names the source. */
 export const unfinishedValue: string = 'own/unfinished'
 
-/** The value that persists `identity.missingSteps` across restarts. Removing it accepts the data loss. */
+/** The name of the value that persists `identity.missingSteps`. Removing the value accepts the data loss. */
 export const missingStepsValue = 'own/missing-steps'
 
 /** Throws `STORE_UNFINISHED` after an interrupted import, so that partial data is not treated as complete. */

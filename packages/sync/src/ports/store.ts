@@ -107,7 +107,7 @@ export interface StoredSnapshot {
 /** A complete stored document, with everything needed to import it into another store. */
 export interface StoredDocument {
   readonly head: DocumentHead
-  /** The entry that deleted the most recently ended incarnation. */
+  /** The log entry that records the document's most recent deletion. */
   readonly tombstone?: LogEntry
   readonly snapshot?: StoredSnapshot
   /** Changes after the head's `compactedVersion`, ascending and without gaps. Empty for a deleted document. */

@@ -17,7 +17,7 @@ export class Arrival {
   readonly #pieces = new Map<number, Uint8Array>()
   /** When missing pieces were first requested, by offset. */
   readonly #askedMs = new Map<number, number>()
-  /** Nothing is missing before this offset. */
+  /** The offset up to which all bytes have been received. */
   #whole = 0
   /** Request window in pieces. Grows with each arrival; resets to 1 on loss, as the sender may be rate-limited. */
   #ahead = 1
