@@ -64,7 +64,7 @@ class SharedText<R> implements PluginValue {
   /** The number of document events received so far. */
   #events = 0
   #isOver = false
-  /** False until the editor shows the text, and after an edit that could not be stored. */
+  /** Whether the editor tracks the shared text. False at first, and after an edit fails to be stored. */
   #isCurrent = false
   /** Changes to the text that the editor does not show yet, because they would interrupt an IME composition. */
   #deferred: ChangeSet | undefined
@@ -86,7 +86,7 @@ class SharedText<R> implements PluginValue {
     )
   }
 
-  /** @param patches the patches of one change; empty if the whole document was replaced. */
+  /** Updates the editor after a change. `patches` is empty if the whole document was replaced. */
   #show(patches: readonly Patch[]): void {
     this.#events += 1
     const text = this.#read()

@@ -36,7 +36,7 @@ export interface Branch {
  * @param incarnation the incarnation of the result. Defaults to that of the snapshot.
  */
 export function renameBranches(snapshot: Uint8Array, branches: readonly Branch[], incarnation?: string): Uint8Array {
-  // This site only reads, so use a placeholder actor that cannot occur in the snapshot.
+  // Nothing is written with this `Site`, so give it a placeholder actor that cannot occur in the snapshot.
   const site = new Site({ id: PAST_ACTOR, clock: new HybridClock(() => 0) }, false)
   const before = readSnapshot(snapshot, site)
   const { actors, context, reader } = before

@@ -49,7 +49,7 @@ function othersOf(state: JsonValue | undefined): object {
   return others
 }
 
-/** @param positionOf resolves a cursor. It may return undefined or throw if the text has not arrived yet. */
+/** Returns other users' carets. Skips a caret if `positionOf` throws or returns undefined for either end. */
 export function caretsOf({ others }: CaretPresence, positionOf: (cursor: string) => number | undefined): Caret[] {
   const carets: Caret[] = []
   for (const [session, { state }] of others) {

@@ -47,7 +47,7 @@ export async function unassign(
 ): Promise<void> {
   const assigned = ids.filter((id) => assignments.get(id) !== undefined)
   if (assigned.length === 0) return
-  // A machine may have been created and assigned in the meantime.
+  // Check again inside the edit: a machine may have been created and assigned in the meantime.
   await assignments.edit(assigned, (id) => (vms.get(id) === undefined ? cleared : unchanged), options)
 }
 

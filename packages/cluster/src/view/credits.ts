@@ -30,12 +30,12 @@ export class Credits {
     return await this.#change(resource, options, (counter) => counter.increment(amount))
   }
 
-  /** Throws `CLUSTER_CREDITS_INSUFFICIENT`. */
+  /** Spends credits that this node holds. Throws `CLUSTER_CREDITS_INSUFFICIENT`. */
   async take(resource: string, amount: number, options: EditOptions): Promise<CreditsOf> {
     return await this.#change(resource, options, (counter) => counter.decrement(amount))
   }
 
-  /** @param to the actor that holds the credits of the receiving node. Throws `CLUSTER_CREDITS_INSUFFICIENT`. */
+  /** Transfers credits to `to`, the receiving node's actor. Throws `CLUSTER_CREDITS_INSUFFICIENT`. */
   async transfer(resource: string, to: ActorId, amount: number, options: EditOptions): Promise<CreditsOf> {
     return await this.#change(resource, options, (counter) => counter.transfer(to, amount))
   }

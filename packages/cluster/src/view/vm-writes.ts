@@ -26,7 +26,7 @@ export async function deleteVm(sources: AssignmentSources, id: string, options: 
   try {
     await sources.vms.remove(id, options)
   } catch (error) {
-    // The removal may have succeeded locally without peer confirmation. A new VM must not inherit the assignment.
+    // The VM may be removed locally even if no peer confirmed. Unassign it, or a new VM could inherit its node.
     await unassign(sources, [id], {})
     throw error
   }

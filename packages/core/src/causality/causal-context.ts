@@ -10,7 +10,7 @@ import { dotActor, dotCounter } from './dot.ts'
 
 export class CausalContext {
   readonly #prefix: number[] = []
-  /** The runs beyond each actor's prefix, as `[first, last, first, last, …]`: ascending, disjoint, not adjacent. */
+  /** Per actor, the known counters after its first gap: `[first, last, …]`, ascending, disjoint, not adjacent. */
   #cloud: (number[] | undefined)[] = []
 
   /** Returns the highest counter up to which all dots of an actor are known. */

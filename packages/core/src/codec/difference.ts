@@ -20,7 +20,7 @@ export interface Difference {
   readonly end: number
 }
 
-/** @param startMax caps the common prefix, which is ambiguous when text was typed next to identical text. */
+/** Measures the common prefix and suffix. `startMax` caps the prefix, which is ambiguous if elements repeat. */
 export function difference<E>(
   a: ArrayLike<E>,
   b: ArrayLike<E>,

@@ -38,7 +38,7 @@ function readCut(bytes: Uint8Array, from: number, to: number): string {
     const third = bytes[i + 2] as number
     if (bytes[i] !== 0xed || second < 0xa0 || second > 0xbf || third < 0x80 || third > 0xbf) continue
     const unit = 0xd000 | ((second & 63) << 6) | (third & 63)
-    // Two halves in a row are a pair, which must be encoded as one character.
+    // Reject a surrogate pair written as two lone surrogates: it must be encoded as one code point.
     if (i === start && unit >= 0xdc00 && before >= 0xd800 && before < 0xdc00) {
       refuse('CORE_DECODE_INVALID', 'invalid WTF-8')
     }

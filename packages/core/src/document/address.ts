@@ -7,7 +7,7 @@ import type { Address } from '../kernel/shared-edits.ts'
 import type { Spec } from '../kernel/spec.ts'
 import * as tags from '../types/tag-numbers.ts'
 
-/** How to undo an effect on the container at an address. */
+/** An undo record: a container's address, and the inverse of an edit to that container. */
 export interface AddressedEffect {
   readonly address: Address
   readonly inverse: Inverse
@@ -21,7 +21,7 @@ export function addressed([container, inverse]: Effect): AddressedEffect {
 interface Judging {
   /** Returns the inverse, updated with later remote edits to the content that it restores. */
   [$.renew]?(inverse: Inverse): Inverse
-  /** Returns the names of the children that the inverse does not delete because others have edited them. */
+  /** Returns the names of the children that undo must keep because other users have edited them. */
   [$.spared]?(inverse: Inverse): readonly string[]
 }
 
@@ -29,7 +29,7 @@ function judging(root: Container, address: Address, schema?: Spec): Judging | un
   return follow(root, address, schema) as (Container & Judging) | undefined
 }
 
-/** @param schema used to create handles along the path, which composite types such as graphs need for undo. */
+/** Resolves an address. With `schema`, also creates handles along the path, which graphs need for undo. */
 function follow(root: Container, address: Address, schema?: Spec): Container | undefined {
   let container: Container | undefined = root
   let spec = schema
@@ -52,7 +52,7 @@ export function sparedBy(root: Container, { address, inverse }: AddressedEffect,
   return (judging(root, address, schema)?.[$.spared]?.(inverse) ?? []).map((name) => [...address, name])
 }
 
-/** Undoes an effect on the container at its address, or on the copy that replaces it, if there is one. */
+/** Applies `inverse` to the container at `address`, or to its restored copy. Does nothing if neither exists. */
 export function revert(root: Container, { address, inverse }: AddressedEffect): void {
   const container = follow(root, address)
   if (container === undefined || isInDeletedNode(container)) return

@@ -27,7 +27,7 @@ const byHash = new Map<number, Beginning>()
 let latest: Beginning | undefined
 
 /**
- * Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`.
+ * Reads a change's header prefix, using the cache. Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`.
  * @param view a view of the reader's bytes.
  * @param known actors whose ids are already validated.
  */

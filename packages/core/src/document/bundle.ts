@@ -45,7 +45,7 @@ export function* changesIn(bytes: Uint8Array): Generator<Uint8Array, undefined> 
   while (reader.remaining > 0) yield reader.view(reader.varint())
 }
 
-/** Builds the result for a batch whose first changes were applied in order. Their headers are read lazily. */
+/** Returns `rest` with the `inOrder` changes prepended to `applied`. Their headers are decoded lazily. */
 export function batchResult(inOrder: () => Uint8Array[], rest: ApplyResult): ApplyResult {
   let headers: readonly ChangeHeader[] | undefined
   return {

@@ -15,7 +15,7 @@ export function changedFields(
   change: Pick<Change, 'bytes' | 'payloadAt'> & Partial<Pick<Change, 'header'>>,
 ): readonly FieldName[] {
   const fields = writtenFields(change)
-  // A change that retires a field has no content, but still affects the field's visible value.
+  // A migration marker has no content, but hides a field's old type (see `retired-fields.ts`), so list that field.
   const retired = change.header && retirementBy(change.header.actor)
   if (retired === undefined) return fields
   return [...fields, { name: retired.path[0] as string, tag: retired.path.length === 1 ? retired.to : 0 }]

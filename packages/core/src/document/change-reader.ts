@@ -21,7 +21,7 @@ export class ChangeReader {
   readonly #site: ContainerSite
   readonly #past: Past
   readonly #root: Container
-  /** Reads the log's copy of the open change. Containers may keep views of that copy. */
+  /** Reads the log's copy of the change last passed to `open`. Containers may keep views of that copy. */
   readonly reader: Reader = new Reader(NO_BYTES)
   readonly #claim = new Interval(0, 0)
   readonly #input: Decoder<ContainerSite>
@@ -65,7 +65,7 @@ export class ChangeReader {
     this.#read()
   }
 
-  /** Applies the open change, and returns the index of its author. Throws `CORE_DECODE_*`, with nothing changed. */
+  /** Applies the change from `open` atomically and returns its author's index. Throws `CORE_DECODE_*`. */
   perform(record: ChangeRecord): number {
     const input = this.#input
     const at = this.from + record.payloadAt
@@ -118,7 +118,7 @@ export class ChangeReader {
   #read(): Apply {
     const apply = this.#root[$.read](this.#input)
     this.reader.finish()
-    // Reject unused actor ids, which could fill up the actor table. Allow them if unknown types may use them.
+    // Reject unused actor ids, which could fill the actor table, unless skipped content may refer to them.
     const { strangers, opaque } = this.#input
     if (strangers !== undefined && strangers.size > 0 && !opaque) this.reader.invalid('unused actor id')
     return apply

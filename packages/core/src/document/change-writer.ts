@@ -70,7 +70,7 @@ export class ChangeWriter {
     const bytes = slab.since(from)
     if (bytes.length > limits.changeBytesMax) refuse('CORE_LIMIT_EXCEEDED', 'limits.changeBytesMax exceeded')
     seal?.sign(bytes)
-    // Metadata comes from the application, so read it back as a peer would.
+    // Validate application-supplied metadata by decoding the change as a peer would.
     const record = this.#beginning?.flags === 0 ? this.#recordOf(header, bytes) : readChangeRecord(bytes)
     log.adopt(writer.bytes, from, writer.length, SELF, site.last)
     if (!past.isOnlyHead(SELF)) past.followAll()
@@ -108,7 +108,7 @@ export class ChangeWriter {
     return header
   }
 
-  /** @param references the reference number of each dependency's actor. */
+  /** Writes and returns the header. `references` gives each dependency's index in the change's actor table. */
   #writeHeader(note: ChangeNote, deps: readonly Head[], references?: readonly number[]): ChangeHeader {
     const { site, past } = this.#replica
     const { writer } = this.#out
@@ -138,7 +138,7 @@ export class ChangeWriter {
     return this.#beginning
   }
 
-  /** Throws `CORE_ID_INVALID` for an invalid actor or no incarnation, as the change would be unreadable. */
+  /** Builds a new header prefix. Throws `CORE_ID_INVALID` for an invalid actor or an empty incarnation. */
   #begin(flags: number): Beginning {
     const { site, incarnation } = this.#replica
     const { table } = this.#out

@@ -166,7 +166,7 @@ export function openChange(change: Uint8Array, _known?: ActorTable): Change {
 }
 
 /**
- * @param reader a reader of `bytes` or of a copy, and `view` a view of that reader's buffer.
+ * Decodes a change's header into a record. `reader` reads `bytes` or a copy; `view` covers the reader's buffer.
  * @param known actors whose ids are already validated.
  */
 export function readRecord(bytes: Uint8Array, reader: Reader, view: DataView, known?: ActorTable): ChangeRecord {

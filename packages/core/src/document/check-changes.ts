@@ -23,7 +23,7 @@ export interface History {
   read(change: ChangeRecord): unknown
 }
 
-/** Throws `CORE_INCARNATION_MISMATCH`, `CORE_ACTOR_*`, `CORE_DECODE_*`, `CORE_BUFFER_FULL`. */
+/** Validates a batch. Throws `CORE_INCARNATION_MISMATCH`, `CORE_ACTOR_*`, `CORE_DECODE_*`, `CORE_BUFFER_FULL`. */
 export function checkChanges(changes: readonly ChangeRecord[], history: History): void {
   const { incarnation, buffer } = history
   const heads = new Map<ActorId, ChangeRecord>()

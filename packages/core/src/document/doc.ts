@@ -83,7 +83,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     const site = this.#site
     site.resuming = true
     for (const part of 'byteLength' in parts ? [parts] : parts) this.apply(part)
-    // New changes would reuse the dots of local changes that are still buffered.
+    // Refuse to load while local changes are buffered, because new changes would reuse their dots.
     if (this.#replica.buffer.holds(this.actor.id)) {
       refuse('CORE_PRECONDITION_FAILED', 'cannot load: local changes lack dependencies')
     }
@@ -182,7 +182,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     this.#replica.past.seal = seal
   }
 
-  /** Ends a change that was written, and notifies subscribers. */
+  /** Finishes a local change that is already in the log, and notifies subscribers. */
   #commit(record: ChangeRecord, patches: readonly Patch[]): void {
     const site = this.#site
     const { events } = this.#replica

@@ -22,7 +22,7 @@ const SINGLY_MAX = 32
 
 export const isGraphId = (id: string): boolean => id !== '' && !id.includes(BETWEEN)
 
-/** @param own a suffix that distinguishes parallel edges. */
+/** Builds an edge id from its endpoints. The optional suffix `own` distinguishes parallel edges. */
 export function edgeId(from: string, to: string, own?: string): string {
   return [from, to, ...(own === undefined ? [] : [own])].join(BETWEEN)
 }
@@ -198,12 +198,12 @@ export class EdgeIndex {
     return nodes.flatMap((node) => [...(this.#from.get(node) ?? []), ...(this.#to.get(node) ?? [])])
   }
 
-  /** Whether a node lacks a required value, which the current change may still write without notifying the map. */
+  /** Whether a node lacks a required field. The current change may write it later without notifying the map. */
   #isRest(node: string): boolean {
     return this.#nodes.presence(node) !== undefined && !this.#nodes.has(node)
   }
 
-  /** @param fresh edges that were not visible before. */
+  /** Updates the set of edges that are hidden to break cycles. `fresh` lists the newly visible edges. */
   #findCycles(fresh: readonly string[]): void {
     const isSimple = !this.#areCyclesOld && fresh.length <= SINGLY_MAX
     if (isSimple && !fresh.some((id) => this.#closesCycle(id))) return

@@ -40,7 +40,7 @@ export function findContainer(
   return at
 }
 
-/** @param tag the field's type according to the schema. */
+/** Returns the child at `step`, preferring a non-empty child of type `tag`, which the schema declares. */
 function childOf(parent: Container, step: string | number, tag: number | undefined): Container | undefined {
   const named = tag === undefined ? undefined : parent[$.find]?.(step, tag)
   return named === undefined || named.isBottom() ? parent[$.find]?.(step) : named

@@ -51,7 +51,7 @@ export class RecentChange {
     this.take(readChangeRecord(to - from === bytes.length ? bytes : bytes.subarray(from, to)))
   }
 
-  /** Copies what later changes can refer to, without retaining the record's buffer. @internal */
+  /** Copies the fields needed to delta-encode later changes, without retaining the record's buffer. @internal */
   take(record: ChangeRecord): void {
     this.#keep(record, borrowView(record.bytes), 0, record.bytes.length)
   }

@@ -1,6 +1,6 @@
 /**
- * An undo step that stays open over many changes, such as those of a drag. An effect that continues an earlier one is
- * merged with it, so the step grows with what was edited and not with the number of changes.
+ * An undo step that spans many changes, as during a drag. Successive edits to the same target are merged, so the step's
+ * size depends on what was edited rather than on the number of changes.
  */
 import type { JsonValue } from '../codec/json.ts'
 import { valueKey } from '../codec/value-key.ts'
@@ -10,7 +10,7 @@ import * as limits from '../limits.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { AddressedEffect } from './address.ts'
 
-/** Effects that change only their own target. They are never merged across other effects, such as a key removal. */
+/** Mergeable effects, which change only their target. Any other effect, such as a key removal, is a barrier. */
 const MERGEABLE = ['write', 'up', 'down', 'move', 'insert', 'delete', 'assign']
 
 export class Gesture {
@@ -28,7 +28,7 @@ export class Gesture {
     return !this.isIdle(micros) || effects.every((effect) => this.#latest.has(keyOf(effect)))
   }
 
-  /** Adds the effects of a change to those of the step. */
+  /** Adds a change's effects to `step`, merging each with the previous effect on its target if possible. */
   add(step: AddressedEffect[], effects: readonly AddressedEffect[], micros: number): void {
     this.#lastMicros = micros
     for (const effect of effects) {

@@ -13,10 +13,10 @@ import { isEditedByOthers } from '../map/last-editor.ts'
 import type { OrMap } from '../types/or-map.ts'
 import * as tags from '../types/tag-numbers.ts'
 
-/** Above this many writes to a node's key, a single ordinary write replaces them all instead of adding a pin. */
+/** If a node's key has more writes than this, `pin` replaces them all with one write instead of adding another. */
 const PINS_MAX = 16
 
-/** Lets a node survive a concurrent deletion. */
+/** Adds a write (a pin) to a node's key, so that the node survives a concurrent deletion. */
 export function pin(nodes: OrMap, id: string): void {
   const { site } = nodes[$.place]
   const slot = nodes.slots.get(id, tags.struct)
@@ -44,7 +44,7 @@ function unpin(nodes: OrMap, id: string, name: string): void {
   const writes = slot?.state.live() ?? []
   noteInverse(nodes, 'pin', id)
   if (slot === undefined || !writes.some(({ dot }) => dot === pinned)) return
-  // Another user has deleted the node. Only the pin that is being undone kept it alive, so remove the node.
+  // Remove the node if this pin is its only remaining write, which means that another user has deleted it.
   if (writes.length === 1) {
     nodes.remove(id)
     return

@@ -18,7 +18,7 @@ export const PAST_ACTOR: ActorId = 'past~----------------' as ActorId
 /** An empty version that all documents share to save memory, because servers hold many small documents. */
 const NOTHING = new VersionVector()
 
-/** The base state is re-encoded above this many parts. Re-encoding on every snapshot merge would double the cost. */
+/** The number of parts allowed before the base state is re-encoded. Doing so on every merge would double the cost. */
 const BASE_PARTS_MAX = 4
 /** With the `history` option off, the log may grow to this multiple of the size of the base state. */
 const LOG_PER_BASE = 8

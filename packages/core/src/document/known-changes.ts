@@ -14,7 +14,7 @@ import { RecentChange } from './following-change.ts'
 import { KNOWN_MAX, NEXT, TABLE, TABLE_REACH_MAX } from './known-changes-layout.ts'
 import { DEPS, LENGTH } from './short-bundle-layout.ts'
 
-/** @typeParam Place a caller-defined value that identifies where a change belongs. */
+/** A cached change. `place` is a caller-defined value that identifies where the change belongs. */
 export interface KnownChange<Place> {
   readonly change: RecentChange
   place: Place

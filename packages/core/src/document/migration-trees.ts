@@ -45,7 +45,7 @@ export function absentRecords({ trees }: Pick<Copy<FieldSpecs>, 'trees'>): Set<C
   return new Set(slots.filter(({ state }) => state.dot === 0).map(({ child }) => child as Container))
 }
 
-/** Call inside the change that migrates `after`, once the migration function has run. Modifies `before`. */
+/** Migrates deleted tree nodes. Modifies `before`. Call it after `step`, inside the same change to `after`. */
 export function migrateDeletedNodes<From extends FieldSpecs, To extends FieldSpecs>(
   before: Copy<From>,
   after: Copy<To>,
@@ -72,8 +72,8 @@ export function migrateDeletedNodes<From extends FieldSpecs, To extends FieldSpe
   try {
     step(scratch.doc.root as Fields<To>, before.doc.root as RootFields<From>)
   } catch (error) {
-    // The visible content is already migrated. Deleted nodes that the step cannot handle keep their old fields. They
-    // must not prevent the document from opening, because users can neither see nor repair them.
+    // Report the error but do not throw: the visible content is already migrated, and users can neither see nor repair
+    // deleted nodes. Those nodes keep their old fields, and the document can be opened.
     onError?.(error)
   }
 }

@@ -42,7 +42,7 @@ export class Replica {
   readonly beforeReload: (() => void)[] = []
   /** Whether the document contains unknown types. A snapshot would lose them, so the changes must be kept. */
   opaque = false
-  /** Number of actors that applied changes refer to. */
+  /** The number of actor table entries that must be kept, because applied changes refer to them. */
   actorsKept = 0
   /** Whether parts of a stored snapshot may be decoded lazily. */
   #isLazy = FAST_PATHS
@@ -82,7 +82,7 @@ export class Replica {
    */
   rollBack(count: number, made: number = Number.POSITIVE_INFINITY): void {
     const { site, past, root, history } = this
-    // Skip the time check for changes that were already applied.
+    // Disable the limit on future timestamps: the changes replayed below were already accepted.
     site.timeMax = Number.POSITIVE_INFINITY
     const rebuilt = new Replica(this.#actor, site.types as TypeTable, this.incarnation, false)
     rebuilt.site.resuming = true
@@ -146,7 +146,7 @@ export class Replica {
     return FAST_PATHS && this.buffer.size === 0 && this.#next().isNext(record, this.incarnation)
   }
 
-  /** Applies the open change, appends it to the log and advances the version. */
+  /** Applies the change decoded by `#open`, appends it to the log and advances the version. */
   #perform(record: ChangeRecord): void {
     const { site, past, events } = this
     const { header } = record
@@ -212,7 +212,7 @@ export class Replica {
       read: (change) => this.#next().validate(change),
     })
     this.incarnation ||= changes[0]?.header.incarnation ?? ''
-    // Skip the time check: these changes were validated above, and buffered changes when they arrived.
+    // Disable the limit on future timestamps: new changes were checked above, and buffered ones on arrival.
     site.timeMax = Number.POSITIVE_INFINITY
     const queue: ChangeRecord[] = []
     const outcome: Outcome = { applied: [], refused: [] }

@@ -36,7 +36,7 @@ export interface Snapshot extends PastState {
 }
 
 /**
- * Throws `CORE_PRECONDITION_FAILED` if called inside a change, because the content is ahead of the version.
+ * Encodes a snapshot. Throws `CORE_PRECONDITION_FAILED` inside a change, when the content is ahead of the version.
  * @param bytes the expected size, for preallocation: growing the buffer costs more than the encoding.
  */
 export function encodeSnapshot(root: State, incarnation: string, past: PastState, bytes = 0): Uint8Array {

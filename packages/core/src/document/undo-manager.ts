@@ -30,8 +30,8 @@ export interface UndoOptions {
   /** The result of `manager.steps()` from an earlier session. */
   readonly steps?: JsonValue
   /**
-   * Whether a timestamp belongs to a change that may still be restamped. Undo does not copy such a timestamp into a new
-   * write, because a later clock correction would miss the copy.
+   * Whether a clock correction may later rewrite a timestamp. Undo does not reuse such a timestamp in a new write,
+   * because the correction would miss that write.
    * @internal
    */
   readonly isProvisional?: (timeMicros: number) => boolean
@@ -166,7 +166,7 @@ export class UndoManager {
     this.endStep()
     this.#done = []
     this.#undone = []
-    // The mapping from deleted elements to their restored copies is needed only by undo steps.
+    // Also drop the map from deleted elements to their restored copies, which only undo steps need.
     this.#site.copies = undefined
     this.#sharedEdits.clear()
   }
@@ -182,7 +182,7 @@ export class UndoManager {
     return writeSteps({ done: youngest(this.#done), undone: youngest(this.#undone) }, this.#site)
   }
 
-  /** Applies later remote edits to the deleted content saved in undo steps, before the document discards the edits. */
+  /** Updates the deleted content saved in undo steps with later remote edits, before a reload discards them. */
   #renew(): void {
     for (const { effects } of [...this.#done, ...this.#undone]) {
       for (const [i, effect] of effects.entries()) effects[i] = renewed(this.#root, effect)

@@ -22,7 +22,7 @@ import { listName } from './watch.ts'
 const BATCH = 500
 
 export interface ForwardOptions extends Omit<Log, 'pastOf'> {
-  /** The encoded document before `changes`. Edits to elements that were already deleted then cannot be forwarded. */
+  /** The encoded document before `changes`. Edits cannot be forwarded for elements deleted in this state. */
   readonly parts: readonly Uint8Array[]
   readonly changes: readonly Uint8Array[]
   readonly matchTexts: MatchTexts
@@ -34,7 +34,7 @@ export interface ForwardOptions extends Omit<Log, 'pastOf'> {
 export interface Forwarded {
   /** The `listName` of each list in which the changes restore elements. */
   readonly restoredLists: ReadonlySet<string>
-  /** Whether a deleted copy may be missing edits, so that `forwardEdits` must run again after any restoration. */
+  /** Whether a deleted copy may lack edits. If so, run `forwardEdits` again whenever an element is restored. */
   readonly isWaiting: boolean
 }
 

@@ -116,7 +116,7 @@ export class ListHistory {
   #missedOfLoser(element: number, edits: readonly number[]): Missed[] {
     const own = this.#copies.get(element)
     const isDue = this.#isDue(element)
-    // An assigned value is forwarded whole.
+    // Skip the individual edits to an assigned value, because the whole value is forwarded.
     if (own === undefined || (isDue && own.isAssignment)) return []
     const forwarded = this.#droppedEarlier.has(element) ? this.#lastForward(element) : -1
     const since = isDue ? Math.max(own.change, forwarded) : this.#log.firstNew - 1

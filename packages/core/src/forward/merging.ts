@@ -80,7 +80,7 @@ function formerIdsOf(list: Rga): Map<string, string[]> {
       pushTo(former, formatElementId(site, list[$.named](id)), formatElementId(site, id))
     }
   }
-  // Restoring an earlier version may have brought back the value from before an assignment.
+  // Include the ids of overwritten plain values, because restoring an earlier version may bring them back.
   for (const { first, count } of list[$.restored].copies.runs()) {
     for (let id = first; id < first + count; id += 1) {
       const at = list[$.shownNow](id)

@@ -37,7 +37,7 @@ export function watchLists(doc: Pick<SchemaDoc, 'find'>, listener: ListListener)
   }
 }
 
-/** @param written the ids that the change has deleted or inserted. */
+/** Returns the copied run that a marker describes. `written` holds the ids that the change deleted or inserted. */
 function announcedBy(mark: Run, written: readonly (readonly Ids[])[]): CopiedRun {
   const { count, placement } = mark
   const original = packDot(placement.parentActor, placement.parentCounter)

@@ -36,7 +36,7 @@ function isOtherKind(value: JsonValue, spec: Spec, schema: JsonSchema | undefine
   return types.includes(kind) || (types.includes('integer') && Number.isInteger(value))
 }
 
-/** @param schemaOf returns the schema of a field. */
+/** Extends a record spec to store values that fit no field as plain values. `schemaOf` returns a field's schema. */
 export function openRecord(
   record: StructSpec,
   isClosed: boolean,
@@ -62,7 +62,7 @@ export function openRecord(
     rewrite(container, present, values) {
       const { plain, typed } = split(values, isPlain)
       for (const { name, tag, container: field } of (container as Struct)[$.parts]()) {
-        // A null inside a list element cannot be removed, but the typed field hides it.
+        // Skip registers that cannot be reset, as in a list element. A null left there is hidden by the typed field.
         if (tag === tags.lww && !field[$.place].removable) continue
         const value = memberOf(values as Members, name)
         const isUnchanged = value !== undefined && isSameJson(memberOf(present as Members, name), value)

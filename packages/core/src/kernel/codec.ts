@@ -110,7 +110,7 @@ export class Decoder<S extends Site = Site> implements Frame {
   isDue = false
   /** The first counter of the change. @internal */
   first = 0
-  /** Previously unknown actors in the block's actor table that its content has not referenced yet. */
+  /** New actors that the block lists but has not referenced yet. Used to reject unused actor ids. */
   strangers: Set<number> | undefined
   /** Whether a nested container was skipped because this build does not know its type. */
   opaque = false

@@ -168,7 +168,7 @@ export abstract class Container extends RetiredMembers implements Encodable {
   }
   /** Drops children that have become empty. Must not be called between reading a block and applying it. @internal */
   [$.tidy]?(): void
-  /** Removes everything that the author of the change in progress had seen. @internal */
+  /** Removes all content observed by the current change's author. @internal */
   abstract [$.reset](): void
   /** Resets to the empty state and discards pending changes. @internal */
   abstract [$.clear](): void
@@ -294,7 +294,7 @@ export abstract class Container extends RetiredMembers implements Encodable {
   }
 }
 
-/** Whether a container was created by a change that is being rolled back, so the application has no handle to it. */
+/** Whether the change that created a container is being rolled back. If so, the application has no handle to it. */
 export function isTakenBack(container: Container): boolean {
   return container[$.born] >= container[$.place].site.madeMax
 }

@@ -57,7 +57,7 @@ function readActor(reader: Reader, known: ActorTable | undefined): ActorId {
   try {
     return parseActorId(text)
   } catch {
-    // Reported as a decoding error, with its position.
+    // Rethrow as a decoding error, which includes the byte offset.
     return reader.invalid('invalid actor id')
   }
 }
@@ -129,8 +129,8 @@ function joinBody(container: Encodable, reader: Reader, kind: number): void {
 }
 
 /**
- * Loads an encoded state into a new value. The actor is stored with the state, so it resumes after its last dot there.
- * If the stored state is outdated, that is detected later, when blocks are exchanged with other replicas.
+ * Loads an encoded state into a new value. The local actor resumes after its last dot in that state. An outdated state
+ * is detected only later, when data is exchanged with other replicas.
  */
 export function loadEncoded<C extends Encodable>(container: C, encoded: Uint8Array): C {
   const { site } = container[$.place]

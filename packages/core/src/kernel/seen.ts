@@ -7,7 +7,7 @@ export function isPending(site: Site, dot: number): boolean {
   return dot >= site.first && dot <= limits.dotCounterMax
 }
 
-/** True for a dot of the change in progress that no other replica can have seen. Its removal need not be recorded. */
+/** Whether a dot is pending and cannot be known to other replicas. If so, its removal need not be recorded. */
 export function isPrivate(site: Site, dot: number): boolean {
   return dot > site.shown && isPending(site, dot)
 }

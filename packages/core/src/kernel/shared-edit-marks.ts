@@ -38,8 +38,8 @@ export function isSelfIn(container: Container, actor: number): boolean {
 }
 
 /**
- * Call before applying a change to the local user's item. Returns true if the change is a migration whose writes undo
- * treats as the local user's.
+ * Makes undo treat a migration's writes to `item` as the local user's. Call before applying the change. Returns false
+ * if `author` is not a migration, or if other users have written to `item`.
  */
 export function adoptMigration(item: Container, author: number): boolean {
   if (!isMigrationActor(item[$.place].site.actors.id(author)) || isShared(item)) return false
@@ -85,8 +85,8 @@ export function noteOthersEdit(container: Container, counts = false): void {
 }
 
 /**
- * Resolves the count in `piecesBefore` to "edited by others" or "not edited". Call before a local edit invalidates the
- * count. A container that both users have edited is not counted again.
+ * Decides from `piecesBefore` whether other users have edited a container, and stores the result. Call before a local
+ * edit invalidates the count. A container found to be shared is not counted again.
  * @returns whether the container had a count.
  */
 export function settleOthersEdit(container: Container): boolean {

@@ -67,7 +67,7 @@ export class Site {
   joint: SharedEdits | undefined
   /** The patches of the current change. Only set if there are subscribers. */
   patches: Patch[] | undefined
-  /** Set by `observe` while a selector runs. @internal */
+  /** Tracks reads of records and fields. Set by `observe` while a selector runs. @internal */
   onRead: ((record: object, field?: object, handle?: unknown, spec?: object) => unknown) | undefined
   #mentioned: Set<number> | undefined
   #selves: Set<number> | undefined

@@ -32,7 +32,7 @@ export class RemovableCounterState extends CounterState<ContainerSite, CutEntry>
     return this.#cuts.get(actor) ?? 0
   }
 
-  /** Returns 0 if the local actor must start a new entry, because it has none or its entry was fully removed. */
+  /** Returns the local actor's total, or 0 if its entry is missing or fully removed and a new one is needed. */
   override own(): number {
     return this.counted(SELF) === 0 ? 0 : this.sum(SELF)
   }
@@ -126,14 +126,14 @@ export class RemovableCounterState extends CounterState<ContainerSite, CutEntry>
     const cut = reader.varint()
     if (first === 0) reader.invalid('invalid encoding')
     if (actor === author) checkMentioned(input, actor, first)
-    // A change may remove other actors' sums but not raise them.
+    // Ignore other actors' sums in a change: its author may remove their increments, but not add to them.
     return { actor, first, sum: author === undefined || actor === author ? sum : 0, cut }
   }
 
   protected override joinEntry(entry: CutEntry): void {
     const { actor, first } = entry
     const present = this.#first(actor)
-    // The removed entry may be unknown here, because its container or its actor is gone.
+    // Ignore the removal of an unknown entry. Its container or its actor may no longer exist on this replica.
     if (entry.sum === 0 && first !== present) return
     if (present === 0) this.site.mentioned.add(actor)
     if (first > present) {

@@ -73,7 +73,7 @@ export class ChunkedBuffer<V, B extends Block<V>> {
     }
   }
 
-  /** @param release called with each freed range of a block, so that references in it can be dropped. */
+  /** Deletes items. Calls `release` with each freed range, so that the caller can clear its references. */
   delete(index: number, count: number, release?: (block: B, from: number, to: number) => void): void {
     for (let left = count; left > 0; ) {
       const chunk = this.#seek(index)

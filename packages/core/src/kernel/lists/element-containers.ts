@@ -118,7 +118,7 @@ export class ElementContainers {
     )
   }
 
-  /** Reads a block. @param make creates an element's container, or returns undefined for an unknown type. */
+  /** Decodes `count` child containers. `make` creates each one, or returns undefined for an unknown type. */
   read(input: Decoder, count: number, make: (tag: number, dot: number) => Container | undefined): Arrived {
     const { reader, context } = input
     const containers = new Map<number, Container>()

@@ -43,7 +43,7 @@ export class GapBuffer<V, B extends Block<V>> {
     return offset
   }
 
-  /** @param release called with the freed range of the block, so that references in it can be dropped. */
+  /** Deletes items. Calls `release` with the freed range, so that the caller can clear its references. */
   delete(index: number, count: number, release?: (block: B, from: number, to: number) => void): void {
     // Move the gap to the nearer end of the deleted range, so that Backspace moves no items.
     const isBefore = index + count <= this.#gap

@@ -74,7 +74,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   /** @internal */
   [$.childTouched](child: Container): void {
     const dot = child[$.place].step as number
-    // If the change that created the element was rolled back, its id may now belong to another element.
+    // Compare the container too: after a rollback, its id may have been reused for another element.
     if (this[$.shownAt](dot) === undefined || this.#children.get(dot) !== child) {
       refuse('CORE_PRECONDITION_FAILED', 'the element was deleted')
     }
@@ -211,7 +211,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     return (copied as CopiedItem[]).map((item, i) => {
       const child = this.#children.find(first + i)
       if (child === undefined || item.length === 1 || child[$.tag] !== item[0]) return item
-      // If one change edits and then deletes a container, a copy rebuilt from the log lacks those edits.
+      // Keep the saved content if the container lacks edits: the log omits edits made in the deleting change.
       const isComplete = !item[3] || aheadOfLog.has(child)
       return isComplete ? [...copyOf(child), ...item.slice(3)] : item
     }) as JsonValue
@@ -268,7 +268,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     else out.writer.byte(0)
   }
 
-  /** A separate method, so that deltas without containers do not allocate the closure. */
+  /** Writes the edited child containers. Separate, so that other deltas do not allocate the closure. */
   #writeTouched(out: Encoder): void {
     this.#children.writePending(out, (child) => this[$.shownAt](child[$.place].step as number) !== undefined)
   }
@@ -291,7 +291,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     }, this[$.place].site.joint !== undefined)
   }
 
-  /** Whether an element is already deleted, so that a container created now would hold only part of its content. */
+  /** Whether an element is already deleted. A container created for it now would be incomplete. */
   #isTooLate(dot: number): boolean {
     const isHere = !this[$.place].site.standalone && this[$.sequence].has(dotActor(dot), dotCounter(dot))
     return isHere && this[$.shownAt](dot) === undefined
@@ -335,7 +335,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
       }
       for (const step of steps) step()
       if (isDelta) return
-      // A full state omits the content of deleted elements.
+      // Drop the containers of deleted elements, because a full state omits their content.
       if (this.#children.size > containers.size) this.#dropDeleted()
       this.#children.forgetDeleted()
     }

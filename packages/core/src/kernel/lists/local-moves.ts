@@ -112,13 +112,13 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
     return (there !== undefined && slot === this[$.standIn](there)) || (isCopy && slot === element)
   }
 
-  /** Returns the index of a position id. It may be a tombstone, as a peer's undo moves elements back under new ids. */
+  /** Returns the index of a position id. Accepts tombstones, which remain when a peer undoes a move. */
   #indexOfSlot(id: string): number | undefined {
     const slot = this.#idHere(id, (dot) => dot)
     return slot && this[$.sequence].positionOf(dotActor(slot), dotCounter(slot))
   }
 
-  /** Maps an id through `follow`. Returns undefined if the result is not in this list, as in a copied list. */
+  /** Maps an id through `follow`. Returns undefined if this list lacks the result, e.g. after being copied. */
   #idHere(id: string | null | undefined, follow: (dot: number) => number): number | undefined {
     const dot = id ? findElementId(this[$.place].site, id) : undefined
     if (dot === undefined) return undefined

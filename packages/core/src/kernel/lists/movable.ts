@@ -60,7 +60,7 @@ export abstract class Movable extends LocalMoves {
     for (const slot of this[$.moves].slotsIn(actor, counter, count)) this.#deleteMoved(this[$.moves].elementOf(slot))
   }
 
-  /** Deletes moved elements whose ids are tombstones in a block, unless the block itself has moved them. @internal */
+  /** Applies received tombstones to moved elements, except those that the same block moves. @internal */
   protected override [$.arriveDeleted]({ actor, counter, count }: Ids): void {
     for (const element of this[$.moves].elementsIn(actor, counter, count)) {
       if (!this.#movedThere?.has(element)) this.#deleteMoved(element)
@@ -82,7 +82,7 @@ export abstract class Movable extends LocalMoves {
     const first = !this[$.moves].isMoved(element)
     this[$.moves].add(move)
     if (!first) return
-    // This is the element's first move, so if it is already invisible, it was deleted.
+    // No earlier move can have hidden this element, so mark it as deleted if it is already invisible.
     const [actor, counter] = [dotActor(element), dotCounter(element)]
     const known = this[$.sequence].has(actor, counter)
     if (known ? !this[$.sequence].isVisible(actor, counter) : this[$.isEarly](element))
@@ -107,8 +107,8 @@ export abstract class Movable extends LocalMoves {
   }
 
   /**
-   * Adds new elements that a block has already moved. Each is first inserted at its original id, with the content from
-   * its slot, and moves to the slot once that is integrated.
+   * Inserts elements that arrive together with their moves. Each starts at its original id, with the content sent for
+   * its move target, and moves once that target is integrated.
    */
   #putMoved(run: Run, carried: ReadonlyMap<number, Item>): void {
     let from = 0
@@ -154,7 +154,7 @@ export abstract class Movable extends LocalMoves {
     const there = this[$.shownAt](element)
     const sent = content[run.offset] as Item
     if (sent instanceof Moved && there === undefined) {
-      // The element's content is at the target of another move, and that target has not been received yet.
+      // Buffer the run: the element's content comes with another move, whose target has not arrived yet.
       this[$.wait](entry)
       return
     }

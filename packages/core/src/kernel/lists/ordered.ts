@@ -173,7 +173,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     )
   }
 
-  /** Returns the early deletions whose ids have still not arrived, and discards the rest. */
+  /** Returns the deleted ids whose insertion has not arrived yet, and stops tracking the others. */
   #earlyIds(table: readonly number[]): Ids[] {
     const early = this.#early
     if (early === undefined) return []
@@ -346,7 +346,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   protected [$.put](entry: Entry<C>): void {
     const { run, content } = entry
     if (this[$.lacksParent](run)) {
-      // The maximum counter marks the parent's actor as retired and its content as gone, so attach the run to the root.
+      // If the parent's actor is retired (has the maximum counter), the parent is gone. Attach the run to the root.
       if (this[$.place].site.context?.prefix(run.placement.parentActor) === dotCounterMax) {
         this[$.put]({ run: { ...run, placement: ROOT }, content })
         return
@@ -392,7 +392,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     }
     piecesOf(this[$.sequence], ids, (known, from, to) => {
       if (known) this[$.bury](actor, counter + from, to - from)
-      // In a document, an insertion always arrives before its deletion.
+      // Only standalone values buffer deletions of unknown ids. In a document, the insertion always arrives first.
       else if (this[$.place].site.standalone) this[$.buryEarly](actor, counter + from, to - from)
     })
   }

@@ -7,7 +7,7 @@ import type { Decoder } from '../codec.ts'
 import { orderRuns } from './run-order.ts'
 import { type Run, readColumns, readSingle, toRuns } from './runs.ts'
 
-/** A run, and the content of its block. */
+/** A decoded run. `content` is shared by all runs of the block; `run.offset` locates this run's part. */
 export interface Entry<C> {
   readonly run: Run
   readonly content: C
@@ -58,7 +58,7 @@ export function loadRuns(input: Decoder, runs: RunColumns): Sequence {
   try {
     return Sequence.load(runs, input.site.actors.compare)
   } catch {
-    // Reported as a decoding error, with its position.
+    // Rethrow as a decoding error, which includes the byte offset.
     return input.reader.invalid('invalid encoding')
   }
 }

@@ -25,7 +25,7 @@ export abstract class Undoable<C> extends LocalEdits<C> {
 
   /** The copies that undo has made in this sequence, on any replica. @internal */
   protected get [$.restored](): Restored {
-    // Get the sequence first, because decoding it lazily resets `#restored`.
+    // Get the sequence first: that may trigger lazy decoding, which resets `#restored`.
     const sequence = this[$.sequence]
     if (this.#restored === undefined) {
       this.#restored = new Restored(this[$.place].site, (ids) => this.#drop(ids))

@@ -45,7 +45,7 @@ export function listJson(input: Decoder, list: Container): JsonValue | undefined
     const tag = reader.byte()
     values.set(dot, readPart(input, { [$.read]: () => childJson(input, list, tag, false) }))
   }
-  // Empty containers are omitted from the encoding.
+  // Fall back to the type's empty value, because the encoding omits empty containers.
   return items.map((item, i) =>
     isNested(item) ? (values.get(ids[i] as number) ?? emptyJson(list, item.tag)) : (item as JsonValue),
   )

@@ -127,7 +127,7 @@ export class KeyedWrites {
     if (!replaced) table.add(site, key, stamp, value)
   }
 
-  /** Removes the writes of a key that the author of the change in progress had seen. */
+  /** Removes a key's writes, except those that the current change's author had not seen. */
   remove(site: Site, key: string): void {
     const table = this.#table
     table.retain(site, key, (row) => {

@@ -67,7 +67,7 @@ export class PendingWrites {
     this.#writeRemoved(out, block.keys)
   }
 
-  /** @param keys the keys already written to the block, which removals refer to by position. */
+  /** Writes the pending removals. They refer by index to `keys`, the keys already written to the block. */
   #writeRemoved(out: Encoder, keys: readonly string[]): void {
     const { writer } = out
     const dots = this.#removedDots

@@ -130,7 +130,7 @@ export class DotWrites implements RegisterState {
       )
   }
 
-  /** Removes the writes that the author of the change in progress had seen. */
+  /** Removes all writes observed by the current change's author. */
   remove(site: Site): void {
     const kept = this.live().filter((write) => {
       if (!sees(site, write.dot)) return true

@@ -131,7 +131,7 @@ export abstract class Register extends CausalContainer {
       this.#seeing(own.dot, () => this.#state.remove(this[$.place].site))
       this.#emitShown()
     } else if (live.length > 1 + beside) {
-      // Rewrite the other restored values. If undo restored them in this change, a removal would delete them too.
+      // Write the remaining values again: a removal would also delete any that undo restored in this change.
       this.#writeAll(live.filter((write) => write !== own).map(({ value }) => value))
       markSharedEdit(this)
     } else if (former.length > 0) {

@@ -251,7 +251,7 @@ export class WriteTable {
     return all as string[]
   }
 
-  /** Returns all writes in canonical order (valid until the next change), and the table to use from now on. */
+  /** Returns all writes in canonical order (valid until the next change), and the table that replaces this one. */
   inOrder(site: Site): { readonly block: WriteBlock; readonly table: WriteTable } {
     const count = this.#count
     const keys = this.#keysByRow()

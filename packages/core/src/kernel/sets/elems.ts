@@ -29,7 +29,7 @@ export class Elems<T extends JsonValue> {
     return [...this.#byKey].sort(([a], [b]) => compareKeys(a, b)).map(([, elem]) => elem)
   }
 
-  /** @param local whether to include the element in the next delta. */
+  /** Adds an element. If `local` is true, also queues it for the next delta. */
   add(key: ValueKey, elem: T, local: boolean): void {
     this.#byKey.set(key, elem)
     if (local) this.#pending.set(key, elem)

@@ -26,10 +26,7 @@ export abstract class GrowingSet<T extends JsonValue> extends Container {
   /** @deprecated Not part of the public API. */
   declare protected insert: (elem: JsonValue, local: boolean) => void
 
-  /**
-   * @param local whether to include the element in the next delta.
-   * @internal
-   */
+  /** Adds an element if it is absent. If `local` is true, also queues it for the next delta. @internal */
   protected [$.insert](elem: T, local: boolean): void {
     const key = valueKey(elem)
     if (this[$.elems].has(key)) return
