@@ -115,8 +115,8 @@ export function hostApi({ url, key, advice }: HostTarget, settings: HostSettings
 }
 
 /**
- * Returns the path that the server is mounted at. Earlier releases ignored the path of a URL, so it is still ignored,
- * with a warning, if the health check answers only at the root.
+ * Returns the server's mount path, taken from `url`. If the health check succeeds only at the root, warns and returns
+ * an empty path, for compatibility with earlier releases that ignored the path.
  */
 async function mountPathOf(url: string, get: (url: string) => Promise<Response>): Promise<string> {
   const { origin, pathname } = new URL(url)

@@ -106,7 +106,7 @@ function refusalOf(endpoint: string): UsageError | undefined {
 
 const SAMPLERS = ['always_on', 'always_off', 'traceidratio'].flatMap((name) => [name, `parentbased_${name}`])
 
-/** Edits carry no sampling decision, so a parent-based sampler behaves like its root sampler. */
+/** Returns the sampling ratio. The `parentbased_` prefix is ignored, because edits carry no sampling decision. */
 function ratioOf(otel: OtelVariables): number | undefined {
   const sampler = otel.choice('OTEL_TRACES_SAMPLER', SAMPLERS)
   if (sampler?.endsWith('always_on')) return 1
@@ -114,7 +114,7 @@ function ratioOf(otel: OtelVariables): number | undefined {
   return otel.parsed('OTEL_TRACES_SAMPLER_ARG', 'a number from 0 to 1', ratioIn)
 }
 
-/** Headers may be secret, so the error message does not include them. */
+/** Parses `OTEL_EXPORTER_OTLP_HEADERS`. The error message omits the value, which may be secret. */
 function generalHeaders(otel: OtelVariables): Readonly<Record<string, string>> {
   const headers = pairsIn(otel.text('OTEL_EXPORTER_OTLP_HEADERS') ?? '')
   if (headers !== undefined) return headers

@@ -180,7 +180,7 @@ class ClientFiles implements Files {
     }
     await this.#downloads.noteStored(nameOfKey(key))
     await this.#uploads.changed()
-    // If another user has signed in, the caller would write the file reference into that user's copy of the document.
+    // Fail if another user has signed in, or the caller would write the file reference into that user's copy.
     if (turn.isOver) throw turnOverError()
     return file
   }
@@ -300,7 +300,7 @@ class ClientFiles implements Files {
       // Do not cache after a user switch: the download may have used the new user's permissions.
       if ((await this.#owner.scope()) !== key.scope) return
       if (file.size > this.#limits.keptBytesMax && (await this.#ledger.get(key)) === undefined) return
-      // The download may replace damaged content of a file that was added on this device.
+      // Keep any existing record: the download may be replacing the damaged content of a locally added file.
       await this.#ledger.put(key, (kept) => ({ ...key, file, ...kept, usedMs }), content)
       await trimFiles(this.#ledger, this.#limits.keptBytesMax)
     }

@@ -44,7 +44,7 @@ export type DocSource<D> = MaybeGetter<D | Current<D>>
 
 const CLIENT = Symbol('joinery')
 
-/** A server renders once, and loads this package without compiling its runes. */
+/** The reactivity adapter. A no-op on the server, which renders once and does not compile this package's runes. */
 const svelte: Reactivity = isServer()
   ? { signal: () => ({ track: nothing, trigger: nothing }), derived: (compute) => compute, effect: nothing }
   : runes

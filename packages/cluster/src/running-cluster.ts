@@ -42,7 +42,7 @@ export async function run(node: JoineryNode, options: ClusterOptions, limits: Cl
   const credits = new Credits(node)
   const stopHeartbeats = startHeartbeats({ node, credits }, options, limits, () => {
     registration.renew().catch(() => {
-      // The next heartbeat retries. The node already logs store failures.
+      // Ignore the error: the next heartbeat retries, and the node already logs store failures.
     })
   })
   return {

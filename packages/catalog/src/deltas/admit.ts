@@ -79,7 +79,7 @@ const FLAGS_KNOWN = 15
 
 function checkChange(text: string, options: AdmissionOptions): CheckedChange {
   const bytes = decodeBase64(text, options.limits)
-  // Flags added by a later format version cannot be represented in the fields of a delta.
+  // Reject flags from a later format version: the fields of a delta cannot represent them.
   if ((bytes[1] ?? 0) > FLAGS_KNOWN)
     refuse('MALFORMED', 'the change has flags that this version does not support: upgrade this node')
   const change = readCatalogChange(bytes)

@@ -9,10 +9,10 @@ import type { CatalogLimits } from '../limits.ts'
 import { type ChangeRange, ChangeSet, type ChangeSetJson } from './change-set.ts'
 
 const PREFIX = `${ownValuePrefix}catalog/consumer/`
-/** Marks a store that a catalog has used before, and for which page versions may already have been issued. */
+/** The key that is set when a catalog first uses the store. If present, page versions may have been issued. */
 const USED = `${ownValuePrefix}catalog/begun`
 
-/** Acknowledges named changes, a page version, or everything returned since the last request without a cursor. */
+/** What to acknowledge: named changes, a page version, or all deltas since the last request without a cursor. */
 export type Clearing = { readonly changes: readonly string[] } | { readonly version: number } | 'returned'
 
 /** A page of deltas that was returned to the consumer. */
@@ -182,7 +182,7 @@ async function markUsed(store: ConsumersOptions['store']): Promise<boolean> {
   return await store.setValue(USED, '1').then(
     () => true,
     () => {
-      // Page versions will start at random numbers, which is always safe.
+      // Ignore the error: page versions then start at random numbers, which is always safe.
       return false
     },
   )

@@ -102,7 +102,7 @@ function pendingOf(shard: Shard, document: ShardDocument, acknowledged: ChangeSe
   const changes = document.changesSince(vector)
   const own = doc.actor.id
   if (changes === undefined) {
-    // Hold the state back while it contains local changes that are not durable yet.
+    // Do not send the shard's snapshot until all local changes in it are durable.
     if (doc.known(own) > ownDurable) return []
     const state = stateOf(shard, doc)
     return [{ name: state.change, range: { shard, clock: state.clock }, deltas: () => [state] }]

@@ -93,7 +93,7 @@ export class Indexer {
         .submit(documentOf(shard), [])
         .then(() => this.#write(shard))
         .catch(() => {
-          // The next start notices that the index is out of date, and reads the document.
+          // Ignore the error: the next startup detects the stale index and loads the document instead.
         })
     }
   }

@@ -23,7 +23,7 @@ export interface ConflictsOptions {
   readonly cursor?: string | undefined
 }
 
-/** A dummy query that conflict cursors are bound to, so that real queries reject them. */
+/** A dummy query to bind conflict cursors to, so that they cannot be used with a real query. */
 const request = { q: 'conflicts', sort: 'part' }
 
 interface Contested {

@@ -93,7 +93,7 @@ function streamSink(target: Writable, gzip: boolean): Sink {
     async discard() {
       first.destroy()
       await ended.catch(() => {
-        // Destroying the stream ends it with an error.
+        // Ignore the error that `destroy()` causes.
       })
     },
   }

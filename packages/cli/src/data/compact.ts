@@ -24,7 +24,7 @@ export async function compactStore(options: CompactOptions, environment: Environ
   const signal = interruption(environment)
   const shown = progress(environment)
   const url = lastingStore(options.store)
-  // A scheduled job may run before any server has initialized the provisioned database, file or directory.
+  // Only warn if the location exists but has no store yet: a scheduled job may run before the first server starts.
   const path = storePath(url)
   const isPrepared = path === undefined || existsSync(path)
   const opened = await openOrRunning(url, stderr, isPrepared ? () => openOrWarn(url, stderr) : openExisting)

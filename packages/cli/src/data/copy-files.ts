@@ -60,7 +60,7 @@ export async function copyFilesBetween({ from, to, json }: CopyFilesOptions, env
     const text = `${totals.files} files: ${totals.copied} pieces copied, ${totals.present} already present`
     printLine(stdout, json ? totals : text)
     const absent = await missingFiles(source, start.of?.files ?? [])
-    // If the server has already switched to the target, newer files exist only there.
+    // If the server already uses the target, look there too: newer files exist only in the target.
     const missing = start.of?.known === formatFilesUrl(targetUrl) ? await missingFiles(target, absent) : absent
     requireIntact(damaged.map(namingBy(start.of?.listed ?? [])), missing)
   } finally {
@@ -84,7 +84,7 @@ async function endAt(address: string, role: 'source' | 'target', { stderr }: Env
       if ('store' in opened) await opened.store.close()
     }
   } catch (error) {
-    // A database may hold only files and no store. On other errors, warn and use the default file location.
+    // Use the default file location. Do not warn if the database has no store, since it may hold only files.
     const { message } = error as Error
     if (!message.includes('has no store in schema')) {
       stderr.write(`Warning: cannot get the store's file location (${message}); using ${formatFilesUrl(named)}.\n`)
@@ -103,7 +103,7 @@ function placeOf({ named, of }: End, other: FilesUrl): FilesUrl {
 /** Throws `UsageError` if the source is empty because it is mistyped, unmounted or not the store's file location. */
 async function requireEmpty(source: FileStore, { of }: End, url: FilesUrl, environment: Environment): Promise<void> {
   if (of !== undefined) {
-    // Check ownership only in the location that the server uses, since no other location has the marker.
+    // Check ownership only in the location that the server uses: no other location has an ownership marker.
     const owner = of.known === undefined || of.known === formatFilesUrl(url) ? of.owner : undefined
     await requireFilesOf(source, { ...of, owner, url, advice: ADVICE }, environment)
   } else if (url.kind === 'folder' && !existsSync(url.path)) {

@@ -224,7 +224,7 @@ export class DocumentFiles {
     if (this.#target) await announceFiles(this.#target, this.#coming, this.#work.environment.nowMs())
   }
 
-  /** Writes an archive piece. If the guard withholds a file, its record is skipped, so the file stays invisible. */
+  /** Writes an archive piece. Skips the record of any file that `guard` withholds, which keeps that file hidden. */
   async write(piece: FilePiece, scope: FileScope = {}, guard?: ImportGuard): Promise<void> {
     const isWanted = (file: DamagedFile) => this.#isWantedFile(file, scope)
     const entries = readEntryPiece(piece)

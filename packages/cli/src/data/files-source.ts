@@ -71,7 +71,7 @@ export function placeOfFiles(store: StoreUrl, place: string | undefined, advice:
   return place === undefined ? filesBeside(store) : lastingFiles(place)
 }
 
-/** Returns the store URL whose directory contains the files folder. For a symlink, also tries its target. */
+/** Returns `store`, with symlinks resolved if the files folder exists only next to the link's target. */
 export function besideFiles(store: StoreUrl, { owner }: KnownFiles): StoreUrl {
   if (!('path' in store) || !owner?.hasWritten) return store
   const hasFolder = (url: StoreUrl): boolean => {

@@ -1,6 +1,6 @@
 /**
- * Adds notes to an archive that list its missing files. They are appended as extra pieces, because damage is only found
- * while reading. The format is unchanged: earlier releases restore a note as a harmless unused piece.
+ * Records missing files in an archive as notes. Notes are appended as extra pieces, because damage is only found while
+ * reading. The format is unchanged: earlier releases restore a note as a harmless unused piece.
  */
 
 import type { DamagedFile, FilePiece } from '@joinery/server'

@@ -1,4 +1,4 @@
-/** `joinery mark-restored`: assigns a new id to a store that was rolled back in a way that it cannot detect. */
+/** `joinery mark-restored`: assigns a new id to a store after a rollback that the store cannot detect itself. */
 import { discardIdentity } from '@joinery/storage/internal'
 import { formatStoreUrl } from '@joinery/storage/url'
 import type { Environment } from '../environment.ts'

@@ -90,7 +90,7 @@ async function takeLeftOut(restored: Store): Promise<LeftOut | undefined> {
   const text = await restored.value(leftOutValue)
   if (text === undefined) return undefined
   const leftOut = JSON.parse(text) as LeftOut
-  // Backups made by earlier releases lack the markers for omitted documents with unknown ids.
+  // Add the markers for omitted documents with unknown ids, since backups from earlier releases lack them.
   await markUnnamed(restored, unnamedMarksOf(leftOut))
   await restored.setValue(leftOutValue, undefined)
   return leftOut

@@ -23,7 +23,7 @@ export function fromFile(option: string, path: string, make: (text: string) => A
     try {
       return answer(nonce)
     } catch {
-      // The file is being replaced. If the previous secret no longer works, the agent logs the rejection.
+      // Use the previous secret while the file is being replaced. If NATS rejects it, the agent logs the error.
       return last(nonce)
     }
   }

@@ -37,7 +37,7 @@ export async function serveMetrics(
       parameters: {},
       routeOf: (path) => (path === '/metrics' ? path : 'other'),
       asRefusal,
-      // Runs before the common /readyz, which does not check NATS.
+      // Add a NATS check in front of the shared /readyz handler.
       addRoutes: ({ app }) => {
         app.get('/readyz', async (_, next) => {
           const trouble = agent.trouble()

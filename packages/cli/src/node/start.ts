@@ -67,7 +67,7 @@ export async function startCommand(options: StartOptions, environment: Environme
     stdout.write(lines.join('\n'))
     warnOfMissingWrites(store, logger)
     const why = await Promise.race([stop, left, storeLoss(store, logger)])
-    // The leave command has already waited for the other nodes, unless it was forced.
+    // Do not wait for other nodes here: the leave command has already done so, unless it was forced.
     await node.stop({ leave: why === 'leave', force: true })
     await socket.close()
     logger.info('stopped')

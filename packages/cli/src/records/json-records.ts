@@ -10,7 +10,7 @@ interface Span {
   readonly to: number
 }
 
-/** Parses the records again in each iteration, so that a large file is never in memory as objects. */
+/** Returns an iterable that parses records on each pass, so that they are not all kept in memory as objects. */
 export function jsonRecords(text: string, shape: RecordShape): Iterable<FileRecord> {
   const isArray = text.trimStart().startsWith('[')
   if (!isArray && isJson(firstLine(text))) return { [Symbol.iterator]: () => recordsOf(text, linesOf(text), shape) }

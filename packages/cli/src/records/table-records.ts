@@ -58,7 +58,7 @@ function rowsOf(text: string, { at, line, separator, isPadded }: Header, { areCe
       trim: isPadded || !areCellsExact,
       info: true,
     }) as unknown as readonly { readonly record: string[]; readonly info: { readonly lines: number } }[]
-    // The parser reports the line on which a row ends.
+    // The parser reports where each row ends, so derive a row's first line from the previous row.
     return rows.map(({ record: cells }, i) => ({ cells, line: line + (rows[i - 1]?.info.lines ?? 0) }))
   } catch (error) {
     if (!(error instanceof CsvError)) throw error

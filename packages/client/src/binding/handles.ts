@@ -65,7 +65,7 @@ function newHandle<S extends FieldSpecs>(
       handle.isClosed = true
       onClose()
       doc.close().catch(() => {
-        // The failure is reported in `client.status`.
+        // Ignore close errors: `client.status` reports them.
       })
     }, LINGER_MS)
   }

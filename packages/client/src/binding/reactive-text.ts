@@ -14,7 +14,7 @@ export function reactiveText<S extends FieldSpecs>(
   options: TextOptions | undefined,
 ): (element: TextElement) => () => void {
   const doc = reactivity.derived(source)
-  // The effect depends only on the text's identity, since rebinding would interrupt an IME composition.
+  // Rebind only when `select` returns a different object, since rebinding interrupts an IME composition.
   const text = docState(reactivity, doc, ({ isReady, root }) => (isReady ? select(root) : undefined))
   return (element) => {
     let bound = text()
@@ -26,14 +26,14 @@ export function reactiveText<S extends FieldSpecs>(
     })
     return () => {
       unsubscribe()
-      // Unbinding commits a composition, which must not restore a deleted text.
+      // Unbinding commits any IME composition. Clear `bound` first, so that this cannot restore a deleted text.
       if (isReplaced) bound = undefined
       unbind()
     }
   }
 }
 
-/** Ignores typing without setting `readonly`, which belongs to the application. */
+/** Clears the element and blocks typing. Does not set `readonly`, since the application controls that attribute. */
 function blockInput(element: TextElement): () => void {
   const block = (event: Event): void => event.preventDefault()
   element.value = ''

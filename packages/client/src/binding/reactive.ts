@@ -34,7 +34,7 @@ export function clientOf(source: ClientSource): Client | undefined {
   return clients.get(source)
 }
 
-/** Observes a source that is replaced only when its owner is. */
+/** Observes `sourceOf(owner())`, creating a new source only when `owner` returns a different value. */
 function follow<O, T>(reactivity: Reactivity, owner: Getter<O>, sourceOf: (owner: O) => Source<T>): Getter<T> {
   const current = reactivity.derived(owner)
   return observe(
@@ -97,7 +97,7 @@ export function reactiveValue<S extends FieldSpecs, T>(
     last = share(last, { value, shown: shownIn(value) })
     return last
   }
-  // A new reader has no cached result, so the framework also tracks the props and state that the selector reads.
+  // Create a new reader each time, so that the selector runs and the framework tracks the props and state it reads.
   const selected = observe(reactivity, () => new Reader(readersOf(doc()), select))
   return () => selected().value
 }
@@ -112,7 +112,7 @@ export function reactiveStatus(
   }))
 }
 
-/** The latest component to set each presence. A component may be destroyed after its replacement was created. */
+/** The component that last set each presence, so that destroying an older component does not clear the state. */
 const presenceOwners = new WeakMap<object, unknown>()
 
 export function reactivePresence<P>(
@@ -143,10 +143,10 @@ export function reactivePresence<P>(
 export function reactiveUndo<S extends FieldSpecs>(reactivity: Reactivity, source: Getter<OpenDoc<S>>): UndoControls {
   const { signal, derived, effect } = reactivity
   const doc = derived(source)
-  // The first access to `undo` starts the recording.
+  // Reading `doc.undo` for the first time starts recording undo steps.
   const gestures = derived(() => gesturesOf({ undo: doc().undo }))
   effect(() => gestures().release)
-  // A step without a visible effect is dropped without a change event.
+  // Refresh the flags after undo and redo, because a step with no visible effect is dropped without a change event.
   const { track, trigger } = signal()
   const flag = (name: 'canUndo' | 'canRedo'): Getter<boolean> =>
     docState(reactivity, doc, ({ undo }) => {

@@ -1,4 +1,4 @@
-/** Tracks the dependencies of selectors, so that a change costs nothing for selectors that did not read it. */
+/** Tracks the data that each selector reads, so that a change re-runs only the affected selectors. */
 import type { FieldSpecs, Fields, Path, RootFields } from '@joinery/core'
 import { byRootField, readTools } from '@joinery/core/internal'
 import { callSafely } from '../client/listeners.ts'
@@ -17,7 +17,7 @@ export async function narrowReads(): Promise<void> {
   try {
     tracker = (await import('@joinery/core/internal/narrow-reads')).byRecord(readTools)
   } catch {
-    // Selectors stay correct and merely run more often. The import is retried for the next document.
+    // Ignore import errors: selectors stay correct but run more often. The next document retries the import.
   }
 }
 

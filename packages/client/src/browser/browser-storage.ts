@@ -56,7 +56,7 @@ export function browserStorage(options: BrowserStorageOptions): StorageProvider 
       })
     } catch (error) {
       if (!(error instanceof StoreError) || error.code !== 'STORE_LOCKED') throw error
-      // The tab that previously owned the storage has closed, so the lock will be free soon.
+      // Report a retryable error: the tab that owned the storage has closed, so its lock will be free soon.
       throw new StoreError('STORE_IO', error.message, { cause: error })
     } finally {
       stop()

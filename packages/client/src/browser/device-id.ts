@@ -51,7 +51,7 @@ async function lostName(): Promise<string | undefined> {
     const names = [...owners].map(String).filter((name) => /^[\da-f]{24}$/.test(name))
     return names.length === 1 ? names[0] : undefined
   } catch {
-    // The client itself reports IndexedDB failures and a device id that does not match the storage.
+    // Ignore the error: the client reports IndexedDB failures and device id mismatches itself.
     return undefined
   }
 }

@@ -51,7 +51,7 @@ export function browserFileStorage(name: string): FileStorage {
       opening
         ?.then((storage) => storage.close())
         .catch(() => {
-          // The call that needed the database has already received the error.
+          // Ignore open errors: the call that needed the database has already reported them.
         })
     },
   }

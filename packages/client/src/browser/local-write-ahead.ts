@@ -8,7 +8,7 @@ import { restoreDeviceIds } from './device-id.ts'
 /** Larger changes skip `localStorage`: encoding one as text takes milliseconds, and only a few would fit. */
 const CHANGE_BYTES_MAX = 1_000_000
 
-/** `UnwrittenUpdates` needs its own key prefix, because earlier releases read any `joinery-edits` key as an edit. */
+/** Returns the key for `UnwrittenUpdates`. Avoids the `joinery-edits` prefix, which older releases read as edits. */
 export const updatesKey = (name: string, tenant: string, id: string): string =>
   `joinery-updates:${name}/${JSON.stringify([tenant, id])}`
 

@@ -22,7 +22,7 @@ export class ReadBlobs {
     try {
       await new Promise((resolve) => setTimeout(resolve, COLLECTION_MS, new ArrayBuffer(PRESSURE_BYTES)))
     } catch {
-      // The browser runs a garbage collection before it fails an allocation.
+      // Ignore allocation failures: the browser has collected garbage by then, which was the goal.
     }
   }
 }

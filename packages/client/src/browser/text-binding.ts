@@ -49,7 +49,7 @@ export function bindText<S extends FieldSpecs>(
   let caret: Caret | undefined
   /** Remote edits received during IME composition. Undefined when not composing. */
   let missed: Edit[] | undefined
-  /** The text in which the last composition began. */
+  /** The document text that was bound when the last IME composition began. */
   let composed: BoundText | undefined
   /** True while writing a local edit that the field already shows, so that no refresh is needed. */
   let isTyping = false
@@ -119,10 +119,10 @@ export function bindText<S extends FieldSpecs>(
   return () => {
     for (const end of ends) end()
     try {
-      // Browsers drop the word being composed when a field is removed or reused.
+      // Commit any IME composition, which browsers discard when a field is removed or reused.
       if (missed && text() === composed) commit()
     } catch (error) {
-      // Throwing from a cleanup function would unmount a React application.
+      // Do not rethrow: an error in a cleanup function would unmount a React application.
       reportError(error)
     }
     if (caret) onSelect?.(undefined)

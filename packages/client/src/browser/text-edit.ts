@@ -20,7 +20,7 @@ export function editBetween(before: string, after: string, caret: number = after
   let prefix = shorter - suffix
   if (!before.startsWith(after.slice(0, prefix))) prefix = 0
   while (prefix < shorter - suffix && before[prefix] === after[prefix]) prefix += 1
-  // The change is not necessarily at the caret.
+  // Extend the common suffix, since the edit may end before the caret.
   while (suffix < shorter - prefix && before.at(-1 - suffix) === after.at(-1 - suffix)) suffix += 1
   if (isInPair(before, prefix)) prefix -= 1
   if (isInPair(before, before.length - suffix)) suffix -= 1

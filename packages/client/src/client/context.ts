@@ -71,7 +71,7 @@ export interface ReplicaOptions<S extends FieldSpecs> {
   readonly schema: Schema<S>
   readonly types: TypeTable | undefined
   readonly seed: Seed | undefined
-  /** Appended to a locally created document's incarnation id. Names the migrations that it does not need. */
+  /** Appended to the incarnation id of a locally created document, to mark the migrations that it can skip. */
   readonly incarnationSuffix?: string
   /** The document's type name on the server. */
   readonly type: string

@@ -54,7 +54,7 @@ export interface WriteAhead {
   forget(tenant: string, id: string): void
 }
 
-/** With `isGuest` (no credential), the socket closes unless another tab has authenticated the connection. */
+/** Opens a shared socket. With `isGuest` (no credential), it closes unless another tab has authenticated. */
 export type OpenSharedSocket = (url: string, isGuest?: boolean) => WebSocketLike
 
 /** Coordination between the tabs of an origin. */

@@ -56,7 +56,7 @@ export class SyncBackend implements Backend {
       onListed: (listed) => client.listed.emit(listed),
     })
     this.#forgetIdle().catch(() => {
-      // The cleanup is retried at the next start. Storage read errors are reported when a document is opened.
+      // Ignore errors: the next startup retries the cleanup, and opening a document reports storage read errors.
     })
   }
 

@@ -87,7 +87,7 @@ export class Connection {
     const { session, key } = this.#options
     if (!supports(session.welcome, 'auth')) return
     const code = await import('./renewal.ts').catch(() => {
-      // Without renewal, the session ends when its token expires, and the next connection gets a new one.
+      // Ignore import errors: the session then ends when its token expires, and reconnects with a new token.
       return undefined
     })
     if (code === undefined || this.#closed || !session.online) return
@@ -198,7 +198,7 @@ export class Connection {
     this.#asking = true
     try {
       const key = typeof auth === 'function' ? await auth() : (auth ?? '')
-      // The libraries of some sign-in services return null while nobody is signed in.
+      // Some authentication libraries return null while nobody is signed in.
       if (key === null || key === undefined) throw new TypeError('`auth` did not return a string')
       const limit = session.credentialBytesMax
       if (bytesOf(key) > limit) throw new RangeError(`expected at most ${limit} bytes, got ${bytesOf(key)}`)

@@ -20,7 +20,7 @@ export class Credentials {
   #cancel: (() => void) | undefined
   /** Calls `auth` again. Set only while its result is overdue. */
   again: (() => void) | undefined
-  /** Set only while the result of `auth` is overdue. */
+  /** The timeout error, set only while an `auth` call is overdue. */
   error: ClientError | undefined
 
   constructor(options: CredentialsOptions, onOverdue: () => void) {
@@ -35,7 +35,7 @@ export class Credentials {
     this.#answer ??= new Promise<string>((resolve, reject) => {
       const again = (): void => {
         call().then(resolve, () => {
-          // A library may refuse a second sign-in while one is in progress. The status already reports the missing key.
+          // Ignore the error: a library may refuse a concurrent sign-in. The status reports the missing key.
         })
       }
       const wait = (factor: number): void => {

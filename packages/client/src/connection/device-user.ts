@@ -96,7 +96,7 @@ export class DeviceUser {
     this.#options
       .persist(() => this.#write())
       .catch(() => {
-        // The client and its storage were closed.
+        // Ignore the error: `persist` rejects only after the client has closed.
       })
   }
 

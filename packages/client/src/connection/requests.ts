@@ -41,7 +41,7 @@ export async function request<A>(
   try {
     return await attempt()
   } catch (error) {
-    // The key may have expired since the connection was opened.
+    // If the key was rejected, retry with a new one: it may have expired since the connection was opened.
     const isRefused = error instanceof ClientError && error.problem?.code === 'UNAUTHENTICATED'
     const { auth } = connections
     if (!isRefused || typeof auth !== 'function') throw error

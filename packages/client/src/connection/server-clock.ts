@@ -74,7 +74,7 @@ export class ServerClock {
       .setValue(FIRST_OFFSET_NAME, first)
       .then(() => store.setValue(CLOCK_NAME, String(this.#offsetMs)))
       .catch(() => {
-        // The correction stays in memory, and the next process measures it again when it connects.
+        // Ignore write errors: the offset stays in memory, and the next process measures it again when it connects.
       })
   }
 }

@@ -5,7 +5,7 @@ import { RESTORE_AUTHOR } from '@joinery/core/internal'
 import type { AuthorName } from '@joinery/sync'
 import type { ChangeInfo } from './types.ts'
 
-/** Matches the number of author names that the server keeps. */
+/** Maximum number of author names to keep. Matches the server's limit. */
 const NAMES_MAX = 1_000
 
 export class ChangeAuthors {

@@ -139,7 +139,7 @@ export class Documents {
   /** Makes newly opened handles for `id` wait until `task` has settled. */
   async #holdBack(id: string, task: Promise<void>): Promise<void> {
     const over = task.catch(() => {
-      // The caller gets the error from `task` below.
+      // Ignore the error here: `task` is returned to the caller below.
     })
     this.#ending.set(id, over)
     await over
@@ -179,7 +179,7 @@ export class Documents {
     const document = this.#documents.get(id)?.document
     if (document?.access.role === 'none')
       document.refused.retry().catch(() => {
-        // If the server refuses again, `doc.refused` and `doc.status` show it.
+        // Ignore a repeated refusal: `doc.refused` and `doc.status` report it.
       })
   }
 
@@ -248,6 +248,6 @@ function sow(opened: Opened, seed: Seed): void {
 /** Resolves when a document is loaded, or has failed to load. */
 function loadingOf(document: Document): Promise<void> {
   return document.ready.catch(() => {
-    // The application gets this error from `doc.ready`. Unsent edits stay in the storage.
+    // Ignore load errors: `doc.ready` reports them. Unsent edits stay in the storage.
   })
 }

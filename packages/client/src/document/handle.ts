@@ -92,7 +92,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
       onChange: (event, gone) => {
         this.#undoHistory?.changed(gone)
         if (event.change?.isRestore) this.#undoHistory?.restored(this.#replica)
-        // Changes that listeners make in response join the same undo step.
+        // If a listener reacts with a change of its own, add that change to the same undo step.
         if (event.origin === 'local') this.#undoHistory?.as('joined', () => this.#events.emit(event))
         else this.#events.emit(event)
         this.#undoHistory?.repair(this, this.#replica)
@@ -244,7 +244,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     await this.#replicas.close()
   }
 
-  /** Used by file uploads, because a file belongs to one incarnation of the document. */
+  /** The document's incarnation id. File uploads need it, because a file belongs to one incarnation. */
   get incarnation(): string | undefined {
     return this.#replica.incarnation
   }

@@ -37,7 +37,7 @@ export async function migrate<S extends FieldSpecs>(
   warn: Warn,
 ): Promise<void> {
   const { incarnation } = replica.doc
-  // Another client may migrate first, or the document may be replaced.
+  // The step is no longer needed once any client has applied it, or the document has been replaced.
   const isOpen = (): boolean => replica.doc.incarnation === incarnation && !step.isDone(replica.doc)
   // Send pending edits first, since the migration would depend on them.
   while (replica.pending > 0) await replica.saved()

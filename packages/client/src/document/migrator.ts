@@ -160,7 +160,7 @@ function isExpected({ code, problem }: ClientError, { name }: Step): boolean {
 }
 
 /**
- * Returns a document's steps in order: the migrations that it was not created with, then their markers.
+ * Returns the steps to run, in order: the migrations added since the document was created, then their markers.
  * @param isNew whether the document was created on this device, even if its incarnation has no suffix.
  */
 function stepsOf(

@@ -97,7 +97,7 @@ export class PresenceState implements DocPresence {
     }
     this.#cancelSend?.()
     this.#cancelSend = undefined
-    // The server resends all peers' states after resubscribing.
+    // Clear the peers' states. The server resends them when this client resubscribes.
     this.#heard.clear()
     this.#tell()
   }

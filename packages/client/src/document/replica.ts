@@ -29,7 +29,7 @@ export interface Handover<S extends FieldSpecs> {
   readonly copy: LocalCopy<S>
   /** Whether the copy already contains the document, rather than still needing to be loaded. */
   readonly isTakingOver: boolean
-  /** Whether there was no storage until now, so that no local change has been written. */
+  /** Whether storage has only just become available, so no local change has been written yet. */
   readonly isLate?: boolean
   /** Resolves to whether the last actor may be reused. */
   readonly claim?: (actor: Actor['id']) => Promise<boolean>
@@ -227,14 +227,14 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     this.#subscription.end()
     this.#copy.waiters.reject(closedError())
     await this.loaded.catch(() => {
-      // `doc.ready` has the error, and there is nothing to write.
+      // Ignore load errors: `doc.ready` reports them, and there is nothing to write.
     })
     await (this.#copy.behind ?? this.#copy.log)?.close()
   }
 
   async move(storage: OpenStorage): Promise<void> {
     await this.loaded.catch(() => {
-      // `doc.ready` has the error, and there is nothing to move.
+      // Ignore load errors: `doc.ready` reports them, and there is nothing to move.
     })
     if (!this.#isReady) return
     // Move the document even if it is closed, since it may still have unwritten changes.
@@ -297,7 +297,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     const { pending } = copy.state
     if (isLate) for (const change of pending) change.state = 'made'
     if (copy.takeOver(loaded)) return
-    // The previous leader tab replaced the state without this tab being notified.
+    // Reload, because the previous leader tab replaced the stored state without notifying this tab.
     if (isLate) this.#subscription.leave(copy.state)
     const again = await load(copy.drawActor().id, true)
     // No `await` below this point, so that no further edit can slip in.
@@ -327,7 +327,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     if (!storeId) this.askForRole()
     const { refusal, remote } = this.state
     if (!refusal || remote?.followable || !storeId || storeId === this.#refusedIn) return
-    // The server's store has changed, and a restore may have undone a deletion.
+    // Retry, because the server's store has changed: a restore may have brought back a deleted document.
     this.#refusedIn = storeId
     this.#retrySoon()
   }
@@ -369,7 +369,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     // Defer the call, because the session is in the middle of handling a frame.
     void Promise.resolve().then(() =>
       this.retry().catch(() => {
-        // If the server refuses again, `doc.refused` and `doc.status` show it.
+        // Ignore a repeated refusal: `doc.refused` and `doc.status` report it.
       }),
     )
   }
@@ -446,7 +446,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     if (state.refusal?.code !== refusal.code || state.refusal.message !== refusal.message) state.refusal = refusal
     this.#refusedIn = this.#subscription.storeId
     this.#settling().catch(() => {
-      // This is only a prefetch for offline use. `retry` and `discard` load the code again and report failures.
+      // Ignore errors in this prefetch for offline use: `retry` and `discard` import again and report failures.
     })
     this.#copy.waiters.reject(refusedError(refusal))
     this.#options.onStatus()

@@ -97,7 +97,7 @@ export class Subscription<S extends FieldSpecs> {
 
   begin(state: ReplicaState<S>): void {
     const { id, type, context, onPeers, onEvent } = this.#options
-    // The session now belongs to another user.
+    // Do not subscribe if another user has signed in, since the session now belongs to that user.
     if (context.turn.isOver) return
     const { actor, doc, position } = state
     // A seeded document may already exist on the server, so fetch that copy before sending anything.

@@ -139,7 +139,7 @@ export class UndoHistory {
     try {
       return doc.undoManager(steps === undefined ? options : { ...options, steps }) as GestureUndoManager
     } catch {
-      // The saved steps are damaged, or belong to another state of the document.
+      // Start with an empty history: the saved steps are damaged, or belong to another state of the document.
       return doc.undoManager(options) as GestureUndoManager
     }
   }
@@ -170,8 +170,8 @@ export class UndoHistory {
   }
 
   /**
-   * Schedules a fix for counters that this user and another have both restored through undo. Skipped while edits are
-   * pending: if this user's undo were discarded later, the fix would have removed the only remaining total.
+   * Schedules a fix for counters that were restored twice, by this user's undo and another user's. Skipped while edits
+   * are pending: the fix removes one total, and discarding a pending undo could then remove the other.
    */
   repair(doc: { change(mutate: () => void): unknown }, replica: { readonly pending: number }): void {
     if (!this.#manager?.needsRepair) return
@@ -191,7 +191,7 @@ export class UndoHistory {
       const shelf = await this.#options.shelf()
       await shelf?.write(this.#options.name, this.#text())
     } catch {
-      // The steps stay in memory, and are written again after the next edit.
+      // Ignore write errors: the steps stay in memory, and are written again after the next edit.
     }
   }
 

@@ -24,7 +24,7 @@ export async function readVersion<S extends FieldSpecs, J extends JsonValue>(
   checkVersion(version)
   const { context, schema, types } = partsOfDocument(doc)
   const bytes = await fetchVersion(doc.id, version, (wire) => request(doc, wire))
-  // A dummy actor suffices, since the document is only read.
+  // A dummy actor suffices, since this copy is never edited.
   const actor = { id: context.drawActorId(), clock: new HybridClock(() => 0) }
   return SchemaDoc.load(bytes, { schema, actor, ...(types && { types }) }).toJSON() as J
 }
@@ -82,7 +82,7 @@ export async function nameVersion(
   else await savedWhileOnline(doc)
   const body = JSON.stringify({ name, version, replace })
   return send<WireVersion>(doc, { method: 'POST', body }).then(fromWire, (error: ClientError) => {
-    // Queued writes wait for a full quota and are retried, but this request is not.
+    // Report an exceeded quota as a refusal: unlike queued edits, this request is not retried.
     const { message, problem } = error
     throw problem?.code === 'QUOTA_EXCEEDED' ? new ClientError('CLIENT_REFUSED', message, { problem }) : error
   })
@@ -112,7 +112,7 @@ function send<Answer>(doc: Document, wire: VersionsRequest): Promise<Answer> {
   return request(doc, versionsRequest(doc.id, wire)) as Promise<Answer>
 }
 
-/** Imports the same module as all other requests, because esbuild emits a chunk per `import()`, even if unused. */
+/** Sends a request. Reuses `requests.ts`, because esbuild emits a chunk per `import()` target, even if unused. */
 function request(doc: Document, wire: WireRequest): Promise<JsonObject> {
   return partsOfDocument(doc).context.request(async (options) => {
     const { sendRequest } = await loadLater(() => import('../connection/requests.ts'))

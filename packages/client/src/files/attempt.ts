@@ -62,12 +62,12 @@ export class Attempt {
     const send = () => sendFile(file, { ...this.#with, origin })
     const state = await send()
     if (state === undefined && !file.upload.isAgain) throw new ClientError('CLIENT_REFUSED', LOST)
-    // The file was uploaded before, so only a cached copy has been lost.
+    // The local content is gone. This is a re-upload, so only a cached copy was lost: drop the record.
     if (state === undefined) return void (await ledger.remove(file, (kept) => this.#isCurrent(kept)))
     if (state.incarnation === undefined && origin === undefined) {
       const after = await missing()
       if (after) return after
-      // The document may have reached the server meanwhile.
+      // Send again, since the document may have reached the server during the upload.
       await send()
     }
     return this.#settle({ storeId: state.storeId })

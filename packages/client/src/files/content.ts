@@ -20,7 +20,7 @@ export async function hashOf(content: Blob | ArrayBuffer): Promise<string> {
 const SHOWN =
   /^(image\/(a?png|jpeg|gif|webp|avif|bmp|hei[cf](-sequence)?|jxl|tiff)|(audio|video)\/[\w.+-]+|text\/plain|application\/(pdf|ogg))$/
 
-/** Values must not contain a slash: browsers parse the type as a list and would use a type after a comma. */
+/** Allowed MIME parameters. Excludes slashes, because browsers would honor a second type after a comma. */
 const PARAMETER = /^ *(charset|codecs)=([\w., +-]+|"[\w., +-]+") *$/i
 
 const ANY = 'application/octet-stream'
@@ -32,7 +32,7 @@ const ANY = 'application/octet-stream'
 export function harmlessType({ type }: FileValue): string {
   const [first = '', ...parameters] = type.split(';')
   const essence = first.trim().toLowerCase()
-  // Browsers may open any XML as a page.
+  // Exclude XML types too, because browsers may render them as a page.
   if (!SHOWN.test(essence) || essence.endsWith('+xml')) return ANY
   return [essence, ...parameters.filter((each) => PARAMETER.test(each))].join(';')
 }

@@ -21,7 +21,7 @@ export async function wasAddedHere(context: ClientContext, file: KeptFile): Prom
     if (refusalOf(error) === undefined) return undefined
   }
   if (author !== undefined) return author === context.person
-  // API keys do not identify individual users.
+  // API keys do not identify individual users, so assume that a client with an API key added the file.
   return !context.person?.startsWith('user:') || isInOwnEdit(context, file)
 }
 

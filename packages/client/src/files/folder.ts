@@ -6,7 +6,7 @@ const RECORD = '/record'
 const CONTENT = '/content'
 /** Matches record files. Anything else in the folder is ignored. */
 const OWN_RECORD = /^[0-9a-f]{64}\/record$/
-/** In every release, a scope is a JSON array that begins with the `nodeId`. Captures it with its quotes. */
+/** Captures the quoted `nodeId` of a scope. In every release, a scope is a JSON array that begins with this id. */
 const NODE_OF_SCOPE = /^\[("(?:[^"\\]|\\.)*")/
 
 /** Returns a `storage` for `openFiles`. The folder is created on first write; do not share it between clients. */
@@ -44,7 +44,7 @@ export function fileFolder(path: string): FileStorage {
         if (content !== undefined) await store.write(folder + CONTENT, new Uint8Array(await content.arrayBuffer()))
         await store.write(folder + RECORD, Buffer.from(JSON.stringify(file)))
       } catch (error) {
-        // Content without a record is never listed, so it would occupy space forever.
+        // Remove content that has no record: it would never be listed, and so would occupy space forever.
         if ((await store.read(folder + RECORD)) === undefined) await store.remove([folder + CONTENT])
         throw error
       }

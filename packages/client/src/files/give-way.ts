@@ -20,7 +20,7 @@ export function giveWayToDocuments(client: Client, ledger: FileLedger, uploads: 
     else if (!isBusy && lastError !== answered && bytes <= ROOM_BYTES_MAX) {
       isBusy = true
       const hasRoom = await ledger.makeRoom(bytes).catch(() => {
-        // The status already reports the full storage, and the next failed write triggers another attempt.
+        // Ignore the error: the status already reports the full storage, and the next failed write retries.
         return false
       })
       isBusy = false

@@ -46,7 +46,7 @@ export class FileLedger {
     this.#isStale ||= this.#storage.tabs !== undefined
   }
 
-  /** Returns a copy, as deleting a record can invalidate its IndexedDB blob. Undefined if missing or damaged. */
+  /** Returns the content, or undefined if missing or damaged. Copies it: deletion can invalidate IndexedDB blobs. */
   async content(key: FileKey): Promise<Blob | undefined> {
     const content = await this.#storage.content(this.#unwritten.formerKey(key) ?? key)
     try {
@@ -158,7 +158,7 @@ export class FileLedger {
     return this.#evictUntil(spare, write)
   }
 
-  /** Doubles the number of evicted files before each attempt, to limit repeated writes of large content. */
+  /** Evicts files until `attempt` succeeds. Doubles the count each time, to limit rewrites of large content. */
   async #evictUntil(spare: KeptFile[], attempt: () => Promise<boolean>): Promise<boolean> {
     for (let count = 1; spare.length > 0; count *= 2) {
       // Another tab may have queued one of these files for upload during the last attempt.
@@ -202,7 +202,7 @@ export class FileLedger {
       if (this.#isClosed) return
       this.refresh()
       await this.#inTurn(() => this.#writePostponed()).catch(() => {
-        // The records remain in memory, and the next round retries.
+        // Ignore write errors: the records stay in memory, and the next iteration retries.
       })
     }
     this.#isCatchingUp = false
@@ -235,7 +235,7 @@ export class FileLedger {
   #inTurn<A>(task: () => A | Promise<A>): Promise<A> {
     const done = this.#last.then(() => this.#load()).then(task)
     this.#last = done.catch(() => {
-      // The caller gets the error from `done`.
+      // Ignore the error here: `done` is returned to the caller.
     })
     return done
   }

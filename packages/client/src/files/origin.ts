@@ -124,7 +124,7 @@ function changesIn(block: Uint8Array): readonly Uint8Array[] {
   try {
     return readBundle(block)
   } catch {
-    // Not a bundle, so a single change. `openChange` reports anything else.
+    // Not a bundle, so treat it as a single change. `openChange` throws later if it is invalid.
     return [block]
   }
 }

@@ -60,7 +60,7 @@ export class FileOwner {
   claim(): Promise<OwnFiles> {
     const done = this.#claimed.then(() => this.#claim())
     this.#claimed = done.catch(() => {
-      // The caller gets the error from `done`.
+      // Ignore the error here: `done` is returned to the caller.
     })
     return done
   }

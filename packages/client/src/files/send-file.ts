@@ -38,7 +38,7 @@ export async function sendFile(kept: KeptFile, sending: Sending): Promise<Receiv
       state = await send({ from, content: content.slice(from, from + transfer.partBytes) })
     } catch (error) {
       const code = refusalOf(error)?.problem?.code
-      // Another device is uploading the same file, or has sent different bytes for it.
+      // Ask the server where to resume if it discarded the upload, or if another device is uploading the same file.
       damaged += Number(DISCARDED.has(code))
       if ((!DISCARDED.has(code) && code !== 'UPLOAD_ELSEWHERE') || damaged > DAMAGED_MAX) throw error
       state = await send()

@@ -91,7 +91,7 @@ export class UploadQueue implements Uploads {
     const { transfer } = this.#options
     const kept = await this.#read()
     if (transfer.isClosed) return
-    // A storage that cannot be read now may be readable later.
+    // If the storage is unreadable, retry after a delay.
     if (kept === undefined) return transfer.rest(FAILURES).then(() => this.changed())
     this.#pending = kept.files.filter(isPending).sort((a, b) => a.upload.addedMs - b.upload.addedMs)
     const names = new Set(this.#pending.map(nameOfKey))
@@ -193,7 +193,7 @@ export class UploadQueue implements Uploads {
 
   async discard(hash?: string, document?: DocumentOfFile): Promise<void> {
     for (const each of entriesToDiscard(this.#pending, hash, document)) {
-      // A refused file may have been added again or retried meanwhile, possibly in another tab.
+      // Do not discard a refused file that has since been added again or retried, possibly in another tab.
       const isMeant = (kept: KeptFile): boolean => isRefused(kept) || !isRefused(each)
       const { ledger } = this.#options
       if (isAddedAgain(each)) await ledger.update(each, (kept) => (isMeant(kept) ? withoutUpload(kept) : undefined))

@@ -59,7 +59,7 @@ export function watchDocuments(
       known = next
       onProgress(document)
     }
-    // A document drops its listeners when it is closed.
+    // No cleanup is needed when a document closes, because it drops its own listeners.
     watching.set(document, [document.onStatus(look), document.access.subscribe(look)])
     return look
   }

@@ -28,7 +28,7 @@ export class EarlyCopy<S extends FieldSpecs> extends LocalCopy<S> {
   release: (() => void) | undefined
 
   constructor(given: ReplicaOptions<S>) {
-    // The adopting replica replaces the callbacks.
+    // Clone the options, because the replica that adopts this copy overwrites their callbacks.
     const options = { ...given }
     super(options)
     this.#options = options
@@ -74,12 +74,12 @@ export class EarlyCopy<S extends FieldSpecs> extends LocalCopy<S> {
     this.shown = { lock, adopt }
   }
 
-  /** Avoids decoding the document again in the usual case that nothing was written since it was read. */
+  /** Skips decoding the document again if the stored copy has not changed since it was read, as is usual. */
   override takeOver(loaded: LoadedReplica): boolean {
     const { found, log } = loaded
     const read = this.#read
     if (found === undefined || read?.state !== this.state) return super.takeOver(loaded)
-    // Another tab has discarded or rewritten edits that this copy may still have.
+    // A new generation means that another tab discarded or rewrote edits, which this copy may still contain.
     if (log.record.generation !== read.log.record.generation) return false
     if (found.access !== undefined) this.permit(found.access)
     const isUnchanged = log.version === read.log.version && log.record.epoch === read.log.record.epoch

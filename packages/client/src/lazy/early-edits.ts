@@ -54,7 +54,7 @@ export class EarlyEdits {
     for (const edits of this.#documents.values()) {
       const { scope, id, changes } = edits
       const last = changes[edits.written - 1]
-      // The user or another script has cleared `localStorage`.
+      // Write all edits again if the user or another script has cleared `localStorage`.
       if (last !== undefined && !this.#writeAhead.has(scope, id, last)) edits.written = 0
       for (const change of changes.slice(edits.written)) {
         if (!this.#writeAhead.put(scope, id, change)) break

@@ -23,7 +23,7 @@ import { EarlyEdits } from './early-edits.ts'
 
 const DURABLE = statusOf(true)
 const FULL = statusOf(false)
-/** Browsers flush `localStorage` to the disk with a delay. */
+/** The status if the backend failed to load. Edits stay in `localStorage`, which reaches the disk with a delay. */
 const WITHOUT_BACKEND: StorageStatus = {
   durable: true,
   warning: 'This page did not load completely: recent edits may be lost if the browser crashes.',
@@ -36,7 +36,7 @@ export class EarlyStorage implements BackendStorage {
   readonly #place: BrowserStorageOptions
   readonly #client: LiveClient
   readonly #reads: Promise<void>[] = []
-  /** Undefined if documents cannot, or can no longer, be shown before the backend loads. */
+  /** The cross-tab locks. Set only while documents can be shown without the backend. */
   #locks: TabLocks | undefined
   /** Resolves `storage` with the real storage, or with none. */
   continueIn!: (next?: BackendStorage) => void
@@ -93,7 +93,7 @@ export class EarlyStorage implements BackendStorage {
   async show<S extends FieldSpecs>(copy: EarlyCopy<S>): Promise<void> {
     if (this.#locks === undefined) return
     const read = this.#read(copy, this.#locks).catch(() => {
-      // The backend reads the document again, and reports what is wrong with it.
+      // Ignore read errors: the backend reads the document again and reports them.
     })
     this.#reads.push(read)
     await read

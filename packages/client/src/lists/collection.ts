@@ -61,7 +61,7 @@ function sourceFor<S extends FieldSpecs>(
   const source = new ListSource({ context, documents, prefix, fields, name: key })
   sources.set(client, all.set(key, { schema, source }))
   void sendUnsent(client, prefix, open).catch(() => {
-    // The edits stay in the storage, and are sent when their document is opened.
+    // Ignore errors: the edits stay in the storage, and are sent when their document is opened.
   })
   return source
 }
@@ -73,7 +73,7 @@ async function sendUnsent(client: Client, prefix: string, open: Open): Promise<v
     ids.map(async (id) => {
       const document = open(id)
       await document.saved().catch(() => {
-        // Refused edits stay in the storage, and `client.unsent()` lists the document.
+        // Ignore refusals: the edits stay in the storage, and `client.unsent()` lists the document.
       })
       await document.close()
     }),

@@ -23,7 +23,7 @@ export class KeptDocuments {
       if (wanted.has(id)) continue
       this.#held.delete(id)
       document.close().catch(() => {
-        // The storage reports its failures in `client.status`.
+        // Ignore storage errors: `client.status` reports them.
       })
     }
     this.#waiting = ids.filter((id) => !this.#held.has(id)).reverse()

@@ -32,7 +32,7 @@ export class KnownRows {
     this.#scope = options.context.scope
     this.ready = this.#resume()
       .catch(() => {
-        // The stored rows are a cache, which the next connection fills again.
+        // Ignore read errors: the stored rows are only a cache, which the next connection refills.
       })
       .then(() => {
         this.#gone = undefined
@@ -93,7 +93,7 @@ export class KnownRows {
     const text = await storage?.store.value(listName(scope, name))
     if (scope !== context.scope) return this.#resume()
     const stored = JSON.parse(text ?? '[]') as [string, Shown][]
-    // Rows received from the server in the meantime are newer.
+    // Rows received from the server during the read are newer, so they override the stored rows.
     this.#rows = new Map([...stored.filter(([id]) => !this.#gone?.has(id)), ...this.#own])
   }
 }

@@ -108,7 +108,7 @@ export class OwnRows {
   #look(document: Document): void {
     const { id, status, root, isReady } = document
     const changed = this.#changed.get(document)
-    // Until it is loaded, a document reads as empty.
+    // Skip a document that has not loaded yet, because it would appear empty.
     if (changed === undefined || !isReady) return
     const { context, fields, onChange, onStored, onCurrent } = this.#options
     const before = this.#of(id)

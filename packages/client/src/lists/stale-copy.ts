@@ -24,7 +24,7 @@ export function mergingFields({ root }: Document, fields: ListQuery['fields']): 
 export function uneditedRow(document: Document, fields: ListQuery['fields']): Shown | undefined {
   const { state } = partsOfDocument(document.facade).replica
   if (state === undefined) return undefined
-  // A seed is sent with the first edit, but the server's row has it already.
+  // Do not count a pending seed as an edit: the server's row already includes the seed's content.
   const pending = state.pending.filter(({ actor }) => !isSeedActor(actor))
   try {
     return shownDocument(fields, state.doc.at(storedVersion({ doc: state.doc, pending })).root)

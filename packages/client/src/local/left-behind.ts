@@ -22,7 +22,7 @@ export function withLeft<S extends FieldSpecs>(
   load: (changes: readonly Uint8Array[]) => SchemaDoc<S>,
 ): { readonly doc: SchemaDoc<S>; readonly changes: readonly LocalChange[] } | undefined {
   if (left.length === 0) return undefined
-  // Another tab may have created the same document with a different incarnation.
+  // Also try the stored incarnation, since another tab may have created the same document independently.
   const attempts = [() => left, ...(there === undefined ? [] : [() => forIncarnation(left, there.incarnation)])]
   for (const attempt of attempts) {
     try {

@@ -67,7 +67,7 @@ export class LocalCopy<S extends FieldSpecs> {
   /** Decides when the log is written. Set only in browsers. */
   behind: WriteBehind<S> | undefined
   readonly observers: Set<CopyObserver<S>> = new Set()
-  /** Injected by the replica that stores the copy, so that a page can show the copy before that code loads. */
+  /** The log writer class. The replica injects it, so that a page can show this copy before the class has loaded. */
   LogWriter: typeof LogWriter | undefined
   storedAtMs: number | undefined
   /** Whether this device has ever received the server's copy, or learned that there is none. */
@@ -107,12 +107,12 @@ export class LocalCopy<S extends FieldSpecs> {
     this.#options.onStatus()
   }
 
-  /** Prefers the scope that the document was loaded from, since the user may have changed. */
+  /** The storage scope. Stays fixed once the document has loaded, even if another user signs in. */
   get #scope(): string {
     return this.#found ?? this.#options.context.scope
   }
 
-  /** Undefined if there is no storage, or if another tab writes the document. */
+  /** The log writer. Undefined if there is no storage, or if another tab writes the document. */
   get log(): LogWriter | undefined {
     return this.#log
   }
@@ -258,7 +258,7 @@ export class LocalCopy<S extends FieldSpecs> {
         // Queue the change before notifying listeners, since their own changes would depend on it.
         if ((origin === 'local' || this.#isTaking) && record !== undefined) this.#add(state, record)
         this.#isTaking = false
-        // The author of this change has sent the seed, or will.
+        // Clear the seed: the author of this change is responsible for sending it.
         state.seed = undefined
         this.#options.onChange({ origin, patches, ...(header && { change: this.authors.describe(header) }) })
         this.#options.onStatus()

@@ -180,7 +180,7 @@ export class LogWriter {
     this.#isClosing = true
     this.#wakeUp?.()
     return this.flush().catch(() => {
-      // `onError` has reported the failure, and closing must not depend on the storage working.
+      // Ignore the error: `onError` has reported it, and closing must succeed even if the storage fails.
     })
   }
 

@@ -53,7 +53,7 @@ export type Contents<S extends FieldSpecs> = Pick<ReplicaState<S>, 'doc' | 'pend
 export function storedVersion<S extends FieldSpecs>({ doc, pending }: Contents<S>): VersionVector {
   const counters = new Map<ActorId, number>(doc.version().entries())
   for (const { actor, first } of pending.toReversed()) counters.set(actor, first - 1)
-  // A document that only shows a seed has sent nothing yet.
+  // If the document contains only a seed, nothing has been sent to the server yet.
   if (pending.length === 0 && showsOnlySeed(doc)) counters.clear()
   return new VersionVector([...counters])
 }

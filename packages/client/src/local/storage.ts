@@ -42,7 +42,7 @@ export class StorageManager {
     this.#status = statusOf(this.#provider !== undefined)
     this.#opened = this.#begin()
     this.#opened.catch(() => {
-      // The error is reported in the status, and by each document that tries to load.
+      // Ignore open errors here: the status reports them, as does each document that tries to load.
     })
   }
 
@@ -84,7 +84,7 @@ export class StorageManager {
     this.#closed = true
     this.#cancelRetry?.()
     const storage = await this.#opened.catch(() => {
-      // The status already reports why opening failed.
+      // Ignore open errors: the status already reports them.
       return undefined
     })
     if (storage === undefined) await this.#provider?.close?.()
@@ -125,7 +125,7 @@ export class StorageManager {
       // Close the store, or it stays locked until this process ends.
       if (this.#provider?.close === undefined)
         await store.close().catch(() => {
-          // The original error is rethrown below.
+          // Ignore close errors, so that the original error is rethrown below.
         })
       throw error
     }
@@ -147,7 +147,7 @@ export class StorageManager {
         this.#options.onStatus()
       }
       this.#options.onMoved(storage).then(isWritten, () => {
-        // A document that cannot be written reports that itself, and keeps trying.
+        // Ignore write errors: each document reports its own and keeps retrying.
       })
     } catch (error) {
       this.#error = storageError(error)

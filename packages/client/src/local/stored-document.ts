@@ -126,7 +126,7 @@ export class StoredDocument {
     if (version === 0 || this.#hasUnread) return
     const folded = { version, incarnation, bytes, attributes }
     await this.store.compact(this.#key(this.record.generation), folded, version).catch(() => {
-      // The log is still complete. Compaction is retried once it has grown again.
+      // Ignore the error: the log is intact, and compaction is retried after the log has grown again.
     })
   }
 
@@ -176,7 +176,7 @@ export class StoredDocument {
     source.written(pending)
     if (version > 0)
       await endGeneration(store, this.#key(before)).catch(() => {
-        // No record refers to the old generation, so it only takes up space.
+        // Ignore the error: no record refers to the old generation, so leaving it only wastes space.
       })
   }
 

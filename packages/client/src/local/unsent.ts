@@ -21,7 +21,7 @@ export async function unsentIn({ store }: OpenStorage, { scope, writeAhead }: Cl
       )
       if (log?.some((entry) => isPending(entry, record))) found.add(id)
     } catch {
-      // An unreadable document may have unsent edits. Opening it reports the failure.
+      // List an unreadable document too, since it may have unsent edits. Opening it reports the error.
       found.add(id)
     }
   }

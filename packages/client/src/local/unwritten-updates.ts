@@ -51,7 +51,7 @@ export class UnwrittenUpdates {
       this.#texts.setItem(this.#key, [generation, ...[...this.#updates].map((update) => toBase64(update))].join())
       this.#isKept = true
     } catch {
-      // `localStorage` is full, which the return value reports.
+      // `localStorage` is full. Return false below.
     }
     return this.#isKept
   }

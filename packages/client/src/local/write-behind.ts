@@ -19,7 +19,7 @@ import type { UnwrittenUpdates } from './unwritten-updates.ts'
 /** The number of commits within `markDelayMs` that starts a burst. A burst itself costs two extra commits. */
 const BURST_COMMITS_MIN = 3
 
-/** Only the browser's write-ahead log provides `writeBehind`, so other bundles omit this module. */
+/** The browser's write-ahead log. It supplies `writeBehind`, so that non-browser bundles can omit this module. */
 export interface PageWriteAhead extends WriteAhead {
   writeBehind?<S extends FieldSpecs>(tenant: string, id: string, options: WriteBehindOptions<S>): WriteBehind<S>
 }

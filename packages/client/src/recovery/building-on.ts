@@ -42,7 +42,7 @@ export function buildingOn<S extends FieldSpecs>(
   return dropped
 }
 
-/** The counters that an edit has just changed. */
+/** Returns the path keys of the counters that `patches` change. */
 export function countedIn<S extends FieldSpecs>(doc: SchemaDoc<S>, patches: readonly Patch[]): string[] {
   return patches.filter(({ path }) => 'increment' in Object(doc.find(path))).map(({ path }) => placeOf(path))
 }

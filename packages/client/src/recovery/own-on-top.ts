@@ -27,7 +27,7 @@ export function ownOnTop<S extends FieldSpecs>(
   // Keep the seed's nodes from merging with those of another seed.
   const meetsSeed = [...there.version().entries()].some(([actor]) => isSeedActor(actor))
   const whole = meetsSeed ? separated(copy.load(changes.slice(0, 1), copy.drawActor()).toJSON()) : own
-  // Another device with the same seed may have added it already.
+  // Skip changes that the server has: another device may have sent the same seed already.
   const lacking = whole.filter(isLacking)
   if (!beginsWithSeed(lacking)) return lacking
   if (buildingOn(copy, base, lacking).size > 1) {
@@ -43,7 +43,7 @@ export function ownOnTop<S extends FieldSpecs>(
   return lacking.slice(1).map(({ order }, i) => localChange(written[i] as Uint8Array, order, 'made'))
 }
 
-/** Serializes the effects of the edits after a seed, ignoring list indices and counter totals, which depend on it. */
+/** Serializes the patches of the edits after a seed. Omits list indices and counter totals, which the seed affects. */
 function effectsOf<S extends FieldSpecs>(
   copy: LocalCopy<S>,
   base: readonly Uint8Array[],

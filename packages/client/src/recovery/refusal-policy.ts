@@ -54,7 +54,7 @@ export function actionFor<S extends FieldSpecs>(
     case 'clock_skew':
       return state.pending.some(({ restamped }) => !restamped) ? 'retime' : 'ask'
     case 'missing_dependencies':
-      // A server that was restored from a backup lacks what other clients had written, and only they can send it again.
+      // After a restore from backup, the server may lack other clients' changes. Give those clients time to resend.
       if (attempts === 0) return 'resubscribe'
       if (baseOf(state) === undefined) return 'cannot-restore'
       return attempts < OTHERS_ATTEMPTS ? 'wait' : 'ask-and-wait'

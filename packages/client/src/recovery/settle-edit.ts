@@ -106,8 +106,8 @@ class Rebuilding<S extends FieldSpecs> {
   }
 
   /**
-   * Finds edits that depend on edit `index`. For example, if a deletion is dropped, its undo would duplicate content.
-   * This object cannot be used afterwards, because later edits to the same fields are replayed.
+   * Returns the indices of edits that depend on edit `index`, as an undo depends on the deletion that it reverts. Do
+   * not use this object afterwards: the search replays later edits to the same fields.
    */
   dependentOn(index: number): number[] {
     const fields = this.edits.map((edit) => fieldsOf(edit, this.#tools))

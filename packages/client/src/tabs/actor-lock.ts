@@ -53,7 +53,7 @@ export class ActorLock {
   #inOrder(run: () => Promise<ActorId>): Promise<ActorId> {
     const done = this.#last.then(run)
     this.#last = done.catch(() => {
-      // The caller gets the error from `done`.
+      // Ignore the error here: `done` is returned to the caller.
     })
     return done
   }

@@ -25,7 +25,7 @@ export function earlierTabs(bus: Bus, wouldUpgrade: () => Promise<boolean>, answ
         const isEarlier = (name: string) => name.startsWith('tab/') && !held.has(`format/${STORAGE_FORMAT}/${name}`)
         return [...held.keys()].some(isEarlier) && (await withTimeout(answerMsMax, wouldUpgrade()))
       } catch {
-        // Any database error is reported when this tab goes on to open the database.
+        // Ignore database errors: they are reported when this tab opens the database.
         return false
       }
     },

@@ -32,7 +32,7 @@ export class LeaderElection {
       if (said.is === 'who') {
         if (this.#news !== undefined) bus.post(this.#seat, { is: 'leads', news: this.#news.of }, from)
       }
-      // The previous leader's last message may arrive after this tab has taken over.
+      // Ignore announcements while this tab leads: the previous leader's last message may arrive late.
       else if (this.#release === undefined && !bus.displaced.has(from)) onLeader(from, said.news as never)
     })
     this.#queue()

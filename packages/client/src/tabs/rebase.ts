@@ -32,7 +32,7 @@ export function rebased<S extends FieldSpecs>(
     incarnation,
     theirs.findLast((each) => each.actor === actor.id)?.bytes,
   )
-  // Changes that are unknown here were made before the page was reloaded.
+  // Changes that this tab does not know predate the page reload, so they sort first.
   const known = theirs.map((each) => ({ ...each, order: orders.get(nameOf(each)) ?? 0 }))
   const all = [...parts, ...rest.map(({ bytes }) => bytes)]
   return { doc: rest.length === 0 ? there : copy.load(all, actor), pending: [...known, ...rest] }

@@ -94,7 +94,7 @@ export class SharedSocket {
       if (typeof data === 'object' && this.#socket === socket) this.#received(new Uint8Array(data as ArrayBuffer))
     })
     socket.addEventListener('error', () => {
-      // Browsers give no reason. Node 22 emits no `close` event after a failed handshake.
+      // Treat any error as a close: browsers give no reason, and Node 22 emits no `close` after a failed handshake.
       this.#closed(socket)
     })
     socket.addEventListener('close', () => this.#closed(socket))

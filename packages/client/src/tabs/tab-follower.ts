@@ -42,7 +42,7 @@ export class TabFollower<S extends FieldSpecs> {
     })
   }
 
-  /** Valid only once the storage is open, because the scope depends on who first used the storage. */
+  /** The document's bus topic. Valid only once the storage is open: the scope depends on the device's first user. */
   get topic(): string {
     return topicOf(this.#options.context.scope, this.#options.id)
   }

@@ -139,7 +139,7 @@ export class TabLeader<S extends FieldSpecs> {
       this.#presence.delete(tab)
       if (state.length > 0) this.#presence.set(tab, state)
     }
-    // Only the latest state is shown to others, and only that one has to be renewed.
+    // Peers see only the most recently set presence, so ignore renewals from the other tabs.
     if (!again || shown === tab) this.#options.present([...this.#presence.values()].at(-1) ?? state.subarray(0, 0))
   }
 
@@ -184,7 +184,7 @@ export class TabLeader<S extends FieldSpecs> {
         break
       case 'retry':
         replica.retry().catch(() => {
-          // If the server refuses again, all tabs see that in the status.
+          // Ignore a repeated refusal: the status reports it to all tabs.
         })
         break
       case 'ask-role':
@@ -264,7 +264,7 @@ export class TabLeader<S extends FieldSpecs> {
 
   #changes(changes: readonly Uint8Array[], from: string): void {
     const { copy } = this.#options
-    // Once the new state is written, all tabs receive it and resend their changes.
+    // Drop changes while a replacement state is being written. Tabs resend them once they receive that state.
     if (copy.isEntering) return
     const known: string[] = []
     const stored: string[] = []

@@ -308,7 +308,7 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
         this.#share(replica)
       },
       () => {
-        // This tab's `doc.ready` has the error. The other tabs learn that there is no state to share.
+        // Loading failed, so tell the other tabs that there is no state to share. `doc.ready` reports the error.
         this.#election?.announce(undefined)
       },
     )

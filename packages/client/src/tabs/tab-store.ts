@@ -257,7 +257,7 @@ async function begun(store: Store): Promise<void> {
   } catch (error) {
     // Close the store so that it can be opened again.
     await store.close().catch(() => {
-      // The original error is rethrown below.
+      // Ignore close errors, so that the original error is rethrown below.
     })
     throw error
   }
