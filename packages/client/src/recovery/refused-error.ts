@@ -3,7 +3,7 @@
 import { ClientError } from '@joinery/http-client/common'
 
 export function closedError(): ClientError {
-  const message = 'closed before the server confirmed the edit: if storage is configured, it is sent later'
+  const message = 'closed before the server confirmed the edit: with storage, it is sent later'
   return new ClientError('CLIENT_CLOSED', message)
 }
 

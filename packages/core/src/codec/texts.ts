@@ -78,7 +78,7 @@ export function readTexts(reader: Reader, count: number, bytesMax: number): stri
 /** Rejects strings that are too long or end inside a surrogate pair. */
 function checkTexts(reader: Reader, texts: readonly string[], bytesMax: number): void {
   for (const text of texts) {
-    if (!isWellFormed(text)) reader.invalid('invalid encoding')
-    if (takesMore(text, bytesMax)) reader.invalid('invalid length')
+    if (!isWellFormed(text)) reader.invalid('value out of range')
+    if (takesMore(text, bytesMax)) reader.invalid('value out of range')
   }
 }

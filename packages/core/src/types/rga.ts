@@ -137,7 +137,8 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
   }
 
   #checkDepth(): void {
-    if (this[$.place].depth >= limits.containerDepthMax) refuse('CORE_LIMIT_EXCEEDED', 'above limits.containerDepthMax')
+    if (this[$.place].depth >= limits.containerDepthMax)
+      refuse('CORE_LIMIT_EXCEEDED', 'limits.containerDepthMax exceeded')
   }
 
   /**

@@ -67,10 +67,10 @@ export class Writer {
       const created = loaded?.doc === undefined
       request.precondition?.(created ? undefined : this.#state(loaded.head))
       if (loaded?.doc !== undefined) checkType(loaded, type)
-      await this.#requireRoom(caller, created)
+      await this.#requireRoom(caller, id, created)
       const doc = loaded?.doc ?? this.#newDocument()
       const entries = [await this.#put(caller, doc, request)]
-      await this.#requireRoom(caller, created, entries)
+      await this.#requireRoom(caller, id, created, entries)
       const value = documentValue(doc, type)
       const answer = (head: DocumentHead): PutAnswer => ({ ...this.#state(head), value, created })
       return { doc, type, entries, access: rights.created, answer }
@@ -133,7 +133,7 @@ export class Writer {
       const existing = this.#forOps(loaded, id, request)
       request.precondition?.(loaded && this.#state(existing.head))
       const { doc } = existing
-      await this.#requireRoom(caller, loaded === undefined)
+      await this.#requireRoom(caller, id, loaded === undefined)
       const others =
         loaded === undefined ? { ops: [], truncated: false } : await this.#others(caller, existing, since.version)
       const view = await prepare(this.#options, existing, request)
@@ -155,7 +155,7 @@ export class Writer {
       if (entries.length === 0 && (isRepeatable || loaded === undefined)) {
         entries.push(entryOf(caller, doc, { type: 'none' }, moment, () => {}))
       }
-      await this.#requireRoom(caller, loaded === undefined, entries)
+      await this.#requireRoom(caller, id, loaded === undefined, entries)
       const answer = (head: DocumentHead): OpsAnswer => ({
         ...this.#state(head),
         ...(known ?? shown(doc, request)),
@@ -215,12 +215,10 @@ export class Writer {
    * Throws `QUOTA_EXCEEDED` if the tenant is out of storage. Called before a document is changed, because a later
    * rejection forces a reload, and again with the entries once their size is known.
    */
-  async #requireRoom({ tenant }: Caller, isNew: boolean, entries: readonly NewEntry[] = []): Promise<void> {
+  async #requireRoom({ tenant }: Caller, id: string, isNew: boolean, entries: readonly NewEntry[] = []): Promise<void> {
     const bytes = entries.reduce((sum, { change }) => sum + change.length, 0)
-    const excess = await this.#options.hooks.beforeCommit(tenant, {
-      documents: isNew ? 1 : 0,
-      bytes: Math.max(1, bytes),
-    })
+    const more = { documents: isNew ? 1 : 0, bytes: Math.max(1, bytes) }
+    const excess = await this.#options.hooks.beforeCommit(tenant, more, id)
     if (excess !== undefined) throw excessError(excess)
   }
 

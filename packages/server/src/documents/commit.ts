@@ -197,6 +197,8 @@ export class Committer {
       if (!isRefusal(error) || revisionOf(loaded?.doc) !== revision) registry.drop(key)
       if (!(error instanceof StoreError)) await this.#requireCurrent(key, loaded)
       throw await this.#refusal(error, key)
+    } finally {
+      hooks.notify('afterAttempt', key)
     }
   }
 

@@ -5,7 +5,7 @@ import type { KeptVersions } from './kept-versions.ts'
 
 type MaybePromise<T> = T | Promise<T>
 
-/** Events that follow a durable write. A hook that throws is reported as a warning, and cannot fail the write. */
+/** Events that follow a write. A hook that throws is reported as a warning, and cannot fail the write. */
 interface Notifications {
   afterCommit: [head: DocumentHead, entries: readonly LogEntry[], door: 'http' | 'session']
   /** A batch of changes from a session was acknowledged. Its first `verdict.accepted` changes are stored. */
@@ -14,6 +14,8 @@ interface Notifications {
   afterRelay: [key: DocumentKey, after: number, entries?: readonly LogEntry[]]
   /** A tenant's stored data grew, or shrank if the numbers are negative. */
   afterResize: [tenant: string, change: StoredUse]
+  /** An attempt to commit has ended, successfully or not. All other events follow durable writes. */
+  afterAttempt: [key: DocumentKey]
   afterCompaction: [tenant: string]
   afterRepair: [head: DocumentHead]
   /** A request to this server deleted a document, regardless of which server committed the deletion. */
@@ -25,8 +27,8 @@ type Listeners = { readonly [Name in keyof Notifications]?: (...args: Notificati
 export interface DocumentHooks extends Listeners {
   /** May refuse a session's changes before they are queued. `changes` is the number of changes. */
   beforeQueue?(key: DocumentKey, changes: number): SessionRefusal | undefined
-  /** Returns the limit that storing more data would exceed. */
-  beforeCommit?(tenant: string, more: StoredUse): MaybePromise<Excess | undefined>
+  /** Returns the limit that storing more data would exceed. With a document `id`, `afterAttempt` follows. */
+  beforeCommit?(tenant: string, more: StoredUse, id?: string): MaybePromise<Excess | undefined>
   /** Returns the root fields whose values are stored with the head of a document. */
   listedFields?(key: DocumentKey): readonly string[]
   /** Whether the feature consumes a tenant's log. If so, compaction keeps the last entry of each document. */
@@ -74,11 +76,11 @@ export class Hooks {
   }
 
   /** Returns a promise only if a hook does, so that most commits do not wait. */
-  beforeCommit(tenant: string, more: StoredUse): MaybePromise<Excess | undefined> {
+  beforeCommit(tenant: string, more: StoredUse, id?: string): MaybePromise<Excess | undefined> {
     let excess: MaybePromise<Excess | undefined>
     for (const hooks of this.#all) {
-      if (excess instanceof Promise) excess = excess.then((found) => found ?? hooks.beforeCommit?.(tenant, more))
-      else excess ??= hooks.beforeCommit?.(tenant, more)
+      if (excess instanceof Promise) excess = excess.then((found) => found ?? hooks.beforeCommit?.(tenant, more, id))
+      else excess ??= hooks.beforeCommit?.(tenant, more, id)
     }
     return excess
   }

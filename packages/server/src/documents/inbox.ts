@@ -273,9 +273,10 @@ export class Inbox {
       }
       const merge = (excess: Excess | undefined) => late.admit(loaded, () => admit(excess))
       const more = { documents: loaded?.doc === undefined ? 1 : 0, bytes: bytesOf(batches) }
-      const excess = this.#options.hooks.beforeCommit(key.tenant, more)
+      const reserve = () => this.#options.hooks.beforeCommit(key.tenant, more, key.id)
       const held = loaded === undefined ? this.#options.remainsOf?.(key, recovery.hasCopy || hasSnapshot) : undefined
-      if (held !== undefined) return Promise.all([excess, held]).then((found) => admit(...found))
+      if (held !== undefined) return held.then(async (hasRemains) => admit(await reserve(), hasRemains))
+      const excess = reserve()
       return excess instanceof Promise ? excess.then(merge) : merge(excess)
     }
     try {

@@ -1,4 +1,5 @@
 /** Limits of tenants: what is refused, what clients do then, and that everything goes on when a limit is raised. */
+import { setTimeout } from 'node:timers/promises'
 import { defineSchema, lww } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { describe, expect, test } from 'vitest'
@@ -165,4 +166,39 @@ describe('in sessions', () => {
     // They came at once, so that the next ones have to wait.
     expect((await put(at, 'a')).status).toBe(429)
   }, 20_000)
+})
+
+describe('concurrent writes', () => {
+  const ids = Array.from({ length: 20 }, (_, i) => `doc-${i}`)
+
+  /** Starts a server whose commits are slow enough to overlap. */
+  function limitedSlowly(settings: object): Promise<PeopleServer> {
+    const store = memoryStore()
+    const commit = store.commit.bind(store)
+    store.commit = (write) => setTimeout(100).then(() => commit(write))
+    return limited(settings, { store })
+  }
+
+  test.each([{ documents: 3 }, { bytes: 10_000 }])('over HTTP stay within %j', async (settings) => {
+    const at = await limitedSlowly(settings)
+    const answers = await Promise.all(ids.map((id) => put(at, id, 'x'.repeat(3_000))))
+    expect(answers.map(({ status }) => status).sort()).toEqual(ids.map((_, i) => (i < 3 ? 201 : 429)))
+  })
+
+  test('of a client stay within the limit', async () => {
+    const at = await limitedSlowly({ documents: 3 })
+    const client = at.client('ann')
+    const docs = ids.map((id) => client.open(id, schema))
+    await Promise.all(docs.map((doc) => doc.loaded))
+    for (const doc of docs) doc.change(({ title }) => title.set('x'))
+    const refused = () => docs.filter(({ status }) => status.lastError?.code === 'CLIENT_QUOTA_EXCEEDED')
+    await expect.poll(() => refused().length).toBe(17)
+    await expect.poll(async () => (await at.sync.tenantLimits.show('acme')).used.documents).toBe(3)
+  })
+
+  test('that fail leave their room to others', async () => {
+    const at = await limited({ documents: 1 })
+    expect((await at.call('backend', 'PUT', 'docs/a', { type: 'text', value: 1 })).status).toBeGreaterThanOrEqual(400)
+    expect((await put(at, 'b')).status).toBe(201)
+  })
 })

@@ -25,7 +25,8 @@ export const quotasFeature: Feature<{ quotas?: Quotas }, { quotas?: TenantQuotas
         const waitMs = quotas.spend(tenant, changes)?.waitMs ?? 0
         return waitMs > 0 ? tooFast(waitMs) : undefined
       },
-      beforeCommit: (tenant, more) => quotas.excess(tenant, more),
+      beforeCommit: (tenant, more, id) => quotas.excess(tenant, more, id),
+      afterAttempt: (key) => quotas.release?.(key),
       afterResize: (tenant, change) => quotas.stored(tenant, change),
       afterCompaction: (tenant) => quotas.compacted(tenant),
       afterRepair: ({ key }) => quotas.compacted(key.tenant),

@@ -43,6 +43,7 @@ export class LimitBook {
   }
 
   async set({ tenant = ALL, settings }: TenantChange): Promise<TenantSettings> {
+    if (settings === undefined) throw new TypeError('expected limits in "settings", such as { documents: 100 }')
     for (const name of limitNames) check(name, settings[name])
     for (const name of Object.keys(settings).filter((name) => !limitNames.includes(name as LimitName))) {
       process.emitWarning(`unknown tenant limit "${name}" has no effect: expected one of ${limitNames.join(', ')}`)

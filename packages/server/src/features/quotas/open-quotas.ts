@@ -1,5 +1,5 @@
 /** Enforces tenant limits on storage, connections and operation rate. */
-import type { Store, StoredUse } from '@joinery/sync'
+import type { DocumentKey, Store, StoredUse } from '@joinery/sync'
 import { ownerOf } from '@joinery/sync/internal'
 import type { Excess } from '../../documents/excess.ts'
 import { BEAT_MS } from '../../values/server-beats.ts'
@@ -25,7 +25,9 @@ export interface Quotas {
   /** Blocks a tenant, or unblocks it and restores its previous limits. */
   block(tenant: string, isBlocked: boolean): Promise<void>
   /** Returns the limit that adding `more` would exceed, if any. Asynchronous only if usage must be measured. */
-  excess(tenant: string, more: StoredUse): Excess | undefined | Promise<Excess | undefined>
+  excess(tenant: string, more: StoredUse, id?: string): Excess | undefined | Promise<Excess | undefined>
+  /** Releases the storage that `excess` reserved for a document. */
+  release?(key: DocumentKey): void
   /** Records the storage that a commit added or freed. */
   stored(tenant: string, change: StoredUse): void
   compacted(tenant: string): void
@@ -88,7 +90,8 @@ export async function openQuotas({ store, random, nowMs, onWarning }: QuotasOpti
       }
     }),
     block: (tenant, isBlocked) => book.block(tenant, isBlocked),
-    excess: (tenant, more) => use.excess(tenant, book.of(tenant), more),
+    excess: (tenant, more, id) => use.excess(tenant, book.of(tenant), more, id),
+    release: (key) => use.reservations.release(key),
     stored: (tenant, change) => use.add(tenant, change),
     compacted: (tenant) => use.compacted(tenant),
     spend(tenant, operations, isAllowed) {

@@ -5,6 +5,7 @@
 import type { Store, StoredUse } from '@joinery/sync'
 import type { Excess } from '../../documents/excess.ts'
 import { measureUse } from './measure.ts'
+import { Reservations } from './reservations.ts'
 import type { TenantLimits } from './types.ts'
 
 export interface StorageUseOptions {
@@ -40,6 +41,7 @@ const QUICK_MS = 10
 const TENANTS_MAX = 10_000
 
 export class StorageUse {
+  readonly reservations: Reservations = new Reservations()
   readonly #options: StorageUseOptions
   readonly #known = new Map<string, Known>()
   readonly #measuring = new Map<string, Measuring>()
@@ -48,23 +50,42 @@ export class StorageUse {
     this.#options = options
   }
 
-  /** Returns the limit that adding `more` would exceed, if any. Asynchronous if usage is unknown or may be stale. */
-  excess(tenant: string, limits: TenantLimits, more: StoredUse): Excess | undefined | Promise<Excess | undefined> {
+  /**
+   * Returns the limit that adding `more` would exceed, if any. Asynchronous if usage is unknown or may be stale.
+   * @param id the document to reserve the storage for, if it fits.
+   */
+  excess(
+    tenant: string,
+    limits: TenantLimits,
+    more: StoredUse,
+    id?: string,
+  ): Excess | undefined | Promise<Excess | undefined> {
     if (limits.documents === undefined && limits.bytes === undefined) return undefined
+    if (id !== undefined) this.reservations.release({ tenant, id })
+    const check = (stored: StoredUse): Excess | undefined => {
+      const { documents, bytes } = this.reservations.of(tenant)
+      const excess = excessOf({ documents: stored.documents + documents, bytes: stored.bytes + bytes }, limits, more)
+      if (excess === undefined && id !== undefined) this.reservations.add({ tenant, id }, more)
+      return excess
+    }
+    const known = this.#reliable(tenant, limits, more)
+    return known === undefined ? this.measure(tenant).then(check) : check(known)
+  }
+
+  /** Returns the counted usage, or undefined if the write must wait for a new measurement. */
+  #reliable(tenant: string, limits: TenantLimits, more: StoredUse): StoredUse | undefined {
     const known = this.#known.get(tenant)
-    const measured = (): Promise<Excess | undefined> =>
-      this.measure(tenant).then((fresh) => excessOf(fresh, limits, more))
-    if (known === undefined) return measured()
-    const excess = excessOf(known, limits, more)
-    if (excess === undefined && this.#mayHaveBegun(known, limits, more)) return measured()
-    const mayBeWrong = known.others > 0 || (known.mayBeLess && excess !== undefined)
+    if (known === undefined) return undefined
+    const isExceeded = excessOf(known, limits, more) !== undefined
+    if (!isExceeded && this.#mayHaveBegun(known, limits, more)) return undefined
+    const mayBeWrong = known.others > 0 || (known.mayBeLess && isExceeded)
     const isRested = this.#options.nowMs() - known.atMs >= REST * known.tookMs
-    if (!mayBeWrong || !isRested) return excess
-    if (excess !== undefined || known.tookMs <= QUICK_MS) return measured()
+    if (!mayBeWrong || !isRested) return known
+    if (isExceeded || known.tookMs <= QUICK_MS) return undefined
     this.measure(tenant).catch(() => {
       // Safe to ignore: the next write measures again, and a write near the limit gets the error.
     })
-    return undefined
+    return known
   }
 
   /** Returns whether other servers may have used up the document limit, allowing for one unreported commit. */
@@ -117,7 +138,7 @@ export class StorageUse {
       documents: documents + meanwhile.documents,
       bytes: bytes + meanwhile.bytes,
       others: meanwhile.others,
-      mayBeLess: meanwhile.mayBeLess || meanwhile.bytes > 0,
+      mayBeLess: meanwhile.mayBeLess || meanwhile.bytes > 0 || this.reservations.of(tenant).bytes > 0,
       atMs,
       // Ignore the first measurement's duration, which may include waiting for a database connection.
       tookMs: this.#known.has(tenant) ? atMs - startedMs : 0,
