@@ -85,7 +85,7 @@ export interface Catalog {
   deltas(consumer: string, options?: PageOptions): DeltaPage
   /** Applies deltas from other nodes, after validating the whole batch. Throws `CATALOG_DELTA_*`. */
   apply(deltas: readonly unknown[]): Promise<Applied>
-  /** Acknowledges deltas. Returns the number of acknowledged changes. Throws `CATALOG_VERSION_UNKNOWN`. */
+  /** Acknowledges deltas and returns the number of changes in them. Throws `CATALOG_VERSION_UNKNOWN`. */
   clear(consumer: string, clearing: Clearing): Promise<number>
   /** Calls the listener after each change. Returns an unsubscribe function. Listeners must not throw. */
   subscribe(listener: (news: CatalogNews) => void): () => void

@@ -123,7 +123,7 @@ export function usePresence<P = JsonValue>(
   return currentOf(reactivePresence(svelte, docOf(doc), getterOf(mine)))
 }
 
-/** Returns undo and redo for local changes. `canUndo` and `canRedo` are reactive unless they are destructured. */
+/** Returns controls to undo and redo local changes. `canUndo` and `canRedo` are reactive unless destructured. */
 export function useUndo<S extends FieldSpecs>(doc: DocSource<OpenDoc<S>>): UndoControls {
   return reactiveUndo(svelte, docOf(doc))
 }

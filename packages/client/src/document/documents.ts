@@ -67,7 +67,7 @@ export class Documents {
   /** Throws `CLIENT_ARGUMENT` if the document is already open with another schema or seed. */
   open<S extends FieldSpecs>(id: string, schema: Schema<S>, options: OpenOptions): OpenDoc<S> {
     const { seed } = options
-    if (seed !== undefined && seed.schema !== schema) refuse('CLIENT_ARGUMENT', 'the seed was made for another schema')
+    if (seed !== undefined && seed.schema !== schema) refuse('CLIENT_ARGUMENT', 'the seed has a different schema')
     const last = options.migrations?.at(-1)
     if (last !== undefined && last.to !== schema) refuse('CLIENT_ARGUMENT', 'the last migration has another schema')
     let opened = this.#documents.get(id)

@@ -234,7 +234,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
 
   async move(storage: OpenStorage): Promise<void> {
     await this.loaded.catch(() => {
-      // Ignore load errors: `doc.ready` reports them, and there is nothing to move.
+      // Ignore load errors: `doc.ready` reports them, and the document has no data for the new storage.
     })
     if (!this.#isReady) return
     // Move the document even if it is closed, since it may still have unwritten changes.

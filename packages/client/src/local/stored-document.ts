@@ -34,7 +34,7 @@ export interface LogStart {
   readonly store: Store
   readonly record: DocRecord
   readonly version: number
-  /** The number and size of the log entries after the snapshot, which opening the document must read. */
+  /** The number and size of the log entries after the snapshot. They are read when the document is opened. */
   readonly entries: number
   readonly bytes: number
 }

@@ -51,7 +51,7 @@ export async function unassign(
   await assignments.edit(assigned, (id) => (vms.get(id) === undefined ? cleared : unchanged), options)
 }
 
-/** Returns the ids of removed machines that still have an assignment, excluding machines not yet replicated. */
+/** Returns the ids of removed VMs that still have an assignment. Skips VMs whose record has not arrived yet. */
 export async function staleAssignments(
   { vms, assignments }: AssignmentSources,
   ids: readonly string[],

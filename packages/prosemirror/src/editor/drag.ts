@@ -1,4 +1,4 @@
-/** Keeps dragged content current. A drop deletes the current range but inserts the slice captured at drag start. */
+/** Keeps dragged content up to date. Otherwise a drop would insert the stale slice captured at drag start. */
 import type { Selection } from 'prosemirror-state'
 import type { Transform } from 'prosemirror-transform'
 import type { EditorView } from 'prosemirror-view'

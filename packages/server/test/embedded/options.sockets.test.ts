@@ -123,3 +123,10 @@ test.each([[null], [['a*']]])(
     expect(await webhooks?.list(caller)).toEqual([])
   },
 )
+
+test('concurrent requests cannot exceed the limit of webhooks', async () => {
+  const { webhooks } = (await start({ privateWebhooks: true })).service
+  const caller = { tenant: 'acme', node: 'backend' }
+  await Promise.allSettled(Array.from({ length: 30 }, () => webhooks?.add(caller, { url: `http://${closedAddress}` })))
+  expect(await webhooks?.list(caller)).toHaveLength(20)
+})

@@ -14,7 +14,7 @@ const WAIT_MS_MAX = 5_000
 function tooFast(waitMs: number): SessionRefusal {
   const code = waitMs > WAIT_MS_MAX ? quotaExceeded : 'rate_limited'
   const retryAfterMs = Math.min(waitMs, WAIT_MS_MAX)
-  return new SessionRefusal(code, 'the tenant exceeded its limit of operations per second', { retryAfterMs })
+  return new SessionRefusal(code, 'the tenant exceeded its operations-per-second limit', { retryAfterMs })
 }
 
 export const quotasFeature: Feature<{ quotas?: Quotas }, { quotas?: TenantQuotas | undefined }> = {

@@ -101,5 +101,5 @@ function defined(change: LimitChange): LimitChange {
 
 function check(name: LimitName, max: LimitChange[LimitName]): void {
   const isValid = max === null || max === undefined || max === 'default' || (Number.isSafeInteger(max) && max >= 0)
-  if (!isValid) throw new RangeError(`the limit ${name} must be a non-negative integer, got ${max}`)
+  if (!isValid) throw new RangeError(`the limit ${name} must be a non-negative integer, got ${typeof max} ${max}`)
 }

@@ -1,6 +1,7 @@
 /** Manages a server's webhooks. Each has one sender, which runs on only one of the servers sharing the store. */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Store } from '@joinery/sync'
+import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { ServerError } from '../../errors.ts'
 import { BEAT_MS, ServerBeats } from '../../values/server-beats.ts'
 import { checkAddress } from './check-address.ts'
@@ -73,6 +74,7 @@ class ServerWebhooks implements Webhooks {
   readonly #courier: ReturnType<typeof openCourier>
   /** Heartbeats of the servers that can deliver webhooks. The server with the lowest `seat` number is elected. */
   readonly #beats: ServerBeats<true>
+  readonly #adding = new KeyedMutex()
   readonly #senders = new Map<string, WebhookSender>()
   /** When this server was elected to deliver webhooks; undefined while it is not elected. */
   #firstSinceMs: number | undefined
@@ -160,11 +162,12 @@ class ServerWebhooks implements Webhooks {
     return Promise.all(own.map(async (webhook) => shown(webhook, await this.#book.placeOf(webhook))))
   }
 
-  async add(
-    tenant: string,
-    { url: address, documents }: WebhookOptions,
-    around: Around = (_, keep) => keep(),
-  ): Promise<NewWebhook> {
+  /** Additions run serially per tenant, so that concurrent requests cannot exceed the limit. */
+  add(tenant: string, options: WebhookOptions, around: Around = (_, keep) => keep()): Promise<NewWebhook> {
+    return this.#adding.run(tenant, () => this.#add(tenant, options, around))
+  }
+
+  async #add(tenant: string, { url: address, documents }: WebhookOptions, around: Around): Promise<NewWebhook> {
     const { store, random, nowMs } = this.#options
     if (documents !== undefined && typeof documents !== 'string') throw new TypeError('"documents" must be a string')
     const url = checkAddress(address, {

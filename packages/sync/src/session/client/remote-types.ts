@@ -97,7 +97,7 @@ export interface FollowedEvents {
   onUnwelcome?: () => void
   /** Called with the server's time, in microseconds since 1970, when it refuses a batch. */
   onServerTime?: (micros: number) => void
-  /** Called after an update was applied, with the resulting server log position. */
+  /** Called after an update has been applied, with the resulting server log position. */
   onUpdate?: (payload: Uint8Array, position: Position) => void
 }
 
