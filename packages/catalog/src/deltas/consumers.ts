@@ -12,7 +12,7 @@ const PREFIX = `${ownValuePrefix}catalog/consumer/`
 /** The key that is set when a catalog first uses the store. If present, page versions may have been issued. */
 const USED = `${ownValuePrefix}catalog/begun`
 
-/** What to acknowledge: named changes, a page version, or all deltas since the last request without a cursor. */
+/** What to acknowledge: specific changes, a page version, or all deltas since the last request that had no cursor. */
 export type Clearing = { readonly changes: readonly string[] } | { readonly version: number } | 'returned'
 
 /** A page of deltas that was returned to the consumer. */

@@ -16,7 +16,7 @@ interface State<S extends FieldSpecs, K extends PlainField<S>> {
   readonly refusal: string | undefined
 }
 
-/** A row or deletion that the server has confirmed but not yet sent in this list. */
+/** A row or deletion that the server has acknowledged but not yet included in an update to this list. */
 interface Expected {
   readonly row: Shown | undefined
   readonly cancel: () => void

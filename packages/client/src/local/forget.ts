@@ -83,7 +83,7 @@ function inspect(storage: OpenStorage, context: ClientContext, id: string): Prom
 async function requireSent(storage: OpenStorage, context: ClientContext, id: string): Promise<void> {
   const { pending, parked, leftBehind, found } = await inspect(storage, context, id)
   const { lacking, role } = found?.access ?? {}
-  // Refuse to remove changes that the server has lost. If access was revoked, the loss is unconfirmed, so allow it.
+  // Keep changes that the server has lost, unless access was revoked and the loss cannot be confirmed.
   if (lacking && role !== 'none') refuse('CLIENT_UNSENT', lacking)
   const count = pending.length + parked.length + leftBehind.length
   if (count > 0) refuse('CLIENT_UNSENT', `"${id}" has ${count} unsynced edits`)

@@ -42,7 +42,7 @@ export class TreeJson implements ShapeListener {
     return this.#node(node, this.#levels - depthOf(node) + 1)
   }
 
-  /** @param levels how many levels are left, including that of these nodes. */
+  /** @param levels the remaining depth, including the current level. */
   #json(nodes: readonly TreeNode[], levels: number): JsonValue[] {
     const json: JsonValue[] = []
     for (const node of listed(nodes, levels)) json.push(this.#node(node, levels))

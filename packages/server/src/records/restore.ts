@@ -214,7 +214,7 @@ function bringBack(target: Rga, source: Rga, known: Origins): Origins {
   return found.includes(undefined) ? reinstateMissing(target, source, found) : found
 }
 
-/** Restores overwritten elements by assignment. Reinserting one would duplicate it if it is assigned concurrently. */
+/** Restores overwritten elements by assignment. Reinsertion would duplicate concurrently assigned elements. */
 function reassignReplaced(target: Rga, source: Rga, origins: Origins): Origins {
   const taken = new Set(origins)
   return presentIndices(target, source).map((at, wanted) => {

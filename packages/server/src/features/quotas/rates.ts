@@ -42,7 +42,7 @@ export class Rates {
     return { max, available: Math.max(0, Math.floor(rate.credit)), waitMs }
   }
 
-  /** Counts operations of a tenant without a limit. */
+  /** Counts operations for a tenant that has no rate limit. */
   count(tenant: string, operations: number): void {
     const rate = this.#rates.get(tenant) ?? this.#begin(tenant, Number.POSITIVE_INFINITY)
     rate.count += operations

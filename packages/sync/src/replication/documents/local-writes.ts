@@ -39,7 +39,7 @@ export class LocalWrites {
       if (refused.length > 0 || findings.length > 0) {
         this.#refuse(ticket, 'REPLICATION_MALFORMED', refused[0] ?? 'an actor has two histories')
       } else if (last === undefined) {
-        // Nothing new was staged, but the submitted changes may have just arrived, so wait until they are durable.
+        // The changes are duplicates, but the originals may not be stored yet. Wait until they are durable.
         replica.whenDurable(() => this.#admit(ticket))
       } else replica.staged[replica.staged.lastIndexOf(last)] = { ...last, ticket }
     })
