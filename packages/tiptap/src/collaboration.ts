@@ -71,7 +71,7 @@ export const Collaboration: Extension<CollaborationOptions, CollaborationStorage
     return [undoCommands(this.options), ...(this.options.comments ? [CommentMark] : [])]
   },
   onBeforeCreate() {
-    // Fail early on a wrong field name. Function options are not called yet, as they may need a loaded document.
+    // Fail early on a wrong field name. Skip options given as functions, which may need a loaded document.
     if (typeof this.options.field === 'string') textOf(this.options)
     if (typeof this.options.comments === 'string') threadsOf(this.options)
   },

@@ -1,6 +1,6 @@
 /**
- * Messages for browsers, compressed with permessage-deflate (RFC 7692). Each is compressed separately, so receivers
- * can share it, and connections need no compressor of their own.
+ * Compresses messages for browsers with permessage-deflate (RFC 7692). Each message is compressed independently, so the
+ * result can be sent to many clients, and connections need no compressor of their own.
  */
 import type { IncomingMessage } from 'node:http'
 import { constants, deflateRawSync } from 'node:zlib'
@@ -25,7 +25,7 @@ export class CompressedMessages {
   /** Recently compressed frames. Compared by content, since each client loading a document gets its own copies. */
   readonly #recent: { readonly frame: Uint8Array; readonly message: Uint8Array | undefined }[] = []
 
-  /** Returns the compressed message, or undefined if not worthwhile. The frame must not be modified afterwards. */
+  /** Compresses a frame, or returns undefined if that saves too little. The frame must not be modified afterwards. */
   of(frame: Uint8Array): Uint8Array | undefined {
     if (frame.length < compressedMessageBytesMin) return undefined
     const known = this.#recent.findLast((each) => isEqual(each.frame, frame))

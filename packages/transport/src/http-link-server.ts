@@ -101,7 +101,7 @@ export class HttpLinkEnd<E extends LinkEvents = LinkEvents> implements Link {
     this.#queue = []
     this.waitingBytes = 0
     this.#wake?.()
-    // Deferred, so that `closed` does not re-enter the caller.
+    // Defer the `closed` event, so that its handler does not re-enter the caller.
     this.#options.scheduler.soon(() => this.events.closed())
   }
 
@@ -134,8 +134,8 @@ export class HttpLinkEnd<E extends LinkEvents = LinkEvents> implements Link {
   }
 
   /**
-   * Resolves to a body with the next frames as soon as there are any, or to an empty body after `waitMs` or on abort. A
-   * second request completes the first with an empty body, since the client has abandoned that one.
+   * Waits for frames and resolves to a response body containing them. The body is empty after `waitMs` or on abort. A
+   * new poll completes any pending poll with an empty body, since the client has abandoned the earlier request.
    */
   async take(waitMs: number, gone: AbortSignal): Promise<Uint8Array<ArrayBuffer>> {
     this.#wake?.()

@@ -73,7 +73,7 @@ class HttpLink implements WebSocketLike {
   constructor(url: string, fetchFrames: FetchFrames) {
     this.#url = url
     this.#fetch = fetchFrames
-    // Report `open` without a request: sending the first frame shows whether the server is reachable.
+    // Emit `open` without contacting the server. Sending the first frame will show whether it is reachable.
     queueMicrotask(() => {
       if (this.readyState !== CONNECTING) return
       this.readyState = OPEN
@@ -144,7 +144,7 @@ class HttpLink implements WebSocketLike {
     void this.#receiveAll()
   }
 
-  /** Converts an error response to a `goodbye` frame, as on a WebSocket. Throws if it came from a proxy. */
+  /** Converts an error response to the `goodbye` frame that a WebSocket would get. Throws for a proxy's response. */
   #refused(body: string, { status, headers }: Awaited<ReturnType<FetchFrames>>): void {
     const { code, detail } = problemIn(body) ?? {}
     if (typeof code !== 'string' || typeof detail !== 'string') throw unexpected(status)
@@ -207,7 +207,7 @@ function takeSome(queue: Uint8Array[]): Uint8Array[] {
   return queue.splice(0, end < 0 ? queue.length : Math.max(1, end))
 }
 
-/** Number of consecutive WebSockets that must deliver nothing before HTTP is tried. */
+/** Falls back to HTTP after this many consecutive WebSocket attempts have received no message. */
 const FAILURES = 2
 
 export interface FallbackOptions {
@@ -227,7 +227,7 @@ export function webSocketOrHttp(options: FallbackOptions): OpenWebSocket {
   let failures = 0
   return (url) => {
     if (failures >= FAILURES) {
-      // After one more failed WebSocket, HTTP is used again.
+      // Try a WebSocket next time, but fall back to HTTP after a single failure.
       failures = FAILURES - 1
       return http(url)
     }

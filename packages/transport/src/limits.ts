@@ -8,7 +8,7 @@ export const frameChunksMax = 4_096
 export const compressedMessageBytesMin = 1_024
 /** Number of compressed WebSocket messages cached for other receivers: enough for an 8 MiB document. */
 export const compressedMessagesKeptMax = 32
-/** How long the other end has to complete a close that this end started. */
+/** How long to wait for the peer to complete the close handshake. */
 export const closeMsMax = 5_000
 /** An HTTP connection is dropped after this long without a request. */
 export const linkIdleMsMax = 30_000

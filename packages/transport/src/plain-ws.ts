@@ -5,7 +5,7 @@
 const before = process.env.WS_NO_BUFFER_UTIL
 process.env.WS_NO_BUFFER_UTIL = '1'
 
-/** Restores `WS_NO_BUFFER_UTIL` once `ws` has loaded, for other copies of `ws` and for child processes. */
+/** Restores `WS_NO_BUFFER_UTIL` after loading `ws`, so other copies of `ws` and child processes are unaffected. */
 export function loaded(): void {
   if (before === undefined) delete process.env.WS_NO_BUFFER_UTIL
   else process.env.WS_NO_BUFFER_UTIL = before

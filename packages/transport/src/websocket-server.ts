@@ -26,7 +26,7 @@ export interface UpgradeRefusal {
   readonly status: number
   /** The response body, sent as `application/problem+json`. */
   readonly problem: object
-  /** If set, the server upgrades, sends this frame and closes, as browsers hide the body of a refused upgrade. */
+  /** A frame to send over a briefly accepted WebSocket, because browsers hide the body of a refused upgrade. */
   readonly farewell?: Uint8Array
 }
 
@@ -144,7 +144,7 @@ function refuse(socket: Duplex, { status, problem }: UpgradeRefusal, id: string)
     'Connection: close',
   ]
   socket.on('error', () => {
-    // The client left before it read the refusal.
+    // The client disconnected before reading the refusal, so just release the socket.
     return socket.destroy()
   })
   // Destroy the socket, or a client that keeps its end open could hold it forever.

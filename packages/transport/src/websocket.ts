@@ -1,4 +1,4 @@
-/** The client side of a WebSocket connection, for browsers and Node.js. Reconnects after the session's delay. */
+/** The client side of a WebSocket connection, for browsers and Node.js. The session sets the reconnect delay. */
 import type { ClientSession, Link, LinkClose, Scheduler } from '@joinery/sync'
 
 /** The subset of the `WebSocket` API that is used. The `ws` package also satisfies it. */
@@ -26,7 +26,7 @@ export interface WebSocketConnectionOptions {
   readonly scheduler: Scheduler
   /** Opens a socket. Uses the platform's `WebSocket` by default. */
   readonly open?: OpenWebSocket
-  /** Called with the reason why a connection fails, if the platform gives one, before the session is notified. */
+  /** Called with the cause of a connection failure, if the platform gives one. Runs before the session is notified. */
   readonly onError?: (error: unknown) => void
 }
 
@@ -43,7 +43,7 @@ export interface WebSocketConnection {
 const OPEN = 1
 /** Connect timeout. Without it, an attempt started while offline would keep retransmitting for minutes. */
 const OPEN_MS_MAX = 30_000
-/** Time left for a pending attempt after `retryNow`, before a new attempt replaces it. */
+/** How long a pending connection attempt may continue after `retryNow` before it is replaced. */
 const OVERDUE_MS = 3_000
 
 /** Number of checks for unsent edits per reconnect delay. The delay is random, so clients check at different times. */
@@ -66,7 +66,7 @@ export function connectWebSocket(options: WebSocketConnectionOptions): WebSocket
     try {
       listen(open(url))
     } catch (error) {
-      // `open` can throw, as when the page may not use this URL. Report it later, to avoid re-entering the caller.
+      // `open` can throw, for example for a blocked URL. Defer the error to avoid re-entering the caller.
       scheduler.soon(() => {
         onError(error)
         lost()
@@ -190,7 +190,7 @@ function linkOver(socket: WebSocketLike, { ended, failed }: LinkEnds): Link {
     close: (_code: LinkClose) => socket.close(1000),
     drop() {
       socket.close(1000)
-      // Report the end now: the platform would wait about 30 seconds for the close handshake.
+      // Report the disconnect now: the platform would wait about 30 seconds for the close handshake.
       ended()
     },
   }

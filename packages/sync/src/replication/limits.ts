@@ -10,7 +10,7 @@ export interface ReplicationLimits {
   readonly messageChangesMax: number
   /** Number of batched changes that triggers an immediate push. */
   readonly batchChangesMax: number
-  /** How long to collect changes for the next batch when a batch was just sent. */
+  /** How long to collect changes after sending a batch, before sending the next one. */
   readonly batchMs: number
   /** Number of peers that a new change is pushed to. */
   readonly fanout: number
@@ -21,7 +21,7 @@ export interface ReplicationLimits {
   readonly hopsMax: number
   /** Delay before an unacknowledged push is retried. Starts doubling after the seventh retry. */
   readonly pushRetryMs: number
-  /** How many times a push is sent to a peer before it is left to anti-entropy. */
+  /** Maximum attempts to send a push to a peer. After that, anti-entropy delivers the changes. */
   readonly pushTriesMax: number
   /** Maximum unacknowledged pushes across all peers. Above this, the oldest is left to anti-entropy. */
   readonly pushesMax: number
@@ -35,7 +35,7 @@ export interface ReplicationLimits {
   readonly askAgainMs: number
   /** Maximum sketch cells per digest message. */
   readonly digestCellsMax: number
-  /** Sketch size at which a comparison falls back to ranges, as most documents differ or the peer is malicious. */
+  /** Maximum sketch size before falling back to ranges. Reached if most documents differ or the peer is malicious. */
   readonly digestCellsTotalMax: number
   /** Maximum number of partly decoded digests, one per peer. Above this, the oldest is dropped and must restart. */
   readonly digestsMax: number
@@ -62,7 +62,7 @@ export interface ReplicationLimits {
    * it. This is logged as an error.
    */
   readonly lifeBytesMax: number
-  /** How long a change waits for its dependencies before they are requested, since most are on their way. */
+  /** Delay before requesting a change's missing dependencies, which are usually already in transit. */
   readonly askAfterMs: number
   /** Maximum total size of changes waiting for dependencies. Further ones are dropped, and peers resend them. */
   readonly earlyBytesMax: number
@@ -156,7 +156,7 @@ export const forksListedMax = 1_000
 export const chainChangesMax = 1_024
 /**
  * Maximum renamed actors per document and per message. Further forks are not resolved. Honest nodes stay far below this
- * limit. It exists because each forged renamed actor makes every node rewrite the document.
+ * limit. It guards against forged renames, each of which makes every node rewrite the document.
  */
 export const renamedActorsMax = 256
 /** Maximum actors in a tombstone's frontier. Above this, a deletion also discards concurrent changes. */

@@ -48,7 +48,7 @@ export type Input =
   | { readonly type: 'start'; readonly lives: readonly StoredIncarnation[] }
   /** A message arrived. */
   | { readonly type: 'message'; readonly from: NodeId; readonly bytes: Uint8Array }
-  /** External gossip reports that a node has new data. The engine compares with it after a short delay. */
+  /** External gossip reports that a node has new data. The engine compares digests with it after a short delay. */
   | { readonly type: 'doorbell'; readonly node: NodeId }
   /** The timer requested by a `wake` output has fired. Early or repeated wakes are harmless. */
   | { readonly type: 'wake' }
@@ -74,7 +74,7 @@ export type Input =
       readonly parts: readonly Uint8Array[]
       readonly summary?: string
     }
-  /** A stored document cannot be read. The engine fetches the content from peers and replaces it. */
+  /** A stored document cannot be read. The engine replaces it with a copy fetched from peers. */
   | { readonly type: 'damaged'; readonly life: IncarnationKey }
   /** A node that the transport or the configuration knows of. */
   | { readonly type: 'peer'; readonly node: NodeId; readonly region: string; readonly address: string }
@@ -107,7 +107,7 @@ export type Output =
     }
   /** A document was changed or deleted by a peer. */
   | { readonly type: 'changed'; readonly life: IncarnationKey; readonly headers: readonly ChangeHeader[] }
-  /** This node switched to a new actor: peers have changes by the old actor that a restore from backup lost. */
+  /** This node switched to a new actor, because a restore from backup lost its own changes that peers still have. */
   | { readonly type: 'renewed'; readonly life: IncarnationKey }
   /**
    * An actor wrote two histories. If there is a proof, the actor's changes from the fork onwards are removed from the
@@ -123,9 +123,9 @@ export type Output =
     }
   /** A peer has different content for the same document version, and there is no majority for either. */
   | { readonly type: 'diverged'; readonly life: IncarnationKey }
-  /** A document has grown beyond `lifeBytesMax`, so a peer that does not have it cannot get it. */
+  /** A document has grown beyond `lifeBytesMax`, so it cannot be replicated to peers that have no copy yet. */
   | { readonly type: 'too-large'; readonly life: IncarnationKey; readonly bytes: number }
-  /** Something that a peer sent was refused. */
+  /** This node refused data from a peer. `code` gives the reason. */
   | { readonly type: 'peer-refused'; readonly from: NodeId; readonly code: string }
   /** A damaged document is complete again. */
   | { readonly type: 'repaired'; readonly life: IncarnationKey }

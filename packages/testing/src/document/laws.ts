@@ -80,7 +80,7 @@ export function checkClosedSubset(play: DocumentPlay, random: SeededRandom): voi
   assertSame(inOrder, final, 'a complete replica and one that merged its snapshot')
 }
 
-/** Returns `some` and all their causal predecessors, in creation order. */
+/** Returns the changes in `some` and all their causal predecessors, in creation order. */
 function closureOf(changes: readonly MadeChange[], some: readonly MadeChange[]): MadeChange[] {
   const upTo = new Map<string, number>()
   const want = (actor: string, counter: number): void => {
@@ -95,7 +95,7 @@ function closureOf(changes: readonly MadeChange[], some: readonly MadeChange[]):
   return changes.filter(({ header }) => header.first <= (upTo.get(header.actor) ?? 0))
 }
 
-/** Checks that a restarted actor detects that it lost its state, and that the rejected input changes nothing. */
+/** Checks that a restarted actor detects its state loss, and that rejected input leaves the document unchanged. */
 export function checkRestart({ replicas, changes, schema }: DocumentPlay, random: SeededRandom): number {
   const final = replicas[0] as { readonly doc: Doc }
   const active = replicas.filter(({ actor }) => changes.some(({ header }) => header.actor === actor.id))

@@ -47,7 +47,7 @@ function checkAlgebra(subject: AnySubject, [a, b, c]: readonly [Uint8Array, Uint
   assertBytes(join(c, join(b, a)), all, 'join is not associative and commutative')
 }
 
-/** Checks that a restarted replica detects that it lost its state when it receives its own earlier writes. */
+/** Checks that a replica restarted without its state throws `CORE_ACTOR_REUSED` on receiving its earlier writes. */
 export function checkRestart(subject: AnySubject, { replicas, ops }: LatticeRun, random: SeededRandom): number {
   if (!subject.model.identified) return 0
   const all = (replicas[0] as { value: { encode(): Uint8Array } }).value.encode()

@@ -1,4 +1,4 @@
-/** Reference models for counters. The value sums all increments except those observed by an enclosing key's removal. */
+/** Reference models for counters. Removing an enclosing key cancels the increments that the removal has seen. */
 import { type BoundedCounter, boundedCounter, type GCounter, gCounter, type PnCounter, pnCounter } from '@joinery/core'
 import fc from 'fast-check'
 import { unlessRefused } from '../assert.ts'
@@ -13,7 +13,7 @@ const steps: fc.Arbitrary<number> = fc.oneof(
 
 const refusals = ['CORE_LIMIT_EXCEEDED', 'CORE_PRECONDITION_FAILED'] as const
 
-/** Whether a reset saw this increment or, since totals are cumulative, a later increment by the same actor. */
+/** Whether a reset has seen this increment. Totals are cumulative, so a later one by the same actor also counts. */
 function observed(op: Stamped, ops: readonly Stamped[], resets: readonly Stamped[]): boolean {
   const later = ops.filter(({ actor, id }) => actor === op.actor && id >= op.id)
   return resets.some((reset) => later.some(({ id }) => reset.seen.has(id)))

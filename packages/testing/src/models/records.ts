@@ -59,7 +59,7 @@ interface Slot {
   readonly value: JsonValue
 }
 
-/** Returns the newest update of a key that no later update or removal has superseded. */
+/** Returns a key's newest update, ignoring those superseded by another update or a removal. */
 function presenceOf(model: AnyModel, ops: readonly Tagged<unknown>[], resets: readonly Stamped[]): Timed | undefined {
   if (model.name === 'lww') return liveWrites((ops as Tagged<Write>[]).map(timed), resets)[0]
   return unseenWrites(ops, resets)[0]

@@ -20,8 +20,8 @@ export interface Write {
   readonly at?: number
   readonly by?: string
   /**
-   * The timestamp assigned when `at` is absent. In a root register, if the overwritten value came from a clock that is
-   * ahead, the new timestamp is just after that value's.
+   * The timestamp assigned when `at` is absent. If a root register's previous timestamp is ahead of the local clock,
+   * the write is timestamped just after it.
    */
   readonly got?: number
 }

@@ -72,8 +72,8 @@ export const twoPhaseSetModel: Model<TwoPhaseSet, AddRemove> = {
 }
 
 /**
- * An element is in the set if it has an addition that no removal has seen. An addition also supersedes those that its
- * author had seen, which only matters when deltas arrive out of order.
+ * An element is in the set if it has an addition that no removal has seen. An addition also supersedes the earlier
+ * additions that its author had seen. This matters only when deltas arrive out of order.
  */
 export const orSetModel: Model<OrSet, AddRemove> = {
   ...setModel,

@@ -96,7 +96,7 @@ function placings(view: View<Done>): Placing[] {
   return all.filter((placing) => !forgotten.some(([, gone]) => gone === placing))
 }
 
-/** Makes a placement newer than those that its author had seen, even if they came from a clock that is ahead. */
+/** Returns `put` with a timestamp that orders it after all placements in `seen`, regardless of clock skew. */
 function laterThan(seen: readonly Placing[], put: Placing): Placing {
   const last = [...seen].sort((a, b) => compareTimed(b, a))[0]
   if (last === undefined) return put

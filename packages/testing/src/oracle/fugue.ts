@@ -96,7 +96,7 @@ export class FugueOracle {
     })
   }
 
-  /** Timestamps a move after all moves of the same element that its author had seen, regardless of clocks. */
+  /** Timestamps a move so that it wins over the element's causally earlier moves, regardless of clock skew. */
   #timed(move: Tagged<SequenceOp>): Timed {
     const known = this.#times.get(move.id)
     if (known !== undefined) return { ...move, at: known }

@@ -1,6 +1,6 @@
 /**
- * The input of the reference models: operations tagged with their author, time and causal history. That set alone
- * defines a value. This module does not use dots, deltas or merges, and never calls the code under test.
+ * The input of the reference models: operations tagged with their author, time and causal history. These fully
+ * determine the expected value. This module uses no dots, deltas or merges, and never calls the code under test.
  */
 
 /** The author, time and causal history of an operation. */

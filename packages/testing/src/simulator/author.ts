@@ -1,4 +1,4 @@
-/** Writes changes as one actor, without a node. Copying it forks the history, which no honest node does. */
+/** Writes changes as one actor, without a node. Copy an `Author` to fork its history, as a malicious node would. */
 import { type Actor, Doc, openChange } from '@joinery/core'
 import { changeDigest, type IncarnationKey, type Signing, sealOf } from '@joinery/sync/replication'
 

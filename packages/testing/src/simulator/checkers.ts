@@ -23,7 +23,7 @@ export class Checkers {
   readonly failures: string[] = []
   /** Nodes exempt from the guarantees, because their disks were corrupted, restored or copied. */
   readonly excused: Set<string> = new Set()
-  /** Nodes with restored disks. They may have lost what they confirmed to others. */
+  /** Nodes whose disks were restored from an old copy. They may have lost changes that they had acknowledged. */
   readonly restored: Set<string> = new Set()
   /** Whether changes are signed. Signed changes cannot switch incarnations, so deletion discards concurrent ones. */
   readonly isSigned: boolean
@@ -38,7 +38,7 @@ export class Checkers {
     if (this.failures.length < 20) this.failures.push(what)
   }
 
-  /** Checks that a node confirms changes, and sends its own, only once they are durable. */
+  /** Checks that a node stores changes durably before acknowledging them or, for local changes, sending them. */
   observe(node: SimNode, output: Output, nodes: ReadonlyMap<string, SimNode>): void {
     switch (output.type) {
       case 'replicated': {
@@ -200,7 +200,7 @@ function incarnationsOf(nodes: readonly SimNode[], document: string): Incarnatio
   return [...found.values()]
 }
 
-/** Returns the forks that a node knows, except in deleted documents, of which only a tombstone is kept. */
+/** Returns the forks known to a node. Skips deleted documents, because only their tombstones are kept. */
 function forksAt(node: SimNode): ReadonlySet<string> {
   const forks = (node.engine?.forks() ?? []).filter(({ life: incarnation }) => !node.hasEnded(incarnation))
   return new Set(forks.map(forkName))

@@ -22,7 +22,7 @@ export interface SimulationReport {
   readonly scenario: string
   readonly mode: 'safety' | 'liveness'
   readonly nodes: number
-  /** The first 20 failures; none in a good run. */
+  /** The first 20 failures; empty if the run passed. */
   readonly failures: readonly string[]
   readonly operations: number
   readonly acknowledged: number

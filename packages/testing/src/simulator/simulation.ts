@@ -206,7 +206,7 @@ class Simulation {
     }
   }
 
-  /** Exempts a restored node's past writes from checks. With signing, exempts all of them, as a fork voids new ones. */
+  /** Exempts a restored node's past writes from checks, and its future writes if signed, as a fork discards them. */
   #forget(node: SimNode): void {
     this.#workload.forget(node)
     this.#checkers.restored.add(node.name)

@@ -31,7 +31,7 @@ export class Workload {
   readonly #incarnations: readonly IncarnationKey[]
   /** A document that is deleted during the run. */
   readonly shortLived: IncarnationKey = { document: 'short', incarnation: 'life-1' }
-  /** The values in `shortLived` that a deleting node had seen. */
+  /** The values in `shortLived` that a node had seen when it deleted the document. */
   readonly seenAtEnd: Set<string> = new Set()
 
   constructor(random: SeededRandom, documents: number) {

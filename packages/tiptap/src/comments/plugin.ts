@@ -12,7 +12,7 @@ interface State {
 
 const key = new PluginKey<State>('joinery-comments')
 
-/** Returns the open threads in text order. A new thread is added by a separate transaction once it is stored. */
+/** Returns the open threads in document order. A new thread appears in a later transaction, once it is stored. */
 export const shownComments = (state: EditorState): readonly ShownThread[] =>
   (key.getState(state)?.located ?? NO_THREADS).threads
 

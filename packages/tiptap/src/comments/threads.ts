@@ -5,7 +5,7 @@ type CommentFields = {
   text: Spec<LwwRegister<string>>
   author: Spec<LwwRegister<string>>
   atMs: Spec<LwwRegister<number>>
-  /** Cursors at the ends of the commented text, used if it has no comment mark. Not set on replies. */
+  /** Cursors at the start and end of the commented text, used if the text has no comment mark. Not set on replies. */
   start: Spec<LwwRegister<string>>
   end: Spec<LwwRegister<string>>
 }

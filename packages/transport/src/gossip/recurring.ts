@@ -5,7 +5,7 @@ export interface RecurringOptions {
   readonly scheduler: Scheduler
   /** Minimum interval between runs. */
   readonly msMin: number
-  /** Maximum interval between runs, once first requested. With `Infinity`, the task runs only on request. */
+  /** Maximum interval between runs after the first request. With `Infinity`, the task runs only on request. */
   readonly msMax: number
   readonly run: () => void
 }

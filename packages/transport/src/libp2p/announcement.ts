@@ -13,7 +13,7 @@ export function encodeAnnouncement({ node, address, news }: Announcement): Uint8
   return Buffer.from(JSON.stringify({ node, address, news }))
 }
 
-/** Decodes an announcement. Returns undefined if it is invalid, since any peer may publish to the topic. */
+/** Decodes an announcement, or returns undefined if it is invalid. Any peer may publish, so input is untrusted. */
 export function decodeAnnouncement(bytes: Uint8Array, bytesMax: number): Announcement | undefined {
   if (bytes.length > bytesMax) return undefined
   let parsed: unknown

@@ -8,13 +8,13 @@ export const libp2pLimits = {
   announceMsMax: 30_000,
   /** A node is forgotten after this long without an announcement, which means three were missed. */
   silentMsMax: 100_000,
-  /** Maximum number of remembered nodes. Further ones are ignored here and discovered through other nodes. */
+  /** Maximum number of announced nodes to remember. Additional nodes are discovered through connected nodes. */
   announcedMax: 1_024,
   /** Maximum connections to nodes found by libp2p. Other nodes are discovered through these, avoiding a full mesh. */
   contactsMax: 8,
   /** With more nodes than `contactsMax`, contacts are rotated after this time, as an address may be wrong. */
   contactMsMax: 60_000,
-  /** Minimum interval between choosing which nodes to connect to, however often announced addresses change. */
+  /** Minimum interval between contact selections, no matter how often announced addresses change. */
   chooseMsMin: 1_000,
   /** Interval between attempts to dial a disconnected libp2p peer. */
   redialMs: 5_000,

@@ -34,7 +34,7 @@ export interface ConnectionEnd {
   /** Absent for a normal close. */
   readonly code?: TransportRefusal
   readonly detail: string
-  /** Set if the peer closed the connection with `bye`: its node name, or empty if it gave none. */
+  /** The node name in the peer's `bye` frame, possibly empty. Absent if the peer did not send `bye`. */
   readonly saidBy?: string
 }
 
@@ -54,7 +54,7 @@ export class NodeConnection {
   readonly #outflow: Outflow
   #peer: Hello | undefined
   #closed = false
-  /** Whether incoming frames are processed. Stays true after `retire` sends `bye`, for messages in flight. */
+  /** Whether incoming frames are processed. Stays true after `retire`, so that messages in flight are not lost. */
   #isListening = true
   #receivedAtMs: number
   #messageAtMs: number

@@ -24,7 +24,7 @@ export function derText(tag: number, text: string): Uint8Array {
   return der(tag, Buffer.from(text, 'utf8'))
 }
 
-/** Encodes a length. From 128 on, it is prefixed with a byte that gives its size in bytes. */
+/** Encodes a DER length. Values of 128 or more are prefixed with the number of length bytes. */
 function lengthOf(length: number): Uint8Array {
   if (length < 128) return Uint8Array.of(length)
   const bytes: number[] = []

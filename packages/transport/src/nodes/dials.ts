@@ -13,7 +13,7 @@ export interface Dial {
   node: string | undefined
   connection: NodeConnection | undefined
   failures: number
-  /** Cancels the backoff timer. While it is set, the address is not dialled. */
+  /** Cancels the backoff timer. The address is not dialled while the timer is pending. */
   cancel: (() => void) | undefined
 }
 
@@ -119,7 +119,7 @@ export class Dials {
   #attempt(dial: Dial): void {
     dial.cancel = undefined
     const { connect, isLinked } = this.#options
-    // The node is already connected, inbound or at another address. `lost` resumes dialling if that ends.
+    // Skip a node that is already connected, inbound or at another address. `lost` redials if it disconnects.
     if (dial.node !== undefined && isLinked(dial.node)) return
     dial.connection = connect(dial.address)
     if (dial.connection === undefined) this.#again(dial)

@@ -23,7 +23,7 @@ export class Intake {
     this.#bytes = new TokenBucket(bytes, bytes, nowMs)
   }
 
-  /** Counts received data, and pauses reading if it exceeds the limit. Returns true if that should be reported. */
+  /** Counts received data, and pauses reading above the rate limit. Returns whether to report a flood. */
   count(messages: number, bytes: number): boolean {
     this.#messages.spend(messages)
     this.#bytes.spend(bytes)

@@ -25,7 +25,7 @@ export class PendingHandshakes {
   add(connection: NodeConnection): void {
     this.#connections.add(connection)
     if (this.#connections.size <= this.#limits.handshakesMax) return
-    // Drop the oldest connection. Honest peers finish the handshake quickly, so it is the least likely to be one.
+    // Drop the oldest connection. It is the least likely to be legitimate, since a normal handshake is quick.
     const [oldest] = this.#connections
     oldest?.cut({ code: 'TRANSPORT_FULL', detail: 'too many connections are being opened' })
   }

@@ -104,7 +104,7 @@ class Bridge implements GossipBridge {
       connected()
       const sinceMs = scheduler.nowMs()
       why = await agent.ended
-      // Reset the backoff only after a lasting connection, in case the agent closes each one immediately.
+      // Reset the backoff only if the connection stayed up, in case the agent closes every connection immediately.
       if (scheduler.nowMs() - sinceMs >= this.#limits.reconnectMsMax) this.#failures = 0
     } catch (error) {
       if (!(error instanceof TransportError)) throw error

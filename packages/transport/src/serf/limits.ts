@@ -20,9 +20,9 @@ export const serfLimits = {
   contactsMax: 8,
   /** With more members than `contactsMax`, contacts are rotated after this time, as a tag may be wrong or stale. */
   contactMsMax: 60_000,
-  /** Minimum interval between member list queries, which membership events trigger. */
+  /** Minimum interval between member list queries. Throttles the queries triggered by membership events. */
   membersMsMin: 1_000,
-  /** Maximum interval between member list queries, because an agent drops events under load. */
+  /** Maximum interval between member list queries. Polling is needed because an agent drops events under load. */
   membersMsMax: 30_000,
   /** Minimum interval between change notifications. Every agent receives them all, and keeps only the last 512. */
   doorbellMsMin: 1_000,

@@ -35,7 +35,7 @@ function sized(kind: number, size: number): Buffer {
 /** The header of an encoded value. */
 interface Head {
   readonly kind: 'constant' | 'number' | 'text' | 'list' | 'map'
-  /** The value itself, or how many bytes, elements or pairs follow. */
+  /** The value of a constant or number; otherwise the number of bytes, elements or pairs that follow. */
   readonly value: null | boolean | number
   /** The offset just after the header. */
   readonly next: number

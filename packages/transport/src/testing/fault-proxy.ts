@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 
-/** Towards the target, or back from it. */
+/** The direction of proxied traffic: to the target (`there`) or from it (`back`). */
 export type Direction = 'there' | 'back'
 
 export interface FaultProxy {

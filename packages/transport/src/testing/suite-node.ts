@@ -39,7 +39,7 @@ export class SuiteNode {
   readonly transport: NodeTransport
   address = ''
   readonly received: Received[] = []
-  /** `+name` and `-name` for each connected and disconnected node. */
+  /** A log of connection events: `+name` when a node connects, and `-name` when it disconnects. */
   readonly events: string[] = []
   readonly refused: string[] = []
 

@@ -6,7 +6,7 @@ import { backoffMs, equalJitter } from '@joinery/sync/backoff'
 import { parseRetryAfter } from '@joinery/sync/internal'
 import { ExportError, failureIn, unreachable } from './otlp-response.ts'
 
-/** The part of the platform's `fetch` that is used. */
+/** The subset of the Fetch API that the exporter requires. */
 export type SendSpans = (
   url: string,
   init: {
@@ -144,7 +144,7 @@ export class SpanExporter {
     await this.#sending
   }
 
-  /** Sends the queued spans in batches. Spans added meanwhile get another request only if they fill a batch. */
+  /** Sends the queued spans in batches. Spans added during the flush trigger an extra request only as a full batch. */
   async #sendWaiting(): Promise<void> {
     const batchSpansMax = Math.max(1, this.#setting('batchSpansMax'))
     let left = this.#spans.length
@@ -223,7 +223,7 @@ function shown({ startMicros, endMicros, kind, attributes, ...ids }: Span): obje
     ...ids,
     kind: kinds[kind],
     startTimeUnixNano: `${Math.round(startMicros)}000`,
-    // Clock skew between machines could otherwise put the end before the start.
+    // Clamp the end time, because clock skew between machines could put it before the start.
     endTimeUnixNano: `${Math.round(Math.max(startMicros, endMicros))}000`,
     attributes: attributesOf(attributes),
     status: {},

@@ -203,7 +203,7 @@ export class Swim implements Membership {
     if (member?.news.state === 'alive') this.#take(this.#self.node, { ...member.news, state: 'suspect' })
   }
 
-  /** Starts the suspicion timeout. Further reports do not shorten it, as their senders may only be relaying them. */
+  /** Starts the suspicion timeout. Further reports do not shorten it, because they may not be independent. */
   #awaitRefutation(news: MemberNews): void {
     const { nowMs, limits } = this.#context
     const timeoutMs = SUSPICION_PROBES * Math.max(1, Math.log10(this.#members.size)) * limits.probeMs
@@ -237,7 +237,7 @@ export class Swim implements Membership {
       if (news.state !== 'alive') this.#news.add(this.#self)
       return
     }
-    // Also compare the address: after a quick restart at a new one, peers still list the old one as alive.
+    // Also compare addresses: if this node quickly restarted at a new address, peers still list the old one as alive.
     const isHere = news.region === region && news.address === address
     if (news.incarnation === incarnation && news.state === 'alive' && isHere) return
     if (news.state !== 'alive') this.#awareness.badly()

@@ -59,8 +59,8 @@ export const hash: Codec<Hash64> = {
 }
 
 /**
- * Refuses an empty incarnation, because such a document could be created but never loaded. Also refuses one that
- * contains a line feed, which stores use to separate the two names.
+ * Codec for a document id and incarnation. Refuses an empty incarnation, because such a document could be created but
+ * never loaded. Also refuses line feeds in the incarnation, because stores use a line feed as the separator.
  */
 export const key: Codec<IncarnationKey> = {
   write(writer, { document, incarnation }) {

@@ -39,7 +39,7 @@ export interface ChangesMessage {
   /** Number of times the changes were forwarded. */
   readonly hops: number
   readonly cause: Cause
-  /** Marks (two-byte ids) of the nodes that were sent these changes, by this push or an earlier one. */
+  /** Two-byte ids of the nodes that this push or an earlier one has sent these changes to. */
   readonly told: readonly number[]
   /** Whether the changes came from another region, in which case they have already been pushed to all regions. */
   readonly foreign: boolean
@@ -56,7 +56,7 @@ export function repairMessage(lives: readonly IncarnationChanges[], more: boolea
 /** A push of new changes in the compact encoding of `short-changes.ts`. */
 export interface ShortChangesMessage extends Pick<ChangesMessage, 'push' | 'hops' | 'told' | 'foreign'> {
   readonly kind: 'short-changes'
-  /** Checksum of the shortened changes and their documents, verified after restoring them. */
+  /** Checksum of the delta-encoded changes and their document keys. Verified after decoding. */
   readonly check: number
   readonly changes: Uint8Array
 }
@@ -109,7 +109,7 @@ export interface MoreMessage {
   readonly count: number
 }
 
-/** The latest change to a document that a node has from one actor. */
+/** Identifies an actor's latest change in a node's copy of a document. */
 export interface FrontierEntry {
   readonly actor: ActorId
   readonly counter: number
@@ -120,7 +120,7 @@ export interface FrontierEntry {
 /** A node's frontier for one incarnation: the last change it has from each actor. */
 export interface IncarnationFrontier extends IncarnationKey {
   readonly ended: boolean
-  /** Sorted by actor. A page holds the actors after `after` and, except on the last page, up to `through`. */
+  /** Entries sorted by actor, in the range (`after`, `through`]. The last page has no upper bound. */
   readonly entries: readonly FrontierEntry[]
   readonly after: string
   /** The last actor that this page covers. Empty on the last page. */
@@ -160,7 +160,7 @@ export interface PartMessage {
   readonly kind: 'part'
   readonly life: IncarnationKey
   readonly ended: boolean
-  /** Hash of the whole payload, under which the other pieces can be requested. */
+  /** Hash of the whole payload. Identifies the transfer in requests for further pieces. */
   readonly transfer: Hash64
   readonly total: number
   readonly offset: number
@@ -192,7 +192,7 @@ export interface RangesMessage {
   readonly ranges: readonly ItemRange[]
 }
 
-/** A hash of the sender's document state. The receiver compares it with its own if their versions match. */
+/** A hash of the sender's document state. A receiver at the same version checks it against its own hash. */
 export interface ChecksumMessage {
   readonly kind: 'checksum'
   readonly life: IncarnationKey

@@ -17,7 +17,7 @@ export interface FollowedOptions<S extends FieldSpecs>
   extends Pick<RemoteOptions, 'id' | 'type' | 'position' | 'stored' | 'windowBytes'> {
   readonly actor: Actor
   readonly schema?: Schema<S>
-  /** Creates received container types that are not in the schema. Without it, such documents are refused. */
+  /** Container types to accept beyond those in the schema. If omitted, documents with other types are refused. */
   readonly types?: TypeTable
   /** An existing local copy of the document. */
   readonly doc?: SchemaDoc<S, JsonValue>
@@ -25,9 +25,9 @@ export interface FollowedOptions<S extends FieldSpecs>
   readonly newIncarnation?: () => string
   /** Overrides how the document is built from the server's snapshot and changes (none for a new document). */
   readonly make?: (parts: readonly Uint8Array[]) => SchemaDoc<S, JsonValue>
-  /** If true, changes are sent only when passed to `offer`. For callers that store them first. */
+  /** If true, changes are sent only when passed to `offer`, so that the caller can store them first. */
   readonly offered?: boolean
-  /** The last local counter in `doc` that may be sent without `offer`. Default: all changes. */
+  /** Local changes already in `doc` are sent without `offer` up to this counter. By default, all are sent. */
   readonly through?: number
 }
 
@@ -102,7 +102,7 @@ export class FollowedDocument<S extends FieldSpecs = FieldSpecs> extends RemoteD
     return this.#pending.length + this.lostCount
   }
 
-  /** The local actor's last counter that the server has acknowledged as stored. */
+  /** The counter up to which the server has acknowledged storing the local actor's changes. */
   get stored(): number {
     return this.#stored
   }
@@ -120,7 +120,7 @@ export class FollowedDocument<S extends FieldSpecs = FieldSpecs> extends RemoteD
     return this.#until(() => last <= this.#stored)
   }
 
-  /** Resolves when a condition holds. Rejects with a `SessionRefusal` when the document is refused first. */
+  /** Resolves when a condition holds. Rejects with a `SessionRefusal` if the document is refused before then. */
   #until(holds: () => boolean): Promise<void> {
     if (holds()) return Promise.resolve()
     if (this.refusal !== undefined) return Promise.reject(this.refusal)

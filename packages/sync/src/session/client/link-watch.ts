@@ -31,7 +31,7 @@ export class LinkWatch {
     this.#cancel = options.scheduler.after(welcomeMs, () => options.link.drop())
   }
 
-  /** Starts the heartbeat after `welcome`, at no more than the interval that the server requested. */
+  /** Starts the heartbeat after `welcome`. Pings are sent at least as often as the server requested. */
   begin(heartbeatMs: number): void {
     this.#everyMs = Math.min(BEAT_MS, heartbeatMs)
     this.#beat()

@@ -11,7 +11,7 @@ export class LogPosition {
   #position: Position | undefined
   /** The position last returned by `tell`, which is stored with the document. */
   #told: Position | undefined
-  /** Whether the server lost changes that are not fully restored yet. While set, no connection resumes by position. */
+  /** True until the changes that the server lost have been restored. Disables resuming from a log position. */
   isLacking = false
 
   constructor(position: Position | undefined) {
@@ -44,7 +44,7 @@ export class LogPosition {
     this.#position = { by: 'position', storeId: this.isLacking ? NO_STORE : storeId, incarnation, version }
   }
 
-  /** Trusts the server's positions again, after it has stored or refused the lost changes. */
+  /** Re-enables resuming from a log position, once the server has stored or refused the lost changes. */
   recovered(storeId: string): void {
     this.isLacking = false
     if (this.#position !== undefined) this.#position = { ...this.#position, storeId }

@@ -1,4 +1,4 @@
-/** Buffers a document during its initial download. It stays hidden so that nobody edits an outdated state. */
+/** Buffers a document until its initial download is complete, so that nobody can edit an outdated state. */
 
 import { SessionRefusal } from '../wire/refusal.ts'
 import { TRANSFER_BYTES_MAX } from './receiver.ts'

@@ -58,7 +58,7 @@ export class Receiver {
       this.#transfer = new Assembly(transfer, total, TRANSFER_BYTES_MAX)
     }
     const assembly = this.#transfer
-    // Cleared first: an invalid chunk throws and closes the connection, and the transfer must then start over.
+    // Clear the transfer first, so that it starts over if an invalid chunk throws and closes the connection.
     this.#transfer = undefined
     assembly.add(frame)
     if (assembly.isWhole) return { version, payload: assembly.bytes }

@@ -94,7 +94,7 @@ export class RemoteDocument {
     return this.#isLost
   }
 
-  /** The server log position up to which all changes were received; undefined if not known yet. */
+  /** The server log position up to which all changes have been received; undefined if not known yet. */
   get position(): Position | undefined {
     return this.#log.position
   }
@@ -216,7 +216,7 @@ export class RemoteDocument {
     this.#tellPlace()
   }
 
-  /** Emits an empty update with the current position if the one that the caller has stored is no longer valid. */
+  /** Reports the current log position in an empty update if the caller's stored position is no longer valid. */
   #tellPlace(): void {
     const isThere = this.#doc !== undefined && this.#incarnationThere !== ''
     if (isThere && this.#log.isUntold) this.#tellUpdate(encodeBundle([]))

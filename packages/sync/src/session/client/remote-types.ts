@@ -91,7 +91,7 @@ export interface FollowedEvents {
   onHeld?: (refusal: SessionRefusal) => void
   /** Called with changes that the server has now stored. */
   onStored?: (changes: readonly Outgoing[]) => void
-  /** Called after each (re)subscription with the local actor's last counter that the server has stored. */
+  /** Called after each (re)subscription. The server has stored the local actor's changes up to counter `last`. */
   onKnown?: (last: number) => void
   /** Called when the server refuses this client's upload of lost data. */
   onUnwelcome?: () => void

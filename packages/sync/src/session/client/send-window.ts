@@ -16,7 +16,7 @@ export interface Outgoing {
 export interface PendingChange extends Outgoing {
   /** `made`: not stored locally yet, so it must not be sent. `written`: ready to send. `sent`: in flight. */
   state: 'made' | 'written' | 'sent'
-  /** The decoded `bytes`, if available, so that sending does not parse them. */
+  /** The decoded form of `bytes`, if available. Avoids parsing the change again when it is sent. */
   readonly record?: ChangeRecord
 }
 

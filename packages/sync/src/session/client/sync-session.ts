@@ -160,7 +160,7 @@ export class SyncSession implements DocumentSession {
     return Math.max(this.#goodbye?.retryAfterMs ?? 0, waitMs)
   }
 
-  /** Whether unsent edits justify reconnecting early within the `windowMs` of the server's `goodbye`. */
+  /** Whether to reconnect early in the `windowMs` set by the server's `goodbye`, because there are unsent edits. */
   get isAwaited(): boolean {
     const isFirst = this.#failures === 1 && this.#goodbye !== undefined && this.#goodbye.windowMs > 0
     return isFirst && [...this.#documents].some(({ hasUnsent }) => hasUnsent)
@@ -185,7 +185,7 @@ export class SyncSession implements DocumentSession {
     document.suspend()
   }
 
-  /** Cancels a document's multi-part uploads, whose remaining parts the server could not use. */
+  /** Cancels a document's multi-part uploads once the server can no longer use the remaining parts. */
   #voidUploads(handle: number): void {
     this.#uploads = this.#uploads.filter(({ batch }) => batch.handle !== handle)
   }
@@ -314,7 +314,7 @@ export class SyncSession implements DocumentSession {
     })
   }
 
-  /** Dispatches a frame to its document. Ignores frames that were in flight when it was unsubscribed. */
+  /** Dispatches a frame to its document. Ignores frames that arrive after the subscription has ended. */
   #takeFor(document: Followed | undefined, frame: ForDocument, size: number): void {
     if (document === undefined) return
     switch (frame.kind) {

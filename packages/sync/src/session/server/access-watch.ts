@@ -13,7 +13,7 @@ export interface AccessWatchOptions {
   /** Called when the subscriber is no longer allowed to publish presence. */
   readonly hide: () => void
   readonly end: (code: RefusalCode, message: string) => void
-  /** Waits until the server's lost changes are restored. Set if the subscriber has them and supports loss notices. */
+  /** Waits for lost changes to be restored. Set if the subscriber has those changes and supports loss notices. */
   readonly whenBack?: Opened['whenBack']
 }
 

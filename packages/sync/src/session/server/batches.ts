@@ -120,7 +120,7 @@ export class Batches {
       this.#submit(sent, payload)
       return
     }
-    // The expanded bundle is larger than the reserved size, so reserve again.
+    // The expanded bundle exceeds the budget reserved for it, so replace the reservation.
     sent.release()
     const release = this.#owner.pending.take(sent.principal.tenant, bundle.length)
     if (release === undefined) this.#refuse(sent)
@@ -166,7 +166,7 @@ export class Batches {
     this.#submitWhole(incoming)
   }
 
-  /** Submits a reassembled batch. Reserves budget again, because it may inflate beyond its announced size. */
+  /** Submits a reassembled batch. Reserves budget again, as the inflated batch may exceed its announced size. */
   #submitWhole(sent: BatchInParts): void {
     const { bytes } = sent.parts
     sent.release()

@@ -18,7 +18,7 @@ export interface ChannelOwner {
   readonly limits: SessionLimits
   /** Present if the client accepts deflated payloads. */
   readonly packer: Packer | undefined
-  /** Whether the client sends a version vector with its position, which detects a rolled-back store. */
+  /** Whether the client sends a version vector with its position, so that the server can detect a store rollback. */
   readonly comparesPositions?: boolean
   /** Called when the channel has a frame to send. */
   ready(channel: Channel): void
@@ -42,7 +42,7 @@ export class Channel implements Follower {
   /** Total size of the client's own updates that were skipped since the client was last sent a log position. */
   #skippedBytes = 0
   readonly #shorts: ShortUpdates
-  /** The version since which all updates, except the client's own, were sent delta-encoded. */
+  /** All updates after this log version, except the client's own, have been sent delta-encoded. */
   #shortSince = 0
   #transfer: Transfer | undefined
   #catchingUp = false
@@ -55,9 +55,9 @@ export class Channel implements Follower {
   readonly window: number
   #sentBytes = 0
   #takenBytes = 0
-  /** Set after a batch is refused. Later batches are ignored until the client restarts. */
+  /** Set when a batch is refused. Later batches are ignored until one arrives with the `restart` flag. */
   broken = false
-  /** Whether the client was notified that the server has lost changes, and has not uploaded them yet. */
+  /** Whether the client may upload changes that the server has lost. True from the loss notice until the upload. */
   mayRecover = false
   /** Number of times the client has restarted sending. Each restart abandons all earlier batches. */
   restarts = 0
@@ -160,7 +160,7 @@ export class Channel implements Follower {
     return { ...plain, payload, transfer: plain.transfer === '' ? '' : plain.transfer + PACKED }
   }
 
-  /** The next frame that may be sent now. */
+  /** Returns the next frame to send, or undefined if none is ready or the flow-control window is full. */
   next(): Uint8Array | undefined {
     if (this.#catchingUp || this.#sentBytes - this.#takenBytes >= this.window) return undefined
     const names = this.#nextNames()

@@ -1,4 +1,4 @@
-/** A batch that arrives in parts. It must keep up a minimum rate, as it holds shared budget until complete. */
+/** A batch that arrives in parts. A minimum upload rate is enforced, because the batch ties up shared memory. */
 import { Assembly } from '../wire/assembly.ts'
 import type { Upload } from '../wire/frames.ts'
 import type { SessionLimits } from '../wire/limits.ts'

@@ -76,11 +76,11 @@ export interface HostedDocument {
   readonly handle: number
   readonly feed: Feed
   readonly presence: PresenceBoard
-  /** Absent if the host does not track the authors of changes. */
+  /** The author of each actor's changes. Absent if the host does not track authors. */
   readonly authors?: AuthorBoard
-  /** Absent if the host has no access control. */
+  /** The document's permissions. Absent if the host has no access control. */
   readonly access?: HostedAccess
-  /** Empty while the document does not exist. */
+  /** The document's current incarnation; empty if the document does not exist. */
   readonly incarnation: string
   /**
    * Returns the changes that a replica is missing, or the first page of them. Call it again with the returned version
@@ -111,13 +111,13 @@ export interface Opened extends Known {
   /** Whether the client's incarnation was lost rather than deleted. The client is notified but cannot restore it. */
   readonly isLost?: boolean
   /**
-   * Present if the client has changes that the server has lost, whether or not it may restore them. Calls `onBack` once
-   * all of them are stored. Returns a function that cancels the callback.
+   * Calls `onBack` once the server has recovered the lost changes that this client holds. Returns a cancel function.
+   * Present whenever the client holds such changes, even if it is not allowed to restore them.
    */
   readonly whenBack?: ((onBack: () => void) => () => void) | undefined
 }
 
-/** Sends a client its list of documents, or what changed in it. */
+/** Sends a client its document list, or an update to that list. */
 export type TellDocuments = (listed: Omit<Listed, 'kind' | 'isLast'>) => void
 
 /** A client's subscription to the list of documents that it may open. */

@@ -68,7 +68,7 @@ export class PresenceBoard {
     }
   }
 
-  /** Sets a session's state. An empty state, or one that exceeds the budget, just removes the previous one. */
+  /** Sets a session's presence state. If the new state is empty or exceeds the budget, the presence is removed. */
   set(session: string, node: string, state: Uint8Array): void {
     const known = this.#present.get(session)
     known?.release()

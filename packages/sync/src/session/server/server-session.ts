@@ -146,7 +146,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     return this.#subscriptions.requests
   }
 
-  /** Revokes one subscription, even one still opening, and sends the reason. Other documents are unaffected. */
+  /** Revokes an open or pending subscription and sends the client the reason. Other documents are unaffected. */
   endDocument(request: Subscribe, refusal: SessionRefusal): void {
     if (!this.#subscriptions.revoke(request, refusal)) return
     this.#options.observer?.refused?.({ document: request.id, code: refusal.code })

@@ -34,7 +34,7 @@ export interface SubscriptionsOwner {
   readonly principal: Principal | undefined
   /** Whether the client supports `access` frames. */
   readonly tellsAccess: boolean
-  /** Whether the client can be notified that it has changes that the server has lost. */
+  /** Whether the client supports notices that the server has lost changes. */
   readonly tellsLacking: boolean
   /** Whether the client supports one-off events. */
   readonly takesEvents: boolean
@@ -69,7 +69,7 @@ export class Subscriptions implements ChannelOwner {
   readonly #requests: TokenBucket
   readonly #events: SessionEvents
   readonly #open = new Map<number, Subscription>()
-  /** Handles of ended subscriptions. Once this set is full, unknown handles are no longer treated as errors. */
+  /** The handles of closed subscriptions. Once this set is full, unknown handles are no longer treated as errors. */
   readonly #ended = new Set<number>()
   /** Channels with frames to send, longest waiting first. */
   readonly #ready = new Set<Channel>()
@@ -114,8 +114,8 @@ export class Subscriptions implements ChannelOwner {
   }
 
   /**
-   * Throws `SessionRefusal` for a handle that this connection never had, since the client would otherwise wait forever
-   * for an acknowledgement. Ended handles are allowed, because their changes may have been in flight.
+   * Throws `SessionRefusal` for an unknown handle, or the client would wait forever for an acknowledgement. Accepts the
+   * handle of a closed subscription, because changes may have been in flight when it closed.
    */
   require(handle: number): void {
     if (this.#open.has(handle) || this.#ended.has(handle) || this.#ended.size === ENDED_MAX) return
@@ -261,7 +261,7 @@ export class Subscriptions implements ChannelOwner {
     subscription.release()
   }
 
-  /** Revokes a subscription and returns whether it was open. If it is still opening, it is refused once loaded. */
+  /** Revokes a subscription and returns whether it was open. A pending one is refused once its document loads. */
   revoke(request: Subscribe, refusal: SessionRefusal): boolean {
     if (this.#opening.has(request)) this.#opening.set(request, refusal)
     for (const { channel } of this.#open.values()) {

@@ -90,7 +90,7 @@ export type From =
       readonly storeId: string
       readonly incarnation: string
       readonly version: number
-      /** The client's version vector, used to check that the log is still the one it read. Since version 6. */
+      /** The client's version vector, which lets the server detect a rolled-back log. Since version 6. */
       readonly entries?: readonly (readonly [string, number])[]
     }
   | {
@@ -141,12 +141,12 @@ export interface Subscribed extends Known {
   readonly request: number
   /** Identifies the document in later frames on this connection. */
   readonly handle: number
-  /** Empty while the document does not exist. */
+  /** The document's current incarnation; empty if the document does not exist. */
   readonly incarnation: string
   readonly version: number
   /** The granted flow-control window: no more than requested, but at least one frame. */
   readonly window: number
-  /** Whether the server requests a recovery snapshot, having lost changes it sent this client. Since version 3. */
+  /** Requests a recovery snapshot, because the server has lost changes that it sent this client. Since version 3. */
   readonly isLacking?: boolean
 }
 
@@ -268,7 +268,7 @@ export interface Access extends AccessState {
   readonly handle: number
 }
 
-/** Subscribes the connection to the list of documents that it may open. Repeating it resends the whole list. */
+/** Subscribes to the list of documents that the client may open. Each request is answered with the whole list. */
 export interface List {
   readonly kind: 'list'
 }

@@ -43,7 +43,7 @@ export const peerBytes = 256
 export interface SessionLimits {
   /** Maximum frame size. Larger payloads are sent in chunks, so that one document cannot block the socket. */
   readonly frameBytesMax: number
-  /** Timeout for the first frame, before which the client is unauthenticated. */
+  /** How long a new, unauthenticated connection may take to send its first frame. */
   readonly helloMsMax: number
   /** A connection is closed after this long without a frame. Clients ping at least three times per period. */
   readonly idleMsMax: number
@@ -76,7 +76,7 @@ export interface SessionLimits {
   readonly subscriptionsMax: number
   /** Maximum subscriptions per tenant. */
   readonly subscriptionsTenantMax: number
-  /** Maximum flow-control window: bytes of one document sent to a client but not yet credited by it. */
+  /** Maximum flow-control window: bytes per document that the server may send before it must wait for `credit`. */
   readonly windowBytesMax: number
   /** Maximum bytes buffered in one socket. Above this, sending pauses instead of buffering more. */
   readonly socketBytesMax: number
@@ -92,7 +92,7 @@ export interface SessionLimits {
   readonly inboxBytesMax: number
   /** Maximum changes per commit. */
   readonly commitChangesMax: number
-  /** How long a refused client has to wait. */
+  /** How long a client must wait before retrying after a temporary refusal. */
   readonly retryAfterMs: number
   /** Maximum size of one encoded presence state. Each state is sent to every client in the document. */
   readonly presenceBytesMax: number

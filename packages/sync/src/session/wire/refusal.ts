@@ -36,8 +36,8 @@ export type RefusalCode =
   | 'internal'
 
 /**
- * The tenant has reached a quota. Edits wait until it is raised or data is deleted. Not part of the `RefusalCode`
- * union, so that existing exhaustive switches still compile. Clients before version 4 get `rate_limited` instead.
+ * The tenant has reached a quota. Edits wait until the quota is raised or data is deleted. Omitted from `RefusalCode`
+ * so that existing exhaustive switches still compile. Clients before version 4 get `rate_limited` instead.
  */
 export const quotaExceeded: RefusalCode = 'quota_exceeded' as string as RefusalCode
 
