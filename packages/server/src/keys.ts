@@ -51,7 +51,7 @@ export interface KeyRing {
   /** Returns true once any key has been created. From then on, every `/v1` request needs one. */
   required(): boolean
   check(key: string | undefined, tenant: string): KeyVerdict
-  /** Returns whether a key id still grants access or, given undefined, whether access without a key is allowed. */
+  /** Returns whether the key with this id is valid. If `id` is undefined, returns whether keyless access is allowed. */
   admits(id: string | undefined): boolean
   /** Returns whether a key is valid, for any tenant, and not restricted by documents, role or device. */
   isValid(key: string | undefined): boolean
@@ -75,7 +75,7 @@ export interface KeyRingOptions {
   readonly store: Pick<Store, 'value' | 'values' | 'setValue' | 'watch'>
   readonly random: (bytes: number) => Uint8Array
   readonly now: () => number
-  /** Records each key before it is created or revoked. */
+  /** The audit log. An entry is written before each key is created or revoked. */
   readonly audit?: AuditLog | undefined
 }
 
@@ -179,7 +179,7 @@ class Ring implements KeyRing {
   }
 
   async revoke(id: string, { isErased = false, by }: RevokeOptions = {}): Promise<KeyRecord | undefined> {
-    // Another server may have just created or erased the key. A damaged record is replaced from memory.
+    // Reread the key, as another server may have just created or erased it. Use the cache if the record is damaged.
     const text = await unlessDamaged(this.#options.store.value(PREFIX + id))
     const key = text === undefined ? this.#keys.get(id) : (JSON.parse(text) as StoredKey)
     if (key === undefined) return undefined

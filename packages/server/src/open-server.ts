@@ -1,4 +1,4 @@
-/** Assembles everything behind a server's listener. `joinery serve` and `createSyncServer` both start here. */
+/** Assembles all server components except the network listener. Used by `joinery serve` and `createSyncServer`. */
 
 import { type FilesUrl, filesBeside, formatFilesUrl } from '@joinery/storage/files'
 import { warnOfMissingWrites } from '@joinery/storage/internal'

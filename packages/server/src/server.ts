@@ -55,7 +55,7 @@ async function accessOf({ keys, tokens, logger, service }: ServerOptions): Promi
   return { ...accessByToken(byKey, loaded, { ...tokens, signOuts }), close: () => loaded.close() }
 }
 
-/** Starts listening. Throws `StartError`, and `ServerStartError` for `tokens`. */
+/** Creates a server and starts listening. Throws `StartError`, or `ServerStartError` if `tokens` is invalid. */
 export async function createServer(options: ServerOptions): Promise<JoineryServer> {
   const { service, logger, now, tls, insecure = false, metrics } = options
   const limits = { ...defaultServerLimits, ...options.limits }

@@ -14,7 +14,7 @@ export interface HttpOptions {
   readonly random: (bytes: number) => Uint8Array
   /** A clock in milliseconds, used only to measure durations. */
   readonly now: () => number
-  /** Origins of other sites whose pages have access, such as `https://app.example`. */
+  /** The origins allowed to make cross-origin requests, such as `https://app.example`. */
   readonly allowOrigins: readonly string[]
   /** Whether the server listens on loopback only. If so, requests must also use a loopback host name. */
   readonly loopbackOnly: boolean

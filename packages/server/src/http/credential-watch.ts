@@ -42,7 +42,7 @@ export class CredentialWatch {
   hold(client: Principal | string | undefined, onRevoked: (refusal: SessionRefusal) => void): () => void {
     const principal = typeof client === 'object' ? client : { tenant: '', ...(client !== undefined && { key: client }) }
     const holder = { principal, sinceMs: this.#sinceMs(principal), onRevoked }
-    // The credential may have been revoked since it was checked.
+    // Recheck the credential, which may have been revoked since authentication.
     const refusal = this.#refusalFor(holder)
     if (refusal !== undefined) queueMicrotask(() => onRevoked(refusal))
     this.#holders.add(holder)

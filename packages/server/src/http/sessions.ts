@@ -96,7 +96,7 @@ export function liveSessions(options: SessionsOptions): Sessions {
             scheduler,
             limits,
           }),
-        // Deferred until the session has adopted the new token's principal.
+        // Defer the permission review until the session has switched to the new token's principal.
         onRenewed: () => void scheduler.after(0, () => void reviewSessions([session], service)),
       })
       const session: ServerSession = new ServerSession({

@@ -1,4 +1,4 @@
-/** Keeps each line added by a concurrent change after its original predecessor, even if the predecessor has moved. */
+/** Positions each concurrently added line after the line it originally followed, even if that line has moved. */
 import type { ActorId, PlacedBlock } from '@joinery/core'
 import { sharedDepth } from '../rich-text/block-kinds.ts'
 import type { Line } from '../rich-text/flat-text.ts'

@@ -5,7 +5,7 @@ import { revisionOf } from '../documents/revision.ts'
 
 export class CopyWatch {
   readonly #doc: Doc
-  /** The document's heads just before a list element was first restored after `reset`. */
+  /** The document's heads just before the first restoration of a list element since `reset`. */
   #heads: readonly Head[] | undefined
   /** The lists in which an element superseded by a copy has been edited or assigned since `reset`. */
   readonly #lists = new Set<Rga>()

@@ -6,7 +6,7 @@ import type { Outcome } from '../documents/outcome.ts'
 /** The `source` of repair changes. It matches no session, so repairs also reach the client that caused them. */
 const NO_SESSION = {}
 
-/** Appends log entries to an outcome for repair changes that were already applied to its document. */
+/** Appends a log entry to `outcome` for each repair. The repairs must already have been applied to its document. */
 export function withRepairs<A>(outcome: Outcome<A>, repairs: readonly Uint8Array[], nowMs: number): Outcome<A> {
   if (repairs.length === 0) return outcome
   const { entries, sources = [] } = outcome

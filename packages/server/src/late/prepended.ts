@@ -1,6 +1,6 @@
 /**
- * Fixes conflicts between blocks prepended over HTTP and text typed concurrently at the start. The first block has no
- * marker, so both insert at one position: the text can precede the new blocks, which can inherit its block type.
+ * Resolves conflicts between blocks prepended over HTTP and text typed concurrently at the start. The first block has
+ * no marker, so both insert at one position. The new blocks may then follow the typed text or get the wrong type.
  */
 import type { Block, PlacedBlock, RichText } from '@joinery/core'
 import { unitsOf } from '@joinery/core/internal'
@@ -27,7 +27,7 @@ export function restorePrepended(target: RichText, moments: Moments): number | u
   // Do not rewrite blocks that a client has typed in: its further edits depend on their character ids.
   const canRewrite = range(1, former.start).every((unit) => isServer(server.actorOf(unit)))
   if (canRewrite && now.block.runs.length === 0 && author.lines.every(({ block }) => block.from > 0)) {
-    // The author deleted the first block, which stays hidden only while it is first in the stored text.
+    // The author deleted the first block. Reinsert the new blocks, since it stays hidden only if it is stored first.
     target.replaceIds(undefined, ids, '')
     target.replace(0, 0, prepended)
     return 0
@@ -68,7 +68,7 @@ export function withPrependedFirst(order: readonly Placed[], moments: Moments): 
   return [...prepended, ...order.filter((line) => !prepended.has(line))]
 }
 
-/** Returns the first line of `base` as found in `server`, if a request has put only new blocks before it. */
+/** Finds the first line of `base` in `server`. Returns it only if all blocks before it were prepended by a request. */
 function formerFirst({ base, server, isServer }: Moments): Placed | undefined {
   const line = firstLineIn(server, base)
   if (line === undefined || line.index === 0 || !isInStoredOrder(server, line.index)) return undefined

@@ -1,6 +1,6 @@
 /**
- * Finds text that an HTTP request wrote and concurrent edits displaced: it ended up in a block inserted at the same
- * position, or its cell changed columns. No client is typing that text, so it is safe to rewrite it where it belongs.
+ * Finds text from an HTTP request that concurrent edits displaced, either into a block inserted at the same position or
+ * into another table column. No client is typing that text, so it can safely be rewritten in the correct place.
  */
 import type { Run } from '@joinery/core'
 import { emptyCells } from '../rich-text/empty-cells.ts'

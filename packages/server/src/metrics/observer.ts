@@ -29,11 +29,11 @@ export interface ServiceObserver {
   sent(seconds: number, type?: DocumentType): void
   /** Concurrent changes were merged. */
   merged(changes: number, type?: DocumentType): void
-  /** Another server committed first, so the write is retried. */
+  /** Reports that a write is being retried because another server committed first. */
   conflict(): void
   compacted(): void
   compactionFailed(): void
-  /** A read encountered a damaged record of this type. */
+  /** Reports that a read encountered a damaged record of the given type. */
   damaged?(record: DamagedRecord['type']): void
   /** A damaged document was repaired. */
   repaired?(): void
@@ -41,7 +41,7 @@ export interface ServiceObserver {
   forwarded?(door: 'http' | 'session', isStored: boolean): void
   /** Reports how many other servers are running on the store, and how many of them are unreachable. */
   servers?(running: number, unreachable: number): void
-  /** A file, or some of its pieces, is being removed. */
+  /** Reports the removal of a file or of some of its pieces. */
   fileRemoved?(reason: string, bytes: number): void
   /** Reports whether file removal is paused because the file storage may not belong to this store. */
   filesInDoubt?(isInDoubt: boolean): void

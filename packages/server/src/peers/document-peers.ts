@@ -25,7 +25,7 @@ export interface DocumentPeersOptions {
   readonly network: PeerNetwork
   readonly store: Store
   readonly lease?: Pick<AccessLease, 'isValid'> | undefined
-  /** These are getters because their targets do not exist yet. They are created before the first message arrives. */
+  /** Getters for components that are created after this object, but before the first message arrives. */
   readonly registry: () => DocumentRegistry
   readonly writes: () => Parameters<typeof carryOut>[0]
   readonly isDraining: () => boolean
@@ -253,7 +253,7 @@ export class DocumentPeers implements Peers, PeerEvents {
       const change = body.slice(at - bytes, at)
       return { key: head.key, incarnation: head.incarnation, version, position, attributes, change }
     })
-    // Resolve the session ids now, because the response that follows releases them.
+    // Look up the sessions now, because their ids are released when the peer's response arrives.
     const sources = entries.map(({ source }) =>
       source?.[0] === network.self ? this.#numbered.get(source[1]) : undefined,
     )

@@ -6,7 +6,7 @@ export const peerLimits = {
   busyMsMax: 5_000,
   /** After a timeout, no writes are forwarded to that server for this long. */
   restMs: 5_000,
-  /** How long to wait for a peer, even a busy one, to send its stored changes before reading them from the store. */
+  /** How long to wait for a peer's changes before reading them from the store. Applies to busy peers too. */
   newsMsMax: 1_000,
   /** The maximum message size. Larger writes are not forwarded, and larger updates are read from the store. */
   messageBytesMax: 1_048_576,

@@ -16,7 +16,7 @@ type EventNote = Extract<Note, { readonly kind: 'event' }>
 
 const GONE = new Uint8Array(0)
 
-/** The session id with which this class watches a document's presence. It matches no real session. */
+/** A placeholder session id for subscribing to a document's presence. It matches no real session. */
 const NO_SESSION = ''
 
 export class SharedPresence {

@@ -19,7 +19,7 @@ export interface Reach {
 }
 
 export interface DefaultRole {
-  /** For a principal without `role`: the role to use instead of `owner` in documents open to everybody. */
+  /** The role that a principal without `role` has in unrestricted documents. Defaults to `owner`. */
   readonly defaultRole?: Role
 }
 

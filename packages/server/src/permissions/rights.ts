@@ -26,7 +26,7 @@ export interface RightsOptions {
 interface Recovered {
   /** Whether the lost data may include changes to grants. */
   readonly mayLackGrants: boolean
-  /** Whether the principal's device is among the authors. */
+  /** Whether the principal's device is one of the document's authors. */
   readonly hasWritten: boolean
 }
 

@@ -16,7 +16,7 @@ export interface TenantRule extends RuleKey {
 
 /** The server's in-memory view of all tenants' rules. */
 export interface TenantRules {
-  /** Returns the rules, or undefined (unrestricted) if there never were any. The array is reused until they change. */
+  /** Returns a tenant's rules (the same array until they change), or undefined (unrestricted) if it never had any. */
   of(tenant: string): readonly TenantRule[] | undefined
   /** Calls `onChange` when a tenant's rules change. Returns a function that unsubscribes. */
   watch(onChange: (tenant: string) => void): () => void

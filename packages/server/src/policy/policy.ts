@@ -25,7 +25,7 @@ interface OfDocument {
 }
 
 export type PolicyRequest =
-  /** Reading the value, the log and all later changes; in a session, also the presence of other users. */
+  /** Reading a document's value, log and live updates. In a session, this includes other users' presence. */
   | (OfDocument & { readonly action: 'read' })
   | (OfDocument & {
       readonly action: 'write'

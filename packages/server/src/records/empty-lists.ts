@@ -19,7 +19,7 @@ export function withEmptyLists(root: Trace, steps: readonly JsonValue[], shape: 
   })
 }
 
-/** Returns the path that a step's destination parent had before the step. A `move` may shift indices in that path. */
+/** Returns the path of the destination's parent before the step is applied, since a `move` can shift its indices. */
 function parentOf(root: Trace, { op, from, path }: JsonObject): string[] {
   const [tokens, source] = [tokensOf(path).slice(0, -1), tokensOf(from)]
   const [index, depth] = [Number(source.pop()), source.length]

@@ -9,7 +9,7 @@ export class Examples {
   readonly removed: RemovedTypes = new RemovedTypes()
   readonly fieldTypes: FieldTypes = new FieldTypes()
   readonly #present: Doc
-  /** One example per field path. Built only when a search hits its limit, as it reads the whole document. */
+  /** One example per field path. Requires a full document scan, so it is built only when a search hits its limit. */
   #fields: Map<string, Container> | undefined
 
   constructor(present: Doc) {

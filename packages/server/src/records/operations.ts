@@ -43,7 +43,7 @@ const pathTypes = (context: WriteContext): PathTypes => ({
   },
 })
 
-/** Whether to treat the requested type `ormap` as a record. They look alike in GET; a new map would hide the record. */
+/** Whether the type `ormap` in a request means a record. GET shows both as objects, and a new map would hide it. */
 function meansRecord(parent: Container, step: JsonValue, context: WriteContext): boolean {
   if (typeof step !== 'string' || !(parent instanceof Struct || parent instanceof OrMap)) return false
   const present = childOf(parent, step)

@@ -1,6 +1,6 @@
 /**
- * A record can hold fields of several types under one name. GET shows only one, and fields cannot be removed. So an
- * operation with the wrong type would permanently hide data, or write invisible data.
+ * Rejects operations that use the wrong type for a record field. Fields of different types can share a name, but GET
+ * shows only one and none can be removed. Such an operation would hide data permanently or write invisible data.
  */
 import { type Container, OrMap, Struct, Tree } from '@joinery/core'
 import { childOf, isUnwritten, placeOf, tagOf } from '@joinery/core/internal'

@@ -208,7 +208,7 @@ export class Shape {
     return inner.#types.length > 0 ? 'json' : 'unknown'
   }
 
-  /** Whether writing this value to a struct of this shape should be treated as rich text. */
+  /** Whether `value` should be treated as rich text when it is written to a struct of this shape. */
   isRichTextFor(value: JsonValue): boolean {
     if (this.#declared !== undefined) return this.#declared === 'richtext'
     const structs = this.#sample.filter(({ type }) => type === 'record')

@@ -75,7 +75,7 @@ export function keepTypes(
   }
 }
 
-/** Whether the target can hold the source's type. Another field or depth may allow only plain values. */
+/** Whether `target` can hold the source's type. A different field or nesting depth may allow only plain values. */
 function admits(target: Container, { type, parent }: Source, context: WriteContext): boolean {
   const { field, name, depth } = positionOf(target)
   return (

@@ -6,7 +6,7 @@ import { operationType } from '@joinery/sync'
 /** Records and rich texts are both stored as structs. */
 export type ContentType = Exclude<TypeName, 'struct'> | 'record' | 'richtext'
 
-/** The containers that `json()` is made of. */
+/** The container types used by `json()` values. */
 export const JSON_TYPES: readonly ContentType[] = ['ormap', 'rga', 'text']
 
 const NAMES = new Map(Object.entries(tags).map(([name, tag]) => [tag, name === 'struct' ? 'record' : name]))

@@ -32,7 +32,7 @@ export function* gapsOf<A, B>(
   }
 }
 
-/** The index of each key that occurs once. */
+/** Returns a map from each key that occurs exactly once to its index. */
 export function uniqueKeys(keys: readonly string[]): Map<string, number> {
   const indices = new Map<string, number>()
   for (const [index, key] of keys.entries()) indices.set(key, indices.has(key) ? -1 : index)

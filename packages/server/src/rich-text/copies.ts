@@ -12,7 +12,7 @@ interface Copy {
   readonly prosemirror: JsonValue
 }
 
-/** Copies of all rich texts in a value. */
+/** Returns a copy of each rich text nested in a value. */
 export function copiesIn(found: Found): Copy[] {
   if (!(found instanceof Struct)) return [...contentOf(found)].flatMap(copiesIn)
   if (mayBeRichText(found)) return [{ stored: found.toJSON(), prosemirror: documentOf(found) }]

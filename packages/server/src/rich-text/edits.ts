@@ -99,7 +99,7 @@ function leftovers(versions: Versions, kept: Int32Array): number[] {
   })
 }
 
-/** Whether a join of two blocks skips this line: it is blank and absent from `sent`, like an unrendered video. */
+/** Whether to skip a line when joining blocks. True for blank lines absent from `sent`, such as an unrendered video. */
 export const isPassed = (line: Line, kept: Int32Array): boolean => kept[line.start] === NONE && isBlank(line.block)
 
 /** Keeps a deleted block marker if its remaining text would otherwise be joined to a block without text. */

@@ -1,6 +1,6 @@
 /**
- * Applies the difference between the rich text that a client (the author) read and sent back. Concurrent edits are
- * preserved, as is everything that the format omitted: comments, suggestions, attributes and unknown nodes.
+ * Diffs the rich text that a client (the author) sent against the text it had read, and applies the result. Preserves
+ * concurrent edits and everything that the format omitted: comments, suggestions, attributes and unknown nodes.
  */
 import type { Block, RichText } from '@joinery/core'
 import { withoutDeletedCells } from './deleted-cells.ts'

@@ -120,7 +120,7 @@ class Builder {
     return { type: head.type, attrs: head.attrs ?? {}, inside, runs: [], unchanged, isNew: false }
   }
 
-  /** Returns an index into this line's block in `sent`. A line split off concurrently maps to its original block. */
+  /** Maps a line to an index in its `sent` block. A line created by a concurrent split maps to the original block. */
   #originOf(line: Line): number {
     const { kept } = this.#edits
     const text = this.#versions.isAdded(line) ? contentOf(line).find((unit) => kept[unit] !== NONE) : undefined

@@ -63,7 +63,7 @@ export function richTextOf(container: Struct, written: readonly Block[] = []): R
   return richText({ marks }).handle(container).parts.storedView()
 }
 
-/** The types of the marks that are stored as `type/id`. */
+/** Returns the types of the overlapping marks in `blocks`. Such marks are stored as `type/id`. */
 export function overlappingIn(blocks: readonly Block[]): string[] {
   const names = blocks.flatMap(({ runs }) => runs.flatMap(({ marks }) => Object.keys(marks)))
   return names.filter((name) => name.includes('/')).map((name) => name.slice(0, name.indexOf('/')))

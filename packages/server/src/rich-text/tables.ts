@@ -35,7 +35,7 @@ export function pairCells(from: Part, to: Part): (readonly [Part, Part])[] {
 const pairGroups = (a: readonly Group[], b: readonly Group[]): Pairs<Group> =>
   new Pairs(a, b).complete().inGaps((old, groups) => byPlace(old, groups, isContinued))
 
-/** Whether every cell is unchanged, extended or truncated. Word matching misses this in numbers and short words. */
+/** Whether each cell is unchanged, extended or truncated. Word matching misses such edits to numbers or short words. */
 function isContinued({ cells: old }: Group, { cells }: Group): boolean {
   const fits = (one: Part, other: Part): boolean =>
     one.key === other.key || beginsWith(one, other) || beginsWith(other, one)

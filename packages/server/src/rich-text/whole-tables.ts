@@ -45,7 +45,7 @@ export function withWholeTables(blocks: readonly MergedBlock[], tables: TableGri
     const grids = tables.get(table)
     if (grids === undefined) continue
     const [, sent] = grids
-    // Place the table where the request put it.
+    // Position the table at its first cell that also appears in the request.
     const first = own.find(({ row, cell }) => sent.get(row)?.has(cell.ref)) ?? (own[0] as Member)
     for (const { block } of own) replaced.set(block, [])
     const moved = own.map((member) => inTableOf(first, member))
@@ -54,7 +54,7 @@ export function withWholeTables(blocks: readonly MergedBlock[], tables: TableGri
   return blocks.flatMap((block) => replaced.get(block) ?? block)
 }
 
-/** Returns `member` moved into the containers that enclose the first argument's table. */
+/** Returns `member` with the containers around its table replaced by those of the first argument. */
 function inTableOf({ block: { inside: path }, depth }: Member, member: Member): Member {
   const { block } = member
   if (depth === member.depth && path.slice(0, depth).every(({ ref }, i) => ref === block.inside[i]?.ref)) return member

@@ -86,7 +86,7 @@ function moveLines(target: RichText, lines: Lines, blocks: readonly MergedBlock[
   return order
 }
 
-/** Returns the lines of `wanted` that already come after all of their predecessors. */
+/** Returns the lines that are already positioned after every line that precedes them in `wanted`. */
 function inPlace(lines: Lines, wanted: readonly Line[]): Set<Line | undefined> {
   const places = new Map<Line, number>(lines.map((line, place) => [line, place]))
   let last = -1

@@ -39,7 +39,7 @@ export function namesMoved(present: Doc, past: Doc, type: DocumentType, op: Oper
 export interface Versions {
   readonly present: Doc
   readonly past: Doc
-  /** The copy of `past` with the request's operations so far, or `past` itself if there is no copy. */
+  /** A copy of `past` with the request's earlier operations applied, or `past` itself if no copy was made. */
   readonly seen: Doc
 }
 

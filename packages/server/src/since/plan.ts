@@ -99,7 +99,7 @@ class Planner {
   }
 }
 
-/** If an edit runs on the copy, runs its prerequisites there too, as the copy never receives the document's changes. */
+/** Assigns an edit's prerequisites to the offline copy if the edit runs there. The copy receives no other changes. */
 function addPrerequisites(edits: readonly Edit[]): void {
   const [written, counted] = [new ScopeSet(), new ScopeSet()]
   for (const edit of edits.toReversed()) {

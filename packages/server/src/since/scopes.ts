@@ -15,7 +15,7 @@ export interface Scope {
   readonly path: readonly (string | null)[]
   /** The container at this path in the version at `since`. */
   readonly found?: Container | undefined
-  /** One scope for the element order of each list that the path indexes into. */
+  /** The element orders that the path depends on: one scope for each list that it addresses by index. */
   readonly counted: readonly Scope[]
   /** Whether the edit affects some descendant of this path that cannot be determined in advance. */
   readonly isVague?: boolean

@@ -1,4 +1,4 @@
-/** Carries concurrent edits along when a JSON Patch moves or copies a value as it was at `since`. */
+/** Preserves edits made to a value after `since` when a JSON Patch moves or copies that value. */
 import { type Container, counterpart, Doc, isSameJson, OrMap, Rga, Struct } from '@joinery/core'
 import { childOf, placeOf } from '@joinery/core/internal'
 import { newActor } from '@joinery/core/system'
@@ -29,7 +29,7 @@ export function isOutdated(source: Container, present: Doc): boolean {
   return now !== undefined && !isSameJson(now.toJSON(), source.toJSON())
 }
 
-/** Call before a `move` or `copy` step runs. The returned function applies concurrent edits at the destination. */
+/** Returns a function that applies concurrent edits at a `move` or `copy` destination. Call before the step runs. */
 export function followTransfer(
   present: Doc,
   copy: OfflineCopy,
@@ -69,7 +69,7 @@ function destinationIn(map: Container | undefined, tokens: readonly string[]): C
   return parent instanceof Rga && tokens.at(-1) === '-' ? childOf(parent, parent.length - 1) : containerAt(map, tokens)
 }
 
-/** Removes what is left at the source of a move, since the move removed only content that existed at `since`. */
+/** Removes concurrently added content from a move's source. The move itself removes only what existed at `since`. */
 function removeRest(source: Container, context: WriteContext): void {
   const { parent, step } = placeOf(source)
   if (parent instanceof OrMap) parent.remove(`${step}`)

@@ -96,7 +96,7 @@ function depthOf(container: Container): number {
   return parent === undefined ? 0 : depthOf(parent) + 1
 }
 
-/** Call before editing the offline copy. The returned function repeats the edit in elements restored by undo. */
+/** Returns a function that reapplies an edit to elements restored by undo. Call before editing the offline copy. */
 export function followUndeleted(
   present: Doc,
   copy: OfflineCopy,

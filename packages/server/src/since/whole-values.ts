@@ -20,7 +20,7 @@ function typeNamedBy(op: Operation): JsonValue | undefined {
   return isArray(of) ? of.at(-1) : of
 }
 
-/** Whether an operation is the `set` of a record or a rich text. */
+/** Whether an operation sets a record or a rich text. */
 export function setsRecord(op: Operation): boolean {
   const type = typeNamedBy(op)
   return type === 'record' || type === 'richtext'

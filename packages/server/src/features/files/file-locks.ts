@@ -12,7 +12,7 @@ import { backoffMs, equalJitter } from '@joinery/sync/backoff'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { ServerError } from '../../errors.ts'
 
-/** Extends the lock. Call it before each step: it throws `OVERLOADED` if another server may hold the lock by now. */
+/** Renews the lock. Call this before each step. Throws `OVERLOADED` if another server may have taken the lock. */
 export type Renew = () => Promise<void>
 
 const PREFIX = `${ownValuePrefix}file-locks/`
@@ -64,7 +64,7 @@ export class FileLocks {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
       await this.#store.setValue(entry, String(this.#nowMs()))
       const others = (await this.#store.values(prefix)).filter(({ name }) => name !== entry)
-      // Any other entry written by this server is left over from a failure, as the mutex allows one task at a time.
+      // The mutex allows one task at a time, so this server's other entries must be leftovers from a failure.
       const stale = others.filter(
         ({ name, value }) => name.startsWith(own) || this.#nowMs() - Number(value) > EXPIRY_MS,
       )

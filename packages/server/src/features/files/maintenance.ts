@@ -37,7 +37,7 @@ const WHOLE_PLACE = ''
 /** The minimum time between attempts to free space for a tenant that stays full. */
 const ROOM_SEARCH_MS = 60_000
 
-/** The key of a value that changes with each deletion in a tenant, prompting other servers to retry freeing space. */
+/** The key of a marker that is updated on each deletion in a tenant, so that other servers retry freeing space. */
 const deletionMark = (tenant: string): string => `${ownValuePrefix}last-deletion/${folderOfTenant(tenant)}`
 
 export class FileMaintenance {
@@ -136,7 +136,7 @@ export class FileMaintenance {
     })
   }
 
-  /** Like `#isOwned`, but while ownership is in doubt, runs the full check and warns only once per `filesSearchMs`. */
+  /** Like `#isOwned`, but if ownership is in doubt, limits the full check and warning to once per `filesSearchMs`. */
   async #isOwnedAgain(): Promise<boolean> {
     const { files, store, nowMs, filesSearchMs } = this.#options
     const isRecent = nowMs() - this.#doubtedMs < filesSearchMs

@@ -75,7 +75,7 @@ export async function claimFiles(files: FileStore, storeId: string): Promise<num
   return await replaceMarks(files, storeId)
 }
 
-/** Like `claimFiles`, but keeps the token with which the previous owner can detect the automatic takeover. */
+/** Like `claimFiles`, but keeps the previous owner's token, so that it can detect the automatic takeover. */
 export async function replaceMarks(files: FileStore, storeId: string): Promise<number> {
   const others = (await readMarks(files)).filter((mark) => mark.role === 'fork' || !isMarkOf(mark, storeId))
   // Remove any stale token: a store that is moved back to its old location regains its earlier id.

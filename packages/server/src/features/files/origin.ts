@@ -1,7 +1,7 @@
 /**
- * Checks the preconditions of an upload: the incarnation that the file was added to, and the changes that the device
- * has seen, which include grant changes. Changes lost in a restore are recovered in the same commit that suspends the
- * grants, so a file is never accepted under permissions that its sender knows to be outdated.
+ * Checks an upload's preconditions: the document must have the expected incarnation and every change the sender has
+ * seen, including grant changes. After a restore, the commit that recovers lost changes also suspends the grants. A
+ * file is therefore never accepted under permissions that its sender knows to be outdated.
  */
 import type { ActorId } from '@joinery/core'
 import type { DocumentHead } from '@joinery/sync'

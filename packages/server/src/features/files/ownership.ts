@@ -24,7 +24,7 @@ export type Standing = 'owned' | 'empty' | 'unmarked' | 'missing' | 'foreign' | 
 interface Marked {
   readonly storeId: string
   readonly place: string | undefined
-  /** Files were added while the file store was `missing`, so it appears complete but is not. */
+  /** Set if files were added while the file store's status was `missing`. It then looks complete but lacks files. */
   readonly hasGap?: true
 }
 
@@ -32,7 +32,7 @@ const MARKED = `${ownValuePrefix}files-marked`
 
 type Values = Pick<Store, 'value'>
 
-/** Returns the store's record of its mark; undefined if its file store is unmarked or may not be persistent. */
+/** Reads the recorded ownership mark. Returns undefined if the file store is unmarked or may not be persistent. */
 async function markedBy(store: Values): Promise<Marked | undefined> {
   const place = await filesPlace(store)
   const marked = await store.value(MARKED).then(

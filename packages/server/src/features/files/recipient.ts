@@ -1,6 +1,6 @@
 /**
- * Records which document incarnation an unfinished upload is for. Its pieces are valid only for that incarnation, which
- * their names do not identify. Each folder's record is kept from before the first piece until the file is complete.
+ * Records the document incarnation of each unfinished upload. Pieces are valid for only one incarnation, but their
+ * names do not include it. The record is written before the first piece and kept until the file is complete.
  */
 import { createHash } from 'node:crypto'
 import { ownValuePrefix, type Store } from '@joinery/sync'
@@ -18,7 +18,7 @@ export interface Recipient {
   readonly sender?: string | undefined
 }
 
-/** Hashes the uploader's subject, because erasing a user does not clean up these records. */
+/** Hashes the uploader's subject. It is not stored in plain text, because these records survive a user's erasure. */
 export const senderOf = (subject: string | undefined): string | undefined =>
   subject && createHash('sha256').update(subject).digest('base64url')
 

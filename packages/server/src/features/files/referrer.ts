@@ -26,8 +26,8 @@ export async function readReferrer(
 }
 
 /**
- * Returns the text to search for a document's file references. Includes the snapshot, which holds every string that a
- * new replica gets, visible or not, as UTF-8. Throws `CORE_FORMAT_UNSUPPORTED` for unknown types.
+ * Returns a string in which to search for file references. It includes the snapshot, whose bytes contain all strings
+ * sent to a new replica, even hidden ones, as UTF-8. Throws `CORE_FORMAT_UNSUPPORTED` for unknown types.
  */
 export function referringText(doc: Doc): string {
   const { buffer, byteOffset, length } = doc.snapshot()

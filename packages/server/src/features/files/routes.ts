@@ -12,8 +12,8 @@ import type { DocumentFiles, FileUpload, OpenFile } from './types.ts'
 const FILE = '/v1/docs/{docID}/files/{hash}'
 
 /**
- * A range up to this size is read before the response begins, so that damage is reported instead of breaking the
- * connection. Clients shrink their ranges to this size (`partBytesMin`) while requests fail.
+ * Ranges up to this size are read before responding, so that a damaged file causes an error response rather than a
+ * broken connection. When requests keep failing, clients shrink their ranges to this size (`partBytesMin`).
  */
 const READ_AHEAD_BYTES = 65_536
 

@@ -33,7 +33,7 @@ export interface DamagedFile {
 export interface ReadFilesOptions {
   readonly scope?: FileScope
   readonly wants?: (file: StoredFile) => boolean | Promise<boolean>
-  /** Files affected by these deletions are skipped. Read the deletions before reading the documents to be saved. */
+  /** Document deletions whose files are skipped. Read this list before reading the documents to be saved. */
   readonly deletions?: readonly DocumentDeletion[]
   readonly onDamaged: (file: DamagedFile) => void
 }

@@ -61,7 +61,7 @@ export class ServicePeriod {
   }
 }
 
-/** Restarts the retention period of all files. For commands that write older document states into a store. */
+/** Restarts the retention period of all files. Used by commands that write older document states to a store. */
 export function endServicePeriod(store: Pick<Store, 'setValue'>): Promise<void> {
   return store.setValue(PERIOD, undefined)
 }

@@ -1,7 +1,7 @@
 /**
- * An upload must not replace the pieces of a retained file, or any pieces in a file store that this store does not own.
- * In those cases it writes to a staging folder, from which the pieces are copied once the hash is verified. The
- * collector and earlier releases treat a staging folder as an incomplete file.
+ * Staging folders hold uploaded pieces until their hash is verified. They keep an upload from overwriting the pieces of
+ * a retained file, or any pieces in a file store that this store does not own. Verified pieces are copied to the file's
+ * folder. The garbage collector and earlier releases treat a staging folder as an incomplete file.
  */
 import { createHash } from 'node:crypto'
 import type { DocumentKey, Store } from '@joinery/sync'

@@ -55,7 +55,7 @@ export function arrived(listed: StoredFile | undefined, size: number): readonly 
   return beginningOf(pieces.filter(({ start, length }) => start + length <= size))
 }
 
-/** The stored pieces that end after a position. */
+/** Returns the stored pieces that extend past the byte offset `position`. */
 export function beyond(listed: StoredFile | undefined, position: number): StoredFile['pieces'] {
   if (listed === undefined) return []
   return listed.pieces.filter(({ name }) => {

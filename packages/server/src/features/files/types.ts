@@ -10,7 +10,7 @@ export interface FileUpload {
   readonly from: number | undefined
   /** If set, the upload is accepted only for this incarnation of the document. */
   readonly incarnation?: string | undefined
-  /** The version vector of changes that the sender knows were stored. The upload is refused if any are missing. */
+  /** The sender's version vector of stored changes. The upload is refused if the server lacks any of them. */
   readonly seen?: Readonly<Record<string, number>> | undefined
   readonly content: AsyncIterable<Uint8Array>
 }

@@ -183,7 +183,7 @@ export class Upload {
     const { recipient } = this.#file
     const noted = await readRecipient(store, this.#target)
     if (mayContinue(recipient, noted)) return true
-    // Earlier releases record no recipient. Accept their pieces if no other document can have had this id.
+    // Earlier releases record no recipient. Accept their pieces if the document id cannot have been reused.
     const isUnnoted = noted === undefined && recipient.lastDeletion === 0
     if (isUnnoted && (await isOnlyUser(files, store.identity.storeId))) return true
     return await hasHadFile(store, this.#folder, await readState(store, this.#key))
@@ -293,7 +293,7 @@ export class Upload {
     return { received, complete: true }
   }
 
-  /** Copies the staged pieces to the file's folder unless it has an intact file. Returns the resulting layout. */
+  /** Copies the staged pieces to the file's folder, unless an intact copy exists there. Returns the file's layout. */
   async #install(staged: Content, renew: Renew): Promise<Content> {
     const record = await readRecord(this.#context.files, this.#folder)
     if (typeof record === 'object' && (await this.#isIntact(record, renew))) return record

@@ -18,7 +18,7 @@ export interface Reservation {
   release(): void
 }
 
-/** Measurements expire because other servers also change files. The longer one takes, the longer it is cached. */
+/** How long a measurement is cached; slow ones are cached longer. It must expire, as other servers change files too. */
 const VALID = { minMs: 2_000, maxMs: 600_000, timesDuration: 50 }
 
 const tenantFolderOf = (folder: string): string => folder.slice(0, folder.indexOf('/') + 1)

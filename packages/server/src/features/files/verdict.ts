@@ -22,7 +22,7 @@ export interface Times {
   readonly filesKeptMs: number
   /** How long the files of a deleted document are retained. */
   readonly heldMs: number
-  /** No retention period starts before this time: until then, the store did not own its files or was not served. */
+  /** The earliest start of a retention period. Before this time, the store was offline or did not own its files. */
   readonly countsSinceMs: number
 }
 
@@ -54,7 +54,7 @@ export function judgeComplete(
   const { unusedSinceMs, unusedVersion, deletedMs, ...rest } = record
   if (head === undefined && record.incarnation !== undefined) return { action: 'keep', isOrphan: true }
   const rebound = (from: FileRecord) => keepingBindings({ ...from, ...boundTo(referrer, times.nowMs) }, from)
-  // The record of the last upload was overwritten by an older one, so rebind the file.
+  // Rebind the file if an older record has overwritten the record of its latest upload.
   if (referrer.isListed && precedesDeletion(record, referrer)) return { action: 'update', record: rebound(rest) }
   if (deletedMs !== undefined) {
     // Clear `deletedMs` if the deletion happened only in a copy of this store, or was undone by a restore.

@@ -88,7 +88,7 @@ export async function thinStored(
   stored: readonly Slot<Checkpoint>[],
 ): Promise<void> {
   const all = stored.map((slot) => ({ ...slot.kept, slot }))
-  // Thin the checkpoints of lost history separately, because current checkpoints cannot replace them.
+  // Checkpoints of versions lost from the log are thinned separately, because current checkpoints cannot replace them.
   const wanted = [all.filter(isLost), all.filter((kept) => !isLost(kept))].flatMap((some) =>
     thin(some, nowMs(), limits),
   )

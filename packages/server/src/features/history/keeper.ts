@@ -69,7 +69,7 @@ export class Keeper implements KeptVersions {
     const shelf = await readNumbered(this.#options, head)
     if (shelf.damage.length > 0) throw shelf.damage[0]
     for (const slot of slotsOf(shelf, head)) {
-      // Concurrent thinning may have removed this version, or kept only another copy of it.
+      // On a conflict, look the version up again: concurrent thinning may have removed it or kept a different copy.
       const doc = await slots.load(slot).catch((error: unknown) => {
         if (!isConflict(error)) throw error
         return this.at(head, slot.kept.version)

@@ -18,7 +18,7 @@ const LOST_STEP = 1e12
 
 export const isLost = ({ version }: Kept): boolean => version > LOST_STEP
 
-/** Reads a document's saved versions and renumbers those that the log has lost, without storing the new numbers. */
+/** Reads a document's saved versions. Versions missing from the log are renumbered, but only in memory. */
 export async function readNumbered(sources: Sources, head: DocumentHead): Promise<Shelf> {
   const shelf = await sources.slots.read(head.key)
   return withNumbers(shelf, await newNumbers(sources.store, shelf, head))

@@ -156,7 +156,7 @@ export class NamedVersions implements DocumentVersions {
   }
 }
 
-/** Returns whether the same person gave both names. Anonymous callers are compared by device. */
+/** Returns whether two version names were assigned by the same person. Anonymous callers are compared by device. */
 function isSameNamer({ namedBy: one }: Naming, { namedBy: other }: Naming): boolean {
   return one?.who === other?.who && (one?.who !== undefined || one?.node === other?.node)
 }

@@ -71,7 +71,7 @@ async function readGroups(store: Store, head: DocumentHead, range: Range): Promi
   }
 }
 
-/** The last groups that fit on a page. */
+/** Returns as many of the newest groups as fit on a page. */
 function pageOf(groups: readonly EntryGroup[], limit: number): readonly EntryGroup[] {
   let [from, bytes] = [groups.length, 0]
   while (from > 0 && groups.length - from < limit) {

@@ -1,4 +1,4 @@
-/** Recovers a saved version after a repair. It is a single snapshot, so it survives entirely or not at all. */
+/** Recovers a saved version after a repair. Each version is one snapshot, so it survives entirely or not at all. */
 import { openSnapshot } from '@joinery/core'
 import type { DocumentHead, Store } from '@joinery/sync'
 import { originOf } from './origin.ts'

@@ -197,7 +197,7 @@ function vacantSlot(
     const id = companionPrefix(owner.id) + number
     const head = heads.get(id)
     if (damage.some(({ record }) => record.id === id)) continue
-    // A deleted slot cannot be reused for the same incarnation, because the store rejects that.
+    // The store does not allow a deleted slot to be reused for the same incarnation.
     const isSame = head?.incarnation === incarnation
     if (head === undefined || (head.deleted ? !isSame : isSame && isClear(head))) {
       return { key: { tenant: companionTenant(owner.tenant), id }, head }

@@ -60,7 +60,7 @@ export function thin<C extends Checkpoint>(checkpoints: readonly C[], nowMs: num
 export const bytesOf = (all: readonly { readonly bytes: number }[]): number =>
   all.reduce((sum, { bytes }) => sum + bytes, 0)
 
-/** Returns the index of the checkpoint whose removal leaves the smallest gap for its age, sparing the oldest. */
+/** Returns the index of the checkpoint whose removal leaves the smallest gap relative to its age. Skips the oldest. */
 function leastUseful(kept: readonly Checkpoint[], nowMs: number): number {
   let [index, least] = [kept.length - 1, Number.POSITIVE_INFINITY]
   for (const [i, { untilMs }] of kept.entries()) {

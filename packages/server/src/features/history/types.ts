@@ -7,7 +7,7 @@ export interface HistoryQuery {
   /** Returns only changes made before this version. */
   readonly before?: number | undefined
   readonly limit: number
-  /** Whether to include the id ranges that each entry used. */
+  /** Whether to include the ranges of ids allocated by each entry's changes. */
   readonly ids?: boolean
   /** Whether to combine simultaneous edits from several devices into one entry. */
   readonly together?: boolean
@@ -38,7 +38,7 @@ export interface HistoryEntry {
   readonly time: string
   readonly message?: string
   readonly patches: readonly Patch[]
-  /** The ids that this entry used. Use them to find out who inserted a character or list element, and when. */
+  /** The ids allocated by this entry's changes. They show who inserted a character or list element, and when. */
   readonly ids?: readonly IdRange[]
 }
 

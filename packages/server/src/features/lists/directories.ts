@@ -118,7 +118,7 @@ export class Directories {
   #reloadOne(tenant: string, directory: Directory): void {
     directory.reload((error) => {
       this.#options.onWarning?.(`lists of the tenant ${JSON.stringify(tenant)} could not be brought up to date`, error)
-      // Do not retry a refusal: the tenant would still have too many documents.
+      // A `SessionRefusal` means that the tenant has too many documents, so retrying would not help.
       if (error instanceof SessionRefusal) return
       this.#retry(directory, () => directory.isWatched && this.#reloadOne(tenant, directory))
     })

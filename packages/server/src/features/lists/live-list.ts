@@ -37,7 +37,7 @@ const NOTHING = new Uint8Array(0)
 
 export class LiveList implements HostedDocument, QueryListener {
   readonly handle: number
-  /** Signals updates by version number only. Once ready, the client gets a diff against the rows last sent to it. */
+  /** Signals updates by version number only. The changed rows are computed when the client is ready for them. */
   readonly feed: Feed
   readonly presence: PresenceBoard
   readonly incarnation = 'list'
@@ -73,7 +73,7 @@ export class LiveList implements HostedDocument, QueryListener {
   }
 
   look(id: string): void {
-    // Ignore changes past the list's limit, except during a refresh, when its last document is not yet known.
+    // Ignore documents that sort past the end of a full list, except during a refresh, when the end is not yet known.
     if (!this.#isBusy && this.#last !== undefined && !this.#told.has(id) && this.#isBehind(id, this.#last)) return
     this.#changed.add(id)
     this.feed.jump(this.feed.version + 1)

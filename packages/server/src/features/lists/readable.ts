@@ -15,7 +15,7 @@ export interface ReadableOptions {
   readonly door: PolicyDoor
 }
 
-/** Returns the client's role in each document. If the policy fails, keeps the role last sent, given by `known`. */
+/** Returns the client's role in each document. If the policy fails, falls back to the last role sent (`known`). */
 export async function readable(
   who: Principal,
   ids: readonly string[],

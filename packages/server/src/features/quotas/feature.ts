@@ -8,7 +8,7 @@ import { addLimitsRoutes } from './routes.ts'
 import { tenantQuotas } from './service.ts'
 import type { TenantQuotas } from './types.ts'
 
-/** The maximum retry delay, since the limit may be raised. Clients report longer waits to the application. */
+/** Caps the retry delay, as the rate limit may be raised meanwhile. Clients report longer waits to the application. */
 const WAIT_MS_MAX = 5_000
 
 function tooFast(waitMs: number): SessionRefusal {

@@ -12,7 +12,7 @@ interface Rate {
 /** Bounds memory use, because callers can use arbitrary tenant names on a server without keys. */
 const TENANTS_MAX = 10_000
 
-/** One operation's credit, less a rounding tolerance, so that a client that waited as told is not refused again. */
+/** The credit needed for one operation. Just under 1, so that rounding cannot fail a correctly timed retry. */
 const WHOLE = 1 - 1e-9
 
 export class Rates {
@@ -33,7 +33,7 @@ export class Rates {
     // Let credit reach at least 1, or servers that split a low rate could never allow an operation.
     rate.credit = Math.min(max === 0 ? 0 : Math.max(1, max), rate.credit + passedS * max)
     rate.atMs = atMs
-    // A request of any size is allowed with one credit left. Later requests wait until the deficit is repaid.
+    // One credit is enough to admit a request of any size. Later requests wait until the deficit is repaid.
     const waitMs = rate.credit >= WHOLE || isAllowed ? 0 : waitOf(1 - rate.credit, max)
     if (waitMs === 0) {
       rate.credit -= operations

@@ -88,7 +88,7 @@ export class StorageUse {
     return known
   }
 
-  /** Returns whether other servers may have used up the document limit, allowing for one unreported commit. */
+  /** Whether `more` may exceed the document limit, counting other servers' commits plus one not yet reported. */
   #mayHaveBegun(known: Known, { documents = Number.POSITIVE_INFINITY }: TenantLimits, more: StoredUse): boolean {
     const isShared = this.#options.store.watch !== undefined
     return isShared && more.documents > 0 && known.documents + known.others + 1 + more.documents > documents
@@ -99,7 +99,7 @@ export class StorageUse {
     for (const use of this.#usesOf(tenant)) {
       use.documents += documents
       use.bytes += bytes
-      // The size of a deleted document is only an estimate.
+      // The bytes freed by a deletion are only estimated, so actual usage may be lower.
       if (documents < 0) use.mayBeLess = true
     }
   }

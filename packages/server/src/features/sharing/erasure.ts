@@ -144,12 +144,12 @@ async function eraseFromTenant(
   { who, erased, damage }: Progress,
 ): Promise<void> {
   const { tenant } = caller
-  // Another server may have just added rules or keys.
+  // Reload the rules and keys, in case another server has just added some.
   await Promise.all([options.ruleBook?.refresh(), options.keys?.refresh()])
   for (const rule of rulesNaming(options, tenant, who)) {
     const isRemoved = await options.rules?.removeRule(caller, rule).catch((error: unknown) => {
       if (!(error instanceof DamagedRecordError) || error.record.type === 'value') throw error
-      // The rule itself is already gone. Only the cleanup of the invitations that depend on it failed.
+      // Count the rule as removed: only the cleanup of its dependent invitations failed.
       damage.note(error)
       return true
     })
@@ -194,7 +194,7 @@ async function eraseFromDocuments(
     }
     if (changes > CHANGES_MAX && cursor !== undefined) return cursor
   }
-  // A document omitted from a backup can still be recovered from a device, so erase from its versions too.
+  // Also erase the person from the saved versions of documents missing after a restore, as a device may recover them.
   await options.hooks.keptVersions?.forgetInMissing(caller.tenant, who, damage.note)
   return undefined
 }
@@ -228,7 +228,7 @@ async function eraseFromDocument(
   return true
 }
 
-/** Commits an empty change so that webhooks, which may not have read the compacted log, see the latest version. */
+/** Commits an empty change to notify webhooks, because compaction may have removed entries they had not yet read. */
 async function announce({ committer, nowMs, limits }: ErasureOptions, head: DocumentHead): Promise<void> {
   const { key } = head
   await committer.commit(key, (loaded) => {

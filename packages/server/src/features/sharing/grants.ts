@@ -138,7 +138,7 @@ const GRANTS_MAX = 1_000
 export function withGrant(before: Grants | undefined, { who, role }: Grant, caller: string | undefined): Grants {
   const { [who]: _, ...others } = before ?? {}
   const after: Grants = role === 'none' ? others : { ...others, [who]: role }
-  // The first grant locks out everyone else, so the caller becomes an owner to be able to correct it.
+  // The first grant locks out everyone else, so make the caller an owner, who can then correct a mistaken grant.
   if (before === undefined) return caller === undefined ? after : { ...after, [caller]: 'owner' }
   if (hasOwner(before) && !hasOwner(after)) {
     throw new ServerError(

@@ -116,7 +116,7 @@ export class InvitationEditor implements DocumentInvitations {
     }
   }
 
-  /** Grants the invitation's role. A caller already granted at least that role keeps it without consuming a use. */
+  /** Grants the invitation's role. If the caller already has an equal or higher grant, no use is consumed. */
   async accept(caller: Caller, id: string, token: string): Promise<GrantAnswer> {
     const who = ownNameOf(caller)
     if (who === undefined) throw new ServerError('PERMISSION_DENIED', 'only a signed-in user can accept an invitation')

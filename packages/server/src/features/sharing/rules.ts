@@ -70,7 +70,7 @@ export class RuleEditor implements TenantAccess {
     const { gate, audit, rules, registry, invitations } = this.#options
     this.#requireAdministrator(caller)
     await gate.require(ruling(caller, rule))
-    // Another server may have just changed this rule. Damage to the rules of other tenants must not prevent a change.
+    // Reload the rules in case another server has just changed this one. Ignore damage to other tenants' rules.
     await unlessDamaged(rules.refresh())
     const before = rules
       .of(caller.tenant)
@@ -122,7 +122,7 @@ export class RuleEditor implements TenantAccess {
   }
 }
 
-/** Returns whether a change only reduces access: it removes a rule that grants a role, or just lowers a rule's role. */
+/** Returns whether a change only reduces access, by removing a rule that grants a role or by lowering that role. */
 function takesAway(before: TenantRule | undefined, event: PermissionEvent): boolean {
   if (event.event !== 'rule') return before?.role !== 'none'
   const { role, fields = {} } = event.rule

@@ -33,7 +33,7 @@ export class EditTracer {
   readonly #exporter: SpanExporter
   #isClosed = false
 
-  /** Checks the collector in the background. Throws `TypeError` for an invalid endpoint. */
+  /** Starts a background check that the collector is reachable. Throws `TypeError` for an invalid endpoint. */
   constructor(options: EditTracerOptions) {
     this.#options = options
     checkRatio(options.ratio, process.emitWarning)

@@ -20,6 +20,6 @@ export function checkAddress(text: string, { unitsMax, mayBePrivate }: AddressRu
   if (url.username !== '' || url.password !== '') refuse('the webhook URL must not contain a user name or password')
   const address = addressIn(url)
   if (!mayBePrivate && address !== undefined && !isPublicAddress(address)) refuse(new PrivateAddress().message)
-  // The parser drops or encodes invisible characters, so store the parsed URL to show what is really called.
+  // Parsing drops or encodes invisible characters. If there are any, store the URL as it will actually be requested.
   return /[\p{C}\s]/u.test(text) ? url.href : text
 }

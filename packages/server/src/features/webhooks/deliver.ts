@@ -38,7 +38,7 @@ export interface CourierOptions {
   readonly webhookAnswerUnitsMax: number
 }
 
-/** Webhooks use their own keep-alive agents, since the application's sockets may lead to private networks. */
+/** Options for dedicated HTTP agents. A shared agent could reuse an application socket to a private network. */
 const AGENT = { keepAlive: true, maxFreeSockets: 16 } as const
 
 /** Successful responses are read up to this length so the connection can be reused. Longer ones close it. */

@@ -13,7 +13,7 @@ export const webhooksFeature: Feature<{ webhooks?: Webhooks }, { webhooks?: Tena
     afterCommit: ({ key }) => webhooks?.stored(key.tenant),
     afterRepair: ({ key }) => webhooks?.stored(key.tenant),
     followsLog: (tenant) => webhooks?.has(tenant) ?? false,
-    // The store may have webhooks even if this service does not deliver them.
+    // Query the store, which may have webhooks even if this service does not deliver them.
     followedLogs: () => tenantsWithWebhooks(parts.store),
     close: async () => webhooks?.close(),
   }),

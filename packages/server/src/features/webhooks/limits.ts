@@ -12,7 +12,7 @@ export const webhookLimits = {
   deliveriesMax: 8,
   /** Maximum number of documents with events awaiting a retry. At this limit, the webhook stops reading new events. */
   refusedDocumentsMax: 50,
-  /** Number of refused events kept per document. Beyond it, an event is dropped if a later one has the same type. */
+  /** Maximum refused events per document. Excess events are dropped if a later event has the same type. */
   refusedEventsMax: 20,
   /** Length of the response text stored for a refused event. */
   webhookAnswerUnitsMax: 300,

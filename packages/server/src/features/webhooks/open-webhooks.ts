@@ -40,7 +40,7 @@ type Around = (webhook: Webhook, store: () => Promise<void>) => Promise<void>
 export interface Webhooks {
   has(tenant: string): boolean
   list(tenant: string): Promise<readonly Webhook[]>
-  /** Adds a webhook. `around` gets the validated webhook and a function that stores it, e.g. to audit the write. */
+  /** Adds a webhook. `around` wraps the write, e.g. for auditing. It gets the validated webhook and a save function. */
   add(tenant: string, options: WebhookOptions, around?: Around): Promise<NewWebhook>
   remove(tenant: string, id: string): Promise<void>
   try(tenant: string, id: string): Promise<WebhookTrial>
@@ -120,7 +120,7 @@ class ServerWebhooks implements Webhooks {
     this.#sendFor(this.#isSending() && this.#closing === undefined ? this.#book.all : [])
   }
 
-  /** Returns whether this server delivers webhooks. It waits two heartbeats, so the previous sender can stop. */
+  /** Whether this server delivers webhooks. Once elected, it waits two heartbeats for the previous sender to stop. */
   #isSending(): boolean {
     const { store, nowMs } = this.#options
     if (!this.#beats.isNeeded) return true

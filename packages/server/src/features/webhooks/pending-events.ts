@@ -1,6 +1,6 @@
 /**
- * Events that were read from the tenant's log and are neither accepted nor refused yet. They exist only in memory, so
- * the stored position never passes one of them.
+ * Queues events that have been read from the tenant's log but not yet accepted or refused by the receiver. They exist
+ * only in memory, so the saved log position never advances past a pending event.
  */
 import { type DocumentEvent, oldestMs, withoutCovered } from './events.ts'
 
@@ -21,7 +21,7 @@ export class PendingEvents {
     return oldestMs(this.heads)
   }
 
-  /** The position up to which no event is pending, given how far the log was read. */
+  /** Returns the log position just before the first pending event, or `readPosition` if that is lower. */
   settledUpTo(readPosition: number): number {
     return Math.min(readPosition, ...this.heads.map(({ position }) => position - 1))
   }

@@ -71,7 +71,7 @@ export class RefusedEvents {
       .flatMap(({ events }) => events.slice(0, 1))
   }
 
-  /** Queues an event behind its document's refused events (false if there are none). Resumes abandoned retries. */
+  /** Appends to a document's retry queue, resuming retries if abandoned. Returns false if there is no such queue. */
   queue(event: DocumentEvent, nowMs: number): boolean {
     const refused = this.#documents.get(event.document)
     if (refused === undefined) return false

@@ -28,7 +28,7 @@ export interface SenderOptions {
 }
 
 const GONE = 410
-/** The log is not read further while this many pages of events wait behind slow requests. */
+/** The maximum number of pages of pending events. At this limit, the sender pauses reading the log. */
 const PENDING_PAGES_MAX = 10
 
 export class WebhookSender {

@@ -28,7 +28,7 @@ export function addEventRoutes(to: Endpoints): void {
         (onEvent) =>
           service.watch(caller, document, { since, onEvent: (event) => onEvent(frameOf(event), event.kind === 'end') }),
         {
-          // A reader that fell behind gets the whole value again once it has caught up.
+          // If a slow client falls behind, resend the whole value once it has read its backlog.
           catchUp: (onEvent) =>
             service.watch(caller, document, { onEvent: (event) => onEvent(frameOf(event), event.kind === 'end') }),
           scheduler: service.live.scheduler,
