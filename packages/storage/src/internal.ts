@@ -25,7 +25,7 @@ export async function openDamagedStore({ kind, path }: EmbeddedUrl): Promise<Dam
   return (await import('./leveldb/damaged-copy.ts')).openDamagedCopy(path)
 }
 
-/** Forces a new store id on the next open. The caller must have the store open, so that no server is using it. */
+/** Forces a new store id on the next open. The caller must hold the store open to ensure that no server is using it. */
 export async function discardIdentity(url: StoreUrl): Promise<void> {
   if (url.kind === 'postgres') {
     const { forgetPlace } = await import('./postgres/forget-place.ts')

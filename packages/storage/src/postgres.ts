@@ -104,7 +104,7 @@ export async function postgresStore(options: PostgresStoreOptions): Promise<Stor
     }
     const shared = {
       ...limits,
-      /** Batch for longer when more servers are writing, as each commit loads the database and every server. */
+      /** Grows with the number of writing servers, as each commit adds load to the database and every server. */
       get gatherMsMax() {
         return limits.gatherMsMax * session.writers()
       },

@@ -1,6 +1,6 @@
 /**
- * Immediately notifies the other servers sharing a store that a shared value has changed. Stores only report document
- * commits, so a reserved document key is used. Servers that miss the notification see the change at their next poll.
+ * Immediately notifies other servers on the same store that a shared value has changed. Stores report only document
+ * commits, so the notification uses a reserved document key. A server that misses it catches up at its next poll.
  */
 import type { DocumentKey, Store } from '@joinery/sync'
 

@@ -46,7 +46,7 @@ export class ServerBeats<Told> {
     return this.#options.store.identity.seat !== undefined
   }
 
-  /** Resolves when this server's current payload is stored. Calls made during a write share the next write. */
+  /** Stores this server's current payload. Calls made while a write is running are coalesced into the next write. */
   publish(): Promise<void> {
     this.#next ??= this.#writing
       .catch(() => {

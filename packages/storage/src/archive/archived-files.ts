@@ -1,4 +1,4 @@
-/** Attached files in an archive. They follow the documents, in pieces, so no whole file is ever held in memory. */
+/** Archives attached files. They are written after the documents, in pieces, to avoid buffering a whole file. */
 import { archiveWithFilesFormat, base64, inPieces } from './encode-archive.ts'
 import type { Fields } from './fields.ts'
 import { Digest } from './hash.ts'

@@ -17,7 +17,7 @@ import { Order } from './order.ts'
 /** An archive that is being read. */
 export interface Archive {
   readonly header: ArchiveHeader
-  /** The items, in order; can be read once. Ends normally only if the whole archive is intact. */
+  /** Yields the items in order, and throws if any part of the archive is damaged. Can be iterated only once. */
   items(): AsyncGenerator<StoreItem, Totals, undefined>
 }
 

@@ -28,7 +28,7 @@ export interface ArchiveHeader {
 }
 
 export interface EncodeOptions {
-  /** The value of a document as JSON, for human readers and scripts. It is ignored when the archive is read. */
+  /** Returns a document's JSON value, which is included for people and scripts. Restore and import ignore it. */
   readonly show?: (document: StoredDocument) => unknown
   readonly limits?: Partial<ArchiveLimits> | undefined
 }

@@ -16,7 +16,7 @@ export type DataErrorCode =
   | 'DATA_FORMAT'
   /** The archive contains only part of a store. Use `joinery import`, which adds documents to a store. */
   | 'DATA_NOT_BACKUP'
-  /** The store has the document or its tombstone. Choose an action with `--existing`, or use another store. */
+  /** The document exists or was deleted in the store. Choose an action with `--existing`, or use another store. */
   | 'DATA_EXISTS'
   /** There is no such document or tenant. */
   | 'DATA_NOT_FOUND'

@@ -13,7 +13,7 @@ import { type ArchiveLimits, archiveLimits } from './limits.ts'
 import { checkArchive, type OpenBytes, stoppable } from './restore.ts'
 import { unpacked } from './unpack.ts'
 
-/** Hooks with which a caller that understands document attributes can check and modify an import. */
+/** Hooks that let the caller validate and modify an import based on document attributes. */
 interface Guard {
   /** Called for each document before anything is written. `present` is the store's existing head, if any. */
   examine(document: StoredDocument, present: DocumentHead | undefined): Promise<void>
@@ -39,7 +39,7 @@ export interface ImportArchiveOptions {
   readonly onHash?: HashListener
   /** Called for each key-value pair in the archive. These pairs are not imported. */
   readonly onValue?: (name: string, value: string) => void
-  /** Called, before `onPieceFound`, for each document whose stored counterpart is deleted or of another incarnation. */
+  /** Called for each document that is deleted or has another incarnation in the store. Precedes `onPieceFound`. */
   readonly onUnrelated?: (key: DocumentKey) => void
   /** Called for each file piece during the validation pass, after all documents. */
   readonly onPieceFound?: PieceListener
@@ -102,7 +102,7 @@ export async function importArchive(options: ImportArchiveOptions): Promise<Impo
     if (isNew) onHash?.(document.head.key, documentHash(document))
     onProgress({ phase: 'importing', done: counts.imported + counts.skipped })
   }
-  // A companion precedes its main document in the archive, so resuming an interrupted import misses no companion.
+  // Skip the companions of existing documents. Companions are imported first, so a resumed import misses none.
   const skipped = new Set(there.map(({ tenant, id }) => JSON.stringify([tenant, id])))
   const companion = async (document: StoredDocument): Promise<void> => {
     const { tenant, id } = ownerOf(document.head.key)

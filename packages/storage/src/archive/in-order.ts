@@ -1,4 +1,4 @@
-/** Concurrent work whose results are yielded in order. */
+/** Options for `inOrder`. */
 export interface AheadOptions<T, R> {
   /** Processes one item. */
   readonly run: (item: T) => Promise<R>

@@ -25,7 +25,7 @@ export interface MigrateProgress {
 export interface MigrateOptions {
   readonly from: Store
   readonly to: Store
-  /** The wall clock in milliseconds: receipts that have expired are not copied. */
+  /** The current Unix time in milliseconds, used to skip expired receipts. */
   readonly nowMs: number
   /** Called after each document. */
   readonly onProgress?: (progress: MigrateProgress) => void

@@ -1,4 +1,4 @@
-/** Reports 0, then returns a function that increments the count and reports it. */
+/** Creates a progress counter. Reports 0 immediately; each call to the returned function reports the next count. */
 export function counter(report: (done: number) => void): () => void {
   let done = 0
   report(done)

@@ -33,7 +33,7 @@ async function readParts(
   pageEntriesMax: number,
 ): Promise<StoredDocument | undefined> {
   const { key, deleted, snapshotVersion, compactedVersion } = head
-  // A first incarnation that was never compacted has no tombstone.
+  // Skip the tombstone lookup if the document has never been deleted or compacted.
   const tombstone = compactedVersion === 0 ? undefined : await store.tombstone(key)
   const snapshot = snapshotVersion === 0 ? undefined : await store.snapshot(key)
   const log = deleted ? [] : await readLog(store, head, { after: compactedVersion, pageEntriesMax })

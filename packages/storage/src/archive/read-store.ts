@@ -28,7 +28,7 @@ export interface ReadStoreOptions {
   readonly expiredMs?: number
   /** Called with each document's head before its content is read. Return false to skip the document. */
   readonly wants?: (head: DocumentHead) => Promise<boolean>
-  /** If set, damaged documents, receipts and values are skipped and reported once each instead of throwing. */
+  /** Called once for each damaged document, receipt or value, which is then skipped. If omitted, the read throws. */
   readonly onDamaged?: OnDamaged | undefined
   readonly signal?: AbortSignal | undefined
   readonly limits?: Partial<ArchiveLimits> | undefined

@@ -1,6 +1,6 @@
 /**
- * A set of idempotency receipts that stores only a 44-bit hash of each, because one day can produce millions. False
- * positives are rarer than one in a million, and cause a newer receipt to be copied too.
+ * A set of idempotency receipts. There can be millions per day, so only a 44-bit hash of each is stored. A false
+ * positive (rarer than one in a million) causes a newer receipt to be copied too.
  */
 import { createHash } from 'node:crypto'
 import type { Receipt } from '@joinery/sync'

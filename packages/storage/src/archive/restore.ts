@@ -12,7 +12,7 @@ import { counter } from './progress.ts'
 import { interrupted, readStore } from './read-store.ts'
 import { unpacked } from './unpack.ts'
 
-/** Opens the bytes of an archive from the beginning; called once per pass over it. */
+/** Returns a new byte stream from the start of an archive. Called once for each pass over the archive. */
 export type OpenBytes = () => AsyncIterable<Uint8Array>
 
 /** `reading` validates the file, `writing` fills the store, and `checking` verifies the store. */

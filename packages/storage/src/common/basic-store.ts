@@ -1,4 +1,4 @@
-/** The store operations that clients need: documents and values. The rest, in `adapter-store.ts`, is server-only. */
+/** The document and value operations that clients need. Server-only operations are in `adapter-store.ts`. */
 import type {
   Commit,
   DocumentHead,

@@ -22,7 +22,7 @@ export interface Codec {
 
 export interface Compression {
   readonly codec: Codec
-  /** Whether to compress new snapshots. False while earlier releases may open the store. Does not affect reads. */
+  /** Whether to compress new snapshots. False if older releases must be able to open the store. Reads ignore it. */
   readonly isEnabled: boolean
 }
 

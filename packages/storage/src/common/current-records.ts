@@ -9,8 +9,8 @@ import { entryChecksum, headChecksum, snapshotChecksum, type Unchecked } from '.
 const OUTDATED = -1
 
 /**
- * Adds staleness checks to `reads`, which must implement `headAndSuspicion`. Each read returns the record that it saw
- * first, because a reread could see a write that is not yet durable.
+ * Adds staleness checks to `reads`, which must implement `headAndSuspicion`. A check may reread a record, but the first
+ * result is always the one returned, because the reread could see a write that is not yet durable.
  */
 export function currentReads<Source>(reads: Reads<Source>): Reads<Source> {
   return {

@@ -12,7 +12,7 @@ export interface DiskSpace {
   readonly sizeBytes: number
 }
 
-/** The fraction of a disk to keep free, if that is less than `freeBytesMin`. */
+/** The fraction of a disk to keep free. The reserved space is capped at `freeBytesMin`. */
 const FREE_PART = 1 / 8
 
 /** Returns a `STORE_FULL` error if the disk is nearly full, otherwise undefined. */

@@ -153,6 +153,6 @@ function removeQuietly(path: string): void {
   try {
     rmSync(path, { force: true })
   } catch {
-    // The stale fence remains. Crash recovery still works, but restoring a later backup could go undetected.
+    // Ignore the error. A stale fence does not affect crash recovery, but may hide a restore from a later backup.
   }
 }

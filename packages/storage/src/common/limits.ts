@@ -18,9 +18,9 @@ export const defaultQueueLimits = {
   /** Maximum transaction size, to limit event loop blocking. A larger write is flushed alone. Default 4 MiB. */
   flushBytesMax: 4_194_304,
   /**
-   * Interval between the starts of flushes under concurrent load, so that more writes share a flush. It adds no delay
-   * after a flush that takes longer, or for a single writer that awaits each write. Default 8 ms, which is
-   * imperceptible and halves the cost at a few hundred writes per second.
+   * Minimum interval between flush starts under concurrent load, so that writes are batched. No delay is added if a
+   * flush outlasts the interval, or if a single writer awaits each write. Default 8 ms, which is imperceptible and
+   * halves the cost at a few hundred writes per second.
    */
   gatherMsMax: 8,
   /** Maximum number of expired receipts deleted per transaction, to limit event loop blocking. Default 1 000. */

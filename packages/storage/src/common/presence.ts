@@ -9,7 +9,7 @@ import { StoreError } from '@joinery/sync'
 export type FindGone = () => string | undefined
 
 export interface Presence {
-  /** The error with which all calls fail once a file is found to be missing. */
+  /** Set when a file is found to be missing. All later calls fail with this error. */
   readonly gone: StoreError | undefined
   /** Checks the files and returns `gone`. Call this after a flush, before acknowledging its writes. */
   check(): StoreError | undefined

@@ -32,7 +32,7 @@ interface Waiting<W> {
   readonly settle: (outcome: Outcome) => void
 }
 
-/** The number of flushes that stay spaced `gatherMsMax` apart after concurrent writes have stopped. */
+/** The number of flushes to which `gatherMsMax` continues to apply after concurrent writes have stopped. */
 const FLUSHES_APART = 4
 
 export function writeQueue<W>({ flush, schedule, after, limits }: WriteQueueOptions<W>): WriteQueue<W> {
@@ -40,7 +40,7 @@ export function writeQueue<W>({ flush, schedule, after, limits }: WriteQueueOpti
   let waitingBytes = 0
   /** Whether a flush is running or scheduled. */
   let busy = false
-  /** Whether the `gatherMsMax` interval since the start of a flush is still running. */
+  /** Whether the queue is waiting for `gatherMsMax` to elapse since a flush started. */
   let resting = false
   let apart = 0
   let onDrained: (() => void)[] = []

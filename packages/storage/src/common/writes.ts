@@ -74,7 +74,7 @@ export function importWrite(document: StoredDocument, options: ImportOptions): W
   return {
     document: key,
     run(transaction) {
-      // An import may replace a damaged head, whose versions cannot be trusted when deleting the old content.
+      // Read the head unchecked, as an import may replace a damaged one. Its versions are used only if it is intact.
       const before = transaction.head(key)
       checkImport(before, options)
       const store = () => {

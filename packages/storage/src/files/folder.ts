@@ -43,7 +43,7 @@ async function write(place: string, bytes: Uint8Array): Promise<void> {
     await rename(temporary, place)
   } catch (error) {
     await rm(temporary, { force: true }).catch(() => {
-      // Report the original error instead. A leftover temporary file never appears in listings.
+      // Ignore cleanup errors so that the write error is reported. Listings skip leftover temporary files.
     })
     throw error
   }
@@ -67,7 +67,7 @@ async function removeEmpty(root: string, folder: string): Promise<void> {
     try {
       await rmdir(join(root, each))
     } catch {
-      // Usually the folder is not empty. Leaving an empty folder behind is harmless.
+      // Ignore the error, which usually means that the folder is not empty. A leftover empty folder is harmless.
       return
     }
   }

@@ -115,7 +115,7 @@ export async function postgresFiles({ url, schema = 'joinery' }: PostgresFilesOp
   }
 }
 
-/** Throws `STORE_IO` if the schema is missing, so that this is not mistaken for an empty file store. */
+/** Returns whether the table exists. Throws `STORE_IO` for a missing schema, which must not pass for an empty store. */
 async function hasTable(run: Query, schema: string): Promise<boolean> {
   const [found] = await run<{ hasSchema: boolean; hasTable: boolean }>(FIND, [])
   if (found?.hasSchema) return found.hasTable

@@ -30,7 +30,7 @@ interface Reply {
 
 const ATTEMPT_MS_MAX = 30_000
 const ATTEMPTS_MAX = 5
-/** The time after a request's first attempt at which retrying stops. */
+/** How long to keep retrying a request, measured from its first attempt. */
 const RETRY_MS_MAX = 60_000
 const BACKOFF = { minMs: 100, maxMs: 5_000 }
 const TEMPORARY_STATUSES = new Set([408, 429, 500, 502, 503, 504])
@@ -127,5 +127,5 @@ function describe(reply: Reply): string {
   ].join('')
 }
 
-/** `fetch` reports every network error as "fetch failed", with the reason as its cause. */
+/** Returns the underlying error message, because `fetch` reports every network error as "fetch failed". */
 const reasonOf = ({ message, cause }: Error): string => (cause instanceof Error && cause.message) || message

@@ -31,7 +31,7 @@ export function s3Files({ prefix, ...access }: S3FilesOptions): FileStore {
         await page(PROBE, undefined)
       } catch (error) {
         if (!(error instanceof BucketError) || error.s3Code !== 'NoSuchBucket') throw error
-        // Try to create the bucket by writing to it. This works on some services, such as SeaweedFS; others throw.
+        // Some services, such as SeaweedFS, create a bucket on its first write. On other services, this write fails.
         await send('PUT', at(PROBE), new Uint8Array())
         await send('DELETE', at(PROBE))
       }

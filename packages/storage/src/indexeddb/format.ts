@@ -1,4 +1,4 @@
-/** Constants of the current format that readers need. `layout.ts` creates the object stores. */
+/** Format constants needed to read the database. `layout.ts` creates the object stores. */
 
 /** The database version, unless compression is enabled. `database.ts` lists the formats. */
 export const format = 2

@@ -1,4 +1,4 @@
-/** Builds the records of `records.ts`, with checksums. Pages that only read do not load this module. */
+/** Builds the records defined in `records.ts`, with checksums. Read-only pages do not load this module. */
 import type { DocumentHead, LogEntry, Receipt, StoredSnapshot } from '@joinery/sync'
 import { entryChecksum, headChecksum, receiptChecksum, snapshotChecksum } from '../common/checksums.ts'
 import { toKey } from './keys.ts'

@@ -29,8 +29,8 @@ export interface IndexedDbStoreOptions {
   /** Aborts the wait for the lock. Opening then rejects with `STORE_LOCKED`. */
   readonly signal?: AbortSignal
   /**
-   * Asks the browser not to evict the data when space is low. Default `true`. Firefox prompts the user; to time the
-   * prompt, pass `false` and call `navigator.storage.persist()` yourself.
+   * Asks the browser not to evict the data when space is low. Default `true`. Firefox prompts the user. To control when
+   * the prompt appears, pass `false` and call `navigator.storage.persist()` yourself.
    */
   readonly persist?: boolean
   /**
@@ -114,7 +114,7 @@ async function askToPersist(storage: StorageManager | undefined, ask: boolean): 
   try {
     return (await (ask && storage?.persist ? storage.persist() : storage?.persisted())) ?? false
   } catch {
-    // Persistence is optional, so report it as not granted.
+    // Treat an error as a denial: the store also works without persistent storage.
     return false
   }
 }

@@ -25,7 +25,7 @@ export const indexedDbReads: Reads<Connection> = {
     return records.entryOf(record)
   },
 
-  /** Tenants are not stored separately, so this skips through the keys, with a few cursor steps per tenant. */
+  /** Lists tenants by skip-scanning the keys (a few cursor steps per tenant), as no tenant list is stored. */
   async tenants(connection, { after, limit }) {
     const transaction = connection.read('heads', 'receipts')
     const behind = after === undefined ? undefined : keys.toKey(after)

@@ -43,7 +43,7 @@ export interface ReceiptRecord extends Omit<Unchecked<Receipt>, 'tenant' | 'scop
 }
 
 export function headOf({ tenant, id, living, tombstoneVersion: _, ...rest }: HeadRecord): Unchecked<DocumentHead> {
-  // Any same-origin script can modify the database. A head without a version would let a conflicting commit pass.
+  // Validate the version, since any same-origin script can alter it. A missing version would hide commit conflicts.
   if (!(rest.version > 0)) throw new StoreError('STORE_IO', 'a stored document is damaged')
   return { key: { tenant: toText(tenant), id: toText(id) }, deleted: living === undefined, ...rest }
 }

@@ -1,7 +1,7 @@
 /** Timeouts for IndexedDB requests, which can hang forever in Safari and in damaged browser profiles. */
 import { StoreError } from '@joinery/sync/internal/store'
 
-/** Each timeout is split into this many timers, so that a page waking from suspension gets pending results first. */
+/** Timers per timeout. Chaining several lets a resumed page receive pending results before the timeout fires. */
 const TIMERS = 5
 
 /** Calls `run` after about `ms` milliseconds, not counting page suspension. Returns a function that cancels it. */

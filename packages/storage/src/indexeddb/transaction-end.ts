@@ -4,7 +4,7 @@
 export function completed(transaction: IDBTransaction): Promise<void> {
   const done = new Promise<void>((resolve, reject) => {
     transaction.oncomplete = () => resolve()
-    // An abort without an error came from outside, such as when the connection was closed.
+    // `transaction.error` is null after an external abort, for example when the connection is closed.
     transaction.onabort = () => reject(transaction.error ?? new DOMException('aborted by the browser', 'AbortError'))
   })
   done.catch(() => {

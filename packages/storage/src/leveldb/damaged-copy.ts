@@ -70,7 +70,7 @@ async function copyReadable(path: string, copy: Database): Promise<boolean> {
   return whole !== undefined
 }
 
-/** Returns the newest manifest's files if all are intact. Other files are leftovers that may hold deleted values. */
+/** Returns the files in the newest manifest, if all are intact. Unlisted files may hold deleted values. */
 async function wholeFiles(path: string, names: readonly string[]): Promise<string[] | undefined> {
   const manifests = names.filter((name) => /^MANIFEST-\d+$/.test(name))
   const newest = manifests.toSorted((a, b) => a.length - b.length || a.localeCompare(b)).at(-1)

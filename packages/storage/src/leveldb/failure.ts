@@ -8,7 +8,7 @@ const codes: ReadonlyMap<unknown, StoreErrorCode> = new Map([['LEVEL_LOCKED', 'S
 const noRoom = /No space left on device|Disk quota exceeded/
 
 export function storeFailure(error: unknown, doing: string): StoreError {
-  // When opening fails, the actual reason is in `cause`.
+  // Unwrap the error, because the driver reports the reason for a failed open in `cause`.
   const inner =
     !(error instanceof StoreError) && error instanceof Error && error.cause instanceof Error ? error.cause : error
   if (codeOf(inner) === 'LEVEL_CORRUPTION') return toStoreError(inner, doing, 'STORE_IO', DamagedStoreError)

@@ -41,7 +41,7 @@ export function groupOver({
   let broken: StoreError | undefined
 
   return async (writes) => {
-    // Check for moved files before writing too: LevelDB creates and deletes files by path, and could hit another store.
+    // Check for moved files first: LevelDB creates and deletes files by path, so it could damage another store.
     broken ??= presence.check()
     if (broken) return writes.map(() => refused(broken!))
     const batch = new Batch(database, tables.begin())

@@ -32,7 +32,7 @@ export class LiveTables {
     return this.#listed.has(number)
   }
 
-  /** Stops tracking a merged table whose file has been deleted. */
+  /** Stops tracking a table whose file was deleted after a compaction. */
   forget(table: TableFile): void {
     this.#runs = this.#runs.filter(([first]) => first !== table)
   }

@@ -88,7 +88,7 @@ export async function openStore({ path, random, limits }: OpenOptions): Promise<
   }
 }
 
-/** The databases that this process has open. LevelDB's own double-open check would drop its inter-process lock. */
+/** Databases open in this process. Tracked here because opening one twice would release LevelDB's file lock. */
 const openHere = new Set<string>()
 
 async function openAlone(path: string, open: () => Promise<Database>): Promise<Database> {

@@ -6,7 +6,7 @@ import { levelReads, type ReadContext } from './reads.ts'
 import { decodeHead } from './records.ts'
 import { documentsWithRecords } from './structure.ts'
 
-/** In a salvaged copy, marks as damaged each head that is missing or older than its document's other records. */
+/** Marks a head in a salvaged copy as damaged if it is missing or older than the document's other records. */
 export async function markOutdatedHeads(context: ReadContext): Promise<void> {
   await dropSecondHeads(context.database)
   for await (const key of documentsWithRecords(context.database)) {

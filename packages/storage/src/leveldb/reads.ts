@@ -141,7 +141,7 @@ export const levelReads: Reads<ReadContext> = {
     }
   },
 
-  /** Tenants are not stored separately, so this skips through each key space, with a few seeks per tenant. */
+  /** Lists tenants by skip-scanning each key space (a few seeks per tenant), as no tenant list is stored. */
   async tenants(context, { after, limit }) {
     const snapshot = context.database.snapshot()
     const next = async (space: (typeof keys.tenantSpaces)[number], last: string | undefined) => {

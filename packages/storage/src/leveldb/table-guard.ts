@@ -21,7 +21,7 @@ export interface Check {
    * Verifies up to `blocksMax` blocks per sorted run. Includes the block after the range, which iterators also read.
    */
   range(range: KeyRange, blocksMax?: number): void
-  /** Records that a key was written. LevelDB reads it from memory until it creates its next table. */
+  /** Records that a key has been written. LevelDB serves the key from memory until the next table is created. */
   stored(key: string): void
 }
 
@@ -52,7 +52,7 @@ export class TableGuard {
   #state: State | undefined
   readonly #scratch = new Uint8Array(SCRATCH_BYTES)
   readonly #loss = possibleLoss()
-  /** The first corruption found. Later reads and writes fail, since a compaction they trigger could hide it. */
+  /** The first corruption found. Once set, reads and writes fail, as they could trigger a compaction that hides it. */
   #damage: DamagedStoreError | undefined
   /** Resolves with the error when damage is first detected. */
   readonly damaged: Promise<StoreError> = this.#loss.lost
@@ -159,7 +159,7 @@ export class TableGuard {
     return { blocks, tail: { ...tail, sum: crc32(readPart(path, tail)) } }
   }
 
-  /** Ignores a read error only if LevelDB deleted the table after compacting it. Otherwise throws. */
+  /** Handles an error from reading a table. Throws unless LevelDB has compacted the table and deleted its file. */
   #requireMerged(table: TableFile, error: unknown): void {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
     if (this.#tables.isListed(table)) this.#fail(table, 'is missing')

@@ -14,7 +14,7 @@ const IS_EARLIER_RELEASE = `current_setting('${CHECKSUMS_SETTING}', true) IS DIS
 
 export const compatibleMigrations: ReadonlyMap<number, string> = new Map([
   // Adds checksums (`common/checksums.ts`). Older releases do not write them, so when such a release updates a row, a
-  // trigger clears the stale checksum. Each trigger watches a column that all those updates set.
+  // trigger clears the stale checksum. Each trigger fires on a column that older releases set in every update.
   [
     2,
     `

@@ -50,7 +50,7 @@ export function openDocumentLocks({ address, sender, wait }: DocumentLocksOption
     ])
   }
 
-  /** Skips locking for a while after a failure, so that each write does not wait for another timeout. */
+  /** Disables locking for `turnRestMs` after a failure, so that later writes do not each wait for a timeout. */
   function pause(): void {
     isPaused = true
     void wait(limits.turnRestMs, closing.signal).then(() => {

@@ -98,8 +98,8 @@ interface FoundRow extends HeadRow {
 async function start(client: Client, slot: OwnerSlot, writes: Writes, names: ReadonlySet<string>): Promise<Started> {
   const documents = [...new Map(writes.flatMap(({ document: key }) => (key ? [[nameOf(key), key]] : []))).values()]
   const [begun, tenants, heads] = await together(client, [
-    // Two statements in one message. Interpolation is safe because both numbers come from PostgreSQL. A higher
-    // isolation level would read the heads as they were before the lock.
+    // Send both statements in one message. Interpolation is safe because both numbers come from PostgreSQL. Use READ
+    // COMMITTED, because a higher isolation level would return heads from before the lock was acquired.
     `BEGIN ISOLATION LEVEL READ COMMITTED; UPDATE seats SET commits = commits + 1
       WHERE seat = ${slot.number} AND fence = ${slot.fence} RETURNING commits`,
     {

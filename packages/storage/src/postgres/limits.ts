@@ -4,7 +4,7 @@ import { defaultQueueLimits, type QueueLimits } from '../common/limits.ts'
 const ownPostgresLimits = {
   /** Size of the read pool. Default 4, as reads are short. Writing and LISTEN each use one more connection. */
   readConnectionsMax: 4,
-  /** Maximum number of processes with the store open at once. Default 64, far more than one database serves well. */
+  /** Maximum number of processes sharing the store. Default 64, well above the practical limit for one database. */
   seatsMax: 64,
   /** Connection timeout. Default 5 s; anything longer indicates a network or server problem. */
   connectWaitMsMax: 5_000,

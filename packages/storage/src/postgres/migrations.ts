@@ -110,7 +110,7 @@ export async function migrate(client: Client, { schema, mayCreate }: MigrateOpti
     const remedy = `open schema "public", or drop schema ${schema} to create a new store`
     throw new StoreError('STORE_FORMAT', `schema ${schema} is empty, but "public" contains a store: ${remedy}`)
   }
-  // `IF NOT EXISTS` would require the CREATE privilege even if the schema exists.
+  // Avoid `IF NOT EXISTS`, which requires the CREATE privilege even if the schema exists.
   if (!exists) await client.query(`CREATE SCHEMA "${schema}"`)
   if (!migrated) {
     await client.query(

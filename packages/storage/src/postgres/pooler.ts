@@ -30,7 +30,7 @@ export async function refuseTransactionPool(client: Client, another: () => Promi
   }
 }
 
-/** Returns whether the second client gets the first one's backend, or the first one's backend changes. */
+/** Returns whether the pooler shares backends: `second` gets the backend of `first`, or `first` gets a new one. */
 async function isShared(first: Client, second: Client): Promise<boolean> {
   const before = await processOf(first)
   await second.query('BEGIN')

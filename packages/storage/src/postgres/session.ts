@@ -84,7 +84,7 @@ export async function openSession({ address, slot: slotOptions, wait }: SessionO
       // The old connection keeps the lock until PostgreSQL notices that it is gone, so locking may need retries.
       return (await tryLock(joined, schema, slot.number)) || !(await isOurs(joined, slot))
     } catch {
-      // `restore` retries. After reconnecting, a `gap` event makes watchers read what they missed.
+      // Ignore the error: `restore` retries, then sends a `gap` event so that watchers catch up.
       client = undefined
       if (joined) await closeQuietly(joined)
       return false

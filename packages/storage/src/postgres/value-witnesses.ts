@@ -5,7 +5,7 @@
 import type { Client } from 'pg'
 import { stateOf } from './failure.ts'
 
-/** Finds a row that only one of the two tables has. Appending '' to the names keeps the join from using an index. */
+/** Finds a row that exists in only one of the two tables. Appending '' keeps the join from using an index. */
 const HAS_LOST_ROWS = `SELECT FROM host_values AS kept FULL JOIN host_value_witnesses AS witness
   ON kept.name || ''::bytea = witness.name || ''::bytea WHERE kept.name IS NULL OR witness.name IS NULL LIMIT 1`
 

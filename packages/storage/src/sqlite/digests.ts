@@ -38,7 +38,7 @@ function triggersOf(table: Table): string {
   return Object.entries(changes).map(trigger).join('\n')
 }
 
-/** `INSERT OR REPLACE` runs no trigger for the row that it removes, so that row is noted in `replaced` beforehand. */
+/** Creates the digest table and triggers. `INSERT OR REPLACE` fires no delete trigger, hence the `replaced` column. */
 const CREATE = `CREATE TABLE digests (one INTEGER PRIMARY KEY, replaced INTEGER, ${TABLES.map((table) => `${table} INTEGER`).join(', ')}) STRICT;
   INSERT INTO digests VALUES (1, 0, ${TABLES.map((table) => sumOf(table)).join(', ')});
   ${TABLES.map(triggersOf).join('\n')}
@@ -94,7 +94,7 @@ function createDigests(database: SqliteDatabase): void {
   try {
     database.exec(`BEGIN; ${CREATE} COMMIT`)
   } catch (error) {
-    // A store on a full disk or with a damaged page must still open, so that it can be backed up.
+    // Warn instead of throwing: a store with a full disk or a damaged page must open so that it can be backed up.
     rollBack(database)
     process.emitWarning(`The SQLite store cannot detect stale pages until it is reopened (${String(error)})`)
   }

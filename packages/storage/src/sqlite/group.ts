@@ -49,7 +49,7 @@ export class Group {
     return new Promise((resolve) => {
       log.flush((cause) => {
         this.#flushing = undefined
-        // Check before updating the fence file, which may now belong to another store.
+        // Check for moved files before updating the fence file, which may now belong to another store.
         const gone = presence.check()
         if (cause === null && gone === undefined) {
           fence.advance(counters.transactions)

@@ -128,7 +128,7 @@ export class SqliteTransaction implements Transaction {
   }
 
   requireFree({ tenant }: DocumentKey, entries: readonly LogEntry[]): void {
-    // Index all entries now: imported positions can be out of order, and only the index searches and sorts by position.
+    // Index all entries now: imported positions can be out of order, and searching or sorting them needs the index.
     indexAll(this.#context)
     this.#indexesAtOnce = true
     const name = toBytes(tenant)

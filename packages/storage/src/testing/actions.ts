@@ -181,7 +181,7 @@ async function enumerate({ store, model, trace }: RunState, dice: Dice): Promise
   trace.push(`enumerate ${JSON.stringify({ tenant, limit })}`)
   const known = model.tenants()
   const { items } = await store.tenants({ limit: 100 })
-  // The store may still list tenants that no longer have any data.
+  // Ignore extra tenants: a store is allowed to list tenants that no longer have any data.
   assertEqual(
     items.filter((name) => known.includes(name)),
     known,

@@ -16,7 +16,7 @@ import {
   test,
 } from './case.ts'
 
-/** Names that break stores which compare text by locale, match with LIKE, stop at NUL, normalise, or trim. */
+/** Names that expose string-handling bugs: locale collation, LIKE wildcards, NUL, normalization and trimming. */
 export const awkwardNames: readonly string[] = [
   'plain',
   'a%',

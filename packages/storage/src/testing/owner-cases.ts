@@ -4,7 +4,7 @@ import { append, begin, doc, docAt, needing, receiptOf, type StoreCase, test } f
 
 const documents = Array.from({ length: 3 }, (_, i) => docAt(`doc ${i}`))
 
-/** Returns an array that collects the notifications that a store receives. */
+/** Watches a store and returns the array to which its notifications are appended. */
 function heardBy(store: Store): StoreEvent[] {
   const heard: StoreEvent[] = []
   store.watch!((event) => heard.push(event))

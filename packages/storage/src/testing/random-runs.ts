@@ -25,7 +25,7 @@ const weights: readonly (readonly [Action['type'], number])[] = [
   ['reopen', 1],
 ]
 
-/** Maximum number of runs for shrinking a failure. Enough for a few hundred steps, as they are removed in chunks. */
+/** Maximum reruns when shrinking a failure. Steps are removed in chunks, so this covers a few hundred steps. */
 const shrinkRunsMax = 200
 
 function actionsOf(seed: number, count: number): Action[] {

@@ -11,7 +11,7 @@ export interface RemoteListOptions {
   /** The id prefix of the listed documents. */
   readonly prefix: string
   readonly query: ListQuery
-  /** Whether the server supports lists. If not, the query is omitted: an older server would disconnect on it. */
+  /** Whether the server supports lists. If not, the query is omitted, as it would make older servers disconnect. */
   readonly isServed: () => boolean
 }
 
@@ -114,7 +114,7 @@ export class RemoteList implements Followed {
     this.#events.onStatus()
   }
 
-  // Lists are read-only and have no presence, authors or roles.
+  // These callbacks do nothing: lists are read-only and have no presence, authors or roles.
   acknowledged(): void {}
   refused(): void {}
   peers(): void {}

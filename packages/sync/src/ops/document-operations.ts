@@ -119,7 +119,7 @@ export function openPath(doc: Doc, op: Operation, context: OperationContext, typ
   if (Array.isArray(of) && of.length !== path.length) invalid('"of" must have one type for each segment of "path"')
   let at = doc.find([]) as Container
   for (const [i, step] of (path as readonly JsonValue[]).entries()) {
-    // `of` names the type of the last container, or of every one along the path.
+    // `of` is either the type of the last container, or an array with one type per path segment.
     const isNamed = Array.isArray(of) || i === path.length - 1
     const named = isNamed ? types.named(Array.isArray(of) ? of[i] : of, at, step) : undefined
     at = at instanceof Rga ? openElement(at, step, context) : openStep(at, step, named, types)

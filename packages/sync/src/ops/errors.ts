@@ -12,7 +12,7 @@ export type OperationErrorCode =
   | 'VALUE_INVALID'
   /** No operation on this type can produce the value, such as a lower value for a grow-only counter. */
   | 'VALUE_UNREACHABLE'
-  /** Not possible in the current state, such as decrementing a bounded counter beyond the rights held. */
+  /** The current state does not allow the operation. For example, a bounded counter lacks decrement rights. */
   | 'PRECONDITION_FAILED'
   /** A timestamp is too far ahead of the receiver's clock. */
   | 'CLOCK_SKEW'

@@ -135,7 +135,7 @@ export class IdList {
     return { part: 0, from: 0 }
   }
 
-  /** Steps back from an unloaded chunk to a loaded predecessor, if any, so that consecutive inserts share a chunk. */
+  /** Returns the previous chunk if it is loaded and this one is not, so that consecutive inserts share a chunk. */
   #behindRead({ part, from }: { readonly part: number; readonly from: number }): { part: number; from: number } {
     const before = this.#parts[part - 1]
     return isRead(this.#parts[part]) || !isRead(before)

@@ -124,7 +124,7 @@ class Patcher {
   /** Moves an element while preserving its identity, so that concurrent edits inside it are kept. */
   #moveInArray({ path, seen, plain }: Target, pointer: string): void {
     const from = path.at(-1) as number
-    // The destination index refers to the array without the moved element.
+    // Remove the id first, because the destination index refers to the array without the moved element.
     const id = seen?.ids.remove(seen.index, 1)
     const target = this.#pointers.resolve(pointer, true)
     const index = target.path.at(-1) as number

@@ -29,7 +29,7 @@ export interface Target {
   /** The value's parent; undefined for the root, or if the parent has yet to be created. */
   readonly parent: Found
   readonly found: Found
-  /** For an element of a list that may have changed: the ids that the client saw, and the element's index there. */
+  /** The element ids that the client saw, and the target's index among them. Set if the list may have changed. */
   readonly seen?: { readonly ids: IdList; readonly index: number }
   /** Whether others have since deleted the element, or assigned another value to it. */
   readonly since?: 'deleted' | 'replaced'
@@ -37,7 +37,7 @@ export interface Target {
   readonly plain?: Path
 }
 
-/** For lists that did not exist in the client's version: whether the current request created them. */
+/** Whether the current request created a list. Tracked only for lists that are absent from the client's version. */
 const isOwn = new WeakMap<SeenIds, boolean>()
 
 export class Pointers {
@@ -154,7 +154,7 @@ function elementIn(list: Rga, path: Path, seen: Seen): Target {
   return { ...at, found: below(list, index), ...(!sawValue(list, index) && { since: 'replaced' }) }
 }
 
-/** Translates an insertion index from the client's version, so that it follows the same preceding element. */
+/** Translates an insertion index to the current version, keeping it after the element that the client saw before it. */
 function placeIn(list: Rga, path: Path, seen: Seen): Target {
   const before = seen.index === 0 ? undefined : elementIn(list, [], { ids: seen.ids, index: seen.index - 1 })
   const index = before === undefined ? 0 : (before.path[0] as number) + (before.since === 'deleted' ? 0 : 1)

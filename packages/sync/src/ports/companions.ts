@@ -16,7 +16,7 @@ export const isCompanionTenant = (tenant: string): boolean => tenant.startsWith(
 /** Returns the id prefix unique to a document's companions. A companion's id is this prefix plus a number. */
 export const companionPrefix = (id: string): string => `${JSON.stringify(id)}/`
 
-/** The document that a companion belongs to. Any other key is returned as it is. */
+/** Returns the key of the document that a companion belongs to. Other keys are returned unchanged. */
 export function ownerOf(key: DocumentKey): DocumentKey {
   const quoted = isCompanionTenant(key.tenant) ? /^(".*")\/\d+$/s.exec(key.id)?.[1] : undefined
   return quoted === undefined ? key : { tenant: key.tenant.slice(MARK.length), id: JSON.parse(quoted) as string }

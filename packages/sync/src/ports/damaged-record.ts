@@ -1,6 +1,6 @@
 import { DamagedStoreError, type StoreErrorCode } from '../errors.ts'
 
-/** Names a damaged record. In a listing the names come from the record itself, so they may be damaged as well. */
+/** Identifies a damaged record. In listings, `tenant` and `id` are read from that record and may be corrupt too. */
 export type DamagedRecord =
   | { readonly type: 'head' | 'change' | 'snapshot' | 'tombstone'; readonly tenant: string; readonly id: string }
   | { readonly type: 'receipt'; readonly tenant: string; readonly id: string }

@@ -10,7 +10,7 @@
  */
 
 export interface StoredPiece {
-  /** Lower-case letters, digits, `.` and `-` in segments between slashes; at most 200 characters. */
+  /** A slash-separated path of at most 200 characters. Segments contain lowercase letters, digits, `.` and `-`. */
   readonly name: string
   readonly bytes: number
   /** Time of writing in Unix milliseconds, according to the storage backend's clock. */

@@ -8,7 +8,7 @@ import type { Store } from './store.ts'
 /** Prefix of the names of values that are never copied into another store. */
 export const ownValuePrefix = 'own/'
 
-/** The name of the value that marks an unfinished import from another store or a file. The value names the source. */
+/** The name of the marker for an unfinished import. Its value identifies the source store or file. */
 export const unfinishedValue: string = 'own/unfinished'
 
 /** The name of the value that persists `identity.missingSteps`. Removing the value accepts the data loss. */

@@ -44,7 +44,7 @@ export interface DocumentHead {
   readonly compactedVersion: number
 }
 
-/** A change to be stored: opaque bytes plus host data (who, when, the operation as the API shows it). */
+/** A change to be stored: opaque bytes plus host metadata, such as the author, time and API operation. */
 export interface NewEntry {
   readonly change: Uint8Array
   readonly attributes: string
@@ -67,7 +67,7 @@ export interface Receipt {
   readonly key: string
   readonly requestHash: string
   readonly answer: string
-  /** Milliseconds since the epoch after which the receipt may be forgotten; absent: kept for ever. */
+  /** Unix time in milliseconds after which the receipt may be deleted. If absent, the receipt never expires. */
   readonly expiresAtMs?: number
 }
 
@@ -100,7 +100,7 @@ export interface StoredSnapshot {
   readonly version: number
   readonly incarnation: string
   readonly bytes: Uint8Array
-  /** Host data that belongs to the snapshot, such as the version at which each live set tag arrived. */
+  /** Host metadata for the snapshot, such as the version at which each of a set's live tags was added. */
   readonly attributes: string
 }
 
@@ -301,8 +301,8 @@ export interface Store {
   standIn?(): Store | undefined
 
   /**
-   * Returns the error that writes are rejected with while the disk is full, or undefined if there is space. Reads still
-   * work. Implemented only by stores that can detect this before writing.
+   * Returns the error that a write would fail with if the disk is full, otherwise undefined. Reads are unaffected.
+   * Implemented only by stores that can detect a full disk before writing.
    */
   full?(): StoreError | undefined
 

@@ -6,7 +6,7 @@ import type { Documents } from './documents/documents.ts'
 import { hashText } from './hash64.ts'
 import type { IncarnationKey } from './messages/messages.ts'
 
-/** Each engine's documents. Not a member of `NodeEngine`, as that would break applications that implement it. */
+/** Each engine's documents. Kept outside `NodeEngine`, because a new member would break custom implementations. */
 const documentsOf = new WeakMap<object, Documents>()
 
 export function registerDocuments(engine: object, documents: Documents): void {

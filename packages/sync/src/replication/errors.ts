@@ -13,8 +13,8 @@ export type ReplicationErrorCode =
   /** The node has reached its maximum number of documents. */
   | 'REPLICATION_FULL'
   /**
-   * The store accepts no writes until disk space is freed or the node is restarted. After that, read the document to
-   * check whether the change was stored. It was not sent to any peer.
+   * The store accepts no writes until disk space is freed or the node is restarted. The change was not sent to any
+   * peer. Once the store has recovered, read the document to check whether the change was stored.
    */
   | 'REPLICATION_STORE'
   /** The stored document cannot be read. It is being fetched from peers, and cannot be changed until it is complete. */

@@ -15,7 +15,7 @@ export class Arrival {
   /** Size of every piece except the last. */
   readonly #pieceBytes: number
   readonly #pieces = new Map<number, Uint8Array>()
-  /** When missing pieces were first requested, by offset. */
+  /** The time at which each missing piece was first requested, keyed by offset. */
   readonly #askedMs = new Map<number, number>()
   /** The offset up to which all bytes have been received. */
   #whole = 0
@@ -72,7 +72,7 @@ export class Arrival {
     return wanted
   }
 
-  /** The offsets to request again after nothing arrived for a while. */
+  /** Resets the request window after a timeout, and returns the offsets to request again. */
   again(): number[] {
     this.tries += 1
     this.turn += 1

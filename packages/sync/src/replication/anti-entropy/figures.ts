@@ -4,7 +4,7 @@ import type { NodeId } from '../messages/messages.ts'
 export interface AntiEntropyFigures {
   /** Number of comparisons that this node started. */
   readonly rounds: number
-  /** Number of comparisons that were followed by any message from the peer. */
+  /** Number of comparisons that the peer answered. Any later message from the peer counts as an answer. */
   readonly answered: number
   /** Number of comparisons after which the peer sent nothing for `ANSWER_MS`. */
   readonly failed: number

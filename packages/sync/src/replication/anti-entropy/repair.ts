@@ -206,7 +206,7 @@ export class Repair {
     // Use the stored size as an estimate of the snapshot size.
     if (replica.logBytes > PART_BYTES_MAX && !this.#parts.transfers.hasRoom(to, replica.logBytes)) return
     if (replica.staged.some(({ via }) => via === undefined)) {
-      // A snapshot now would include unstored local changes. Wait for the write, and hold back edits until then.
+      // Pause edits and wait for the pending write, so that the snapshot contains no unstored local changes.
       replica.isHeld = true
       this.#parts.documents.residents.whenLoaded(replica, () => this.#sendWhole(to, replica, chained))
     } else {

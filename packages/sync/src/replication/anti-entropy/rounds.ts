@@ -21,7 +21,7 @@ const CELLS_FIRST = 16
 /** Maximum number of consecutive differences ignored while changes are in flight. */
 const PASSED_OVER_MAX = 3
 
-/** Approximate number of members that compare with one node at once. More would only send duplicate data. */
+/** Target number of members that compare with a node concurrently. A higher number would only duplicate traffic. */
 const AT_ONCE = 8
 
 const NONE: ReadonlySet<DocumentReplica> = new Set()
@@ -166,7 +166,7 @@ export class Rounds {
     return isSame ? known.decoder.length : 0
   }
 
-  /** Asks a peer again if its documents do not arrive. */
+  /** Schedules a retry in case the documents requested from a peer do not arrive. */
   #pursue(from: NodeId, tries: number): void {
     if (this.#pursuit !== undefined && this.#pursuit.dueMs > this.#context.nowMs) return
     const dueMs = this.#context.nowMs + this.#context.jitter(this.#context.limits.askAgainMs)
@@ -233,7 +233,7 @@ export class Rounds {
     return reading
   }
 
-  /** Sends more sketch cells to a peer. If the sketch has changed since, restarts from the first cell. */
+  /** Sends more sketch cells to a peer. Restarts from the first cell if the request refers to an outdated sketch. */
   more(from: NodeId, message: MoreMessage): void {
     this.interval.reset()
     if (sameHash(message.root, this.#index.root)) this.#send(from, message.from, message.count)

@@ -144,7 +144,7 @@ export class Transfers {
     return undefined
   }
 
-  /** Drops the least advanced incoming transfers while over the memory limit. They restart later. */
+  /** Drops incoming transfers, fewest bytes received first, until within the memory limit. They restart later. */
   #makeRoom(): void {
     const { transfersBytesMax, lifeBytesMax } = this.#context.limits
     while (this.#arrivingBytes > transfersBytesMax + lifeBytesMax) {

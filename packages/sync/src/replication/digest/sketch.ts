@@ -1,7 +1,7 @@
 /**
  * A rateless set sketch (Yang, Gilad, Alizadeh, "Practical rateless set reconciliation", 2024): an infinite sequence of
- * cells. A prefix of 1.35 to 1.7 cells per differing item is enough to recover the difference of two sets, whose size
- * need not be known in advance. Computed cells are updated incrementally, so sending a digest is cheap.
+ * cells. Recovering the difference of two sets takes a prefix of 1.35 to 1.7 cells per differing item, with no need to
+ * know the number of such items. Computed cells are updated incrementally, so sending a digest is cheap.
  */
 import type { Hash64 } from '../hash64.ts'
 import type { Cell } from '../messages/messages.ts'
@@ -74,7 +74,7 @@ export class Sketch {
   readonly #items: () => Iterable<Hash64>
   readonly #cells = new Cells()
 
-  /** @param items returns the whole set. Called when more cells are needed than before. */
+  /** @param items returns the whole set. Called whenever additional cells must be computed. */
   constructor(items: () => Iterable<Hash64>) {
     this.#items = items
   }

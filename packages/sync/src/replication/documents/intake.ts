@@ -17,7 +17,7 @@ export class IntakeResult {
   /** Number of received changes that are waiting for their dependencies. */
   waiting = 0
   readonly findings: ForkFinding[] = []
-  /** Whether a peer sent this actor's own changes that are missing locally: a sign of a restore from backup. */
+  /** Whether a peer sent unknown changes by this node's own actor, which suggests a restore from backup. */
   reused = false
   /** Error codes of refused parts. */
   readonly refused: string[]
@@ -152,7 +152,7 @@ export class Intake {
     const arrived = change && dotsOf(change.header)
     for (const header of applied) {
       const key = dotsOf(header)
-      // A change from another branch may be buffered under the same dots as the incoming one.
+      // Do not look up the incoming change: the buffer may hold another branch's change under the same dots.
       const early = key === arrived ? undefined : this.#replica.early.get(key)
       this.#replica.early.delete(key)
       const part = early?.bytes ?? (bytes as Uint8Array)

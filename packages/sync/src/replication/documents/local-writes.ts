@@ -1,4 +1,4 @@
-/** Local edits, submissions and deletions. The host is told by ticket number when each is durable or refused. */
+/** Local edits, submissions and deletions. Each has a ticket, used to report it to the host as durable or refused. */
 import { readChangeRecord, type SchemaDoc } from '@joinery/core'
 import type { Context } from '../context.ts'
 import { ReplicationError, type ReplicationErrorCode } from '../errors.ts'

@@ -121,7 +121,7 @@ function contentOf({ key, document, histories }: DocumentReplica): Content | und
   return whole && document && { key, known: document.chain(), ...decodeChained(whole) }
 }
 
-/** Renames all actors for another incarnation. Returns undefined on a name collision, which only an attack causes. */
+/** Renames all actors for another incarnation. Returns undefined on a name collision, which implies an attack. */
 function renamed({ key: before, snapshot, chains, known }: Content, key: IncarnationKey): Content | undefined {
   const actors = new Map(known.map(({ actor }) => [actor, successorOf(actor, before)]))
   const renamedActor = (actor: ActorId): ActorId => actors.get(actor) ?? actor

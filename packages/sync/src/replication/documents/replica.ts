@@ -31,14 +31,14 @@ export class DocumentReplica {
   isHeld = false
   /** Whether the deletion is waiting for concurrent changes to become durable in the next incarnation. */
   awaitsSuccessor = false
-  /** Number of tasks that keep this replica in memory while they wait for another one. */
+  /** Number of tasks that keep this replica in memory while they wait for another replica to load. */
   pins = 0
   /** The hash that currently represents this replica in the digest. */
   digestItem: Hash64 | undefined
   /** The total number of parts staged so far, and how many of them are durable. */
   stagedCount = 0
   storedCount = 0
-  /** Stored size of the document, and of the snapshot that it starts with. */
+  /** The total stored size of the document, and the size of its base snapshot. */
   logBytes = 0
   snapshotBytes = 0
   /** Tasks that need the document in memory. */
@@ -50,11 +50,11 @@ export class DocumentReplica {
   damaged = false
   /** Set when most peers have a different state, so that signatures are verified on the next load. */
   isSuspect = false
-  /** Number of full rewrites of the stored document that were requested, and that were completed. */
+  /** Counts of requested and completed full rewrites of the stored document. */
   rewrites = 0
   rewritten = 0
   readonly early: EarlyChanges
-  /** Changes that arrived a moment ago, oldest first. */
+  /** Recently received changes, oldest first. */
   recent: { readonly actor: ActorId; readonly first: number; readonly atMs: number }[] = []
   readonly #key: HashKey
   /** The last durable change of each actor. Empty while the document is not in memory. */
@@ -78,7 +78,7 @@ export class DocumentReplica {
     return this.#sum
   }
 
-  /** Restores the sum from the stored summary. */
+  /** Restores the frontier hash (`sum`) from the stored summary. */
   restore(sum: Hash64): void {
     this.#sum = sum
   }

@@ -190,8 +190,8 @@ export class Residents {
   }
 
   /**
-   * Switches this node to a new actor after a restore from backup, detected when peers have changes by the current
-   * actor that are missing locally. The missing changes are then fetched from peers.
+   * Switches this node to a new actor after a restore from backup. A restore is detected when peers have changes by the
+   * current actor that this node lacks. Those changes are then fetched from the peers.
    */
   renew(replica: DocumentReplica, then: () => void): void {
     const lost = replica.document?.actor.id

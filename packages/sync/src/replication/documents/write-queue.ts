@@ -151,13 +151,13 @@ export class WriteQueue {
     const foldBytes = Math.max(this.#context.limits.foldBytesMin, 4 * replica.snapshotBytes)
     if (logBytes < foldBytes) return
     if (staged.length > 0) {
-      // A continuously edited document would never be compacted, so pause edits until the next write is done.
+      // Pause edits until the next write completes. Otherwise, a continuously edited document would never be compacted.
       if (logBytes >= 2 * foldBytes) replica.isHeld = true
       return
     }
     const parts = histories?.parts()
     if (parts !== undefined) this.#write(replica, 'replace', parts, 0)
-    // The document has unknown types. Retry (and pause edits) only once the log is four times as long.
+    // Unknown types prevent compaction. Do not retry or pause edits again until the log is four times as long.
     else replica.snapshotBytes = logBytes
   }
 }

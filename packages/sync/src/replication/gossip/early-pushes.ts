@@ -6,7 +6,7 @@ import type { Context } from '../context.ts'
 import { ReplicationError } from '../errors.ts'
 import type { ChangesMessage, NodeId, ShortChangesMessage } from '../messages/messages.ts'
 
-/** Limits on the number of buffered pushes and the size of each. A push over either is requested in full. */
+/** Maximum number of buffered pushes, and maximum size of each. A push that does not fit is requested in full. */
 const WAITING_MAX = 64
 const BYTES_MAX = 4_096
 
@@ -38,7 +38,7 @@ export class EarlyPushes {
     else this.#waiting.push({ from, message, untilMs: nowMs + limits.askAfterMs })
   }
 
-  /** Delivers the buffered pushes that can be restored now that more changes have arrived. */
+  /** Delivers the buffered pushes whose base changes have now arrived. */
   retry(): void {
     for (let i = 0; i < this.#waiting.length; i += 1) {
       const early = this.#waiting[i] as EarlyPush

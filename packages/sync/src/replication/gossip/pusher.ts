@@ -16,7 +16,7 @@ import { type News, type OwnDot, PART_BYTES_MAX, type Packet, packetsOf } from '
 interface Push {
   readonly id: number
   readonly message: ChangesMessage
-  /** The encoded message in full and in short form. Each is created only if needed. */
+  /** The full and delta-encoded forms of the message. Each is created only if needed. */
   whole?: Uint8Array
   readonly short?: Uint8Array | undefined
   readonly size: number
@@ -71,7 +71,7 @@ export class Pusher {
   add(news: News): void {
     if ((news.part.via?.hops ?? 0) >= this.#context.limits.hopsMax + this.#choice.diameter()) return
     if (news.part.bytes.length > PART_BYTES_MAX) {
-      // Too large to push. Peers notice the part in the next digest and request it.
+      // The part is too large to push. Peers will find it missing at the next digest comparison and request it.
       this.#noteLarge(news)
       return
     }
@@ -217,7 +217,7 @@ export class Pusher {
     this.#context.emit({ type: 'send', to, bytes: push.whole, cause: 'live' })
   }
 
-  /** Resends pushes in full when a peer cannot restore their short form. Repeated requests are ignored. */
+  /** Resends pushes in full when a peer cannot decode their delta encoding. Repeated requests are ignored. */
   wanted(by: NodeId, pushes: readonly number[]): void {
     for (const id of pushes) {
       const push = this.#pushes.get(id)

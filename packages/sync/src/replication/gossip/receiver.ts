@@ -19,7 +19,7 @@ export interface ReceiverParts {
   readonly push: (news: News) => void
   /** Called when a repair delivered new data, which other peers may also be missing. */
   readonly repaired: () => void
-  /** Sends a peer the frontiers of these replicas, so that it sends its remaining changes. */
+  /** Requests a peer's remaining changes by sending it the frontiers of these replicas. */
   readonly more: (from: NodeId, replicas: readonly DocumentReplica[]) => void
   /** Picks another peer to ask for missing changes, in case the previous peer does not send them. */
   readonly partner: () => NodeId | undefined
@@ -36,7 +36,7 @@ interface Gap {
   readonly missing: string
 }
 
-/** Maximum ranges per request, chosen so that it fits in one message even with the longest actor names. */
+/** Maximum number of ranges per request. Keeps a request within one message even with the longest actor names. */
 const WANTED_RANGES_MAX = 256
 
 /** The number of retries before backoff starts (as replies may simply be lost), and the maximum backoff factor. */
@@ -44,8 +44,8 @@ const EVEN_TRIES = 4
 const ASK_GROWTH_MAX = 32
 
 /**
- * Rate limits (burst and per second) for forwarding changes received by anti-entropy, for known and new documents. A
- * node that exceeds them was offline or has just joined, so its peers already have the changes.
+ * Rate limits (burst and per second) on forwarding changes received by anti-entropy. Known and new documents have
+ * separate limits. A node that exceeds them was offline or has just joined, so its peers already have the changes.
  */
 const MISSED_MAX = { known: 32, unknown: 4 }
 

@@ -110,7 +110,7 @@ export class QuarantinePolicy implements ForkPolicy {
     this.#context.send(from, { kind: 'want', life: replica.key, ranges }, 'repair')
   }
 
-  /** Detects a fork by checking whether the first change that a peer lacks follows the last change that it has. */
+  /** Detects a fork by checking whether the changes in `lacking` continue from the peer's frontier. */
   compare(
     from: NodeId,
     replica: DocumentReplica,

@@ -93,7 +93,7 @@ export class SignedHistories implements Histories {
     return sealOf(this.#signing, this.#key, (actor) => this.#digestOf(this.log.head(actor)))
   }
 
-  /** Whether a change reaches beyond a proven fork. */
+  /** Whether a change has any dots at or after a proven fork of its actor. */
   #isOfFork({ header: { actor, first, length } }: Pick<Change, 'header'>): boolean {
     const fork = this.forks.get(actor)
     return fork !== undefined && first + length > forkedFrom(fork)
@@ -139,7 +139,7 @@ export class SignedHistories implements Histories {
     return proof === undefined ? this.forked(actor) : { is: 'finding', finding: proof }
   }
 
-  /** Refuses a change whose chain check conflicts. That alone does not prove a fork, but no node can apply it. */
+  /** Refuses a change with a conflicting chain check. No node can apply such a change, though it proves no fork. */
   forked(_actor: ActorId): Verdict {
     return { is: 'refused', code: 'CORE_ACTOR_FORKED' }
   }

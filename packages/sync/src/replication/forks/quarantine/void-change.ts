@@ -8,7 +8,7 @@
 import { type ActorId, KIND_CHANGE, limits, Writer } from '@joinery/core'
 import { writeUint32 } from '@joinery/core/internal'
 
-/** @param check chain check over the change that ends before `first`; 0 if there is none. */
+/** @param check the chain check of the change that precedes `first`, or 0 if there is none. */
 export function voidChange(incarnation: string, actor: ActorId, first: number, check: number): Uint8Array {
   const writer = new Writer(128)
   const noFlags = 0

@@ -35,7 +35,7 @@ export class ChainExchange {
     this.#parts = parts
   }
 
-  /** Sends an actor's change boundaries to a peer that has a different history of it. */
+  /** Sends an actor's change boundaries to a peer whose history of that actor differs from the local one. */
   meet(replica: DocumentReplica, actor: ActorId, from: NodeId): void {
     this.rarely(replica, () => this.#send(replica, actor, from))
   }
@@ -92,7 +92,7 @@ function keepsName(mine: Boundary, theirs: Boundary): boolean {
 }
 
 interface HistoryFork {
-  /** The last boundary that two histories share, and the one after it in each. */
+  /** The last boundary that both histories share. `mine` and `theirs` are the next boundary in each history. */
   readonly common: Boundary
   readonly mine: Boundary
   readonly theirs: Boundary

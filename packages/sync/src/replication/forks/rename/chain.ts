@@ -6,7 +6,7 @@
 import { firstWhere } from '@joinery/core/internal'
 import type { Boundary } from '../../messages/boundaries.ts'
 
-/** Result for a dot that is within an actor's history but is not the end of a change. */
+/** Returned by `Chain.at` for a dot that is within an actor's history but is not the end of a change. */
 export const NO_BOUNDARY = -1
 
 export class Chain {

@@ -64,7 +64,7 @@ export class ChainedHistories implements Histories, ChangeSeal {
     if (part[0] !== KIND_CHANGE) return { is: 'refused', code: 'CORE_DECODE_INVALID' }
     const change = readChangeRecord(part)
     const { actor, first, length } = change.header
-    // A renamed actor only holds an old branch, and never writes.
+    // Refuse changes by a renamed actor: such an actor only holds an old branch and never writes.
     if (isRenamedActor(actor)) return { is: 'refused', code: 'REPLICATION_MALFORMED' }
     const entry = { actor, counter: first + length - 1, check: change.check }
     const isKnown = entry.counter <= this.#document.known(actor)
@@ -139,7 +139,7 @@ export class ChainedHistories implements Histories, ChangeSeal {
     return this.renamedActors.of(this.#document.actor.id).length > 0
   }
 
-  /** Returns the branches that still have their old names here, given the (possibly renamed) actors of a peer. */
+  /** Returns the local branches that have yet to be renamed, given the actors that a peer knows. */
   branchesToRename(actors: Iterable<ActorId>): Branch[] {
     const renamedActors = new RenamedActors().add(actors).add(this.renamedActors)
     if (renamedActors.size === 0) return []

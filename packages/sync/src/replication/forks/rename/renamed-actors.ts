@@ -7,7 +7,7 @@ import type { Boundary } from '../../messages/boundaries.ts'
 
 export class RenamedActors {
   readonly #names = new Set<ActorId>()
-  /** The checksums embedded in actor names. Lets most lookups fail fast without building a name. */
+  /** The chain checks embedded in the names, used to reject most lookups without building a name. */
   readonly #checks = new Set<number>()
   readonly #origins = new Set<string>()
   /** XOR of the chain checks embedded in the names; 0 for an empty set. */
