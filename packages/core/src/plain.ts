@@ -34,7 +34,7 @@ export interface PlainEffect {
  * anything other than write or remove plain values in root-level maps.
  */
 export function plainEffects({ bytes, payloadAt, header, actors }: Change): PlainEffect[] {
-  // This site only decodes, so use a placeholder actor that cannot occur in the change.
+  // The site is used only for decoding, so give it a placeholder actor that cannot occur in the change.
   const site = new Site({ id: PAST_ACTOR, clock: new HybridClock(() => 0) }, false)
   const indices = actors.map((id) => site.actors.intern(id))
   const reader = new Reader(bytes, payloadAt)

@@ -89,7 +89,7 @@ export function reinstate(
   return copied
 }
 
-/** Fills a new list with copies that can be looked up by their former ids. Containers are left empty. */
+/** Copies `source` into a new list, where the original ids still resolve. Nested containers are left empty. */
 export function reinstateList(target: Rga, source: Rga): void {
   const { site } = target[$.place]
   const { copies } = site

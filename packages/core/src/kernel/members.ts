@@ -6,7 +6,7 @@
  */
 import { retired } from './retired.ts'
 
-// Symbols are registered, because a schema and a client may come from two copies of this package.
+// Use the global symbol registry, because a schema and a client may come from different copies of this package.
 export const addMove: unique symbol = Symbol.for('joinery.addMove')
 export const born: unique symbol = Symbol.for('joinery.born')
 export const clamped: unique symbol = Symbol.for('joinery.clamped')

@@ -52,7 +52,7 @@ export class ListOrder {
     const lastTag = this.#tag
     this.#name = name
     this.#tag = tag
-    // Most changes touch only one field, so defer allocating the set until the second.
+    // Most changes touch only one field, so do not allocate the set until a second field is read.
     if (last === undefined) return
     if (this.#ascending) {
       if (name < last || (name === last && tag <= lastTag)) this.#reader.invalid('unsorted keys')

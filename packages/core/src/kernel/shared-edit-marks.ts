@@ -60,9 +60,9 @@ export function isShared(container: Container, isIgnored?: (actor: number) => bo
 }
 
 /**
- * For each list element, map value or tree node that another user has edited: the result of `ownPieces` before that
- * edit, or Infinity if unknown. Deletions and restorations record no author, so they are detected by a change in this
- * count. Markers store a full address, so they are created only for containers that a stored undo step needs.
+ * Maps each list element, map value or tree node that another user has edited to its `ownPieces` count before the edit,
+ * or Infinity if unknown. A changed count reveals deletions and restorations, which record no author. Shared-edit
+ * markers each store a full address, so they are created only when a stored undo step needs them.
  */
 const piecesBefore = /* @__PURE__ */ new WeakMap<Container, number>()
 
@@ -103,7 +103,7 @@ export function persistOthersEdit(container: Container | undefined): void {
   if (hasOtherPieces(container) && !isShared(container)) markSharedEdit(container)
 }
 
-/** Whether another user has edited a container or set element in a way that records no author, as deletions do. */
+/** Whether another user has made an unattributed edit, such as a deletion, to a container or set element. */
 export function isSharedEdit(container: Container, ...element: string[]): boolean {
   if (element.length === 0 && hasOtherPieces(container)) return true
   const { joint } = container[$.place].site

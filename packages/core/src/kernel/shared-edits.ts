@@ -21,7 +21,7 @@ export class SharedEdits {
   readonly restored: Set<string> = new Set()
   /** True while a value that another user restored is being merged. @internal */
   isRestorationArriving = false
-  /** Queued edits that remove the duplicate when two users restored a counter total concurrently. @internal */
+  /** Queued edits that correct double counting after two users have restored a counter concurrently. @internal */
   readonly repairs: (() => void)[] = []
 
   get isEmpty(): boolean {

@@ -23,8 +23,8 @@ export class Site {
   readonly actors: ActorTable = new ActorTable()
   declare readonly clock: HybridClock
   /**
-   * The known dots; undefined if no container merges by causality. For the local actor it covers only finished changes,
-   * until `settle` adds the current one.
+   * The known dots, or undefined if no container needs a causal context to merge. Excludes the dots of the change in
+   * progress until `settle` is called.
    */
   declare context: CausalContext | undefined
   /**
@@ -56,7 +56,7 @@ export class Site {
   resuming = false
   /** Tests whether the author of the current change had seen a dot. Undefined if the author had seen all dots. */
   observes: ((dot: number) => boolean) | undefined
-  /** The local actor and the same user's earlier actors, as far as the undo manager knows them. */
+  /** The local actor, plus any earlier actors of the same user that the undo manager knows about. */
   get selves(): Set<number> {
     this.#selves ??= new Set([SELF])
     return this.#selves
@@ -158,7 +158,7 @@ export class Site {
     this.joint?.settle()
   }
 
-  /** Drops the change in progress, after its containers were cleared. */
+  /** Discards the change in progress. Call after the containers that it edited have been cleared. */
   abandon(): void {
     this.last = this.first - 1
     this.stamp += 1

@@ -7,9 +7,9 @@ import * as codec from './codec.ts'
 import type { Decoder, Encoder } from './container.ts'
 import type { Apply } from './contract.ts'
 
-/** Sentinel for a block that was already scanned, so all its parts can be decoded lazily. */
+/** Sentinel meaning that a block has already been scanned and all its parts can be decoded lazily. */
 export const ALL_PASSED: Map<number, boolean> = new Map()
-/** A creation index below that of any container created since the document was loaded. */
+/** The creation index for lazily decoded containers. It precedes all containers created after loading. */
 const MADE_BEFORE = -(2 ** 30)
 
 /** The byte range of a container that has not been decoded yet. */

@@ -29,8 +29,8 @@ type CopiedKey = readonly [key: string, ...shown: ContainerCopy, ...rest: (Conta
 const winnerOf = (register: JsonValue): JsonValue | undefined => withTime(register as CopiedWrites).values[0]
 
 /**
- * Selects the saved fields to restore into a record that other users have recreated. If they wrote several fields, the
- * record counts as replaced, so their fields are skipped. If they wrote only one, such as a vote, none is skipped.
+ * Selects the saved fields to restore into a record that others have recreated. If they wrote several fields, the
+ * record counts as replaced and those fields are skipped. If they wrote only one, such as a vote, all are restored.
  */
 function fieldsToRestore(record: Container, fields: [name: string][]): JsonValue {
   const unwritten = fields.filter(([name]) => {
@@ -69,7 +69,7 @@ export abstract class KeyedEdits extends KeyedValues {
     this[$.tell](slot.key, was, false)
   }
 
-  /** Whether a value is an empty container whose key another user created. */
+  /** Whether a slot holds an empty container created by another user. */
   #isOthersEmpty(slot: Slot | undefined): boolean {
     return slot?.child !== undefined && !isOwn(this, slot.state.dot) && slot.child.isBottom()
   }
@@ -180,7 +180,7 @@ export abstract class KeyedEdits extends KeyedValues {
     if (shared) markSharedEdit(again)
   }
 
-  /** Records for undo which of a key's types is visible, before a write changes that. @internal */
+  /** Saves the precedence of a key's value types for undo. Call before a write changes the visible type. @internal */
   protected [$.noteOrder](key: string): void {
     if (this[$.place].site.inverses === undefined || this.slots.isEmpty) return
     const order = this[$.presences].of(key).map(({ tag }) => tag)
@@ -238,8 +238,8 @@ export abstract class KeyedEdits extends KeyedValues {
     // If two users created the value concurrently, each user can undo their own writes to it.
     const slot = this.slots.get(key, container[$.tag])
     const isConcurrent = new Set(slot?.state.live().map((write) => isOwn(this, write.dot))).size > 1
-    // Concurrent edits of an existing value also set `isConcurrent`. Keep a record or map unless it is new, or it would
-    // lose its other fields.
+    // `isConcurrent` is also true for concurrent edits of an existing value. Keep an existing record or map, so that
+    // its other fields are not lost.
     return isConcurrent && (slot?.isNew || (tag !== tags.struct && tag !== tags.ormap)) ? [] : [key]
   }
 

@@ -19,8 +19,8 @@ export function noteLastEditor(slot: Slot | undefined): void {
   if (slot?.child === undefined || slot.state.dot === 0) return
   const { selves } = slot.child[$.place].site
   if (isSelfIn(slot.child, dotActor(slot.state.dot))) return
-  // If this user also has a live write, the others did not edit the value: they only created it concurrently or pinned
-  // it in a graph.
+  // If the local user also has a live write, other users have not edited the value. They have only created it
+  // concurrently or pinned it in a graph.
   if (!slot.state.rest?.some(({ dot }) => selves.has(dotActor(dot)))) noteOthersEdit(slot.child)
 }
 
@@ -40,7 +40,7 @@ export function beforeOwnEdit(slot: Slot): void {
   if (!isCounted) noteLastEditor(slot)
 }
 
-/** Tracks, for undo, a remote edit to a value that was last edited locally. Call before applying the change. */
+/** Records for undo that another user is editing a value last edited locally. Call before applying their change. */
 export function beforeArrival({ child, state }: Slot, author: number | undefined): void {
   if (child === undefined || author === undefined || state.dot === 0) return
   const { joint, selves } = child[$.place].site

@@ -27,7 +27,7 @@ const hash = (value: unknown): string => shortName(JSON.stringify(value) as Acto
  */
 export function versionOf(site: Site, presence: RegisterState): Version {
   const author = /^\S{0,12}/u.exec(presence.by ?? replicaOf(site.actors.id(dotActor(presence.dot))))
-  // Flag pending dots: on other replicas, they refer to the value after the whole change was applied.
+  // Flag pending dots, because on other replicas the same dots identify the value at the end of the change.
   const dots = presence.live().map(({ dot }) => [formatElementId(site, dot), isPending(site, dot)])
   return { by: `${author} ${hash(dots)}`, time: presence.time }
 }

@@ -70,7 +70,7 @@ export function rewrite(container: Container, spec: Spec, present: JsonValue | u
   if (isSameJson(present, value)) return
   const { tag, inner: [inner] = [], rewrite: rewriteOwn } = spec as FillingSpec<unknown>
   const to = container as Target
-  // Binds the element type, which a container created by a remote change does not have yet.
+  // Called for its side effect: a container created by a remote change needs its element type bound.
   spec.handle(container)
   if (tag === tags.lww || typeof value === 'boolean') to.set(value)
   else if (present !== undefined && rewriteOwn) rewriteOwn(to, present, value)
@@ -134,7 +134,7 @@ export function rewriteList(list: List, typeFor: (value: JsonValue) => Spec | un
   const assign = (index: number, value: JsonValue): void => {
     const type = typeFor(value)
     const content = type === undefined ? ([normalizeJson(value)] as const) : ([type.tag, null, false] as const)
-    // `assignElement` requires a document, so a standalone list inserts and deletes instead.
+    // `assignElement` requires a document. In a standalone list, insert the new element and delete the old one.
     if (list[$.place].site.standalone) {
       list[$.pasteContent]([content], list[$.slotOf](list[$.dotAt](index)))
       list.delete(index)

@@ -59,7 +59,7 @@ export class Keys {
     return changed
   }
 
-  /** Invalidates collections whose changed element is not a record, because only records report reads. */
+  /** Invalidates each enclosing collection whose changed element is not a record. Only records track their reads. */
   #addMisfits(container: Container, changed: Set<string>): void {
     const { placeOf, tagOf, tags } = this.#tools
     const { parent } = placeOf(container)

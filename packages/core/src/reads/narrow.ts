@@ -43,7 +43,7 @@ class Reads {
   readonly #keys: Set<string>
   readonly #views = new Map<Container, object>()
   readonly #collections = new Map<unknown, Container>()
-  /** Containers that the selector obtained, and may have captured in a result that cannot be inspected. */
+  /** The containers handed to the selector. An opaque result may hold references to any of them. */
   readonly #held = new Set<Container>()
   /** Collections that the selector used for more than looking up single elements. */
   readonly #listed = new Set<Container>()
@@ -65,7 +65,7 @@ class Reads {
     for (const key of way) this.#keys.add(key + SHAPE)
   }
 
-  /** Records a dependency on a value, and on enclosing records that are hidden if they lack a required field. */
+  /** Adds a dependency on a value. Includes enclosing records with required fields, since an edit can hide them. */
   notePath(...[container, step]: Part): void {
     this.note(CONTENT, container, step)
     for (let at: Container | undefined = container; at !== undefined; at = this.#tools.placeOf(at).parent) {

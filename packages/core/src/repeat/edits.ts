@@ -24,12 +24,12 @@ export interface Difference {
   readonly after: AnyDoc
   /** The root fields to compare. */
   readonly fields: Iterable<string>
-  /** The result of `stepsIn`, which narrows the diff. By default the fields are compared in full. */
+  /** Limits the diff to the paths found by `stepsIn`. By default, the fields are compared in full. */
   readonly steps?: ReadonlySet<string> | undefined
 }
 
 export interface RepeatOptions {
-  /** Whether the edits missing from the target are discarded for good. If so, edits that revert them are skipped. */
+  /** Whether the target's missing edits are permanently discarded. If so, later edits that revert them are skipped. */
   readonly isDiscarding?: boolean
   /** Hooks that reattach formatting to recreated characters. Needed if the schema contains rich text. */
   readonly anchoring?: Anchoring | undefined
@@ -78,7 +78,7 @@ export class RepeatedEdits {
     }, options)
   }
 
-  /** Whether a value equals an original value, allowing for the new ids of recreated list elements. */
+  /** Whether `value` equals `original` after mapping list element ids to their new ids. */
   corresponds(value: unknown, original: unknown): boolean {
     return isSame(value, this.#elements.renamed(original))
   }

@@ -44,7 +44,7 @@ export class RepeatedElements {
     const known = new Set(before)
     for (const [at, id] of next.entries()) {
       if (id === undefined || known.has(now[at] as string)) continue
-      // This element is a copy, made either by an assignment or by undoing a deletion that the target lacks.
+      // This element is a copy. It comes from an assignment, or from undoing a deletion that never reached the target.
       if (!former.has(id)) this.#edit.skip()
       else if (isList && !isSame(is.get(at), to.get(to.indexOf(id) as number))) next[at] = undefined
     }

@@ -1,4 +1,4 @@
-/** Reapplies edits to a tree. Every move gives a node a new position id (`slot`), which reveals moved nodes. */
+/** Reapplies edits to a tree. Moves are detected by comparing position ids (`slot`), which change with every move. */
 import type { Tree } from '../types/tree.ts'
 import type { TreeNode } from '../types/tree-shape.ts'
 import * as $ from './keys.ts'

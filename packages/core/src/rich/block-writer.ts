@@ -109,7 +109,7 @@ export class BlockWriter {
     if (strays.length === 0) return
     const { order } = this.#index
     for (const [block, before] of strays) this.#move([block], before)
-    // A moved line also jumps over lines with the same move target as `before`, so correct the order.
+    // Correct the order: a moved line also lands after any lines that share the move target of `before`.
     this.#index.whileTorn(() => this.#arrange(order, 0, 0))
   }
 
@@ -194,7 +194,7 @@ export class BlockWriter {
     for (const { from, to, inside = null } of loose.sort((a, b) => b.from - a.from)) {
       const deletions = this.#index.rare.filter((each) => each.name === REMOVED && each.from === from && each.to > from)
       insertBeforeUnit(this.#text, from, MARKER)
-      // Shorten the deletions instead of removing them: text may still arrive in deleted blocks before the marker.
+      // Shorten the deletion formats but keep them: concurrent text may still arrive in the preceding deleted blocks.
       for (const format of deletions.sort(byAge)) this.#formats.shorten(format, from)
       this.#formats.write({ name: INSIDE, value: inside, from, to: to + 1 })
     }
@@ -255,7 +255,7 @@ export class BlockWriter {
     // Position -1 makes this insertion run last, even after an insertion that follows an empty first block.
     if (position < 0 && beside.inside === undefined && beside.place === undefined && !isApart)
       return { at: position, count: 0, run: () => this.#insertFirst(units + MARKER) }
-    // Nothing can go before a first block that was moved or has no marker, so insert after it and then move.
+    // If the first block was moved or has no marker, insert the new blocks after it, then move them to the front.
     const isMoved = !before && (position < 0 || beside.place !== undefined)
     const run = (): void => {
       // Look up the end of the first line again, because other edits have run since this one was queued.
@@ -276,8 +276,8 @@ export class BlockWriter {
   }
 
   /**
-   * Adds a deleted block after newly inserted blocks. If the block before them has no closing tombstone, text typed
-   * concurrently at its end can land there. Such text then becomes a separate paragraph in its original container.
+   * Adds a deleted block after newly inserted blocks, to catch text typed concurrently at the end of a preceding block
+   * that has no closing tombstone. That text then becomes a separate paragraph in its original container.
    */
   #keepOut(position: number, { inside = '' }: StoredBlock): void {
     addHidden(this.#text, undefined, position, (from) =>
@@ -294,7 +294,7 @@ export class BlockWriter {
     return this.#index.rare.some(({ name }) => name === PLACE)
   }
 
-  /** Gives new blocks their neighbour's `PLACE` format, overriding that of any moved block that spans them. */
+  /** Copies a neighbour's `PLACE` format to new blocks, overriding any `PLACE` format that already covers them. */
   #placeBeside(place: JsonValue | undefined, from: number, to: number): void {
     this.#formats.write({ name: PLACE, value: place ?? null, from, to })
   }

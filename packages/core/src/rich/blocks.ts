@@ -24,7 +24,7 @@ export interface Run {
 
 /** A container of blocks, such as a list or quote. */
 export interface Wrapper extends NodeHead {
-  /** Identifies the container across its blocks. For an existing container, this is its id. */
+  /** An identity shared by all blocks in this container. For an existing container, this is its id. */
   readonly ref: unknown
 }
 

@@ -103,7 +103,7 @@ export class Containers {
   /** Updates a container's type, attributes and parent, writing only what has changed. */
   update(id: string, head: NodeHead, around: string | undefined): void {
     const write = (): void => this.#update(id, head, around)
-    // Undo keeps a new table or row, because others may have added cells to it. An empty one is hidden.
+    // Creating a table or row is not undoable, because others may add cells to it. Empty tables and rows are hidden.
     if (head.type.startsWith('table') && !this.has(id)) unrecorded(this.#map, write)
     else write()
   }

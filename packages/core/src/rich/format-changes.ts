@@ -53,7 +53,7 @@ function runChanges({ from, runs: present }: StoredBlock, wanted: readonly Run[]
   return changes
 }
 
-/** Whether the editor supports the changed mark or embed type. If not, the change is unintentional. */
+/** Whether the editor supports the changed mark or embed type. Changes to unsupported types are unintentional. */
 function isKnown({ name, from }: Wanted, { from: start, runs }: StoredBlock, knows: Knows): boolean {
   if (name !== EMBEDDED) return knows(name.split('/')[0] as string)
   const present = lengthsOf(runs).find(({ end }) => end > from - start)?.run.embed

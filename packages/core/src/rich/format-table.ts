@@ -65,7 +65,7 @@ export class FormatTable {
     return found
   }
 
-  /** Shifts all formats for a text edit. Returns those adjacent to an insertion, whose anchors must be resolved. */
+  /** Shifts all formats after a text edit. Returns the formats that border an insertion and must be resolved again. */
   shift({ at, count }: Edit): Format[] {
     const beside: Format[] = []
     const [from, to] = [this.#from, this.#to]

@@ -74,7 +74,7 @@ export class FormatWriter {
       else {
         isNeeded = true
         const { write } = format
-        // A migration has the earliest possible timestamp, but must still win over the formats that it has seen.
+        // A migration has the earliest possible timestamp. Raise it so that the new format wins over existing ones.
         if (site.migration && (write.timeMicros > site.time() || write.dot.actor > site.actors.id(SELF))) {
           timeMicros = Math.max(timeMicros, after(write.timeMicros))
         }

@@ -51,7 +51,7 @@ export interface Wanted extends Value {
   readonly yields?: boolean | undefined
 }
 
-/** Encodes an anchor as `>` (before) or `<` (after) and a character id. The format's own author is implied. */
+/** Encodes anchors as `>` (before) or `<` (after) plus a character id. The id's author defaults to the format's. */
 export class Anchors {
   readonly #text: Text
   readonly #authors = new Map<string, number[]>()

@@ -1,7 +1,7 @@
 /**
- * Joining two blocks deletes a marker. If another user concurrently inserts an image or table before that marker, the
- * text would join the image or the last cell. The editor that made the join then restores the marker through the undo
- * mechanism, which avoids duplicates if several editors do so.
+ * Joining two blocks deletes the second block's start marker. If another user concurrently inserts an image or table
+ * before that marker, the block's text would merge into the image or last cell. The editor that made the join then
+ * restores the marker. It uses the undo mechanism, so that several editors doing so create no duplicates.
  */
 import * as $ from '../kernel/members.ts'
 import type { PlacedBlock } from './blocks.ts'
@@ -43,7 +43,7 @@ export class Joins {
     }
   }
 
-  /** Finds and forgets the joins that put text into an image or table. Returns the ids of the markers to restore. */
+  /** Returns the marker ids of joins that merged text into an image or table, and stops tracking those joins. */
   takeObstructed(text: RichText, isAtom: (type: string) => boolean): string[] {
     const { layout, text: units } = RichIndex.of(text.parts)
     if (layout === this.#checked) return []

@@ -2,7 +2,7 @@
 export const BLOCK = ':'
 export const INSIDE = ':in'
 export const TYPE = ':type'
-/** Holds the marks of a block or container. The name has no `:` prefix, or older editors would clear the format. */
+/** The format for the marks of a block or container. Older editors would clear it if its name started with `:`. */
 export const MARKS = '$marks'
 export const EMBEDDED = '='
 /** Marks a block as deleted. */

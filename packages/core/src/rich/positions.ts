@@ -19,7 +19,7 @@ export interface Span {
 
 export class Positions {
   readonly #index: RichIndex
-  /** Undefined in a `storedView()`, whose positions are the indices of the stored text. */
+  /** Writes block edits. Undefined in a `storedView()`, where positions are indices in the stored text. */
   readonly #writer: BlockWriter | undefined
   #known: readonly [lines: object, containers: object, spans: readonly Span[] | undefined] | undefined
 
@@ -116,7 +116,7 @@ export class Positions {
     }
     const first = this.blockAt(from)
     const last = from === to ? first : this.blockAt(to)
-    // Include the next block: if it has no start marker, it depends on the block before it.
+    // Include the next block, because a block without a start marker depends on its predecessor.
     writer.revive(first, last + 2)
     if (first < last || inserted.includes(MARKER)) writer.keepOrder(run)
     else run()

@@ -81,7 +81,7 @@ export class RichText extends Handle {
     this.#parts = { ...parts, storedView: () => new RichText(parts, options, true) }
     this.#options = options
     this.#index = RichIndex.of(parts)
-    // A block's deletion format extends over text typed concurrently at its end, so that text stays in the block.
+    // Deletion formats grow, so that text typed concurrently at the end of a deleted block stays in that block.
     const grows = (name: string): boolean => name === REMOVED || (isMark(name) && this.#kindOf(name) === 'grows')
     this.#formats = new FormatWriter(this.#index, formats, newId, grows)
     this.#blocks = new BlockWriter(this.#index, this.#formats)
@@ -108,7 +108,7 @@ export class RichText extends Handle {
     return this.#positions.length
   }
 
-  /** Returns the plain text, one line per block. Omits embeds and suggested text, although positions count them. */
+  /** Returns the plain text, one line per block. Embeds and suggested text are omitted but still occupy positions. */
   override toString(): string {
     const [blocks, ranges, cells] = this.#withSuggested()
     return leaveOut(this.#index, blocks, ranges, cells)
@@ -169,7 +169,7 @@ export class RichText extends Handle {
     if (ranges.length > 1) this.#join(this.blockAt(position), ranges.length)
   }
 
-  /** Joins blocks that are not adjacent in the stored text, by rewriting the text of all but one of them. */
+  /** Joins blocks that are not adjacent in the stored text, by copying their text into one of the blocks. */
   #join(first: number, count: number): void {
     const blocks = this.slice(first, first + count)
     const joined = { ...(blocks[0] as Block), runs: blocks.flatMap(({ runs }) => runs) }

@@ -18,7 +18,7 @@ export interface StoredBlock {
   /** The id of the innermost container. */
   readonly inside: string | undefined
   readonly runs: readonly Run[]
-  /** Whether the block is text typed in a concurrently deleted block, and so has no start marker. */
+  /** Whether the block lacks a start marker because it was deleted while another user was typing in it. */
   readonly isLoose: boolean
   /** For a moved block, the anchor at which it is displayed. */
   readonly place: JsonValue | undefined
@@ -58,7 +58,7 @@ export function readLine(text: Text, start: number, end: number, formats: readon
   return cuts.has(0) && isFirstDeleted ? blocks.slice(1) : blocks
 }
 
-/** Returns the index of a format's start anchor among the tombstones at its position, or -1 if not among them. */
+/** Returns the index of a format's start anchor among the tombstones at `from`, or -1 if it is not one of them. */
 function hiddenBefore(text: Text, { begin, from }: Format): number {
   let count = 0
   for (const [first, last] of hiddenAt(text, from)) {

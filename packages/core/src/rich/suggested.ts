@@ -91,8 +91,8 @@ interface Placed extends Block {
 }
 
 /**
- * Returns the block boundaries that must survive deleting `ranges`, because the text after them would otherwise join an
- * image, rule or table. This happens when others have typed in a suggested block.
+ * Returns the block boundaries to keep when `ranges` are deleted. Without them, the following text would merge into an
+ * image, horizontal rule or table. This happens when other users have typed in a suggested block.
  */
 export function neededBorders(blocks: readonly Placed[], ranges: readonly Range[]): Range[] {
   let before: Placed | undefined

@@ -14,7 +14,7 @@ import { unitAt } from './units.ts'
 interface Typing {
   /** The format name of the suggestion that the text belongs to. */
   readonly suggestion?: string
-  /** Whether the caller writes all formats of new blocks, so that it does not matter which formats they inherit. */
+  /** Whether the caller overwrites all formats of the new blocks, which makes inherited formats irrelevant. */
   readonly isReformatted?: boolean
 }
 

@@ -12,7 +12,7 @@ import type { StoredBlock } from './stored-blocks.ts'
 import { cellsAround } from './tables/grid.ts'
 import { hiddenAt, unitAt } from './units.ts'
 
-/** Call after writing the blocks `[first, end)`. @param former the replaced blocks and their neighbours. */
+/** Makes undo mark new blocks as deleted. Call after writing. `former` holds the replaced and adjacent blocks. */
 export function deleteBlocksOnUndo(
   index: RichIndex,
   formats: FormatWriter,

@@ -42,7 +42,7 @@ export function inOrder(text: Text, units: readonly number[]): number[] {
   return found
 }
 
-/** A node on the path to the root of the sequence tree, and the side it was reached from (none at the start). */
+/** A node on a path to the root of the sequence tree. `side` is the side of the previous node, if there is one. */
 interface Step {
   readonly unit: number
   readonly side: 0 | 1 | undefined

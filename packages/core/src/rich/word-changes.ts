@@ -62,7 +62,7 @@ function uniquePlaces(tokens: readonly string[]): Map<string, number> {
   return places
 }
 
-/** Merges changes separated only by spaces or punctuation, so that concurrent phrases do not interleave. */
+/** Merges changes separated only by spaces or punctuation, so that concurrently written phrases do not interleave. */
 function joinNeighbours(old: string, changes: readonly TextChange[]): TextChange[] {
   const joined: TextChange[] = []
   for (const change of changes) {

@@ -130,7 +130,7 @@ export class FugueTree {
     return rest
   }
 
-  /** Deletes a whole span. Returns it, or the span before if the two were merged. */
+  /** Deletes a whole span. Returns `row`, or the previous span if `row` was merged into it. */
   #eraseWhole(row: number): number {
     const { spans, order } = this
     order.add(row, -spans.count(row))
@@ -142,7 +142,7 @@ export class FugueTree {
     return former
   }
 
-  /** Merges the next span into a deleted one. */
+  /** Merges the span `following` into the deleted span `row`. */
   #absorb(row: number, following: number): void {
     const { spans } = this
     const { cells } = spans

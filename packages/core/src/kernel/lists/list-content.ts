@@ -52,7 +52,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     return this.#children
   }
 
-  /** The container at an index. @internal */
+  /** Returns the container at an index, or undefined if there is none. @internal */
   override [$.find](step: string | number): Container | undefined {
     const index = Number(step)
     const item = Number.isInteger(index) && index >= 0 && index < this.length ? this.#items.get(index) : null
@@ -74,7 +74,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   /** @internal */
   [$.childTouched](child: Container): void {
     const dot = child[$.place].step as number
-    // Compare the container too: after a rollback, its id may have been reused for another element.
+    // Also compare the containers: after a rollback, another element may have reused this id.
     if (this[$.shownAt](dot) === undefined || this.#children.get(dot) !== child) {
       refuse('CORE_PRECONDITION_FAILED', 'the element was deleted')
     }
@@ -211,7 +211,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     return (copied as CopiedItem[]).map((item, i) => {
       const child = this.#children.find(first + i)
       if (child === undefined || item.length === 1 || child[$.tag] !== item[0]) return item
-      // Keep the saved content if the container lacks edits: the log omits edits made in the deleting change.
+      // If one change edited and deleted the element, the log omits those edits, so the saved content may be needed.
       const isComplete = !item[3] || aheadOfLog.has(child)
       return isComplete ? [...copyOf(child), ...item.slice(3)] : item
     }) as JsonValue
@@ -268,7 +268,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     else out.writer.byte(0)
   }
 
-  /** Writes the edited child containers. Separate, so that other deltas do not allocate the closure. */
+  /** Encodes the edited children. A separate method, so that deltas without child edits allocate no closure. */
   #writeTouched(out: Encoder): void {
     this.#children.writePending(out, (child) => this[$.shownAt](child[$.place].step as number) !== undefined)
   }

@@ -1,4 +1,4 @@
-/** Undo support specific to lists, as opposed to texts: detects the elements that other users have edited. */
+/** Undo support for lists: detects the elements that other users have edited. */
 import type { JsonValue } from '../../codec/json.ts'
 import { type Inverse, isOwn } from '../container.ts'
 import * as $ from '../members.ts'
@@ -16,7 +16,7 @@ type List = ListContent<unknown, JsonValue>
 export function isOthersAt(list: List, position: number, inserted?: number): boolean {
   const { joint } = list[$.place].site
   const isRedoing = joint?.isRedoing === true
-  // Keep another user's copy of the element: assignments are stored as copies, so it may hold their new value.
+  // Keep an element that another user has copied. Assignments are stored as copies, so the copy may hold a new value.
   if (!isRedoing && inserted !== undefined && isReplacedByOthers(list, inserted)) return true
   const child = list[$.find](position)
   if (child === undefined) return false
@@ -51,7 +51,7 @@ export function sparedElements(list: List, inverse: Inverse): string[] {
     .map(([element]) => formatElementId(list[$.place].site, element))
 }
 
-/** Returns the inverse, updated with other users' later edits to the elements that it restores. */
+/** Returns an undo record whose saved elements are updated with later edits by other users. */
 export function renewElements(list: List, inverse: Inverse): Inverse {
   for (const [, index] of insertedBy(list, inverse)) persistOthersEdit(list[$.find](index))
   const [does, ...needs] = inverse

@@ -161,7 +161,7 @@ export abstract class LocalEdits<C> extends ElementIds {
   }
 
   /**
-   * Deletes a visible element without marking the enclosing keys as present, as they may be about to be removed.
+   * Deletes a visible element. Does not mark the enclosing map keys as present, because those keys may be removed next.
    * @internal
    */
   protected [$.removeElement](element: number): void {

@@ -50,7 +50,7 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
   }
 
   #arrive(element: number, item: Item, slot: number, to: number): void {
-    // This move must be later than the one it replaces, even if that came from a clock that is ahead.
+    // Use a later timestamp than the previous move, even if that move's author has a fast clock.
     const former = this[$.moves].at(this[$.moves].slotOf(element))?.time ?? 0
     const move = { slot, element, time: Math.max(this[$.place].site.time(), after(former)) }
     this[$.addMove](move)
@@ -64,7 +64,7 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
     this.#newMoves = added(this.#newMoves, move)
   }
 
-  /** Records how to undo a move: the element goes back, unless it was moved again or deleted. */
+  /** Records a move for undo. Undo moves the element back, unless it has since been moved again or deleted. */
   #noteMoved(element: number, from: number): void {
     if (this[$.place].site.inverses === undefined) return
     const { site } = this[$.place]
@@ -103,8 +103,8 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
   }
 
   /**
-   * Whether an element is still at `put`, the position id that a move gave it, or at a copy of that position. The
-   * position id of a copied element is the element's own id, even after undo has moved the element back there.
+   * Whether an element is still at the move target `put`, or at a copy of that target. A copied element uses its own id
+   * as its position id, even after undo has moved the element back to that position.
    */
   #standsAt(element: number, put: string, isCopy: boolean): boolean {
     const slot = this[$.standIn](this[$.slotOf](element))
@@ -118,7 +118,7 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
     return slot && this[$.sequence].positionOf(dotActor(slot), dotCounter(slot))
   }
 
-  /** Maps an id through `follow`. Returns undefined if this list lacks the result, e.g. after being copied. */
+  /** Resolves an id with `follow`. Returns undefined if the result is not in this list, which may be a copy. */
   #idHere(id: string | null | undefined, follow: (dot: number) => number): number | undefined {
     const dot = id ? findElementId(this[$.place].site, id) : undefined
     if (dot === undefined) return undefined
@@ -191,7 +191,7 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
     // Omit the content of moved elements created by earlier changes, because receivers already have it.
     for (const { slot, element } of this.#newMoves) {
       const position = this[$.moves].slotOf(element) === slot ? this[$.shownAt](element) : undefined
-      // A stand-alone delta may arrive before the element, so it includes the content.
+      // A standalone delta must include the content, because the receiver may not have the element yet.
       if (position === undefined || out.site.standalone || isPending(out.site, element)) continue
       this.#away ??= new Set()
       this.#away.add(position)

@@ -75,10 +75,10 @@ export function unmoved(origins: readonly (Origin | undefined)[]): number[] {
 }
 
 /**
- * Whether to match elements by position, as for a point, a colour or a table row, whose values may be equal by chance.
- * True if assigning elements takes no more edits than deleting and inserting them. Arrays of distinct strings are
- * treated as lists of names, never as tuples. Short numeric arrays with duplicates cannot be lists of ids, so they are
- * always tuples.
+ * Whether to match elements by position, as in a tuple such as a point, colour or table row, where values may be equal
+ * by chance. True if assigning elements takes no more edits than deleting and inserting them. Arrays of distinct
+ * strings are treated as lists of names, never as tuples. Short numeric arrays with duplicates cannot be lists of ids,
+ * so they are always tuples.
  */
 function isTupleEdit(before: JsonArray, after: JsonArray): boolean {
   if (before.length !== after.length || !before.every(isScalar) || !after.every(isScalar)) return false
@@ -96,7 +96,7 @@ function isTupleEdit(before: JsonArray, after: JsonArray): boolean {
   return after.filter((value, i) => value !== before[i]).length <= 2 * added
 }
 
-/** The indices of unpaired elements between the same two neighbours, in the old and the new array. */
+/** The old and new indices of the unpaired elements that lie between two paired elements. */
 type Gap = readonly [from: readonly number[], to: readonly number[]]
 
 class Matching {
@@ -227,7 +227,7 @@ function leavesOf(value: JsonValue, path = '', leaves = new Set<string>()): Set<
   return leaves
 }
 
-/** Returns, for each set, the index of its unique best match in `others` with at least half the leaves in common. */
+/** Returns the index of each set's best match in `others`, if it is unique and shares at least half the leaves. */
 function mostSimilar(sets: readonly Set<string>[], others: readonly Set<string>[]): (number | undefined)[] {
   const distance = Math.max(DISTANCE_MIN, Math.floor(COMPARISONS_MAX / Math.max(sets.length, others.length)))
   return sets.map((set, i) => {

@@ -60,7 +60,7 @@ export abstract class Movable extends LocalMoves {
     for (const slot of this[$.moves].slotsIn(actor, counter, count)) this.#deleteMoved(this[$.moves].elementOf(slot))
   }
 
-  /** Applies received tombstones to moved elements, except those that the same block moves. @internal */
+  /** Deletes moved elements that arrive as tombstones, unless the same block also moves them. @internal */
   protected override [$.arriveDeleted]({ actor, counter, count }: Ids): void {
     for (const element of this[$.moves].elementsIn(actor, counter, count)) {
       if (!this.#movedThere?.has(element)) this.#deleteMoved(element)
@@ -82,7 +82,7 @@ export abstract class Movable extends LocalMoves {
     const first = !this[$.moves].isMoved(element)
     this[$.moves].add(move)
     if (!first) return
-    // No earlier move can have hidden this element, so mark it as deleted if it is already invisible.
+    // This is the element's first known move, so an element that is already invisible must have been deleted.
     const [actor, counter] = [dotActor(element), dotCounter(element)]
     const known = this[$.sequence].has(actor, counter)
     if (known ? !this[$.sequence].isVisible(actor, counter) : this[$.isEarly](element))
@@ -107,8 +107,8 @@ export abstract class Movable extends LocalMoves {
   }
 
   /**
-   * Inserts elements that arrive together with their moves. Each starts at its original id, with the content sent for
-   * its move target, and moves once that target is integrated.
+   * Inserts elements that arrive together with their moves. Each element is inserted at its original id, using the
+   * content sent for its move target. The element moves once that target has been integrated.
    */
   #putMoved(run: Run, carried: ReadonlyMap<number, Item>): void {
     let from = 0

@@ -42,8 +42,8 @@ export function readMoves(input: Decoder): MoveBlock {
 }
 
 /**
- * Checks that in a full state no element is visible twice and no deleted element is visible. An element may be visible
- * at an older slot while a newer one is hidden, because a move can be known to have lost before the winner arrives.
+ * Checks that a full state shows no element twice and no deleted element. An element may be visible at an older slot
+ * while its newer slot is hidden: a replica can learn that a move has lost before it receives the winning move.
  */
 export function checkMoves(input: Decoder, { moves, deleted }: MoveBlock, loaded: Sequence | undefined): void {
   const { reader } = input

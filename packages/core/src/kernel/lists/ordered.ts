@@ -173,7 +173,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     )
   }
 
-  /** Returns the deleted ids whose insertion has not arrived yet, and stops tracking the others. */
+  /** Returns the ids whose deletion has arrived but whose insertion has not. Stops tracking ids that have arrived. */
   #earlyIds(table: readonly number[]): Ids[] {
     const early = this.#early
     if (early === undefined) return []
@@ -239,7 +239,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
       prepare?.()
       this.#arriveAll(entries)
       for (const entry of this[$.arrange](entries)) {
-        // Only standalone values must check for known ids, because a document applies each change only once.
+        // Only standalone values need to check for duplicate ids, because a document applies each change once.
         if (standalone) this.#integrate(entry)
         else this[$.put](entry)
       }
@@ -316,7 +316,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     })
   }
 
-  /** Hook to reorder runs, already sorted after their parents, by any further dependencies. @internal */
+  /** Lets subclasses sort runs by additional dependencies. Each input run already follows its parent. @internal */
   protected [$.arrange](entries: readonly Entry<C>[]): readonly Entry<C>[] {
     return entries
   }

@@ -8,7 +8,7 @@ import { SELF } from '../site.ts'
 import { writeColumns, writeIds, writeSingle } from './runs.ts'
 import { Undoable } from './undoable.ts'
 
-/** A range in a received block's content or, if `content` is undefined, in this container's own content. */
+/** A range of content to encode. It refers to a received block, or to this container if `content` is undefined. */
 export interface Source<C> {
   readonly content: C | undefined
   readonly from: number
@@ -42,7 +42,7 @@ export abstract class PendingRuns<C> extends Undoable<C> {
     if (!this.#writeOne(out, first, last)) this.#writeOwn(out, first, last)
   }
 
-  /** Fast path for inserted ids that form one visible run. Otherwise writes nothing and returns false. */
+  /** Fast path: encodes the inserted ids if they form one visible run. Otherwise writes nothing and returns false. */
   #writeOne(out: Encoder, first: number, last: number): boolean {
     const run = this[$.sequence].runAt(SELF, first, last)
     if (run === undefined) return false
@@ -72,7 +72,7 @@ export abstract class PendingRuns<C> extends Undoable<C> {
     this[$.writeRuns](out, runs, sources)
   }
 
-  /** Adds inserted ids that are now hidden to `runs`. Ids hidden only by a remote move are written as visible. */
+  /** Appends new but hidden ids to `runs`. Ids hidden only by a remote move are encoded as visible. */
   #writeHidden(
     runs: RunColumns,
     sources: Source<C>[],

@@ -41,7 +41,7 @@ export class Restored {
     this.#drop = drop
   }
 
-  /** The element or copy that replaces an element; undefined where there is none. */
+  /** Returns the id of an element's replacement, or undefined if the element has not been replaced. */
   get(element: number): number | undefined {
     return this.dropped.get(element) ?? this.copies.get(element)
   }
@@ -61,7 +61,7 @@ export class Restored {
     )
   }
 
-  /** Records the copy that a marker run describes. */
+  /** Reads a copy marker and links the original ids to their copies. */
   learn(sequence: Sequence, { actor, counter, count }: Ids): void {
     const { parentActor, parentCounter } = sequence.placementOf(actor, counter)
     if (counter + 2 * count - 1 > limits.dotCounterMax) return
@@ -105,7 +105,7 @@ export class Restored {
     return (this.#sizeOf(b) - this.#sizeOf(a) || this.#compare(dotActor(a), dotActor(b)) || a - b) < 0
   }
 
-  /** Length of the run that a copy belongs to. */
+  /** Returns the length of the run that contains the id `copy`. */
   #sizeOf(copy: number): number {
     const stretches = this.#stretches.get(dotActor(copy)) ?? []
     const at = firstWhere(stretches.length / 2, (i) => (stretches[2 * i] as number) > copy) - 1
@@ -121,7 +121,7 @@ export class Restored {
   }
 }
 
-/** Whether an id and the one before it are both right children of the same id. */
+/** Whether an actor's ids `counter` and `counter - 1` are right children of the same parent. */
 function hasSameParentAsFormer(sequence: Sequence, actor: number, counter: number): boolean {
   if (counter === 1 || !sequence.has(actor, counter) || !sequence.has(actor, counter - 1)) return false
   const [here, before] = [sequence.placementOf(actor, counter), sequence.placementOf(actor, counter - 1)]

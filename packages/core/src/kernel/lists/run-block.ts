@@ -63,7 +63,7 @@ export function loadRuns(input: Decoder, runs: RunColumns): Sequence {
   }
 }
 
-/** The runs of a sequence in document order, with content in the same order. */
+/** Returns the runs of a sequence in document order. `content` must be in the same order. */
 export function inDocument<C>(sequence: Sequence, content: C): Entry<C>[] {
   const entries: Entry<C>[] = []
   let offset = 0

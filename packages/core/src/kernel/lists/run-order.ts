@@ -23,7 +23,7 @@ function byId<R extends Placed>(runs: readonly R[]): R[] {
   return [...runs].sort((a, b) => firstDot(a.run) - firstDot(b.run))
 }
 
-/** How many ids at the start of a run are also in the preceding run. */
+/** Returns the number of ids at the start of a run that are also in the run `before`. */
 function overlap(before: Ids, { actor, counter, count }: Ids): number {
   return before.actor === actor ? Math.max(0, Math.min(count, before.counter + before.count - counter)) : 0
 }
@@ -84,7 +84,7 @@ function isOfOneActor<R extends Placed>(sorted: readonly R[]): boolean {
   })
 }
 
-/** Index of the run that holds an id; -1 for none. */
+/** Returns the index of the run that contains `id`, or -1 if there is none. */
 function holderOf(sorted: readonly Placed[], id: number): number {
   const index = firstWhere(sorted.length, (i) => firstDot((sorted[i] as Placed).run) > id) - 1
   const run = sorted[index]?.run

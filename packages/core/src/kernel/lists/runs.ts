@@ -140,7 +140,7 @@ export function readTyped(reader: Reader, counter: number): number {
   return bytes[end - 2] === 0 && bytes[end - 1] === 0 ? (bytes[at + 2] as number) : -1
 }
 
-/** Fast path: reads a single visible run of `shown` ids. Otherwise consumes nothing and returns undefined. */
+/** Fast path: reads a block that is one run of `shown` visible ids. For other blocks, rewinds and returns undefined. */
 export function readSingle(input: Decoder, shown: number): Run | undefined {
   const { reader } = input
   const from = reader.at

@@ -12,7 +12,7 @@ import { piecesOf } from './pieces.ts'
 import { announceCopy, isMark, marksIn, Restored } from './restored.ts'
 import { firstDot, type Ids } from './runs.ts'
 
-/** A run of original ids in the result of `copy`. */
+/** A run of original ids, as saved by `copy`. */
 type CopiedRun = [first: string, size: number, isDeleted?: true]
 
 export abstract class Undoable<C> extends LocalEdits<C> {
@@ -39,7 +39,7 @@ export abstract class Undoable<C> extends LocalEdits<C> {
     if (!this[$.place].site.standalone && isMark(this[$.sequence], ids)) this.#marks = added(this.#marks, ids)
   }
 
-  /** Records the copies for the collected markers, once the whole block has been merged. @internal */
+  /** Processes the copy markers in `#marks`. Called after the whole block has been merged. @internal */
   protected [$.learnRestored](): void {
     if (this.#marks.length === 0) return
     // A full state lists markers in any order, but `Restored` needs them ascending.
@@ -50,10 +50,10 @@ export abstract class Undoable<C> extends LocalEdits<C> {
     this[$.copiesChanged]()
   }
 
-  /** Called after new copies of elements were recorded. @internal */
+  /** Called after new copies of elements have been recorded. @internal */
   protected [$.copiesChanged](): void {}
 
-  /** Deletes a duplicate copy. The next change includes the deletion, for older versions that ignore copy markers. */
+  /** Deletes a duplicate copy. The next change includes this deletion, because older releases ignore copy markers. */
   #drop(ids: Ids): void {
     const { actor, counter } = ids
     piecesOf(this[$.sequence], ids, (known, from, to) => {
@@ -166,7 +166,7 @@ export abstract class Undoable<C> extends LocalEdits<C> {
     site.copies.set(first, copy, size)
   }
 
-  /** The index of an element, or of the copy that replaces it. @internal */
+  /** Returns the index of an element, or of its latest copy if it has one. @internal */
   protected [$.shownNow](element: number): number | undefined {
     return this[$.shownAt](this[$.standIn](element))
   }
@@ -182,7 +182,7 @@ export abstract class Undoable<C> extends LocalEdits<C> {
     const element = findElementId(this[$.place].site, moved)
     const here = element === undefined ? undefined : this.#runHere(element, size)
     if (here !== undefined) this.#bringBack(here, size, copied as Content)
-    // If the list itself has been copied since, its ids differ, so fall back to the index.
+    // A list that was copied after the deletion has different ids, so fall back to the saved index.
     else this[$.isCopy](element, this[$.pasteContent](copied, this.#idBefore(Math.min(at, this.length))), size)
     if (here !== element) this.#markOthers(element)
   }

@@ -9,7 +9,7 @@ import { ChunkedBuffer } from './chunked-buffer.ts'
 
 type Units = Uint8Array | Uint16Array
 
-/** Code units per chunk. Moving this much text takes about as long as a few edits. */
+/** Code units per chunk. Shifting a whole chunk takes about as long as a few edits. */
 const CHUNK_UNITS = 65_536
 
 const bytesOf = (length: number): Units => new Uint8Array(length)
@@ -34,7 +34,7 @@ export class UnitBuffer {
     } else this.#insertAll(position, text, from, count)
   }
 
-  /** Separate from `insert`, because a function that contains a closure allocates a context on every call. */
+  /** The slow path of `insert`. It is separate because its closure would make every `insert` allocate a context. */
   #insertAll(position: number, text: string, from: number, count: number): void {
     let fits = true
     this.#units.insert(position, count, (units, at, first, size) => {

@@ -15,7 +15,7 @@ import { readColumns, readIds } from './runs.ts'
 /** Skips an encoded list. Returns false if it cannot be decoded lazily. */
 export function passList(input: Decoder, list: Container): boolean {
   const { reader } = input
-  // A list of plain values cannot contain unknown types.
+  // Skip a list of plain values without scanning further: it cannot contain unknown types.
   if (!readShown(input).some(isNested)) {
     reader.at = input.partEnd
     return true
@@ -53,7 +53,7 @@ export function listJson(input: Decoder, list: Container): JsonValue | undefined
 
 const isNested = (item: Item): item is Nested => item instanceof Nested
 
-/** Reads the visible items, which come first. */
+/** Reads the visible items at the start of an encoded list. */
 function readShown({ reader }: Decoder): readonly Item[] {
   const shown = reader.varint()
   return shown === 0 ? [] : readItems(reader, shown - 1)

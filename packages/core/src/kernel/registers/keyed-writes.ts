@@ -36,7 +36,7 @@ export class KeyedWrites {
     return this.#table.keys()
   }
 
-  /** The row of the winning write of a key, valid until the next change. */
+  /** Returns the row of a key's winning write. The row is valid until the next change. */
   head(key: string): number {
     return this.#table.head(key)
   }
@@ -127,7 +127,7 @@ export class KeyedWrites {
     if (!replaced) table.add(site, key, stamp, value)
   }
 
-  /** Removes a key's writes, except those that the current change's author had not seen. */
+  /** Removes the writes to a key that the author of the current change has seen. */
   remove(site: Site, key: string): void {
     const table = this.#table
     table.retain(site, key, (row) => {
@@ -141,7 +141,7 @@ export class KeyedWrites {
   /** Records that the local actor is about to remove a write. */
   #forget(site: Site, key: string, row: number): void {
     const dot = this.#table.dotAt(row)
-    // Allocate the dot only here, because a removal that removes nothing is not a change.
+    // Allocate a dot only when a write is removed, so that a no-op removal creates no change.
     site.mark()
     if (!isPrivate(site, dot)) this.#pending.remove(key, dot)
   }
@@ -162,7 +162,7 @@ export class KeyedWrites {
     return this.#early.get(key) ?? []
   }
 
-  /** Drops the records of removals that arrived out of order, once the removed writes have arrived too. */
+  /** Stops tracking out-of-order removals whose writes have now arrived. */
   #settleEarly(site: Site): void {
     for (const [key, dots] of this.#early) {
       for (const dot of dots) if (knows(site, dot)) dots.delete(dot)
@@ -216,8 +216,8 @@ export class KeyedWrites {
   }
 
   /**
-   * Fast path for a delta with one new write, whose removals have not been read yet. Merges the write if it replaces
-   * nothing or the key's only write. Otherwise changes nothing and returns false.
+   * Fast path for a delta with one new write. Call before reading the delta's removals. Merges the write if it replaces
+   * either no write or the key's only write. Otherwise changes nothing and returns false.
    */
   joinPlain(input: Decoder, write: SingleWrite): boolean {
     const { reader, site } = input

@@ -25,7 +25,7 @@ export class PendingWrites {
     this.#rows.push(row)
   }
 
-  /** Queues a written key that may be queued already, or that has several writes. */
+  /** Like `add`, for a key that may already be queued or that has several writes. */
   addAgain(key: string): void {
     this.add(key, NONE)
     this.repeats = true
@@ -67,7 +67,7 @@ export class PendingWrites {
     this.#writeRemoved(out, block.keys)
   }
 
-  /** Writes the pending removals. They refer by index to `keys`, the keys already written to the block. */
+  /** Encodes the pending removals. Keys already in the block are encoded as indices into `keys`. */
   #writeRemoved(out: Encoder, keys: readonly string[]): void {
     const { writer } = out
     const dots = this.#removedDots

@@ -16,7 +16,7 @@ export interface RegisterDelta {
   readonly removed: readonly number[]
 }
 
-/** @param time the time of the change, omitted from writes that share it; undefined outside a change. */
+/** @param time the change's timestamp, or undefined outside a change. Writes with this timestamp do not encode it. */
 export function writeRegister(
   out: Encoder,
   writes: readonly Write[],

@@ -100,8 +100,8 @@ export class DotWrites implements RegisterState {
   }
 
   /**
-   * Returns the timestamp for a new write. In `winner` mode it must beat the current write, even if that came from a
-   * clock that is ahead or has the same time, as all seeds and migrations do.
+   * Returns the timestamp for a new write. In `winner` mode the new write must beat the current one, which may come
+   * from a fast clock or have an equal timestamp. Timestamps are always equal for seeds and migrations.
    */
   #timeNow(site: Site, keep: Keep): number {
     const time = site.time()
@@ -141,7 +141,7 @@ export class DotWrites implements RegisterState {
   }
 
   #forget(site: Site, dot: number): void {
-    // Allocate the dot only here, because a removal that removes nothing is not a change.
+    // Allocate a dot only when a write is removed, so that a no-op removal creates no change.
     site.mark()
     if (!isPrivate(site, dot)) this.#gone(dot)
   }
@@ -201,7 +201,7 @@ export class DotWrites implements RegisterState {
     const { site } = out
     const gone = this.gone ?? NONE
     this.gone = undefined
-    // Writes omit a timestamp that equals the change's time. A standalone delta has no such time.
+    // A write's timestamp is omitted if it equals the change's. A standalone delta has no change timestamp.
     const time = this.dot === 0 || site.standalone ? undefined : site.time()
     if (!FAST_PATHS || this.rest !== undefined) {
       const writes = this.live().filter((write) => isPending(site, write.dot))
@@ -225,7 +225,7 @@ export class DotWrites implements RegisterState {
     return this.early !== undefined && mentionsActor(this.early, actor)
   }
 
-  /** Drops the records of removals that arrived out of order, once the removed writes have arrived too. */
+  /** Stops tracking out-of-order removals whose writes have now arrived. */
   #settleEarly(site: Site): void {
     if (this.early === undefined) return
     for (const dot of this.early) if (knows(site, dot)) this.early.delete(dot)

@@ -58,7 +58,7 @@ export abstract class Register extends CausalContainer {
   readonly #state: RegisterState
   readonly #keep: Keep
 
-  /** @param all whether the register reads all concurrent writes, or only the one with the largest timestamp. */
+  /** @param all true if the register exposes all concurrent writes, false if it exposes only the latest. */
   constructor(at: Actor | Place, all: boolean, state: RegisterState = new DotWrites()) {
     super(at)
     this.#keep = all ? 'unseen' : this[$.place].removable ? 'younger' : 'winner'
@@ -108,7 +108,7 @@ export abstract class Register extends CausalContainer {
     if (does === 'write') this.#takeBack(inverse as WriteNote)
     else if (does === 'rewrite') this[$.paste](value as JsonValue)
     else {
-      // Redoing a winning write uses a new timestamp. Undo keeps the old one, to avoid hiding another user's write.
+      // Redo gives a winning write a new timestamp. Undo keeps the old timestamp, to avoid hiding other users' writes.
       const time = this[$.place].site.joint?.isRedoing && !hadLost ? undefined : (former as number | undefined)
       this.#seeing(0, () => this[$.write](value as JsonValue, this.#stampBy(undefined, time)))
     }
@@ -131,7 +131,7 @@ export abstract class Register extends CausalContainer {
       this.#seeing(own.dot, () => this.#state.remove(this[$.place].site))
       this.#emitShown()
     } else if (live.length > 1 + beside) {
-      // Write the remaining values again: a removal would also delete any that undo restored in this change.
+      // Rewrite the remaining values, because a removal would also delete values that undo restored in this change.
       this.#writeAll(live.filter((write) => write !== own).map(({ value }) => value))
       markSharedEdit(this)
     } else if (former.length > 0) {
@@ -152,7 +152,7 @@ export abstract class Register extends CausalContainer {
     return this.#keep === 'winner' ? after(time) : time
   }
 
-  /** Emits the visible value. Under a map key, that may be a value of another type instead of this register. */
+  /** Emits a patch with the visible value. In a map, a value of another type may be hiding this register. */
   #emitShown(): void {
     const { parent, step } = this[$.place]
     emitValue(parent?.[$.showsChild](this) === false ? (parent[$.find]?.(step) ?? this) : this)
@@ -167,7 +167,7 @@ export abstract class Register extends CausalContainer {
     site.observes = observes
   }
 
-  /** Returns the register to its unwritten state. Under a map key this removes the key, which the map can undo. */
+  /** Resets the register to its unwritten state. In a map, removes the key instead, which is undoable. */
   #unwrite(): void {
     const { parent } = this[$.place]
     if (this.#keep === 'winner') {

@@ -5,7 +5,7 @@ import * as limits from '../../limits.ts'
 
 const skipText = (reader: Reader): void => reader.skip(reader.varint())
 
-/** Skips a block in the format of `readWrites`. Stops and returns false if it has more than `max` writes. */
+/** Skips a block that `readWrites` would decode. Returns false early if the block has more than `max` writes. */
 export function skipWrites(reader: Reader, max: number): boolean {
   const count = reader.count()
   if (count > max) return false

@@ -7,7 +7,7 @@ import { firstWhere } from '../../search.ts'
 import type { Site } from '../site.ts'
 
 export interface WriteRows {
-  /** Number of rows, free ones included. */
+  /** The number of rows, including free rows. */
   readonly count: number
   /** The dot of each stamp. */
   readonly dots: readonly number[]
@@ -16,7 +16,7 @@ export interface WriteRows {
   readonly keys: readonly string[]
 }
 
-/** Rebuilding the table in order pays off when more than one in this many rows is out of order. */
+/** The table is worth rebuilding if more than `1 / IN_ORDER_MIN` of its rows are out of order. */
 const IN_ORDER_MIN = 8
 
 /** Whether enough rows are out of order that the table should be rebuilt in sorted order. */
@@ -58,7 +58,7 @@ export function rowsInOrder(site: Site, { count, dots, stampOf, keys }: WriteRow
 }
 
 function sortByKey(rows: Int32Array, keys: readonly string[]): void {
-  // This is faster than sorting the typed array with a comparator.
+  // With a comparator, sorting a plain array copy is faster than sorting the typed array.
   rows.set(Array.from(rows).sort((a, b) => ((keys[a] as string) < (keys[b] as string) ? -1 : 1)))
 }
 

@@ -84,7 +84,7 @@ export class WriteTable {
     return this.#rows.keys.filter((key) => key !== undefined)
   }
 
-  /** The key of a row with a winning write; undefined for other rows. */
+  /** Returns a row's key if the row holds that key's winning write, otherwise undefined. */
   keyAt(row: number): string | undefined {
     return this.#rows.keys[row]
   }
@@ -251,7 +251,7 @@ export class WriteTable {
     return all as string[]
   }
 
-  /** Returns all writes in canonical order (valid until the next change), and the table that replaces this one. */
+  /** Returns all writes in canonical order, valid until the next change, and the table to use in place of this one. */
   inOrder(site: Site): { readonly block: WriteBlock; readonly table: WriteTable } {
     const count = this.#count
     const keys = this.#keysByRow()

@@ -49,7 +49,7 @@ export function writesOf({ single, block }: WritesDelta): { readonly key: string
   })
 }
 
-/** Reads the rest of a single-write delta. Returns the overwritten dot if that is the only removal, else 0. */
+/** Reads the rest of a single-write delta. Returns the overwritten dot, or 0 unless it is the only dot removed. */
 export function readReplaced(input: Decoder): number {
   const { reader } = input
   if (reader.byte() !== 1 || reader.byte() !== 1 || reader.byte() !== 1) return 0

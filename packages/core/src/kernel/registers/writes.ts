@@ -67,7 +67,7 @@ export function mentionsActor(dots: Iterable<number>, actor: number): boolean {
   return false
 }
 
-/** The replica id in the timestamp of a value restored by undo. It lets the original author still undo the value. */
+/** A placeholder replica id that marks a value as restored by undo, so that its original author can still undo it. */
 export const RESTORED = 'restored'
 
 /** The replica that applications see as the author of a write. */

@@ -73,7 +73,7 @@ export class ElementTable<T extends JsonValue> {
     this.#byDot?.set(dot, row)
   }
 
-  /** Replaces the dots of an element; without dots the element is removed. */
+  /** Replaces an element's dots. Removes the element if `dots` is empty. */
   setDots(row: number, dots: readonly number[]): void {
     if (this.#byDot !== undefined) {
       for (const dot of this.dotsOf(row)) this.#byDot.delete(dot)
@@ -88,7 +88,7 @@ export class ElementTable<T extends JsonValue> {
     this.#free.push(row)
   }
 
-  /** Every element with each of its dots, ordered by dot. */
+  /** Returns all (element, dot) pairs, sorted by dot. */
   additions(order: (a: number, b: number) => number): Additions<T> {
     const elems: T[] = []
     const dots: number[] = []

@@ -52,7 +52,7 @@ export abstract class GrowingSet<T extends JsonValue> extends Container {
     return this.values()
   }
 
-  /** Calls a function for each element that the set has when the call begins. */
+  /** Calls `visit` for each element. Changes to the set during the call do not affect the iteration. */
   forEach(visit: (elem: T) => void): void {
     new Set(this).forEach(visit)
   }

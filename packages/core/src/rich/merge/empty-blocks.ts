@@ -10,8 +10,8 @@ export const typeHistory = (units: string): Attributes | undefined =>
   /^\n+$/.test(units) ? { empty: true } : undefined
 
 /**
- * Whether `younger` covers an empty block that its author had not seen. An author who had seen the block would have
- * removed its format, `older`.
+ * Whether the format `younger` covers an empty block that was inserted concurrently. If the author of `younger` had
+ * seen the block, they would have removed the block's own format, `older`.
  */
 export const overlooks = (younger: Format, older: Format | undefined): boolean =>
   older?.history?.empty === true && younger.from < older.from && younger.to >= older.to

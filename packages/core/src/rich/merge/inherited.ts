@@ -13,7 +13,7 @@ const inherits = ({ history }: Value, name: string): boolean =>
 export const hasSameAttribute = (a: Value, b: Value, name: string): boolean =>
   isSameJson(membersOf(a.value)[name], membersOf(b.value)[name] ?? null)
 
-/** Whether `older` is the format that set one of the attributes that `newer` inherits. */
+/** Whether `newer` inherits an attribute that was originally set by `older`. */
 export const isSource = (older: Value, newer: Value, inherited: readonly string[]): boolean =>
   inherited.some((name) => !inherits(older, name) && hasSameAttribute(older, newer, name))
 

@@ -87,7 +87,7 @@ export function mergeContent(older: InlineContent, newer: InlineContent): Inline
   const inNewer = new Set(newer.tokens.map(idOf))
   const inOlder = new Map(older.tokens.map((token) => [idOf(token), token]))
   const [fromOlder, fromNewer] = [insertions(older, newer, inNewer), insertions(newer, older, inOlder)]
-  // Order concurrent insertions independently of who wrote last, and keep a word being typed in one piece.
+  // Order concurrent insertions by author instead of by write time, without splitting a word that is being typed.
   const behind = (token?: Token): Token[] => {
     const rank = ([first]: Token[]): string => (!first || first.author === token?.author ? '' : first.author)
     const [a = [], b = []] = [fromOlder, fromNewer].map((inserted) => inserted.get(token && idOf(token)))

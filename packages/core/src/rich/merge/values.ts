@@ -33,7 +33,7 @@ export function mergeValues(older: Value | undefined, newer: Value): Value {
 const valueAt = (name: string, formats: readonly Format[], unit: number): Value =>
   formats.filter(({ from, to }) => from <= unit && to > unit).reduce(mergeValues, { name, value: null })
 
-/** Returns the attributes that the whole range already has. Marks with an id never inherit attributes. */
+/** Returns the names of the wanted attributes that the whole range already has. Marks with an id yield none. */
 export function unchangedAttributes(wanted: Wanted, present: readonly Format[]): string[] {
   const names = Object.keys(membersOf(wanted.value))
   if (names.length === 0 || names.includes('id')) return []

@@ -25,7 +25,7 @@ export function acceptedValue(present: Value, was: Value, wanted: JsonValue): Js
 export const headJson = ({ type, attrs = {} }: NodeHead): JsonValue => ({ type, attrs })
 
 export function acceptedHead(present: NodeHead, was: Value, wanted: NodeHead): Required<NodeHead> {
-  // If the block has since changed to an unrelated type, its attributes do not apply to the suggested type.
+  // If the block now has neither its original nor the suggested type, discard its current attributes.
   const isThirdType = new Set([present.type, membersOf(was).type, wanted.type]).size === 3
   return acceptedValue(
     headJson(present),

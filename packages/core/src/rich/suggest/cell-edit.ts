@@ -46,7 +46,7 @@ function resizedAxis(before: readonly Block[], after: readonly Block[]): Axis | 
   const [axis, another] = gridsIn(after).flatMap(({ id, size, isWhole }) => {
     const former = grids.get(id)
     if (!former || !isWhole) return []
-    // Ignore growth if merged cells cover a whole row: rejecting would normalize the table and drop that row.
+    // Ignore growth if merged cells cover a whole row, because rejecting the suggestion would also drop that row.
     const mayGrow = former.rows.length === former.size[ROWS]
     return ([ROWS, COLUMNS] as const).filter((i) => size[i] < former.size[i] || (mayGrow && size[i] > former.size[i]))
   })

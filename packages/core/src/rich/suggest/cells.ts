@@ -47,7 +47,7 @@ function followsMovedBlock(
   return typeof table?.ref !== 'string' && previous !== undefined && own.at(previous, isMove) !== undefined
 }
 
-/** Whether a pending suggestion moves blocks into or out of the table. That move would omit the `added` cells. */
+/** Whether this user has suggested moving blocks into or out of the table. The move would miss the `added` cells. */
 function isTableReplaced(own: OwnFormatting, added: readonly Block[]): boolean {
   const containers = new Set(added.flatMap(({ inside }) => inside.filter(isTable).map(({ ref }) => ref)))
   return own.blocksToMove().some(({ block, inside }) => {

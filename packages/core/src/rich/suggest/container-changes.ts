@@ -17,7 +17,7 @@ import { withBorder } from './ranges.ts'
 import type { ContainerChange, SuggestionValue } from './stored.ts'
 import type { SurroundedBlock } from './types.ts'
 
-/** Older releases ignore `changes`, and move the block into the containers in `inside` instead. */
+/** A block with container changes. Older releases ignore `changes` and move the block into `inside` instead. */
 interface ChangedBlock extends SurroundedBlock {
   readonly changes: readonly ContainerChange[]
 }

@@ -1,4 +1,4 @@
-/** Carries suggestions from copied text to pasted text. Each text is given as a list of stored indices. */
+/** Copies suggestions along with pasted text. Source and destination are lists of indices in the stored text. */
 import { MARKER } from '../blocks.ts'
 import { INSERTED, STRUCK } from '../names.ts'
 import type { RichText } from '../rich-text.ts'

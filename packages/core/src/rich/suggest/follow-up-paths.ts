@@ -70,7 +70,7 @@ export function destinationsOf(
   return hasOneParentEach(destinations.flatMap((each) => (each ? [each.accepted] : []))) ? destinations : undefined
 }
 
-/** Returns a function that assigns a new id to each container whose type or parent differs from the editor's. */
+/** Returns a function that gives a container a new id if its type or parent differs from what the editor shows. */
 function renewing(own: OwnFormatting): (destination: Destination) => Destination {
   const ids = new Map<string, string>()
   return (destination) => {
@@ -145,7 +145,7 @@ function addsCellToIncompleteTable(own: OwnFormatting, path: Path, shared: numbe
   })
 }
 
-/** Where `path` shares containers with another block, substitutes the containers suggested for that block. */
+/** Replaces the containers that `path` shares with another block by those suggested for that block. */
 function translated({ shown: from, accepted: to }: Destination, path: Path): Path {
   const depth = sharedDepth(from, path)
   if (depth <= sharedDepth(from, to)) return path

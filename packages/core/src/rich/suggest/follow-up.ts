@@ -99,8 +99,8 @@ function mergedHead(
 }
 
 /**
- * Withdraws a suggestion if an edit repeats it, which means that a toggle such as bold, heading or list was used twice.
- * For any other edit, writes nothing and returns false.
+ * Withdraws a suggestion if an edit repeats it, as when the user toggles bold, a heading or a list twice. For any other
+ * edit, writes nothing and returns false.
  */
 export function withdrawRepeated(
   writers: Writers,

@@ -169,7 +169,7 @@ function suggestText(
   return { caret: position + units.length, hidden }
 }
 
-/** Suggests inserting or deleting whole blocks, by extending the range to an adjacent block as an anchor. */
+/** Suggests inserting or deleting whole blocks. Extends the range to an adjacent block, which anchors the edit. */
 function besideOther(
   writers: Writers,
   [first, end]: readonly [number, number],

@@ -97,7 +97,7 @@ export class StoredSuggestions {
     return (name) => rangesOf(keys.get(name)?.flatMap((key) => this.index.formats.get(key) ?? []) ?? [])
   }
 
-  /** Returns the suggested insertions and deletions that touch a range. Their extent beyond it may be truncated. */
+  /** Returns the suggested insertions and deletions that touch a range. Parts outside the range may be missing. */
   textAround({ start, end }: Range): StoredPart[] {
     const near = this.index.formats.over(start - 1, end + 1)
     return this.parts(near.filter(({ name }) => name[0] === INSERTED || name[0] === STRUCK))
@@ -108,7 +108,7 @@ export class StoredSuggestions {
     for (const { start: from, end: to } of ranges) this.writer.add({ name, value: null, from, to })
   }
 
-  /** Like `clear`, for text that is kept. If another user deletes it concurrently, either user's undo restores it. */
+  /** Like `clear`, for text that stays. If another user deletes the text concurrently, either user can undo that. */
   keep(name: string, ranges: readonly Range[]): void {
     const { text } = this.text.parts
     const { inverses } = text[$.place].site

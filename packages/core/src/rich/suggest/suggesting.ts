@@ -35,7 +35,7 @@ export class Suggesting {
   readonly #stored: StoredSuggestions
   readonly #author: SuggestionValue
   readonly #own: OwnFormatting
-  /** Converts the positions that public methods accept to the stored indices that private methods use. */
+  /** Converts display positions, used by public methods, to stored indices, used by private methods. */
   readonly #positions: Positions
   /** Returns a suggestion id for formatting, or for text that is not next to one of this user's suggestions. */
   readonly #newId: () => string
@@ -262,7 +262,7 @@ export class Suggesting {
     return { id: this.#newId(), value: this.#author }
   }
 
-  /** Whether part of a range was cleared from a suggestion. Clearing is permanent, so a new id is needed there. */
+  /** Whether a suggestion has been resolved in part of a range. That is permanent, so new edits there need a new id. */
   #isSettled(suggestion: string, start: number, end: number): boolean {
     const here = this.#stored.index.formats.over(start, end)
     return here.some(({ name, value, from, to }) => name === suggestion && value === null && from <= end && to >= start)

@@ -139,7 +139,7 @@ export class Suggestions {
     const blocks = block || mayBeLoose ? index.blocks() : []
     const retyped = block && retypedBy(blocks, ranges)
     for (const [i, { from, isLoose }] of blocks.entries()) {
-      // Rewriting a deleted block restores its start marker. Without one, its deletion format fixes its container.
+      // Rewrite a deleted block to restore its start marker. Until then, its deletion format determines its container.
       if (retyped ? retyped.has(from) : isLoose && covers(ranges, from - 1))
         text.replace(
           i,
@@ -224,7 +224,7 @@ function piecesOf(text: Text, spans: readonly Span[], range: Range): Piece[] {
   const pieces: Piece[] = []
   for (const { from, to, at } of spans) {
     const [start, end] = [Math.max(range.start, from - Math.min(at, 1)), Math.min(range.end, to)]
-    // A suggestion for the first block may cover only its implicit start marker, and so be empty.
+    // Allow an empty range for a suggestion that covers only the first block's implicit start marker.
     if (start > end || (start === end && range.start !== from - 1)) continue
     const last = pieces.at(-1)?.to === start - from + at ? pieces.pop() : undefined
     const units = (start < from ? MARKER : '') + text.slice(Math.max(start, from), end)

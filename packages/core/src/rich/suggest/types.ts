@@ -24,7 +24,7 @@ export interface Replaced {
   readonly hidden?: { readonly from: number; readonly to: number }
   /** The sorted indices of the blocks that the editor removed, but that remain in the text. */
   readonly hiddenBlocks?: readonly number[]
-  /** Whether the edit was split into pieces. If so, `caret` is `caretAfter` as an index in the stored text. */
+  /** Whether the edit was split into pieces. If so, `caret` is the stored index that corresponds to `caretAfter`. */
   readonly isDivided?: boolean
   /** If the edit was refused, the reason to show to the user. */
   readonly refused?: string

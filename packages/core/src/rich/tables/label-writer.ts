@@ -30,8 +30,8 @@ export function writeLabels(map: OrMap, grid: Grid, former?: Label): Label {
   const known = new Set((former ?? lines).flat())
   for (const line of lines.flat()) {
     const key = deletedKey(grid, line)
-    // Set the deleted flag of a new row or column, then clear it. Undo sets the flag again, which also hides any empty
-    // cells that other users added.
+    // Set and then clear the deleted flag of a new row or column, so that undo sets it again. Undo then also hides any
+    // empty cells that other users have added.
     if (!known.has(line)) update(map, key, true)
     if (map.getLww(key)) map.setLww(key, false)
   }
@@ -60,7 +60,7 @@ export function chooseLabel(map: OrMap, cell: Wrapper, label: Label): void {
   update(map, chosenKey(cell), label)
 }
 
-/** Sets a key unless all its values equal `value`. Creating a key is not undoable, as other users may rely on it. */
+/** Sets a key, unless all its writes already equal `value`. Undo never removes the key: others may rely on it. */
 function update(map: OrMap, key: string, value: JsonValue): void {
   const writes = map.writes(key)
   if (writes.length === 0) unrecorded(map, () => map.setLww(key, value))

@@ -16,7 +16,7 @@ export type Label = ByAxis<Names>
 export const LABELLED = '/tables'
 
 export const labelKey = ({ ref }: Wrapper): string => `${ref}/at`
-/** The key for a cell's area after its last merge or split. No other edit writes it, so undo can revert it. */
+/** Returns the key of a cell's area. Only merges and splits write this key, so that undo can revert them. */
 export const chosenKey = ({ ref }: Wrapper): string => `${ref}/chosen`
 export const rankKey = ({ id }: Grid, line: string): string => `${id}/${line}`
 export const deletedKey = ({ id }: Pick<Grid, 'id'>, line: string): string => `${id}/${line}/deleted`

@@ -67,7 +67,7 @@ function withShownWidths(cell: Cell, columns: Names, shown: ReadonlyMap<string, 
   return { ...cell, wrapper: { ...cell.wrapper, attrs: kept.some(Boolean) ? { ...attrs, colwidth: kept } : attrs } }
 }
 
-/** Returns a cell's row and column ids. If a split left it in a deleted row or column, uses a surviving one. */
+/** Returns a cell's row and column ids. If a split left the cell in a deleted row or column, picks a live one. */
 function liveLabel(map: OrMap, cell: Cell, isLive: IsLive): Label | undefined {
   const label = labelOf(map, cell)
   if (!label) return undefined

@@ -51,7 +51,7 @@ function withContentOf(owner: Cell, members: readonly Claim[]): Cell {
   return blocks.length > 0 ? { ...owner, blocks } : owner
 }
 
-/** Maps grid positions to cells. A merged cell grows over inserted rows and columns, up to a non-empty cell. */
+/** Maps grid positions to cells. A merged cell extends over inserted rows and columns but stops at non-empty cells. */
 export function placeCells(claims: readonly Claim[]): Map<number, Cell> {
   const cells = joined(claims)
   const places = new Map(cells.filter((cell) => !isEmpty(cell)).map((cell) => [placeOf(...cell.start), cell]))

@@ -14,7 +14,7 @@ export function settleTables(text: StoredBlocks): void {
   unrecorded(text.parts.containers, () => storeArrangement(text))
 }
 
-/** Like `settleTables`, but as part of the undo step. Used after an edit that changed only row and column ids. */
+/** Like `settleTables`, but undoable. Call after an edit that changes only row and column ids. */
 export function storeArrangement(text: StoredBlocks): void {
   const { containers } = text.parts
   const wanted = arrangementOf(text)
