@@ -6,7 +6,7 @@ import { attached } from './editor/attachment.ts'
 
 type Selected = Pick<Selection, 'from' | 'to'> & Partial<Pick<Selection, 'ranges'>>
 
-/** Where a selection begins and ends in each text block, in ascending order. */
+/** Returns the selection's start and end positions within each text block, in ascending order. */
 function endsInText(doc: Node, selection: Selected): number[] {
   const ends: number[] = []
   for (const { from, to } of selection.ranges?.map(({ $from, $to }) => ({ from: $from.pos, to: $to.pos })) ?? [

@@ -102,8 +102,8 @@ export function suggestionsPlugin<R>(
 }
 
 /**
- * Renders a just-suggested edit now; otherwise it looks like a direct edit until the next microtask. Call this between
- * two commands in the same task, so that the second sees the stored text. Do not call it during a view update.
+ * Renders a new suggestion immediately; otherwise it looks like a direct edit until the next microtask. Call this
+ * between two commands in one task, so that the second sees the stored text. Do not call it during a view update.
  */
 export function flushSuggestion(view: EditorView): void {
   attached.get(view)?.show()

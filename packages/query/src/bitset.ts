@@ -91,7 +91,7 @@ export class Bitset {
     return this
   }
 
-  /** Removes the numbers of the other set. */
+  /** Removes every number that is also in `other`. */
   subtract(other: Bitset): this {
     const [own, others] = [this.#words, other.#words]
     const count = Math.min(own.length, others.length)

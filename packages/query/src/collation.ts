@@ -9,7 +9,7 @@ const FALLBACK_LOCALE = 'en'
 export class Collation {
   readonly #collator: Intl.Collator
 
-  /** Digits compare as numbers unless the tag has `-u-kn-false`. Throws `QUERY_INVALID`. */
+  /** Sorts digits numerically unless `locale` has `-u-kn-false`. Throws `QUERY_INVALID` for an invalid locale. */
   constructor(locale: string) {
     try {
       const numeric = !/-kn-false\b/i.test(locale)

@@ -15,7 +15,7 @@ export function evaluate(expression: Expression, part: Part, among: Bitset, look
       return expression.parts.reduce((found, inner) => within(inner, found), among)
     case 'or':
       return expression.parts.reduce(
-        // Entries that already match need not be read again.
+        // Skip entries that an earlier operand has already matched.
         (found, inner) => found.unite(within(inner, among.copy().subtract(found))),
         among.empty(),
       )

@@ -8,7 +8,7 @@ export type Expression =
   | { readonly type: 'words'; readonly words: readonly string[] }
   /** Matches entries that contain a word with this prefix. */
   | { readonly type: 'prefix'; readonly prefix: string }
-  /** Matches entries that contain this text, ignoring case, and each of its words as a whole word. */
+  /** Matches entries that contain this phrase, ignoring case. Each of its words must occur as a whole word. */
   | { readonly type: 'phrase'; readonly words: readonly string[]; readonly text: string }
   /** Matches entries whose field has a value in one of these ranges. */
   | { readonly type: 'field'; readonly field: string; readonly ranges: readonly KeyRange[] }

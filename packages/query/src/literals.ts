@@ -110,13 +110,13 @@ function comparedWith(operator: Operator, text: string, isQuoted: boolean): read
   return month.test(text) ? [dates, texts] : [dates]
 }
 
-/** `>2026-01-02` starts with the next day. */
+/** Returns the key range for `>` or `>=` on a date. `>2026-01-02` starts on the following day. */
 function datesAbove({ from, after, isSpan }: Instants, inclusive: boolean): KeyRange {
   const key = inclusive || !isSpan ? from : after
   return { min: { key, inclusive: inclusive || isSpan }, max: DATES_END }
 }
 
-/** `<=2026-01-02` includes the whole day. */
+/** Returns the key range for `<` or `<=` on a date. `<=2026-01-02` includes that whole day. */
 function datesBelow({ from, after, isSpan }: Instants, inclusive: boolean): KeyRange {
   return { min: DATES_BEGIN, max: { key: inclusive ? after : from, inclusive: inclusive && !isSpan } }
 }
@@ -127,7 +127,7 @@ const DATES_END = { key: AFTER_DATES, inclusive: false }
 const TEXTS_BEGIN = { key: 't', inclusive: true }
 const TEXTS_END = { key: AFTER_TEXTS, inclusive: false }
 
-/** `[a TO b]` or `a..b`: includes both bounds; `*` is an open end. */
+/** Parses the bounds of an inclusive range, `[a TO b]` or `a..b`. A bound of `*` leaves that end open. */
 function boundsOf(text: string): readonly [string, string] | undefined {
   const [, from, to] = /^\[\s*(\S+)\s+TO\s+(\S+)\s*\]$/.exec(text) ?? /^([^.\s]\S*?)\.\.(\S*[^.\s])$/.exec(text) ?? []
   return from === undefined || to === undefined ? undefined : [from, to]

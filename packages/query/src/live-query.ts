@@ -69,7 +69,7 @@ export class LiveQuery<Fields extends object = EntryFields> {
     return this.#matches.keys()
   }
 
-  /** The fields of an entry, if it matches. */
+  /** Returns an entry's fields, or undefined if the entry does not match the query. */
   get(id: string): Fields | undefined {
     return this.#matches.get(id)?.item.fields as Fields | undefined
   }

@@ -6,7 +6,7 @@ import type { Expression } from './expression.ts'
 import type { QueryLimits } from './limits.ts'
 import type { Part } from './part.ts'
 
-/** The number of searched characters that count as one field read towards the scan limit. */
+/** For the scan limit, searching this many characters costs the same as reading one field. */
 const LOOK_UNITS = 32
 
 export class Looks {

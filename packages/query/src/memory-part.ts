@@ -70,7 +70,7 @@ export class MemoryPart implements Part {
     return true
   }
 
-  /** Builds the indexes, unless they exist. Building them at once is several times faster than entry by entry. */
+  /** Builds the indexes if necessary. A bulk build is several times faster than indexing entries one by one. */
   build(): void {
     if (this.#isBuilt) return
     this.#isBuilt = true

@@ -18,7 +18,7 @@ const SHARED_TEXTS_MAX = 65_536
 /** The position after which a walk starts. */
 export interface IndexPlace {
   readonly key: IndexKey
-  /** Compares the position with an entry of the same key: negative if it comes before the entry. */
+  /** Breaks a tie between equal keys. Returns a negative number if this position comes before `entry`. */
   readonly compare: (entry: number) => number
 }
 
@@ -78,7 +78,7 @@ export class OrderedIndex {
     if (block.keys.length === 0) this.#blocks.splice(at, 1)
   }
 
-  /** Adds the entries of a range to a set. */
+  /** Adds every entry that has a key in the range to `into`. */
   collect({ min, max }: KeyRange, into: Bitset): void {
     const [from, within] = min === undefined ? [0, 0] : this.#find((key) => isBefore(key, min))
     for (let at = from; at < this.#blocks.length; at += 1) {

@@ -83,7 +83,7 @@ class Parser {
     return { type: 'not', part: this.#deeper(() => this.#not()) }
   }
 
-  /** Consumes a minus directly before a quotation mark or parenthesis; before a word it belongs to the word's token. */
+  /** Consumes a `-` that directly precedes a quote or parenthesis. A `-` before a word is part of that token. */
   #takesMinus(): boolean {
     const { type, text } = this.#next
     const after = this.#tokens[this.#at + 1]

@@ -40,7 +40,7 @@ export interface Part {
   collectWord(word: string, into: Bitset): void
   collectPrefix(prefix: string, into: Bitset): void
   collectIds(range: KeyRange, into: Bitset): void
-  /** Returns false if the field has no index. */
+  /** Adds the entries whose field value is in `ranges` to `into`. Returns false if the field has no index. */
   collectField(field: string, ranges: readonly KeyRange[], into: Bitset): boolean
   /** Adds the entries that have the field to `into`. Returns false if no index supports this. */
   collectExisting(field: string, into: Bitset): boolean

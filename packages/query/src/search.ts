@@ -9,7 +9,7 @@ import { Looks } from './looks.ts'
 import { mergeSorted } from './merge.ts'
 import type { Match, Order, Part, WalkOptions } from './part.ts'
 
-/** Up to this number of matches it is faster to sort them than to walk an index until the page is full. */
+/** The maximum number of matches for which sorting is faster than walking an index to fill a page. */
 const SORTED_MAX = 4_096
 
 /** A separately indexed part of a table, with the table's name. */

@@ -45,7 +45,7 @@ export interface TablePage<Fields extends object = EntryFields> {
 export interface Table<Fields extends object = EntryFields> {
   readonly size: number
   get(id: string): Fields | undefined
-  /** Adds or replaces an entry. The table keeps the object, so it must not change afterwards. */
+  /** Adds or replaces an entry. `fields` is not copied, so do not modify it afterwards. */
   set(id: string, fields: Fields): void
   /** Deletes an entry. Returns whether it existed. */
   delete(id: string): boolean

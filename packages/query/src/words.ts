@@ -6,7 +6,7 @@ import type { QueryLimits } from './limits.ts'
 type WordLimits = Pick<QueryLimits, 'valueWordsMax' | 'entryWordsMax' | 'wordUnitsMax'>
 
 const runs = /[\p{L}\p{N}\p{M}]+/gu
-/** Most text is ASCII, which is split much faster. */
+/** Detects text that cannot use the much faster ASCII-only word pattern. */
 const beyondAscii = /[^ -~]/
 const asciiRuns = /[a-z0-9]+/g
 

@@ -75,7 +75,7 @@ const PURGE_MS = 3_600_000
 /** How often the server checks whether a scan for unused files is due. */
 const SEARCH_MS = 600_000
 
-/** Throws `StoreError`: `STORE_UNFINISHED` if a migration into the store was interrupted. */
+/** Starts the backend. Throws a `STORE_UNFINISHED` `StoreError` if a migration into the store was interrupted. */
 export async function openBackend(options: BackendOptions): Promise<Backend> {
   const started = new Resources()
   try {

@@ -126,7 +126,7 @@ const table: Readonly<Record<ServerErrorCode, ErrorEntry>> = { ...httpErrors, ..
 export const ServerError: RefusalClass<'ServerError', ServerErrorCode> = refusalClass('ServerError', table)
 export type ServerError = InstanceType<typeof ServerError>
 
-/** All codes with status, title and advice, for the documentation and its test. */
+/** Returns the status, title and advice of every error code. Used by the documentation and its test. */
 export function errorTable(): Readonly<Record<ServerErrorCode, ErrorEntry>> {
   return table
 }

@@ -13,7 +13,7 @@ export interface Piece {
 
 const MARKS: Readonly<Record<string, string>> = { strong: '**', em: '*', strike: '~~', strikethrough: '~~' }
 
-/** @param hasLines whether the block can have several lines. */
+/** Splits inline content into pieces. `hasLines` is true if the block can have several lines. */
 export function piecesOf(content: readonly RichNode[], hasLines: boolean): Piece[] {
   const pieces = joined(withGaps(content).flatMap((node) => split(node, hasLines)))
   while (isSpace(pieces.at(-1))) pieces.pop()
@@ -66,7 +66,7 @@ export function textOf({ type, text, attrs, content }: RichNode): string {
   return typeof label === 'string' ? label : ''
 }
 
-/** Replaces each unknown leaf that has no text with a space where it separates two words, and drops it elsewhere. */
+/** Drops unknown leaf nodes that have no text. If such a node separates two words, a space replaces it. */
 function withGaps(content: readonly RichNode[]): RichNode[] {
   const nodes: RichNode[] = []
   let before = ''

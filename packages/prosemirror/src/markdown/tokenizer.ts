@@ -4,7 +4,7 @@ import Markdown, { type MarkdownIt, type Token } from 'markdown-it'
 
 export const tokenizer: MarkdownIt = createTokenizer(100)
 
-/** Also turns bare URLs into links. They need a scheme or `www.`, since `README.md` is a valid domain too. */
+/** A tokenizer that links bare URLs. Requires a scheme or `www.`, since `README.md` is a valid domain too. */
 export const linkingTokenizer: MarkdownIt = createTokenizer(100).set({ linkify: true })
 linkingTokenizer.normalizeLinkText = (url) => url
 linkingTokenizer.linkify.add('//', null).add('www.', {
@@ -27,7 +27,7 @@ function createTokenizer(maxNesting: number): MarkdownIt {
   return created
 }
 
-/** Throws `CORE_LIMIT_EXCEEDED` at the depth where `markdown-it` would drop the rest of the text. */
+/** Parses Markdown. Throws `CORE_LIMIT_EXCEEDED` if nesting is so deep that `markdown-it` would drop text. */
 export function tokenize(markdown: string, parser: MarkdownIt = tokenizer): Token[] {
   const tokens = parser.parse(markdown, {})
   if (tokens.some(({ level }) => level >= parser.options.maxNesting - 1)) {

@@ -17,7 +17,7 @@ interface Former {
   readonly marker: string
 }
 
-/** @param grids receives the grid of each table that is written, in order. */
+/** Serializes a document to Markdown. Appends each table's grid to `grids`, in document order. */
 export function documentMarkdown(nodes: readonly RichNode[], grids: Grid[]): string {
   const blocks = blocksMarkdown(nodes, grids)
   return blocks.length === 0 ? '' : `${blocks.join('\n\n')}\n`
@@ -122,7 +122,7 @@ function item(blocks: readonly string[]): string {
 
 const DELIMITERS = { none: '---', left: ':---', center: ':---:', right: '---:' }
 
-/** Serializes a table. The first row becomes the header, which Markdown requires, and sets the alignment. */
+/** Serializes a table. Markdown requires a header, so the first row is used. That row also sets column alignment. */
 function table(rows: readonly RichNode[], grids: Grid[]): string {
   const grid = gridOf(rows.map(({ content = [] }) => (isText(content) ? [{ type: 'table_cell', content }] : content)))
   const [head = []] = grid

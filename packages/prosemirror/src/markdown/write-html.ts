@@ -24,7 +24,7 @@ function tablesIn(tokens: readonly Token[]): Token[][] {
 const indexesOf = (tokens: readonly Token[], pattern: RegExp): number[] =>
   tokens.flatMap(({ type }, i) => (pattern.test(type) ? [i] : []))
 
-/** Sets the attributes of the cells. Returns the tokens to leave out. */
+/** Copies cell attributes from `grid` to a table's tokens. Returns the tokens to omit from the HTML. */
 function restoreCells(table: readonly Token[], grid: Grid): Token[] {
   const slots = grid.flat()
   // A cell cannot span from `thead` into `tbody`.

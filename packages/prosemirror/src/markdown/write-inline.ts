@@ -93,7 +93,7 @@ function separate(tokens: readonly Token[]): void {
   }
 }
 
-/** Escapes characters that would disable a delimiter. Returns true if any were escaped, so another pass is needed. */
+/** Escapes characters that would disable a delimiter. Returns true if it escaped any; the caller must then repeat. */
 function escapeNeighbours(tokens: readonly Token[]): boolean {
   let isChanged = false
   for (const [i, token] of tokens.entries()) {

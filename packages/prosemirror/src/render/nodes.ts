@@ -4,7 +4,7 @@ import { inlineNodeOf, nodeOfHead } from '@joinery/core/internal'
 import { Fragment, Mark, type Node, type NodeType, type Schema } from 'prosemirror-model'
 import { EMBED } from '../layout/units.ts'
 
-/** An empty node; undefined if the schema lacks its type or refuses its attributes. */
+/** Creates an empty node. Returns undefined if the schema lacks the type or rejects the attributes. */
 export const emptyNode = (schema: Schema, head: NodeHead): Node | undefined => withMarkup(schema, nodeOfHead(head))
 
 function withMarkup(schema: Schema, { type, attrs, marks }: RichNode): Node | undefined {

@@ -98,7 +98,7 @@ function patchText(tr: Transform, at: number, old: Fragment, next: Fragment): vo
   patchMarks(tr, at, tr.doc.resolve(at).parent.content, next)
 }
 
-/** Updates the marks and inline nodes of content whose text is already right. */
+/** Updates marks and inline nodes to match `next`. `old` and `next` must already have the same text. */
 function patchMarks(tr: Transform, at: number, old: Fragment, next: Fragment): void {
   next.forEach((child, offset) => {
     old.cut(offset, offset + child.nodeSize).forEach((node, inner) => {

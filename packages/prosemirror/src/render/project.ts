@@ -16,7 +16,7 @@ export const DEPTH_MAX = 200
 export interface Projection {
   readonly doc: Node
   readonly starts: readonly LeafStart[]
-  /** False if the top node had no room for the last blocks. */
+  /** False if trailing blocks were omitted because the top node could not accept them. */
   readonly isComplete: boolean
 }
 
@@ -28,7 +28,7 @@ export function project(top: Node, blocks: readonly Block[], match: ContentMatch
   return { ...projector.finish(), isComplete }
 }
 
-/** Turns a block back into a container. Lacking a schema, `set()` stores image-only containers as text blocks. */
+/** Restores an image-only container. `set()` has no schema, so it stores such containers as text blocks. */
 export function outsideOwnContainer(schema: Schema, block: Block): Block {
   const { type, attrs = {}, inside, runs } = block
   const known = schema.nodes[type]

@@ -17,7 +17,7 @@ export interface Update {
   readonly starts: readonly LeafStart[]
 }
 
-/** Adds the steps of an update, and returns the layout of the result. */
+/** Adds an update's steps to `tr`, and returns the resulting layout. */
 export function applyUpdate(tr: Transform, layout: Layout, update: Update): Layout {
   const { from, old, content, leaves, starts } = withTrailingFiller(layout, update)
   for (const step of patch(tr.doc, from, old, content)) tr.step(step)
@@ -48,7 +48,7 @@ export function updateAll({ doc, leafCount }: Layout, text: BlockView): Update {
   return { from: 0, old: doc.content, content: next.content, leaves: { first: 0, end: leafCount }, starts }
 }
 
-/** The update for a block that has stayed in its container; undefined if it may affect other nodes. */
+/** Returns the update for a block whose container is unchanged, or undefined if other nodes may be affected. */
 export function updateLeaf(layout: Layout, index: number, block: Block): Update | undefined {
   const first = layout.leafOf(index)
   const [old, next] = [leafOf(layout.doc, first), singleLeaf(layout.doc.type.schema, block)]

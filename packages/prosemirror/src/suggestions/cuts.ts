@@ -9,7 +9,7 @@ import type { Lineage } from '../write/plan.ts'
 
 type Offsets = readonly [present: number, wanted: number]
 
-/** Returns matching positions before and after an edit. `layout` and `present` (replaced blocks) are pre-edit. */
+/** Pairs positions before and after an edit. `layout` is the old layout; `present` holds the replaced blocks. */
 export function cutsOf(edit: Edit, layout: Layout, present: readonly Block[], edited: Replacement & Lineage): Cut[] {
   const beside = besideSteps(edit, layout, edited)
   const followed = new Set(beside.map((cut) => cut.present.block))

@@ -134,7 +134,7 @@ function elementFor(schema: Schema, { kind, mark = '', value = null }: Suggested
     // Do not preview links, which would be clickable.
     return typeof name === 'string' && name !== 'a' ? { nodeName: name } : {}
   } catch {
-    // The schema rejects the suggested attributes: the suggestion is shown without a preview.
+    // Show the suggestion without a preview, because the schema rejects its attributes.
     return {}
   }
 }

@@ -7,7 +7,7 @@ import type { Binding } from '../binding.ts'
 import { countLeaves } from '../layout/leaves.ts'
 import type { Edit } from '../write/edit.ts'
 
-/** Call before suggesting an edit, and the returned check afterwards. The check returns a refusal reason, if any. */
+/** Call before suggesting an edit. Returns a function to call afterwards, which returns any reason for refusal. */
 export function guard(text: RichText, { doc, steps }: Edit, { layout }: Binding): () => string | undefined {
   const { schema } = doc.type
   const changesBlockCount = countLeaves(doc) !== layout.leafCount

@@ -12,7 +12,7 @@ interface Suggested {
   readonly binding: Binding
   /** The caret's position in the text; undefined if the editor's selection is already correct. */
   readonly caret: number | undefined
-  /** Why the edit cannot be suggested. The caller has to roll back what was written. */
+  /** The reason why the edit cannot be suggested. If set, the caller must roll back the write. */
   readonly refused: string | undefined
 }
 

@@ -80,7 +80,7 @@ export class Containers {
     return inside
   }
 
-  /** Appends a container. Since it can have only one parent, it is copied when used under a second one. */
+  /** Appends a container to `inside`. A container has only one parent, so reusing it under another makes a copy. */
   #add(inside: Wrapper[], wrapper: Wrapper): void {
     const byParent = this.#wanted.get(wrapper.ref) ?? new Map<Wrapper | undefined, Wrapper>()
     const wanted = byParent.get(inside.at(-1)) ?? (byParent.size === 0 ? wrapper : { ...wrapper, ref: {} })

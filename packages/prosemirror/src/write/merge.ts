@@ -46,7 +46,7 @@ function mergeMarks(stored: Attributes, before: Attributes, after: Attributes): 
   ])
 }
 
-/** Merges a node's type and attributes. Also stores unset attributes that a plugin has filled in, such as ids. */
+/** Merges a node's type and attributes. Includes values that a plugin assigned to unset attributes, such as ids. */
 export function mergeHead(stored: NodeHead, before: Node, after: Node): NodeHead {
   const [old, next] = [headOf(before), headOf(after)]
   const isKnown = nodeOfHead(stored).type in after.type.schema.nodes

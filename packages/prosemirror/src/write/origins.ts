@@ -136,7 +136,7 @@ export class Origins {
     }
   }
 
-  /** After Enter at the start of a list item, matches the old item to the one with the text, not the empty one. */
+  /** After Enter at the start of a list item, pairs the old item with the new item that holds its text. */
   #followPushedItem(leaf: Leaf, previous: Leaf | undefined): void {
     const { tail } = this.ofLeaf(leaf)
     if (!previous || !isEmpty(previous.node) || isEmpty(leaf.node) || this.ofLeaf(previous).head !== tail) return

@@ -23,7 +23,7 @@ export function keepsText(before: Node, edit: Edit): boolean {
   return kept.length === old.changed.length
 }
 
-/** Whether an edit changes only the types, attributes or marks of what a document contains. */
+/** Returns whether an edit changes only node types, attributes or marks. */
 export const isFormatting = (before: Node, edit: Edit): boolean =>
   before.nodeSize === edit.doc.nodeSize && before.sameMarkup(edit.doc) && keepsText(before, edit)
 

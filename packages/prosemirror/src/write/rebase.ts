@@ -37,7 +37,7 @@ export class Rebase {
   readonly tr: Transform
   /** False if a formatting step had to be left out. */
   isComplete = true
-  /** Maps from the document that the next step was made for to the document of `tr`. */
+  /** Maps positions in the next step's original document to positions in `tr.doc`. */
   #mapping: Mapping
 
   constructor(outdated: Node, present: Node, pin: Pin = [0, 0]) {

@@ -35,7 +35,7 @@ export function wordEditOf(doc: Node, { steps: [step, another] }: Edit): WordEdi
   return { deleted: between(from, to), inserted: children.map(({ text }) => text).join('') }
 }
 
-/** Returns the length of the word that an edit replaces. It is replaced whole, so concurrent edits do not mix. */
+/** Returns the length of the replaced word, if any. Words are replaced whole, so that concurrent edits do not mix. */
 export function replacedLength({ deleted, inserted }: WordEdit): number | undefined {
   return deleted !== '' && deleted !== inserted && [...deleted].every(isLetter) ? deleted.length : undefined
 }
@@ -43,7 +43,7 @@ export function replacedLength({ deleted, inserted }: WordEdit): number | undefi
 export class RetypedWords {
   /** The ids of the first letters of recently retyped words. */
   #ids: string[] = []
-  /** If the last edit deleted a word, a cursor at that position. */
+  /** A cursor at the position where the last edit deleted a word, if it deleted one. */
   #cleared: string | undefined
 
   /** Call after each edit is written. `at` is the edit's offset in the text. */

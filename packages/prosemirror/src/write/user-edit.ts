@@ -17,7 +17,7 @@ import { headOf, runOf } from './stored-form.ts'
 const lengthOf = (runs: readonly Run[]): number => runs.reduce((sum, { text }) => sum + text.length, 0)
 
 export class UserEdit {
-  /** The edit's start in the old document, if known. It shows which of two equal adjacent letters is new. */
+  /** The edit's start in the old document, if known. Disambiguates a letter typed next to an identical letter. */
   readonly position: number | undefined
   readonly #text: RichText
   readonly #comparison: Comparison
@@ -43,7 +43,7 @@ export class UserEdit {
     const { old, next, origins } = this.#comparison
     const blocks: Block[] = []
     const starts: LeafStart[] = []
-    /** The index of the last old leaf seen so far that has not moved. */
+    /** The index of the most recently visited old leaf, ignoring moved leaves. */
     let passed = old.before.at(-1)?.index ?? -1
     for (const [i, leaf] of next.changed.entries()) {
       const { head, tail, isMoved } = origins.ofLeaf(leaf)

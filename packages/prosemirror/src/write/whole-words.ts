@@ -9,7 +9,7 @@ import { isLetter, replacedLength, type WordEdit } from './retyped.ts'
 type Plan = NonNullable<PlannedWrite['plan']>
 
 interface Replacing {
-  /** Where the edit begins in the text, if that is known. */
+  /** The text offset at which the edit begins, if known. */
   readonly at: number | undefined
   readonly word: WordEdit | undefined
   /** Whether the edit deleted the character at this offset in the stored text. */
@@ -17,7 +17,7 @@ interface Replacing {
 }
 
 interface WordGap extends BlockGap {
-  /** The position in the text at which a word is replaced with another. */
+  /** The text offset of the replaced word. */
   readonly wordAt?: number | undefined
 }
 

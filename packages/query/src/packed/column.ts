@@ -37,7 +37,7 @@ export class ColumnWriter {
     else known.entries.push(entry)
   }
 
-  /** @param count the number of entries in the part. */
+  /** Writes the column. `count` is the number of entries in the part. */
   write(writer: PackWriter, count: number): void {
     const values = [...this.#values.values()].sort(compareDistinct)
     const numbers = new Array<number>(count).fill(0)
@@ -85,7 +85,7 @@ export class Column {
     this.#multiple = reader.numbers()
   }
 
-  /** Undefined for an entry without the field. */
+  /** Returns an entry's value, or undefined if the entry does not have this field. */
   value(entry: number): JsonValue | undefined {
     const number = this.#numbers[entry] as number
     return number === 0 ? undefined : parsed(this.#values.at(number - 1))
@@ -101,7 +101,7 @@ export class Column {
     return number > 0 && number <= this.#keyed
   }
 
-  /** Adds the entries with the field to a set. */
+  /** Adds every entry that has this field to `into`. */
   collectAll(into: Bitset): void {
     into.addIndexesOf(this.#numbers, 1, this.#values.length + 1)
   }

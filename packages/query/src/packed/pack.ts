@@ -1,4 +1,4 @@
-/** Packs entries and their indexes into a form that opens without rebuilding anything. */
+/** Packs entries and their indexes into a format that can be loaded without reindexing. */
 import type { Entry } from '../entry.ts'
 import type { QueryLimits } from '../limits.ts'
 import { sortIds } from '../natural-order.ts'

@@ -29,7 +29,7 @@ export interface Access {
   readonly cookies: boolean
   /** Authenticates a client. Throws `HEADER_MISSING`, `UNAUTHENTICATED`, `FORBIDDEN` or `POLICY_UNAVAILABLE`. */
   admit(claim: Claim, sender: Sender): Admitted | Promise<Admitted>
-  /** Whether a client that was admitted with this key, or without one, would still be admitted. */
+  /** Whether a previously accepted key is still valid. Pass undefined for a client that connected without a key. */
   admits(key: string | undefined): boolean
   /** Calls `onChange` when the result of `admits` may have changed. Returns a function that unsubscribes. */
   watch(onChange: () => void): () => void

@@ -92,7 +92,7 @@ function tenantOf(claims: JWTPayload, { tenant, tenantClaim }: TokenOptions): st
   return named
 }
 
-/** Throws `UNAUTHENTICATED` if the claim names several tenants. */
+/** Returns the tenant name in a claim. Throws `UNAUTHENTICATED` if there is more than one. */
 function soleName(claim: string, found: unknown): unknown {
   const names = new Set([found].flat().flatMap((entry) => namesIn(claim, entry)))
   if (names.size > 1) throw refusalFor(`"${claim}" names more than one tenant`)

@@ -6,7 +6,7 @@
 import type { Store } from '@joinery/sync'
 
 const PREFIX = 'future-token/'
-/** Records are kept this much longer than needed, for servers whose clocks are behind. */
+/** Extra time for which records are kept, to allow for servers whose clocks are behind. */
 const MARGIN_MS = 60_000
 /** The number of expired records removed for each new one. Must exceed 1, so that a backlog shrinks. */
 const REMOVED_PER_RECORD = 2

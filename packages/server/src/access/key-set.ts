@@ -19,7 +19,7 @@ const PAUSE_MS_MAX = 60_000
 export interface KeySetOptions {
   readonly load: () => Promise<JSONWebKeySet>
   readonly nowMs: () => number
-  /** @param hasKeys whether earlier keys are still valid. */
+  /** Called when the keys cannot be fetched. `hasKeys` is true if cached keys are still valid. */
   readonly onFailure: (error: unknown, hasKeys: boolean) => void
 }
 

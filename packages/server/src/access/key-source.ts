@@ -57,7 +57,7 @@ export function isUrl(place: string): boolean {
   return /^https?:\/\//i.test(place)
 }
 
-/** Throws `WrongKeySet` or `KeySetUnavailable`, whose messages are safe to log. */
+/** Reads keys from a URL or file. Throws `WrongKeySet` or `KeySetUnavailable`, whose messages are safe to log. */
 export async function readKeys(place: string, closed?: AbortSignal): Promise<PublishedKeys> {
   const { text, dateMs } = isUrl(place) ? await fetchText(place, closed) : await fileText(place)
   const document = parseObject(text, place)
@@ -74,7 +74,7 @@ export async function readKeys(place: string, closed?: AbortSignal): Promise<Pub
 async function fileText(path: string): Promise<Fetched> {
   try {
     const bytes = await readFile(path)
-    // PowerShell saves UTF-16. The decoder drops a byte order mark.
+    // Detect UTF-16, which PowerShell writes, by its byte order mark. The decoder strips the mark.
     const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8'
     return { text: new TextDecoder(encoding).decode(bytes) }
   } catch (error) {

@@ -19,13 +19,13 @@ export interface SignOut {
 export interface SignOuts {
   /** Stores a sign-out durably and closes its sessions. Returns the time up to which tokens are revoked. */
   add(signOut: SignOut): Promise<number>
-  /** Whether a client is signed out. Without a token, `sinceMs` (when it authenticated) is used as issue time. */
+  /** Whether a client is signed out. If it has no token, its authentication time `sinceMs` is the issue time. */
   concerns(principal: Omit<Principal, 'node'>, sinceMs: number): boolean
-  /** Must resolve before a token is accepted, so that later sign-outs revoke it even if it is dated in the future. */
+  /** Records a future-dated token so that later sign-outs can revoke it. Await this before accepting any token. */
   recordToken?(principal: Omit<Principal, 'node'>): Promise<void>
   /** Loads sign-outs added by other servers. Reads only one small value if nothing has changed. */
   refresh(): Promise<void>
-  /** Calls back after each sign-out, until the returned function is called. */
+  /** Calls `onChange` after each sign-out. Returns a function that unsubscribes. */
   watch(onChange: () => void): () => void
 }
 

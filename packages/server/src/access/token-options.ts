@@ -14,7 +14,7 @@ export interface TokenOptions {
   readonly issuer: string
   /** The required `aud` claim. A token without `aud` must have this value in `client_id` or `azp`. */
   readonly audience: string
-  /** Audiences that are accepted as well, such as the client ids of an application's mobile versions. */
+  /** Additional accepted audiences, such as the client ids of an application's mobile apps. */
   readonly otherAudiences?: readonly string[] | undefined
   /** A fixed tenant for all tokens. If `tenantClaim` is also set, only tokens that name this tenant are accepted. */
   readonly tenant?: string | undefined

@@ -120,7 +120,7 @@ class VerifiedTokens implements Tokens {
     const { nowMs, onWarning } = this.#context
     const published = await readKeys(`${jwks}`, this.#closing.signal)
     const { issuer: found = expected, dateMs = nowMs() } = published
-    // Not an error: a service that is reached under an internal name may use that name in its discovery document.
+    // Only warn: a service reached through an internal host name may use that name in its discovery document.
     if (!isIssuer(expected, found)) {
       onWarning?.('the issuer in the discovery document differs from the configured issuer', { expected, found })
     }

@@ -13,7 +13,7 @@ export interface VersionOptions extends GetOptions {
   readonly version: number
 }
 
-/** Throws `VERSION_UNKNOWN`, `VERSION_GONE` and the errors of `readStored`. */
+/** Reads a document's value at `version`. Throws `VERSION_UNKNOWN`, `VERSION_GONE` or a `readStored` error. */
 export function readVersion(
   options: StoredReading & Pick<ServiceContext, 'hooks'>,
   caller: Caller,

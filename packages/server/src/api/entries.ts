@@ -29,7 +29,7 @@ export interface Moment {
 }
 
 export function entryAttributes(caller: Caller, op: Operation, { nowMs }: Moment): string {
-  // A deletion entry is kept forever, so it omits the user's identity, which could not be erased later.
+  // Omit the user's identity from deletion entries: they are kept forever, so it could never be erased.
   const by = op.type === 'delete' ? undefined : caller.subject
   return writeEntryAttributes({ node: caller.node, time: new Date(nowMs).toISOString(), op, by })
 }

@@ -18,7 +18,7 @@ export interface StoredReading {
 }
 
 /**
- * Throws if the document does not exist or the caller may not read it.
+ * Checks access, then calls `read`. Throws if the document does not exist or the caller may not read it.
  * @param read is retried if it returns undefined, which means that the history was compacted concurrently.
  */
 export async function readStored<Answer>(

@@ -6,7 +6,7 @@ import { ValueStream } from '../documents/value-stream.ts'
 import type { DocumentValue, ValueEvent } from '../types.ts'
 
 export interface WatchValuesOptions {
-  /** The value that the client has already. */
+  /** The document value that the client already has, if any. */
   readonly past: DocumentValue | undefined
   readonly now: DocumentValue
   readonly read: () => Promise<DocumentValue>

@@ -150,7 +150,7 @@ export class Writer {
       if (since.version < existing.head.version && since.version > 0) {
         this.#options.observer?.merged(entries.length, type)
       }
-      // A request with an idempotency key needs its own version, and a new document needs a first change.
+      // A request with a client-supplied idempotency key needs its own version. A new document needs a first change.
       const isRepeatable = request.idempotency !== undefined && request.idempotency.keptMs === undefined
       if (entries.length === 0 && (isRepeatable || loaded === undefined)) {
         entries.push(entryOf(caller, doc, { type: 'none' }, moment, () => {}))
@@ -212,8 +212,8 @@ export class Writer {
   }
 
   /**
-   * Throws `QUOTA_EXCEEDED` if the tenant is out of storage. Called before a document is changed, because a later
-   * rejection forces a reload, and again with the entries once their size is known.
+   * Throws `QUOTA_EXCEEDED` if the tenant is out of storage. Called twice: before the document is changed, since a
+   * later rejection forces a reload, and again when the size of the entries is known.
    */
   async #requireRoom({ tenant }: Caller, id: string, isNew: boolean, entries: readonly NewEntry[] = []): Promise<void> {
     const bytes = entries.reduce((sum, { change }) => sum + change.length, 0)

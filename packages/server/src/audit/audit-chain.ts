@@ -1,6 +1,6 @@
 /**
  * The hash chain of an audit log. Each line contains the SHA-256 of the previous line, so an edit breaks the chain.
- * Anyone with write access can recompute the chain, which only a hash kept elsewhere can reveal.
+ * Anyone with write access can recompute the chain. Detecting that requires a copy of a hash kept elsewhere.
  */
 import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
@@ -35,7 +35,7 @@ export async function checkChain(input: Readable): Promise<AuditCheck> {
   let [lines, last] = [0, BEGINNING]
   let start: Pick<AuditCheck, 'follows'> = {}
   for await (const text of createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY })) {
-    // Earlier releases filled a file with zero bytes when it was truncated while they had it open.
+    // Strip leading NUL bytes, which earlier releases left if the file was truncated while open.
     const line = lines === 0 ? text.replace(/^\0+/, '') : text
     const { previous, rotated } = linkOf(line)
     const isContinued = lines === 0 && (rotated === true || line !== text)

@@ -115,7 +115,7 @@ class ChainedFile implements AuditFile {
   }
 }
 
-/** Appends a line durably. On failure, removes the line, because the next one will not contain its hash. */
+/** Appends a line durably. On failure, removes the line, which would otherwise break the hash chain. */
 async function appendLine(file: FileHandle, line: string, end: number): Promise<void> {
   try {
     await file.appendFile(`${line}\n`)

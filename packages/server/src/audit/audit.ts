@@ -57,7 +57,7 @@ export type AuditEntry = PermissionEvent & {
 export interface AuditLog {
   /** Resolves when the entry is durable. The result is the entry's hash, if the log computes hashes. */
   record(entry: AuditEntry): Promise<string | undefined>
-  /** Why entries cannot be recorded at present. While it is set, the server is not ready. */
+  /** The error that currently prevents recording entries. While this is set, the server reports as not ready. */
   readonly failure?: Error | undefined
   /** Queues an entry that `record` rejected, to write it later. The server adds this method to the given log. */
   defer?(entry: AuditEntry, cause: unknown): void

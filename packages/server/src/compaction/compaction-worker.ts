@@ -1,4 +1,4 @@
-/** The entry point of the compaction thread. Each job has its own port, on which it asks for the log page by page. */
+/** The entry point of the compaction thread. Each job requests pages of the log over its own message port. */
 import { once } from 'node:events'
 import { type MessagePort, parentPort } from 'node:worker_threads'
 import type { LogEntry, Store, StoredSnapshot } from '@joinery/sync'

@@ -9,7 +9,7 @@ import { readSnapshotChain } from '../documents/snapshot-attributes.ts'
 /** The typical encoded length of one arrival record in a snapshot's attributes, such as `[123,4567],`. */
 const ARRIVAL_LENGTH = 11
 
-/** Encoding a larger document would block the event loop for too long. */
+/** The size limit for `dropLongLog`. Encoding a larger document would block the event loop for too long. */
 const DROP_BYTES_MAX = 1_048_576
 
 /**

@@ -22,7 +22,7 @@ export interface LoadPoint {
   /** The time taken for commits to become durable. */
   readonly commits: Quantiles | null
   readonly changes: number
-  /** Time from the arrival of a change until it was stored and broadcast. */
+  /** The time from receiving a change to having stored and broadcast it. */
   readonly convergence: Quantiles | null
   /** The fraction of changes that were merged with concurrent changes, or null if there were no changes. */
   readonly conflicts: number | null
@@ -123,7 +123,7 @@ export interface ConnectionPage {
 }
 
 export interface KeyPage {
-  /** Valid keys before revoked or expired ones, each group newest first. */
+  /** The keys on this page: valid keys first, then revoked or expired keys. Each group is sorted newest first. */
   readonly keys: readonly KeyRecord[]
   readonly total: number
 }

@@ -17,7 +17,7 @@ export interface ServerLoad {
   readonly parts: readonly LoadPart[]
 }
 
-/** @param own this server's load, which supplies the current time and the interval lengths. */
+/** Aggregates server loads. `own` is this server's load, and supplies the current time and interval lengths. */
 export function joinedLoad(own: ServerLoad, others: readonly ServerLoad[] = []): LoadAnswer {
   const { nowMs, stepMs, stepsMax, partMs } = own
   const all = [own, ...others]

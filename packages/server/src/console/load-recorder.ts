@@ -46,7 +46,7 @@ export class LoadRecorder {
         if (writes.has(operation)) step.writes += 1
         else step.reads += 1
         if (outcome === 'failed') step.failed += 1
-        // Long polls wait by design, so they would distort the latency.
+        // Exclude long polls from the latency, because they wait by design.
         if (operation !== 'poll') step.latency.add(seconds)
       },
       stored: (door, changes, seconds, type) => {

@@ -76,7 +76,7 @@ export class LoadStep {
     for (const [type, tally] of later.#types) joinTally(this.#tallyOf(type), tally)
   }
 
-  /** @param type the document type to report, or undefined for all types. */
+  /** Returns this sample as JSON for one document type, or for all types if `type` is undefined. */
   part(type: DocumentType | undefined): LoadPart {
     const { changes, merged, convergence, documentBytes } =
       type === undefined ? this.#all : (this.#types.get(type) ?? newTally())

@@ -56,7 +56,7 @@ export class ServerGroup {
     return [{ name: shownAddress(network.address), isReachable: true }, ...others]
   }
 
-  /** @param server the address of one server, or an empty string for all. */
+  /** Returns the load of the server at address `server`, or of all servers if `server` is empty. */
   async load(query: LoadQuery, server: string): Promise<LoadAnswer> {
     const { answers, silent } = await this.#ask({ load: query }, server)
     const [first = this.#options.load.load({ steps: 0 }), ...others] = answers.flatMap(({ load }) => load ?? [])

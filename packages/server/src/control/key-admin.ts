@@ -5,7 +5,7 @@ import type { KeyOptions, KeyRing, NewKey } from '../keys.ts'
 export interface KeyAdmin {
   create(options: KeyOptions): Promise<NewKey>
   list(tenant?: string): Promise<readonly KeyRecord[]>
-  /** Resolves to undefined when there is no such key. */
+  /** Revokes a key. Resolves to its record, or to undefined if there is no such key. */
   revoke(id: string): Promise<KeyRecord | undefined>
 }
 

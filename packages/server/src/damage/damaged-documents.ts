@@ -55,7 +55,7 @@ interface Damage {
   copy?: LastCopy | undefined
   /** Whether a check of the damage is running or waiting for the document's lock. */
   isQueued?: boolean
-  /** The result of examining the document; absent until then. */
+  /** The result of examining the document. Absent if it has not been examined yet. */
   found?: Found | undefined
 }
 
@@ -75,7 +75,7 @@ const DAMAGED_MAX = 10_000
 /** A damaged document is read again after this time, in case the read error was transient. */
 const EXAMINE_AGAIN_MS = 60_000
 
-/** The node id recorded in the log for a repair that no device took part in. */
+/** The node id logged for repairs made without data from a device. */
 export const REPAIR_NODE = 'repair'
 
 export class DamagedDocuments {
@@ -140,7 +140,7 @@ export class DamagedDocuments {
     }
   }
 
-  /** Retries storing the in-memory copies of damaged documents, which only this server has. */
+  /** Retries storing the in-memory copies of damaged documents, because only this server has those copies. */
   async sweep(): Promise<void> {
     const unsaved = [...this.#damaged.values()].filter(({ copy }) => copy !== undefined)
     for (const damage of unsaved) await this.#examineSoon(damage)

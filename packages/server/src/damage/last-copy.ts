@@ -8,7 +8,7 @@ import { type Salvage, salvage } from './salvage.ts'
 
 export interface LastCopy {
   readonly head: DocumentHead
-  /** May include an uncommitted write, so it is used only if the stored records are insufficient. */
+  /** The copied content. It may include an uncommitted write, so it is used only if stored records are insufficient. */
   readonly snapshot: StoredSnapshot
 }
 

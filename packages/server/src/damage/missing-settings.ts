@@ -12,7 +12,7 @@ import { GUARDED, type HostValue, SIGN_OUT } from './renamed-settings.ts'
 import { overriding, unlessDamaged } from './watched-store.ts'
 
 const WITNESS = `${ownValuePrefix}witness/`
-/** The clocks of servers may differ by this much. */
+/** The maximum clock skew between servers. */
 const SKEW_MS = 300_000
 
 /** False for an in-memory store. */

@@ -7,7 +7,7 @@ export interface Withdrawn {
   readonly outdatedKeys?: number
 }
 
-/** Empties all lists of rules and revokes all keys. */
+/** Clears every tenant's access rules and revokes all API keys, modifying `values` in place. */
 export function withdrawOutdatedSettings(values: Map<string, string>, nowMs: number): Withdrawn {
   const rules: [tenant: string, rules: string][] = []
   let outdatedKeys = 0

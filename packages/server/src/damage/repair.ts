@@ -43,7 +43,7 @@ export interface Repair {
   readonly knownVersion?: number | undefined
 }
 
-/** Repairs a document and returns its new head, or undefined if too little is left. Throws store errors. */
+/** Repairs a document and returns its new head, or undefined if too little data survives. Propagates store errors. */
 export async function repair(store: Store, remains: Remains, how: Repair): Promise<DocumentHead | undefined> {
   const { content } = how
   if (content === undefined) return isDeleted(remains) ? repairDeleted(store, remains, how) : undefined

@@ -95,7 +95,7 @@ function dependenciesOf({ actor, first, deps }: ChangeHeader): Dependency[] {
   return [[actor, first - 1], ...deps.map((dot): Dependency => [dot.actor, dot.counter])]
 }
 
-/** Returns the counter per actor that a device must have for its copy to unblock all blocked changes. */
+/** Returns, for each actor, the minimum counter that a device's copy needs to unblock all blocked changes. */
 export function missingOf({ doc, blocked }: Salvage): ReadonlyMap<ActorId, number> {
   const known = new Map(doc.version().entries())
   const missing = new Map<ActorId, number>()

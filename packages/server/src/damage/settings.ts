@@ -15,7 +15,7 @@ import { overriding } from './watched-store.ts'
 /** Change markers: each is rewritten whenever a setting of its kind changes. The content is arbitrary. */
 const MARKERS = ['keys', 'rules', 'limits', 'sign-outs', `${ownValuePrefix}webhooks`].map((kind) => `${kind}-changed`)
 
-/** Replaces values whose content is irrelevant, because readers only check whether they exist or have changed. */
+/** The replacement for values that are only checked for existence or change. Its content is arbitrary. */
 const PRESENT = 'damaged'
 
 const BLOCKED = JSON.stringify({ connections: 0, operationsPerSecond: 0 })

@@ -11,7 +11,7 @@ const markOf = (tenant: string): string => ALL_TENANTS + tenant
 
 export const isUnnamedMark = (name: string): boolean => name.startsWith(ALL_TENANTS)
 
-/** Returns the marker that covers all tenants if a head or store file is damaged, since any document may be lost. */
+/** Returns the all-tenants marker if a head or store file is damaged, because any document may then be lost. */
 export function unnamedMarksOf({ records, isCurrent }: Damage): string[] {
   return isCurrent !== undefined || records.some(({ type }) => type === 'head') ? [ALL_TENANTS] : []
 }

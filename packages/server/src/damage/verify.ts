@@ -30,7 +30,7 @@ export interface Finding {
    * for a receipt or value.
    */
   readonly lost?: 'nothing' | 'grants' | 'changes' | 'everything'
-  /** Whether a copy that a device uploaded earlier contains lost changes, possibly all of them. */
+  /** Whether an earlier upload from a device restored some, and possibly all, of the lost changes. */
   readonly mayBeComplete?: boolean
   /** The readable part of the document's value. Set only with the `extracts` option. */
   readonly value?: unknown
@@ -146,7 +146,7 @@ async function findingOf(store: Store, record: DamagedRecord, options: VerifyOpt
   try {
     remains = await readRemains(store, key)
   } catch (error) {
-    // The database itself cannot read the part of its files that holds the document.
+    // Report a total loss: the database files are unreadable where this document is stored.
     if (error instanceof DamagedStoreError) return { record, lost: 'everything' }
     throw error
   }
@@ -170,7 +170,7 @@ async function repaired(
   return false
 }
 
-/** Whether a document can be read without damage, using the same read as `verify`. */
+/** Returns whether a document is undamaged. Reads it in the same way as `verify`. */
 async function isIntact(store: Store, key: DocumentKey): Promise<boolean> {
   return (await unlessDamaged(readDocument(store, key, archiveLimits))) !== undefined
 }

@@ -64,7 +64,7 @@ export interface AdmitOptions {
   /** The refusal to return if the tenant's storage quota is exhausted; otherwise undefined. */
   readonly full: SessionRefusal | undefined
   readonly recovery: Pick<RecoveryTurn, 'lostAuthors' | 'isGuest'>
-  /** Returns whether an incarnation may still have saved versions or files, although its document is lost. */
+  /** Returns whether saved versions or files may survive for an incarnation of a lost document. */
   readonly hasRemains?: ((incarnation: string) => boolean) | undefined
 }
 
@@ -110,7 +110,7 @@ export function admitAll(
     const rules = { principal, type, nowMs, driftMsMax, arrivals, rights, full }
     return admitBatch(doc, { changes, judgement, rules }, (change, applied) => {
       const isChange = 'actor' in applied
-      // A client that sends no snapshot can also recover a lost document as individual changes.
+      // A client can also restore a lost document by sending individual changes instead of a snapshot.
       const isFirst = loaded === undefined && entries.length === 0
       const lost = isChange ? (isFirst ? lostAuthors : undefined) : applied.map(([actor]) => actor)
       const left =

@@ -12,8 +12,8 @@ export type ListedFields = Readonly<Record<string, PlainValue>>
 export interface Listing {
   readonly fields: ListedFields
   /**
-   * The version that `fields` reflects. Set only on a shared store, where a server that loaded the document before it
-   * was listed may write to it without updating `fields`.
+   * The version that `fields` reflects. Set only on a shared store, where `fields` can become stale: a server that
+   * loaded the document before it joined a list may write without updating them.
    */
   readonly at?: number | undefined
 }
@@ -89,7 +89,7 @@ export function documentAttributes({ attributes: all }: Pick<DocumentHead, 'attr
   return read
 }
 
-/** The roles that a document grants, or granted until it was deleted; undefined for none. */
+/** Returns a document's grants, if any. For a deleted document, returns the grants at the time of deletion. */
 export function grantsOf(head: DocumentHead | undefined): Grants | undefined {
   return head && documentAttributes(head).access
 }

@@ -209,7 +209,7 @@ export class CatchUps {
 /** Returns whether the client's version vector includes changes of this incarnation that the server is missing. */
 export async function isAhead(from: From, found: FoundDocument): Promise<boolean> {
   if (from.by !== 'vector' || found.head.incarnation !== from.incarnation) return false
-  // Catching up from a version vector needs the loaded document anyway.
+  // Loading the document costs nothing extra, because catching up from a version vector loads it anyway.
   const { doc } = found.opened ?? (await found.load()) ?? {}
   return doc !== undefined && from.entries.some(([actor, counter]) => doc.known(actorOf(actor)) < counter)
 }

@@ -43,8 +43,8 @@ export class CommitPace {
 }
 
 /**
- * Returns a function that supplies a document's `CommitPace`. All documents share one, except on a multi-server store,
- * which already batches writes for longer than a round, so shared pacing would only add latency.
+ * Returns a function that supplies a document's `CommitPace`. Normally all documents share one. On a multi-server store
+ * each has its own: that store batches writes for longer than a round, so sharing would only add latency.
  */
 export function commitPaces(store: Pick<Store, 'watch'>): () => CommitPace {
   const shared = store.watch === undefined ? new CommitPace() : undefined

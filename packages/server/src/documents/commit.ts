@@ -115,7 +115,7 @@ export class Committer {
     return again(before, (await registry.isOutdated(key, loaded)) ? await registry.load(key) : loaded)
   }
 
-  /** Commits, retrying on conflicts. Client changes are stored unmodified after the other server's changes. */
+  /** Commits, retrying on conflicts. A retry appends client changes, unmodified, after the other server's changes. */
   async #commit<A>(key: DocumentKey, write: WriteTask<A>, request?: Repeatable<A>): Promise<A> {
     const { turns, registry, observer } = this.#options
     let made: Outcome<A> | undefined

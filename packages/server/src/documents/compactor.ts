@@ -17,7 +17,7 @@ export interface CompactorOptions {
   /** Returns whether a tenant's log has consumers that may be lagging. */
   readonly hasLogReaders?: ((tenant: string) => boolean) | undefined
   readonly keptVersions?: Pick<KeptVersions, 'beforeCut'> | undefined
-  /** Called after a new snapshot was stored and the log was truncated up to `keepAfter`. */
+  /** Called after a new snapshot has been stored and the log has been truncated up to `keepAfter`. */
   readonly onDone: (key: DocumentKey, snapshot: StoredSnapshot, keepAfter: number) => void
   readonly onFailed: () => void
   readonly onWarning: ((message: string, cause: unknown) => void) | undefined
@@ -35,7 +35,7 @@ const SNAPSHOT_BEHIND = 1000
 /** Maximum attempts per compaction. An attempt conflicts only when a concurrent write or compaction succeeded. */
 const FOLD_ATTEMPTS_MAX = 5
 
-/** The largest input for which a compaction lets the next one start before it finishes. This bounds memory use. */
+/** Only compactions with at most this much input may overlap with the next compaction. This bounds memory use. */
 const OVERLAP_BYTES_MAX = 1_048_576
 
 /** The number of versions to keep in the log. */

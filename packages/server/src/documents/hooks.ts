@@ -27,7 +27,7 @@ type Listeners = { readonly [Name in keyof Notifications]?: (...args: Notificati
 export interface DocumentHooks extends Listeners {
   /** May refuse a session's changes before they are queued. `changes` is the number of changes. */
   beforeQueue?(key: DocumentKey, changes: number): SessionRefusal | undefined
-  /** Returns the limit that storing more data would exceed. With a document `id`, `afterAttempt` follows. */
+  /** Returns the limit that storing `more` would exceed, if any. If `id` is given, `afterAttempt` is called later. */
   beforeCommit?(tenant: string, more: StoredUse, id?: string): MaybePromise<Excess | undefined>
   /** Returns the root fields whose values are stored with the head of a document. */
   listedFields?(key: DocumentKey): readonly string[]

@@ -37,7 +37,7 @@ export interface KeptVersions {
   forget(key: DocumentKey, subject: string): Promise<void>
   /** Applies `forget` to a tenant's missing or unreadable documents whose saved versions mention the subject. */
   forgetInMissing(tenant: string, subject: string, onDamaged: OnDamaged): Promise<void>
-  /** Called after a document was deleted. Reports failures instead of rejecting. */
+  /** Called after a document has been deleted. Reports failures instead of rejecting. */
   removed(key: DocumentKey): Promise<void>
   /** Stops background work and waits for running tasks. */
   close(): Promise<void>

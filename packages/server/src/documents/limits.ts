@@ -59,7 +59,7 @@ export const vectorCatchUpBytesMax = 4_194_304
 export const compactionThreadBytesMin = 16_384
 /** Log entries per compaction read (about 0.5 ms of work). A compaction that has fallen behind reads more. */
 export const compactionPageEntriesMax = 64
-/** Size of the log entries that a compaction caches for its checkpoints. Entries beyond it are read twice. */
+/** Maximum total size of the log entries that a compaction caches for checkpoints. Further entries are read twice. */
 export const compactionLogBytesMax = 8_388_608
-/** The compaction thread ends after this long without work, which frees its memory. */
+/** The compaction thread exits after being idle for this long, to free its memory. */
 export const compactionThreadIdleMsMax = 60_000

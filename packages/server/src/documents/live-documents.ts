@@ -166,7 +166,7 @@ export class LiveDocuments implements SessionDocuments {
     const obstacle = found && obstacleOf(found.head, wanted.type)
     if (found !== undefined && obstacle !== undefined) return this.#followOther(found.head, wanted, obstacle)
     if (found !== undefined && (await isMigratedAgain(from, found))) return this.#followMigrated(found.head, principal)
-    // Also consider compaction on reads, for documents that are no longer written to.
+    // Let reads trigger compaction too, because the document may never be written again.
     if (found !== undefined && found.opened === undefined) compactor.consider(found.head)
     const document = registry.follow(key, found?.head)
     if (found === undefined && from.by === 'vector') document.recovery.missing(principal, from)
@@ -185,7 +185,7 @@ export class LiveDocuments implements SessionDocuments {
     }
   }
 
-  /** Tells a client that may hold the only copy of a lost incarnation to set it aside. Otherwise throws `refusal`. */
+  /** Tells the client to set its copy aside if it may be the last of a lost incarnation. Otherwise throws `refusal`. */
   #followOther(head: DocumentHead, { from, principal }: Permitted, refusal: SessionRefusal): Opened {
     const { registry, storeId } = this.#options
     if (!outlivesDeletion(from, head, storeId)) throw refusal

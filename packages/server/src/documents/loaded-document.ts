@@ -27,7 +27,7 @@ import { yieldToEventLoop } from './yield-to-event-loop.ts'
 
 export interface LoadedDocument {
   readonly head: DocumentHead
-  /** Absent while the document is deleted. */
+  /** The document's content, or undefined if the document is deleted. */
   readonly doc: Doc | undefined
   readonly arrivals: Arrivals
   /** The approximate size in memory, estimated from the encoded snapshot and changes. */

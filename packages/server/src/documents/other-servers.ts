@@ -48,7 +48,7 @@ export function reach(key: DocumentKey, version: number, options: TakeInOptions)
   return registry.locked(key, async () => hasReached(registry, key, version) || (await takeIn(key, options)))
 }
 
-/** Returns whether a version is already in memory. A pending commit often reads it before the notification comes. */
+/** Returns whether a version is already in memory. A pending commit often loads it before the store announces it. */
 function hasReached(registry: DocumentRegistry, key: DocumentKey, version: number): boolean {
   const head = registry.peek(key)?.head
   const live = registry.live(key)

@@ -22,7 +22,7 @@ import type { LoadedDocument } from './loaded-document.ts'
 import { predecessorsAfter } from './predecessors.ts'
 
 export interface Outcome<A> {
-  /** The changed document; absent when it was deleted. */
+  /** The changed document, or undefined if it has been deleted. */
   readonly doc: Doc | undefined
   /** The type of a new document. */
   readonly type: DocumentType
@@ -41,7 +41,7 @@ export interface Outcome<A> {
   readonly isRevocation?: boolean
   /** The session that sent each entry; absent if none came from a session. */
   readonly sources?: readonly object[]
-  /** The header of each entry's change, if it was read already. */
+  /** The header of each entry's change, if already decoded. */
   readonly headers?: readonly (ChangeHeader | undefined)[]
   /**
    * True if all entries are client changes and none was refused. After a conflict with another server, such entries can

@@ -14,7 +14,7 @@ function predecessorsOf(head: DocumentHead): readonly string[] | undefined {
   return base === 0 ? [] : predecessors
 }
 
-/** The predecessors of the incarnation that follows a deleted one. */
+/** Returns the predecessor list for a document recreated after `deleted`, or undefined if unknown or too long. */
 export function predecessorsAfter(deleted: DocumentHead): readonly string[] | undefined {
   const earlier = predecessorsOf(deleted)
   return earlier === undefined || earlier.length >= PREDECESSORS_MAX ? undefined : [...earlier, deleted.incarnation]
@@ -25,7 +25,7 @@ function wasDeleted(incarnation: string, head: DocumentHead): boolean {
   return incarnation === head.incarnation ? head.deleted : predecessorsOf(head)?.includes(incarnation) === true
 }
 
-/** Returns whether a client's incarnation is known to be neither the current one nor one deleted in this store. */
+/** Returns whether the client's incarnation is provably lost: it is not current, and this store never deleted it. */
 export function isLostIncarnation(from: From, head: DocumentHead, storeId: string): boolean {
   if (from.by === 'nothing' || from.incarnation === head.incarnation) return false
   const predecessors = predecessorsOf(head)

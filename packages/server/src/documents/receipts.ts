@@ -101,7 +101,7 @@ interface ReceiptLimits extends Pick<ServiceLimits, 'receiptMsMax' | 'receiptLen
   readonly nowMs: number
 }
 
-/** The receipt to be stored with the changes of the request. */
+/** Creates the receipt to commit together with a request's changes. */
 export function receiptFor(
   caller: Caller,
   idempotency: Idempotency,

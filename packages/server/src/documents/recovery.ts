@@ -37,7 +37,7 @@ export class RecoveryTurn {
     return true
   }
 
-  /** Records a client's version vector for a missing document. Seeds are created locally, so never count as lost. */
+  /** Records a client's version vector for a missing document. Ignores seeds, which every client creates locally. */
   missing(principal: Principal, { entries, owns }: Extract<From, { by: 'vector' }>): void {
     const authors = entries.filter(([, counter]) => counter > 0).map(([author]) => author as ActorId)
     const lost = authors.filter((actor) => !isReservedActor(actor))
@@ -58,7 +58,7 @@ export class RecoveryTurn {
     return this.#guests.size > 0 && this.#guests.has(senderOf(principal))
   }
 
-  /** Ends the turn after the lost changes were recovered. */
+  /** Ends the current client's turn. Call this when the lost changes have been recovered. */
   end(): void {
     this.#endsMs = undefined
     this.#isFree = false

@@ -17,7 +17,7 @@ export interface RegistryOptions extends ServiceContext {
   readonly live: Omit<LiveDocumentOptions, 'key' | 'handle' | 'head' | 'find' | 'onIdle'>
 }
 
-/** The share of `residentBytesMax` above which documents drop their logs. */
+/** When the cache exceeds this fraction of `residentBytesMax`, documents drop their in-memory logs. */
 const NEARLY_FULL = 0.75
 
 export class DocumentRegistry {

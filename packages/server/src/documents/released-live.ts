@@ -72,7 +72,7 @@ export class ReleasedLiveDocuments extends LiveDocuments {
     return readBundle(this.#options.store, head, { after: version, changesMax: this.limits.updateChangesMax })
   }
 
-  /** Waits until the changes that were submitted are stored. */
+  /** Waits until all submitted changes have been stored. */
   async submit(document: LiveDocument): Promise<void> {
     await document.settled()
     await this.#options.registry.locked(document.key, async () => {})

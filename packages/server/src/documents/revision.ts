@@ -1,4 +1,4 @@
-/** Detects whether this server has changed a document in memory, which puts it ahead of the store until commit. */
+/** Detects whether this server has edited a document in memory. Such edits are not in the store until committed. */
 import type { Doc } from '@joinery/core'
 
 const applied = new WeakMap<Doc, number>()

@@ -24,7 +24,7 @@ export function requireStoredActor({ actor }: Doc): void {
     throw new StoredActorNeeded('a bounded counter cannot be changed with a temporary actor id')
 }
 
-/** Returns an epoch that sorts after earlier ones. A set orders its elements by actor, so new ones come last. */
+/** Returns an epoch that sorts after earlier epochs. Sets are ordered by actor, so new elements then come last. */
 function runEpoch(): Uint8Array {
   const epoch = crypto.getRandomValues(Buffer.alloc(EPOCH_BYTES)).fill(0xff, 0, 2)
   epoch.writeUIntBE(Date.now(), 2, 6)

@@ -7,7 +7,7 @@ import { documentAttributes, stateOf } from './attributes.ts'
 import { fewIdsOf } from './ids.ts'
 import type { ExistingDocument, LoadedDocument } from './loaded-document.ts'
 
-/** The current document, for callers that have to start over. */
+/** Returns the current document for an error response, so that the client can resynchronize. */
 export function snapshotOf({ head, doc }: ExistingDocument, storeId: string): Record<string, JsonValue> {
   const { type } = documentAttributes(head)
   // Rename `type`, because the problem details format already uses that member.
@@ -26,7 +26,7 @@ export function refuseSince(code: ServerErrorCode, existing: ExistingDocument, s
   )
 }
 
-/** Throws `STORE_MISMATCH`, `INCARNATION_MISMATCH` or `SINCE_UNKNOWN`, each with a snapshot. */
+/** Validates `since`. Throws `STORE_MISMATCH`, `INCARNATION_MISMATCH` or `SINCE_UNKNOWN`, each with a snapshot. */
 export function checkSince(existing: ExistingDocument, since: Since, storeId: string): void {
   const { head } = existing
   if (since.storeId !== undefined && since.storeId !== storeId) refuseSince('STORE_MISMATCH', existing, storeId)

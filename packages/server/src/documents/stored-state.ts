@@ -31,12 +31,12 @@ const TAIL_CHANGES_MIN = 256
 /** The typical size of a change, used to estimate whether the changes after a snapshot outweigh the snapshot. */
 const CHANGE_BYTES = 250
 
-/** Whether a snapshot of this size can be sent with this many changes after it, instead of making a new one. */
+/** Whether the changes after a snapshot are few enough to send with it, so that no new snapshot is needed. */
 export function isShortTail(changes: number, snapshotBytes: number): boolean {
   return changes <= Math.max(TAIL_CHANGES_MIN, snapshotBytes / CHANGE_BYTES)
 }
 
-/** Returns undefined if the document must be loaded: its log is long, contains a snapshot or was just compacted. */
+/** Reads a document's stored form. Returns undefined if its log is long, holds a snapshot or was just compacted. */
 export async function readStoredState(
   store: Pick<Store, 'snapshot' | 'log'>,
   head: DocumentHead,

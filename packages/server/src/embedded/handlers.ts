@@ -19,7 +19,7 @@ export type NodeHandler = (request: IncomingMessage, response: ServerResponse, n
 
 export type UpgradeHandler = (request: IncomingMessage, socket: Duplex, head: Buffer) => void
 
-/** @param env `c.env` of Hono on Node. It holds the client's address, which is only needed without `authenticate`. */
+/** Handles a web request. `env` (Hono's `c.env` on Node) gives the client address, needed without `authenticate`. */
 export type FetchHandler = (request: Request, env?: unknown) => Promise<Response>
 
 export interface HandlerOptions {

@@ -7,7 +7,7 @@ import { webhookLimits } from '../features/webhooks/limits.ts'
 import { defaultServerLimits } from '../limits.ts'
 import type { SyncServerOptions } from './options.ts'
 
-/** The type of each option. A group of limits is described by its defaults. */
+/** The expected type of each option. For a group of limits, the object of defaults serves as the type. */
 const types: Readonly<Record<keyof SyncServerOptions, string | object>> = {
   store: 'string or object',
   files: 'string or object',

@@ -32,7 +32,7 @@ export async function serverOptionsOf(
   }
 }
 
-/** Reads an option that lifts a restriction. A string such as "false" from an environment variable must not lift it. */
+/** Parses a flag that lifts a restriction. Strings such as "false", as from environment variables, count as off. */
 export function isEnabled(option: unknown): boolean {
   return Boolean(option) && !/^\s*(false|0|no|off)?\s*$/i.test(String(option))
 }

@@ -62,8 +62,8 @@ export function keepingBindings(next: FileRecord, previous: FileRecord): FileRec
 }
 
 /**
- * Merges two records of a file, so that it is served if either allows it. The incarnation of `present` stays the
- * primary one, because older servers read only that.
+ * Merges two records of a file. The file is served if either record allows that. `present` supplies the primary
+ * incarnation, because older servers ignore all other bindings.
  */
 export function mergeRecords(present: FileRecord, incoming: FileRecord): FileRecord {
   const isNewer = incoming.incarnation === present.incarnation && timeOf(incoming) > timeOf(present)

@@ -1,6 +1,6 @@
 /**
- * Garbage-collects unused files. Each file is evaluated from the listing and, if it needs a change, again under its
- * lock, after rereading its pieces, its document and the file store's ownership marks.
+ * Garbage-collects unused files. Each file is first evaluated from the listing. Before a file is updated or removed, it
+ * is locked and evaluated again, with fresh reads of its pieces, its document and the file store's ownership marks.
  */
 import type { DocumentKey, Store } from '@joinery/sync'
 import type { KeptVersions } from '../../documents/kept-versions.ts'
@@ -29,7 +29,7 @@ export interface SweepOptions extends RemovalContext {
   readonly period: ServicePeriod
   readonly filesKeptMs: number
   readonly nowMs: () => number
-  /** Ends the sweep before the next file. */
+  /** Aborting this signal stops the sweep before the next file. */
   readonly signal: AbortSignal
 }
 

@@ -9,7 +9,7 @@ import type { FileScope } from './types.ts'
 /** A document that has been deleted at least once. It may have been recreated since. */
 export type DocumentDeletion = DocumentKey & DocumentState
 
-/** The clocks of servers may differ by this much. */
+/** The maximum clock skew between servers. */
 const SKEW_MS = 300_000
 
 /** Whether the store proves that the document was deleted after the file was attached to it. */
@@ -31,7 +31,7 @@ export function precedesDeletion(record: FileRecord, state: DocumentState): bool
   return bindingsOf(record).every((binding) => isDeletedSince(binding, state))
 }
 
-/** Whether a file was deleted with its document. If so, it is still retained but not served or backed up. */
+/** Whether a file was deleted with its document. Such files are retained, but neither served nor backed up. */
 export function hasEnded(record: FileRecord, state: DocumentState): boolean {
   // Records without a version may be stale: older releases did not update the record when a file was re-added.
   const mayBeAddedAgain = record.version === undefined && record.deletedMs === undefined && !state.head?.deleted

@@ -1,4 +1,4 @@
-/** Reads files piece by piece. A download of a whole file fails before its last piece if the hash is wrong. */
+/** Reads files piece by piece. On a hash mismatch, a full download fails before the last piece is sent. */
 import { createHash, type Hash } from 'node:crypto'
 import type { FileStore } from '@joinery/sync'
 import { damagedFile } from './errors.ts'
@@ -39,7 +39,7 @@ class Download {
   #at: number
   #digested = 0
   #slot: Slot | undefined
-  /** The content of the first of `#pieces`. */
+  /** The content of `#pieces[0]`, if loaded. */
   #bytes: Uint8Array | undefined
   #isEnded = false
 

@@ -134,7 +134,7 @@ interface Listing {
   readonly signal?: AbortSignal
 }
 
-/** Scans `files` and records each file of the store's documents in its file list. Returns the number of files. */
+/** Scans `files` and adds those of the store's documents to the store's file list. Returns the number of files. */
 export async function listServedFiles(store: Store, files: FileStore, options: Listing): Promise<number> {
   const { scope = {}, nowMs, signal, brought, backupMs } = options
   if (backupMs !== undefined) await store.setValue(BACKUP_TIME, String(backupMs))
@@ -149,7 +149,7 @@ export async function listServedFiles(store: Store, files: FileStore, options: L
     const [file, binding] = [{ tenant, document, hash }, boundTo(state, nowMs)]
     const isBrought = brought?.has(folder) === true
     if (await isWithheld(store, folder, record, state)) {
-      // Keep the file withheld, but report it if the document refers to it. An upload replaces the entry.
+      // List a referenced file so that it is reported, but keep it withheld. An upload replaces the entry.
       const elsewhere = { ...binding, incarnation: record.incarnation, version: state.tombstone?.version ?? 0 }
       if (isBrought && (await referencesOf(store, { tenant, id: document })(hash)))
         await listFile(store, file, elsewhere)
@@ -181,7 +181,7 @@ export async function listLostFiles(store: Store, lost: Iterable<DamagedFile>, n
   }
 }
 
-/** Yields the list entries, whether or not documents refer to their files. */
+/** Yields the entries of the store's file list, including those for unreferenced files. */
 export async function* listedFiles(store: Store, scope: FileScope): AsyncGenerator<ListedFile, void, undefined> {
   for (const { value } of await store.values(PREFIX + folderOfScope(scope), () => {})) {
     const entry = parseEntry(value)
@@ -189,7 +189,7 @@ export async function* listedFiles(store: Store, scope: FileScope): AsyncGenerat
   }
 }
 
-/** Returns the entries that a copy of the store needs because it cannot derive them from the file records. */
+/** Returns the file list entries to include in a store copy: those that cannot be derived from file records. */
 export async function entriesToCarry(
   files: FileStore | undefined,
   listed: readonly ListedFile[],
