@@ -1,4 +1,4 @@
-/** Traces of edits for OpenTelemetry: from the key press on one device to the screen of another. */
+/** Traces edits with OpenTelemetry, from a key press on one device until the edit is shown on another. */
 import { type ChangeHeader, isSnapshot, openChange, readBundle, replicaOf } from '@joinery/core'
 import { checkRatio, isRecorded, spanIdOf, traceOf } from '@joinery/transport/edit-trace'
 import { type SendSpans, type Span, SpanExporter } from '@joinery/transport/span-exporter'

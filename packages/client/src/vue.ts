@@ -142,7 +142,7 @@ export function usePresence<P = JsonValue>(
   return toRef(reactivePresence(vue, getterOf(doc), () => (isActive.value ? toValue(mine) : undefined)))
 }
 
-/** Returns undo and redo for local changes. `canUndo` and `canRedo` are reactive unless they are destructured. */
+/** Returns controls to undo and redo local changes. `canUndo` and `canRedo` are reactive unless destructured. */
 export function useUndo<S extends FieldSpecs>(doc: MaybeRefOrGetter<OpenDoc<S>>): UndoControls {
   return reactiveUndo(vue, getterOf(doc))
 }

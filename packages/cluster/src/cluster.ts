@@ -86,7 +86,7 @@ export class Cluster {
     this.#usable.node.join(address)
   }
 
-  /** For failure drills: an isolated node neither sends nor receives messages, but still reads and writes. */
+  /** Simulates a network partition. An isolated node exchanges no messages but still serves reads and writes. */
   isolate(isIsolated: boolean): void {
     this.#usable.node.isIsolated = isIsolated
   }
@@ -229,13 +229,13 @@ export class Cluster {
     await resources.remove(id, options)
   }
 
-  /** Adds credits, which this node then holds. Throws `CLUSTER_FIELD_INVALID`. */
+  /** Adds credits to this node's share of a resource. Throws `CLUSTER_FIELD_INVALID`. */
   async addCredits(resource: string, amount: number, options: EditOptions = {}): Promise<Credits> {
     checkId('resource', resource, this.limits)
     return await this.#usable.credits.add(resource, amount, options)
   }
 
-  /** Spends only credits this node holds, so the total never goes negative. Throws `CLUSTER_CREDITS_INSUFFICIENT`. */
+  /** Spends credits from this node's share, so the total never goes negative. Throws `CLUSTER_CREDITS_INSUFFICIENT`. */
   async takeCredits(resource: string, amount: number, options: EditOptions = {}): Promise<Credits> {
     checkId('resource', resource, this.limits)
     return await this.#usable.credits.take(resource, amount, options)
@@ -250,8 +250,8 @@ export class Cluster {
   }
 
   /**
-   * Reclaims the credits this node held before its store was restored, copied or moved. Call it only if the old store
-   * is gone for good, or they could be spent twice. Throws `CLUSTER_NODES_UNMET`, `CLUSTER_CREDITS_SIGNED`.
+   * Reclaims the credits this node held before its store was restored, copied or moved. To avoid double spending, call
+   * it only if the old store is permanently lost. Throws `CLUSTER_NODES_UNMET`, `CLUSTER_CREDITS_SIGNED`.
    */
   async reclaimCredits(): Promise<readonly Credits[]> {
     const { nodes, credits } = this.#usable
@@ -269,7 +269,7 @@ export class Cluster {
     return await this.#usable.credits.all()
   }
 
-  /** Fields with concurrent writes. All nodes choose the same winner; the next write to the field ends the conflict. */
+  /** Returns the fields with concurrent writes. All nodes choose the same winner; a new write ends the conflict. */
   conflicts(): Conflict[] {
     return conflictsOf(this.#usable)
   }

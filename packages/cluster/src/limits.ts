@@ -18,7 +18,7 @@ export const clusterLimits = {
   pageSizeMax: 10_000,
   /** The interval between a node's heartbeats. */
   heartbeatMs: 5_000,
-  /** Has no effect. Kept for programs that set it. */
+  /** Has no effect. Kept for backward compatibility. */
   watchEventsMax: 10_000,
 } as const
 

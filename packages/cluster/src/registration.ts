@@ -14,7 +14,7 @@ export interface RegistrationOptions {
 
 export class Registration {
   readonly #options: RegistrationOptions
-  /** Whether registration has succeeded. After that, this node accepts changes that other nodes make to its region. */
+  /** Whether registration has succeeded. Once registered, this node lets other nodes change its region. */
   #isRegistered = false
 
   constructor(options: RegistrationOptions) {

@@ -113,7 +113,7 @@ function viewsOf(node: JoineryNode, { wallMs, scheduler }: ClusterOptions): View
   return { ...sources, resources, allRecords: [vms, assignments, nodeRecords, resources], nodes, events }
 }
 
-/** Returns all conflicts in a deterministic order, except those in the assignments of removed machines. */
+/** Returns all conflicts in a deterministic order. Omits assignment conflicts for VMs that have been removed. */
 export function conflictsOf({ vms, allRecords }: Pick<RunningCluster, 'vms' | 'allRecords'>): Conflict[] {
   const all = allRecords.flatMap((records) => [...records.conflicts()])
   return all.filter(({ kind, id }) => kind !== 'assignment' || vms.get(id) !== undefined).sort(byName)

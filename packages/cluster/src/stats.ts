@@ -29,7 +29,7 @@ export interface ClusterStats {
     readonly fanout: number
     /** The maximum number of hops that a change took to reach this node. */
     readonly hops: number
-    /** The fraction of sent changes that were repeated, from 0 to 1. It grows with message loss and with slow peers. */
+    /** The fraction of sent changes that were retransmitted, from 0 to 1. Message loss and slow peers increase it. */
     readonly lossEstimate: number
   }
   readonly antiEntropy: {

@@ -69,7 +69,7 @@ class SharedText<R> implements PluginValue {
   /** Changes to the text that the editor does not show yet, because they would interrupt an IME composition. */
   #deferred: ChangeSet | undefined
   #timer: ReturnType<typeof setTimeout> | undefined
-  /** How to handle queued events: `follow` applies their patches; `compare` diffs, as they may already be shown. */
+  /** `follow` applies the patches of queued events. `compare` diffs instead, as the editor may already show them. */
   #turn: 'follow' | 'compare' | undefined
 
   constructor(view: EditorView, doc: BoundDocument<R>, read: () => Text | undefined) {
@@ -185,7 +185,7 @@ class SharedText<R> implements PluginValue {
       })
     } catch (error) {
       this.#isCurrent = false
-      // CodeMirror would turn off a plugin that throws, and later edits would not be stored.
+      // Log instead of throwing: CodeMirror disables a plugin that throws, so later edits would not be stored.
       logException(startState, error)
     } finally {
       this.#isWriting = false

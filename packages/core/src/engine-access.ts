@@ -21,7 +21,7 @@ export function tagOf(container: Container): number {
   return container[$.tag]
 }
 
-/** Whether nothing was ever written in a container. */
+/** Whether a container has never been written to. */
 export function isUnwritten(container: Container): boolean {
   return container.isBottom()
 }
@@ -81,7 +81,7 @@ export function isEditedElsewhereAfter(map: OrMap, key: string, timeMicros: numb
   return last !== undefined && last.time > timeMicros && nameOf(dotActor(last.dot)) !== nameOf(SELF)
 }
 
-/** The deleted nodes of a tree that still have content, at any depth. */
+/** Yields a tree's deleted nodes, at any depth, if they still have content. */
 export function* deletedNodesIn(tree: Tree): Iterable<Struct> {
   for (const { id, shows } of tree[$.shape].all()) {
     const record = shows ? undefined : tree[$.childAt](id)

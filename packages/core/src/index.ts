@@ -1,7 +1,7 @@
 // biome-ignore-all assist/source/organizeImports: bundlers keep this order, which compresses better.
 /**
- * If a chunk uses a named export of an index, esbuild makes it depend on every module of that index that any chunk
- * uses. `export *` does not have this effect, so pages can load `sync-api.ts` later. Do not add named exports here.
+ * Do not add named exports here. If a chunk uses one, esbuild makes that chunk depend on every module that any chunk
+ * uses through this index. `export *` avoids this, so pages can load `sync-api.ts` on demand.
  */
 export * from './sync-api.ts'
 export * from './api.ts'

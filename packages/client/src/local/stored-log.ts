@@ -5,7 +5,7 @@ import { readConsistently, readContent } from '@joinery/sync/internal/device'
 /** The attribute that marks a log entry as a local change. */
 export const OWN = 'own'
 
-/** Encodes the attributes of a server update: the position in the server's log that it reaches. */
+/** Encodes a server update's position in the server's log as the attributes of a local log entry. */
 export function writePosition(position: Position | undefined): string {
   return position === undefined ? '' : JSON.stringify(position)
 }
@@ -14,7 +14,7 @@ export function readPosition(attributes: string): Position | undefined {
   return attributes === '' || attributes === OWN ? undefined : (JSON.parse(attributes) as Position)
 }
 
-/** Reads a consistent head and content, or undefined if there is no document. A removed one has no content. */
+/** Reads a document's head and content consistently. Returns undefined if absent, and empty content if deleted. */
 export function readStored(
   store: Store,
   key: DocumentKey,

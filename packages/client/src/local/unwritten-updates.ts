@@ -51,7 +51,7 @@ export class UnwrittenUpdates {
       this.#texts.setItem(this.#key, [generation, ...[...this.#updates].map((update) => toBase64(update))].join())
       this.#isKept = true
     } catch {
-      // `localStorage` is full. Return false below.
+      // Ignore the error if `localStorage` is full: the return value reports the failure.
     }
     return this.#isKept
   }

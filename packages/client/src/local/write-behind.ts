@@ -60,7 +60,7 @@ export class WriteBehind<S extends FieldSpecs> {
     this.#interim = interim
   }
 
-  /** Applies the updates that a closed page left, interleaved with its edits, since they can depend on each other. */
+  /** Applies the updates saved by a closed page, interleaved with that page's edits, as each may need the other. */
   recover(): void {
     const { copy, log } = this.#options
     for (const update of this.#interim.updates.leftBehind(log.record.generation)) {
@@ -117,7 +117,7 @@ export class WriteBehind<S extends FieldSpecs> {
   #keepAll(): void {
     const { copy } = this.#options
     this.#keepUpdates()
-    // Skip this while a replacement state is being written, or the next page would find both the old and new edits.
+    // Skip edits while a replacement state is being written, or the next page would find both old and new edits.
     if (!copy.isEntering)
       for (const change of [...this.ahead, ...unwritten(copy.state.pending)]) this.#interim.put(change)
   }

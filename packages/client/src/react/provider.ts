@@ -19,7 +19,7 @@ export interface AnyClient extends Omit<Client, 'open'> {
 
 export interface JoineryProviderProps {
   /**
-   * The client, or a factory for it, defined outside of components. A factory is called once and only in the browser,
+   * The client or a client factory. Define it outside of components. A factory is called once and only in the browser,
    * so server-side rendering opens no connection. Unmounting the provider does not close the client.
    */
   readonly client: AnyClient | (() => AnyClient)

@@ -67,7 +67,7 @@ export function useFile(document: DocumentOfFile, file: FileValue | undefined): 
 
 const NONE: readonly Upload[] = []
 
-/** Files that the server does not have yet. Re-renders as they are sent. */
+/** Returns the pending file uploads. Re-renders as they progress. */
 export function useUploads(): readonly Upload[] {
   const uploads = useFiles()?.uploads
   const read = (): readonly Upload[] => uploads?.list ?? NONE

@@ -7,7 +7,7 @@ import { no } from './provider.ts'
 
 export type UndoState = Readonly<Undo>
 
-/** Undo and redo for local changes made since the hook first ran. Re-renders when `canUndo` or `canRedo` changes. */
+/** Returns controls to undo and redo local changes made since first use. Re-renders if `canUndo`/`canRedo` change. */
 export function useUndo<S extends FieldSpecs>(doc: LiveDoc<S, JsonValue>): UndoState & Readonly<UndoGestures> {
   const subscribe = useCallback(
     (listener: () => void) => {

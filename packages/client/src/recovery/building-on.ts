@@ -11,8 +11,8 @@ export function leaveOut(changes: readonly LocalChange[], leftOut: ReadonlySet<n
 }
 
 /**
- * Returns the indices in `leftOut`, plus those of edits that have no effect without them, such as typing in an added
- * item. Also includes later edits of the same counters, because a counter change carries the running total.
+ * Returns the indices in `leftOut` and of edits that depend on the omitted ones, such as typing in an omitted item.
+ * Also includes later edits to the same counters, because a counter change carries the running total.
  */
 export function buildingOn<S extends FieldSpecs>(
   copy: LocalCopy<S>,

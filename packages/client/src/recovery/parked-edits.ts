@@ -59,7 +59,7 @@ export class ParkedEdits<S extends FieldSpecs> {
     return describeEdits(scratch, edits, reason)
   }
 
-  /** Parks all pending edits and returns them, to be written with the replacement state. */
+  /** Parks and returns all pending edits. The caller must store them with the replacement state. */
   take(reason: Reason): readonly ParkedEdit[] {
     const edits = this.describe(reason)
     this.#add(edits)

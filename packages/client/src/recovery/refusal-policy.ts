@@ -20,10 +20,10 @@ export type RefusalAction =
   | 'ask'
   /** Report to the application but keep retrying, since another client may resolve the problem. */
   | 'ask-and-wait'
-  /** Like `ask-and-wait`, when this device has no snapshot for the server and sending its history did not help. */
+  /** Like `ask-and-wait`. Used when this device has no snapshot to send and resending its history did not help. */
   | 'cannot-restore'
 
-/** Retries before the application is notified. The delay lets other clients resend missing dependencies. */
+/** The number of retries before notifying the application. Gives other clients time to resend missing dependencies. */
 const OTHERS_ATTEMPTS = 10
 
 /** @param attempts the number of attempts since the server last stored a change. */

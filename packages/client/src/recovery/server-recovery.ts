@@ -44,8 +44,8 @@ export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
   }
 
   /**
-   * Returns recovery data that includes pending edits. Used when a snapshot merge has made them inseparable. Returns
-   * undefined if there is nothing to send; the application is then notified when an edit is refused.
+   * Returns recovery data including pending edits, for when a snapshot merge has made it impossible to exclude them.
+   * Returns undefined if there is nothing to send; the application is then notified when an edit is refused.
    */
   #withPending(): readonly Uint8Array[] | undefined {
     const { state } = this.#copy

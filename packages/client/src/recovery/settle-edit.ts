@@ -100,7 +100,7 @@ class Rebuilding<S extends FieldSpecs> {
     return this.#again.isComplete && !this.#hasFailed
   }
 
-  /** Whether the content is the same as before. After reordering, an older write can replace a newer one. */
+  /** Whether rebuilding preserved the content. Reordering can make an older write replace a newer one. */
   get isUnchanged(): boolean {
     return this.#again.corresponds(this.#now.doc.toJSON(), this.#copy.state.doc.toJSON())
   }
@@ -179,7 +179,7 @@ class Rebuilding<S extends FieldSpecs> {
     const fields = new Set(edits.flatMap((edit) => fieldsOf(edit, this.#tools)))
     const { order, timeMicros, bytes: last } = edits.at(-1) as LocalChange
     const { message } = openChange(last).header
-    // Timestamps resolve conflicts, so keep the original one unless the new order forbids it.
+    // Keep the original timestamp, which decides conflicts. Raise it only to keep timestamps increasing.
     this.#lastMicros = Math.max(timeMicros, this.#lastMicros + 1)
     const options = { timeMicros: this.#lastMicros, ...(message !== undefined && { message }) }
     try {

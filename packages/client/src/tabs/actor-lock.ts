@@ -5,7 +5,7 @@ import type { TabLocks } from './tab-locks.ts'
 export class ActorLock {
   readonly #locks: TabLocks
   #held: { readonly actor: ActorId; readonly release: () => void } | undefined
-  /** Serializes requests. Each one resolves to the actor that this tab uses from then on. */
+  /** Serializes lock requests. Each request resolves to the actor that this tab must use next. */
   #last: Promise<unknown> = Promise.resolve()
 
   constructor(locks: TabLocks) {

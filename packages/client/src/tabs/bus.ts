@@ -71,7 +71,7 @@ export class Bus extends TabLocks {
     return release
   }
 
-  /** The exclusive locks that tabs hold, each with the id of its page. */
+  /** Returns a map from the name of each held exclusive lock to the id of the page that holds it. */
   async held(): Promise<Map<string, string | undefined>> {
     const prefix = `${this.name}/`
     const pages = new Map<string, string | undefined>()

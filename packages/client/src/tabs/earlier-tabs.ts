@@ -12,7 +12,7 @@ const WATCH_MS = 250
 export interface EarlierTabs {
   /** Whether an older tab must manage storage, because upgrading the database would lock it out. Never rejects. */
   mustYield(): Promise<boolean>
-  /** Steals any leader lock that this tab wants whenever it is held by `tab`, a tab that cannot open the database. */
+  /** Watches `tab`, which cannot open the database, and steals from it any leader lock that this tab needs. */
   displace(tab: string): void
 }
 
@@ -56,7 +56,7 @@ async function takeRoles(bus: Bus, tab: string): Promise<boolean> {
   }
 }
 
-/** The format of a database, without changing it; 0 if it does not exist. */
+/** Returns a database's format version without upgrading it, or 0 if the database does not exist. */
 export async function formatOf(indexedDB: IDBFactory, name: string): Promise<number> {
   const database = await openExisting(indexedDB, name)
   database?.close()

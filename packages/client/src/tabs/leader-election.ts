@@ -39,7 +39,7 @@ export class LeaderElection {
     bus.alive.then(
       () => bus.post(this.#seat, { is: 'who' }),
       () => {
-        // The page is not allowed to use locks, so it shares nothing with other tabs.
+        // Ignore the error: a page that is not allowed to use locks shares nothing with other tabs.
       },
     )
   }

@@ -8,7 +8,7 @@ export interface PageLocks {
   letGo(): void
 }
 
-/** Locks that can be released all at once. */
+/** Wraps a `LockManager` so that all locks acquired through it can be released at once. */
 export function pageLocks(locks: LockManager): PageLocks {
   const left = new AbortController()
   const whenLeft = new Promise<void>((resolve) => left.signal.addEventListener('abort', () => resolve()))

@@ -26,13 +26,13 @@ export function rebased<S extends FieldSpecs>(
   const theirs = unstored
     .map((bytes) => localChange(bytes, 0, 'written'))
     .filter((each) => each.actor === actor.id || orders.has(nameOf(each)))
-  // The document leader may have rewritten the predecessors of these changes.
+  // Relink these changes, because the document leader may have rewritten their predecessors.
   const rest = forIncarnation(
     parts.length === 0 ? mine : mine.filter(({ last }) => last > there.known(actor.id)),
     incarnation,
     theirs.findLast((each) => each.actor === actor.id)?.bytes,
   )
-  // Changes that this tab does not know predate the page reload, so they sort first.
+  // Sort changes with no recorded order first: they were made before the page was reloaded.
   const known = theirs.map((each) => ({ ...each, order: orders.get(nameOf(each)) ?? 0 }))
   const all = [...parts, ...rest.map(({ bytes }) => bytes)]
   return { doc: rest.length === 0 ? there : copy.load(all, actor), pending: [...known, ...rest] }

@@ -33,7 +33,7 @@ export function replaceState<S extends FieldSpecs>(
     void lock.use(actor.id)
     next = rebased(copy, actor, before, state)
     if (before.length > 0) {
-      // The leader has parked the edits it received. Queue the rest until it confirms writing them.
+      // The leader has parked the edits it received. Queue the other edits until it confirms they are written.
       writer.park(new ParkedEdits(copy).describeUnwritten())
       copy.waiters.rejectParked(refusedError(copy.state.refusal))
     }

@@ -191,7 +191,7 @@ export class SharedSocket {
         break
       case kinds.goodbye:
       case kinds.pong:
-        // Only the owner of a refused credential gets the refusal. The others reconnect with their own.
+        // Report a refused credential only to the session that sent it. Other sessions reconnect with their own.
         for (const port of this.#ports) if (port === this.#sponsor || !refusesCredential(bytes)) port.frame(bytes)
         break
       case kinds.listed:

@@ -45,7 +45,7 @@ export async function orNothing(opening: Promise<Store>): Promise<Store | undefi
   try {
     return await opening
   } catch (error) {
-    // Storage is unavailable or denied. Errors for a corrupt store or another node's store are rethrown.
+    // Continue without storage if it is unavailable or denied. Rethrow if the store is corrupt or another node's.
     if (error instanceof StoreError && error.code === 'STORE_IO') return undefined
     throw error
   }

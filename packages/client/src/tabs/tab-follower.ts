@@ -76,7 +76,7 @@ export class TabFollower<S extends FieldSpecs> {
     const [leader, before] = [this.#leader, this.#discarded]
     this.post(decision)
     const hasEnded = (): boolean => this.#leader !== leader
-    // Prefer the leader's response to waiting for an empty `refused` list, since later edits may be refused too.
+    // Wait for the leader's response if it sends one. `refused` may never empty, as later edits can be refused too.
     const isDone = (): boolean =>
       this.#discarded !== before || (this.status?.answers !== true && !this.status?.refused.length)
     await this.writer.until(() => isDone() || hasEnded() || this.#isClosed)

@@ -49,9 +49,9 @@ export class TabLeader<S extends FieldSpecs> {
   readonly #peers = new Map<string, Peers['peers'][number]>()
   /** Presence state by tab, most recent last. Peers see all tabs of a device as one client. */
   readonly #presence = new Map<string, Uint8Array>()
-  /** Tabs whose changes depend on updates that they received from the previous leader but this tab did not. */
+  /** Tabs whose changes depend on updates from the previous leader that this tab has not received. */
   readonly #ahead = new Set<string>()
-  /** Tabs that will be sent the document once the current burst of edits is stored locally or on the server. */
+  /** Tabs waiting for the document. It is sent once the current burst of edits is stored locally or on the server. */
   readonly #joining = new Map<string, Follow>()
   #states = 1
   /** Ids of the previous state's pending edits, which have been carried over or parked. */
@@ -275,7 +275,7 @@ export class TabLeader<S extends FieldSpecs> {
       if (isSeed) copy.queueSeed()
       const writer = this.#followers.get(from)
       const isKnown = copy.state.doc.known(actor) >= first + length - 1
-      // Changes by a tab's previous actor are already applied; the tab only needs their confirmation.
+      // Accept changes by a tab's previous actor if they are already applied: the tab only needs a confirmation.
       if (writer === undefined || (writer !== actor && !isKnown && !isSeed)) continue
       if (!isKnown) {
         if (this.#takes(bytes, from)) continue

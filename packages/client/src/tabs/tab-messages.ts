@@ -29,7 +29,7 @@ export type ToLeader =
   /** A one-off event. Tabs of earlier releases ignore it. */
   | { readonly is: 'broadcast'; readonly id: string; readonly payload: Uint8Array }
   | { readonly is: 'retry' | 'discard' | 'leave' }
-  /** Asks the server whether the user has gained a role. Tabs of earlier releases ignore it. */
+  /** Asks the leader to check with the server whether the user has gained a role. Earlier releases ignore it. */
   | { readonly is: 'ask-role' }
   /** Retries or discards one edit. Sent only if the leader's status has `settles`; older leaders act on all edits. */
   | { readonly is: 'retry-one' | 'discard-one'; readonly edit: string }
@@ -70,7 +70,7 @@ export interface LeaderStatus {
   readonly is: 'status'
   readonly live: boolean
   readonly pending: number
-  /** Like `pending`, but counted for display to users. Not sent by earlier releases. */
+  /** The number of unsaved edits to show to users, which may differ from `pending`. Not sent by earlier releases. */
   readonly unsaved?: number
   readonly storedAtMs: number | undefined
   readonly refusal: { readonly code: SessionRefusal['code']; readonly message: string } | undefined

@@ -237,7 +237,7 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
     const replica = this.#replica
     if (replica === undefined || this.#closed) return
     if (this.#election !== undefined) return replica.move(storage)
-    // There was no shared storage until now. The first tab elected becomes leader; the others stay independent.
+    // Shared storage has just become available. The first tab elected becomes leader; the others stay independent.
     await new Promise<void>((resolve) => {
       this.#election = new LeaderElection({ bus: this.#bus, topic: this.#topic, onLead: resolve, onLeader: () => {} })
     })

@@ -69,7 +69,7 @@ export class TabStore {
   /** Pending calls that a storage tab rejected because it was closing. */
   readonly #refused = new Set<number>()
   #calls = 0
-  /** Whether any tab has had the store open since this tab started. If so, edits may be waiting for it. */
+  /** Whether any tab has had the store open since this tab started. If so, edits may be waiting to be written. */
   #isNeeded = false
   #closed = false
 

@@ -14,7 +14,7 @@ export const vmNumbers = ['cpuCores', 'memoryMb', 'diskGb'] as const
 
 const names: ReadonlySet<string> = new Set(['id', 'metadata', ...vmTexts, ...vmNumbers])
 
-/** Fields that a node adds to the virtual machines it returns. */
+/** Read-only fields of a virtual machine, which the cluster sets. */
 const readOnly: ReadonlySet<string> = new Set(['nodeId', 'region', 'createdAt', 'updatedAt'])
 
 function explainUnknown(name: string): string {

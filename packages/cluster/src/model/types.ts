@@ -35,7 +35,7 @@ export interface VmFilter {
   readonly region?: string | undefined
   readonly status?: string | undefined
   readonly node?: string | undefined
-  /** Only ids that start with this prefix. */
+  /** Matches only virtual machines whose id starts with this prefix. */
   readonly prefix?: string | undefined
   /** Sort ids in natural order (`vm2` before `vm10`) instead of code unit order. */
   readonly natural?: boolean | undefined

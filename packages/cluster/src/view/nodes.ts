@@ -43,7 +43,7 @@ export class Nodes {
     return this.#ids().filter((id) => !this.#inSync.has(id))
   }
 
-  /** The actor that holds the credits of a node; undefined without a recent heartbeat. */
+  /** Returns the actor that holds a node's credits, or undefined if the node has no recent heartbeat. */
   actorOf(node: string): ActorId | undefined {
     return this.#heartbeats.get(node)?.actor
   }
@@ -56,7 +56,7 @@ export class Nodes {
     return this.#sources.nodeRecords.get(id) !== undefined || this.#heartbeats.has(id)
   }
 
-  /** All nodes that are registered or send heartbeats, in ascending order of id. */
+  /** Returns all nodes that are registered or are sending heartbeats, sorted by id. */
   list(): ClusterNode[] {
     const counts = new Map<string, number>()
     for (const node of assignedNodes(this.#sources)) counts.set(node, (counts.get(node) ?? 0) + 1)

@@ -187,7 +187,7 @@ export class Records {
   /** Reloads a document, retrying while the node is overloaded. The rows are stale until a read succeeds. */
   #readAgain(document: string): void {
     this.#readAll(document).catch((error: unknown) => {
-      // Other errors need no retry: the node is stopping, reports a store failure itself, or will reset again.
+      // Retry only on overload. Otherwise the node is stopping, reports a store failure itself, or will reset again.
       if (!isBusy(error)) return
       this.#options.scheduler.after(RETRY_MS, () => {
         if (this.#unwatch.length > 0) this.#readAgain(document)

@@ -21,7 +21,7 @@ export async function writeVms(
   await sources.vms.edit(ids, write, options)
 }
 
-/** Removes the machine before its assignment, so that a failed removal leaves it assigned. */
+/** Removes a VM and then its assignment. In this order, a VM that cannot be removed stays assigned. */
 export async function deleteVm(sources: AssignmentSources, id: string, options: EditOptions): Promise<void> {
   try {
     await sources.vms.remove(id, options)

@@ -41,7 +41,7 @@ function ownFieldsOf(row: Row): Partial<Vm> {
   return Object.fromEntries(Object.entries(row).filter(([field]) => vmFields.has(field)))
 }
 
-/** The node of each assigned virtual machine. Assignments without a machine are left out: see `assignments.ts`. */
+/** Yields the node id of each assigned VM. Skips assignments whose VM is missing (see `assignments.ts`). */
 export function* assignedNodes({ vms, assignments }: Pick<VmSources, 'vms' | 'assignments'>): Iterable<string> {
   for (const [id, { node }] of assignments.rows()) {
     if (typeof node === 'string' && vms.get(id) !== undefined) yield node

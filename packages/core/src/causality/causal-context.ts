@@ -10,7 +10,7 @@ import { dotActor, dotCounter } from './dot.ts'
 
 export class CausalContext {
   readonly #prefix: number[] = []
-  /** Per actor, the known counters after its first gap: `[first, last, …]`, ascending, disjoint, not adjacent. */
+  /** Each actor's known counters beyond its first gap, as sorted, disjoint, non-adjacent ranges: `[first, last, …]`. */
   #cloud: (number[] | undefined)[] = []
 
   /** Returns the highest counter up to which all dots of an actor are known. */
@@ -43,7 +43,7 @@ export class CausalContext {
     return at < runs.length && (runs[at] as number) <= counter && (runs[at + 1] as number) >= last
   }
 
-  /** Raises the prefix of an actor, for dots that are added in order. */
+  /** Marks all of an actor's dots up to `counter` as known. Used for dots that are added in order. */
   advance(actor: number, counter: number): void {
     while (this.#prefix.length <= actor) this.#prefix.push(0)
     if (counter > (this.#prefix[actor] as number)) this.#prefix[actor] = counter
@@ -88,7 +88,7 @@ export class CausalContext {
     }
   }
 
-  /** The known counters of an actor as `[first, last, …]`, ascending. */
+  /** Returns an actor's known counters as ascending ranges: `[first, last, …]`. */
   runs(actor: number): readonly number[] {
     const prefix = this.prefix(actor)
     const cloud = this.#cloud[actor] ?? []

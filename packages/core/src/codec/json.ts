@@ -127,7 +127,7 @@ export function isPlain(value: unknown): boolean {
   return prototype === null || Object.getPrototypeOf(prototype) === null
 }
 
-/** The class of an object for an error message, such as `Date` or `Map`. */
+/** Returns an object's class name, such as `Date` or `Map`, for use in error messages. */
 function nameOf(value: object): string {
   const { name } = value.constructor ?? {}
   return typeof name === 'string' && name !== '' ? name : 'a non-plain object'

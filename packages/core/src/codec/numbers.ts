@@ -14,7 +14,7 @@ export function readSigned(reader: Reader): number {
 
 const float = /* @__PURE__ */ new DataView(/* @__PURE__ */ new ArrayBuffer(8))
 
-/** Four bytes, least significant first. */
+/** Writes an unsigned 32-bit integer in little-endian order. */
 export function writeUint32(writer: Writer, value: number): void {
   for (let shift = 0; shift < 32; shift += 8) writer.byte((value >>> shift) & 255)
 }
@@ -26,7 +26,7 @@ export function readUint32(reader: Reader): number {
   return (low | ((bytes[at + 3] as number) << 24)) >>> 0
 }
 
-/** IEEE 754 double, least significant byte first. */
+/** Writes an IEEE 754 double in little-endian order. */
 export function writeFloat64(writer: Writer, value: number): void {
   float.setFloat64(0, value, true)
   for (let i = 0; i < 8; i += 1) writer.byte(float.getUint8(i))

@@ -6,7 +6,7 @@ import type { JsonValue } from './json.ts'
 
 export type ValueKey = string | number | boolean | null
 
-/** The prefix of keys for objects. It is doubled in strings that start with it, so that keys never collide. */
+/** The prefix that marks a key as an encoded object. If a string starts with this prefix, it is escaped by doubling. */
 const MARK = '\u0000'
 
 export function valueKey(value: JsonValue): ValueKey {

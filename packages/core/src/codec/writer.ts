@@ -117,7 +117,7 @@ export class Writer {
 
   #encoded(text: string, encode: typeof writeUtf8): void {
     const units = text.length
-    // Most text is ASCII, so the length in code units is written first, and corrected if it was wrong.
+    // Most text is ASCII, so assume one byte per code unit and correct the length prefix afterwards if needed.
     const start = this.length
     this.varint(units)
     const body = this.length

@@ -23,7 +23,7 @@ export function readWtf8(bytes: Uint8Array, from: number, to: number): string {
   try {
     return readUtf8(bytes, from, to)
   } catch {
-    // Lone surrogates are not valid UTF-8. `readCut` accepts them and refuses everything else.
+    // Retry with `readCut`, which accepts lone surrogates but rejects any other invalid UTF-8.
     return readCut(bytes, from, to)
   }
 }

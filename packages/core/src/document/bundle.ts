@@ -33,7 +33,7 @@ export function onlyChangeIn(bytes: Uint8Array): Uint8Array | undefined {
   return reader.varint() === reader.remaining ? bytes.subarray(reader.at) : undefined
 }
 
-/** Validates the framing, then yields one view at a time. Retaining all views would slow down large bundles. */
+/** Validates a bundle's framing, then yields a view of each change. Collecting the views would slow large bundles. */
 export function* changesIn(bytes: Uint8Array): Generator<Uint8Array, undefined> {
   const reader = new Reader(bytes)
   if (readKind(reader) !== KIND_BUNDLE) reader.invalid('unexpected type')

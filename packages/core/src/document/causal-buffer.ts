@@ -20,7 +20,7 @@ export interface MissingRange {
 }
 
 interface Filed {
-  /** The change waits until this counter of the actor is known. */
+  /** The counter of the dot that the change is waiting for. */
   readonly counter: number
   readonly change: ChangeRecord
 }
@@ -48,7 +48,7 @@ export class CausalBuffer {
     return this.#waiting.size === 0 ? NONE : [...this.#waiting.values()]
   }
 
-  /** Replaces the buffered changes during a rollback, so that released changes are buffered again. */
+  /** Resets the buffer to `changes` during a rollback. This puts back any changes released in the meantime. */
   restore(changes: readonly ChangeRecord[], needOf: (change: ChangeRecord) => Dot | undefined): void {
     this.#waiting = NOTHING
     this.#filed = NOTHING

@@ -3,7 +3,7 @@
 /** Slabs grow with the document. Their size is capped because a view of one change retains its whole slab. */
 export const SLAB_BYTES_MIN = 256
 export const SLAB_BYTES_MAX = 65_536
-/** A larger incoming change gets its own buffer, so that it does not enlarge the slab if it is rejected. */
+/** Incoming changes above this size get their own buffer, so that a rejected change cannot enlarge the slab. */
 export const STAGED_BYTES_MAX = 4096
 /** The initial capacity in entries. V8 keeps typed arrays of up to 64 bytes on its heap, which is much cheaper. */
 export const ENTRIES_MIN = 3

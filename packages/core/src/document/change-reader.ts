@@ -21,7 +21,7 @@ export class ChangeReader {
   readonly #site: ContainerSite
   readonly #past: Past
   readonly #root: Container
-  /** Reads the log's copy of the change last passed to `open`. Containers may keep views of that copy. */
+  /** A reader over the log's copy of the change last passed to `open`. Containers may keep views of that copy. */
   readonly reader: Reader = new Reader(NO_BYTES)
   readonly #claim = new Interval(0, 0)
   readonly #input: Decoder<ContainerSite>
@@ -78,7 +78,7 @@ export class ChangeReader {
     return input.author as number
   }
 
-  /** Whether the change that was read last has types that this build does not know. */
+  /** Whether the most recently read change contains types unknown to this build. */
   get opaque(): boolean {
     return this.#input.opaque
   }
@@ -118,7 +118,7 @@ export class ChangeReader {
   #read(): Apply {
     const apply = this.#root[$.read](this.#input)
     this.reader.finish()
-    // Reject unused actor ids, which could fill the actor table, unless skipped content may refer to them.
+    // Reject unused actor ids, which could fill the actor table. Allow them if skipped content may refer to them.
     const { strangers, opaque } = this.#input
     if (strangers !== undefined && strangers.size > 0 && !opaque) this.reader.invalid('unused actor id')
     return apply

@@ -48,8 +48,8 @@ export class ChangeWriter {
   }
 
   /**
-   * Appends the change to the log and the causal history, and returns its record. Throws `CORE_LIMIT_EXCEEDED`
-   * above `limits.changeBytesMax`, and `CORE_DECODE_*` for a note that peers would reject.
+   * Appends the change to the log and the causal history, and returns its record. Throws `CORE_LIMIT_EXCEEDED` if the
+   * change exceeds `limits.changeBytesMax`, and `CORE_DECODE_*` for metadata that peers would reject.
    */
   write(given: ChangeNote): ChangeRecord {
     const { site, past, root, history } = this.#replica

@@ -153,7 +153,7 @@ export function readChangeRecord(bytes: Uint8Array): ChangeRecord {
   return readRecord(reader.bytes, reader, borrowView(reader.bytes))
 }
 
-/** Reads the header of a change and leaves the payload alone. Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`. */
+/** Decodes a change's header but not its payload. Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`. */
 export function readChange(change: Uint8Array): CheckedChange {
   const { bytes, header, actors, payloadAt, beginning, check } = readChangeRecord(change)
   return { bytes, header, actors, payloadAt, beginning, check }

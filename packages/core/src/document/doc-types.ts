@@ -57,7 +57,7 @@ export interface ChangeOptions extends ChangeNote {
   readonly observed?: Observed
 }
 
-/** Hooks with which a host signs local changes and verifies remote ones. */
+/** Hooks for signing local changes and verifying remote ones. */
 export interface ChangeSeal {
   /** Placeholder with the length of a signature. */
   readonly signature: Uint8Array
@@ -93,7 +93,7 @@ export interface DocEvent {
   readonly origin: 'local' | 'remote'
   /** The header of the change. Undefined if a snapshot was applied. */
   readonly header: ChangeHeader | undefined
-  /** Bytes of the change, to be stored or sent; absent for a snapshot. */
+  /** The encoded change, ready to store or send. Undefined if a snapshot was applied. */
   readonly bytes: Uint8Array | undefined
   readonly patches: readonly Patch[]
   /** The decoded change, for `applyRecords` or `ShortBundleWriter`; absent for a snapshot. */

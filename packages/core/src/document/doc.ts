@@ -112,7 +112,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     return spec.handle(this.#replica.root.field(name, spec))
   }
 
-  /** The container at a path of field names, map keys and list indices; undefined when there is none. */
+  /** Returns the container at a path of field names, map keys and list indices, or undefined if there is none. */
   find(path: Path, type?: TypeName): Container | undefined {
     return findContainer(this.#replica.root, path, this.#schema, type)
   }
@@ -271,8 +271,8 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
   }
 
   /**
-   * The patches from one version to a later one. O(history).
-   * Throws `CORE_PRECONDITION_FAILED` like `at`, and when the first version does not precede the second.
+   * Returns the patches from one version to a later one. O(history). Throws `CORE_PRECONDITION_FAILED` if `at` would
+   * reject either version, or if `to` does not include `from`.
    */
   diff(from: VersionVector, to: VersionVector): readonly Patch[] {
     const changes = this.#replica.history.changesBetween(from, to)
@@ -302,7 +302,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     return this.#replica.snapshot()
   }
 
-  /** Drops the log. Replicas at older versions need a snapshot from then on. Throws like `snapshot`. */
+  /** Replaces the log with a snapshot. Older replicas then need a snapshot to catch up. Throws like `snapshot`. */
   compact(): void {
     this.#replica.history.restart(this.snapshot())
   }

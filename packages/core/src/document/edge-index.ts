@@ -102,7 +102,7 @@ export class EdgeIndex {
     return [...(this.#to.get(node) ?? [])].filter((id) => this.#isShown(id))
   }
 
-  /** The edges that begin or end at a node, including hidden ones. */
+  /** Returns a node's incoming and outgoing edges, including hidden ones. */
   touching(node: string): Set<string> {
     this.#refresh()
     return new Set([...(this.#from.get(node) ?? []), ...(this.#to.get(node) ?? [])])
@@ -198,7 +198,7 @@ export class EdgeIndex {
     return nodes.flatMap((node) => [...(this.#from.get(node) ?? []), ...(this.#to.get(node) ?? [])])
   }
 
-  /** Whether a node lacks a required field. The current change may write it later without notifying the map. */
+  /** Whether a node lacks a required field. The current change may yet set that field without notifying the map. */
   #isRest(node: string): boolean {
     return this.#nodes.presence(node) !== undefined && !this.#nodes.has(node)
   }

@@ -9,7 +9,7 @@ const NO_PATCHES: readonly Patch[] = []
 
 interface Subscription {
   readonly listener: (event: DocEvent) => void
-  /** The number of events emitted before subscribing. The listener does not receive those events. */
+  /** The number of events emitted before the listener subscribed. It does not receive those events. */
   readonly after: number
 }
 
@@ -69,7 +69,7 @@ export class Events {
 
   changed(origin: DocEvent['origin'], record: ChangeRecord, patches: readonly Patch[]): void {
     const event = { origin, header: record.header, bytes: record.bytes, patches }
-    // Not enumerable, so that logged or forwarded events do not contain the change twice.
+    // Make `record` non-enumerable, so that logged or forwarded events do not contain the change twice.
     this.emit(Object.defineProperty(event, 'record', { value: record, writable: true, configurable: true }))
   }
 

@@ -44,7 +44,7 @@ function unpin(nodes: OrMap, id: string, name: string): void {
   const writes = slot?.state.live() ?? []
   noteInverse(nodes, 'pin', id)
   if (slot === undefined || !writes.some(({ dot }) => dot === pinned)) return
-  // Remove the node if this pin is its only remaining write, which means that another user has deleted it.
+  // If this pin is the node's only remaining write, another user has deleted the node, so remove it.
   if (writes.length === 1) {
     nodes.remove(id)
     return

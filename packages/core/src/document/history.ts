@@ -18,7 +18,7 @@ export const PAST_ACTOR: ActorId = 'past~----------------' as ActorId
 /** An empty version that all documents share to save memory, because servers hold many small documents. */
 const NOTHING = new VersionVector()
 
-/** The number of parts allowed before the base state is re-encoded. Doing so on every merge would double the cost. */
+/** The maximum number of parts in the base state. Re-encoding it as one part on every merge would double the cost. */
 const BASE_PARTS_MAX = 4
 /** With the `history` option off, the log may grow to this multiple of the size of the base state. */
 const LOG_PER_BASE = 8
@@ -64,7 +64,7 @@ export class History {
     this.#begin([base])
   }
 
-  /** Starts a new log after a merged snapshot. Returns false and does nothing if the base has too many parts. */
+  /** Starts a new log after merging a snapshot. Returns false and does nothing if the base has too many parts. */
   join(snapshot: Uint8Array): boolean {
     const log = this.log.count === 0 ? [] : [encodeBundle(this.log.select(() => true))]
     if (this.base.length + log.length >= BASE_PARTS_MAX) return false

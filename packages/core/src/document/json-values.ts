@@ -54,7 +54,7 @@ export class Json<T extends object = JsonObject> extends Handle {
     return this.#root.toJSON() as T
   }
 
-  /** The value at a path as plain data; undefined where there is none. */
+  /** Returns the value at a path as plain data, or undefined if there is none. */
   get(path: Path): JsonValue | undefined {
     return jsonOf(this.#find(checked(path)))
   }
@@ -174,7 +174,7 @@ export class Json<T extends object = JsonObject> extends Handle {
     return this.#open(path) as Rga
   }
 
-  /** The container at a path. Missing objects are created, and plain objects and arrays become containers. */
+  /** Returns the container at a path. Creates missing objects and converts plain objects and arrays to containers. */
   #open(path: Path): Container {
     let at: Container = this.#root
     for (const [i, step] of path.entries()) {

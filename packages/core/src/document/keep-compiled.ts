@@ -43,7 +43,7 @@ let playing = false
  * Runs one warm-up edit per call, to spread the cost. Called for every new document except the first, because a program
  * with a single document does not benefit.
  * @param Type the `Doc` class, passed in to avoid a circular import.
- * @param schema selects the types to warm up. Including other types could halve the speed of these.
+ * @param schema selects the types to warm up. Warming up unused types could halve the speed of those in use.
  */
 export function keepCompiled(Type: DocClass, schema: Spec | undefined): void {
   if (playing || living?.left.size === 0) return

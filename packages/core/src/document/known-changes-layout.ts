@@ -1,7 +1,7 @@
 /** The flags and sizes of `known-changes.ts`. Bundlers inline constants only from modules without imports. */
 
 export const TABLE = 2
-/** The predecessor is the previous change in the message. Without this flag it is identified by its checksum. */
+/** Flag: a change directly follows its predecessor in the message. If unset, a checksum identifies the predecessor. */
 export const NEXT = 16
 
 /** The maximum number of cached changes. Each uses about 300 bytes. */

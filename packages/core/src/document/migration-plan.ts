@@ -24,7 +24,7 @@ export interface MigrationPlan {
 
 export const PLAN: unique symbol = Symbol.for('joinery.plan')
 
-/** Returns undefined if the migration was not created by `defineMigration`. */
+/** Returns a migration's plan, or undefined if the migration was not created by `defineMigration`. */
 export function planOf(migration: object): MigrationPlan | undefined {
   return (migration as { readonly [PLAN]?: MigrationPlan })[PLAN]
 }

@@ -58,7 +58,7 @@ export class Past implements PastState {
     return index === undefined ? 0 : this.context.prefix(index)
   }
 
-  /** The checksum of the last change of an actor; 0 when there is none. */
+  /** Returns the checksum of an actor's last change, or 0 if there is none. */
   checkOf(actor: ActorId): number {
     const index = this.#site.actors.find(actor)
     return index === undefined ? 0 : (this.checks[index] ?? 0)
@@ -164,7 +164,7 @@ export class Past implements PastState {
     this.timeMicros = Math.max(this.timeMicros, other.timeMicros)
   }
 
-  /** Returns the actors whose last dot is a head, sorted and without `except`. */
+  /** Returns a sorted list of the actors whose last dot is a head, excluding `except`. */
   headsBut(except: number): number[] {
     return [...this.heads].filter((actor) => actor !== except).sort(this.#site.actors.compare)
   }

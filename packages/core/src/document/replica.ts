@@ -200,7 +200,7 @@ export class Replica {
     }
   }
 
-  /** Applies changes in any order. All are checked before the first is applied, and may stay buffered. */
+  /** Validates all changes, given in any order, then applies them. Buffers those with missing dependencies. */
   #applyUnordered(changes: readonly ChangeRecord[]): ApplyResult {
     const { site, past, buffer } = this
     checkChanges(changes, {

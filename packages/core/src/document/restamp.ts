@@ -14,7 +14,7 @@ export interface Restamp {
   readonly incarnation?: string
   /** Maps a change's old time to its new time, in microseconds since 1970. Times are unchanged by default. */
   readonly timeMicros?: (before: number) => number
-  /** The change that precedes the first one, if it was rewritten too. By default the original link is kept. */
+  /** The predecessor of the first change, if it was also rewritten. By default, the original link is kept. */
   readonly after?: Uint8Array
 }
 

@@ -41,7 +41,7 @@ export type FieldSpecs = Readonly<Record<string, Spec>>
 /** The handles of a struct's fields. */
 export type Fields<S extends FieldSpecs> = { readonly [K in keyof S]: HandleOf<S[K]> }
 
-/** The root fields of a document, and their plain data. */
+/** The handles of a document's root fields, plus a `toJSON` method that returns their plain data. */
 export type RootFields<S extends FieldSpecs> = Fields<S> & { toJSON(): JsonOf<S> }
 
 /** The type of a document's root, which is a struct. */
@@ -152,7 +152,7 @@ export const text = (): Spec<Text> => specBy(tags.text, Text)
 
 type Lasting = GSet | TwoPhaseSet | BoundedCounter
 
-/** Finds the types in a map value, including its struct fields, that cannot be reset when the key is removed. */
+/** Finds the types that cannot be reset when a map key is removed. Searches the value and its struct fields. */
 type LastingIn<H> = [0] extends [1 & H]
   ? never
   : H extends Container

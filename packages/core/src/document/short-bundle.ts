@@ -32,7 +32,7 @@ import {
 
 export interface ShortBundle {
   readonly bytes: Uint8Array
-  /** The lowest sequence number that the bundle refers to, or its own first number if it is self-contained. */
+  /** The lowest sequence number that the bundle refers to. In a self-contained bundle, that of its first change. */
   readonly needs: number
   /** The authors of the earlier changes that the bundle refers to. */
   readonly authors: readonly ActorId[]
@@ -43,7 +43,7 @@ export function isShortBundle(bytes: Uint8Array): boolean {
   return bytes[0] === KIND_SHORT_BUNDLE
 }
 
-/** A scratch buffer shared by all writers, which return copies of it. */
+/** A scratch buffer shared by all writers. Each writer copies its output before returning it. */
 const shortBundles = /* @__PURE__ */ new Writer(0)
 
 export class ShortBundleWriter {

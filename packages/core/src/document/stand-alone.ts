@@ -5,7 +5,7 @@ import { Struct } from '../types/struct.ts'
 import type { TypeName } from '../types/tags.ts'
 import { allTypes, specOf } from './registry.ts'
 
-/** An empty value that behaves like a root field of a document, except that it is edited outside changes. */
+/** Creates an empty value that behaves like a document's root field but is edited without `doc.change()`. */
 export function standAloneField(type: TypeName, actor: Actor): Container {
   const site = new ContainerSite(actor, true)
   site.types = allTypes

@@ -10,7 +10,7 @@ import type { Replica } from './replica.ts'
 type Chain = ReturnType<SchemaDoc['chain']>
 
 /**
- * Replaces the changes that a snapshot covers with that snapshot, and returns the byte size of the rest. Returns
+ * Replaces the start of the log with a snapshot, and returns the size of the remaining changes in bytes. Returns
  * undefined and does nothing if the snapshot does not match the log. Do not call inside a change or a listener.
  * @param chain the `chain()` of the document when the snapshot was taken.
  */

@@ -133,7 +133,7 @@ export class UndoManager {
     this.#gesture = new Gesture()
   }
 
-  /** Ends the step that `beginStep` has begun, if it is still open. @internal */
+  /** Ends the step started by `beginStep`, if it is still open. @internal */
   endStep(): void {
     if (this.#gesture !== undefined) this.stopGrouping()
   }
@@ -182,7 +182,7 @@ export class UndoManager {
     return writeSteps({ done: youngest(this.#done), undone: youngest(this.#undone) }, this.#site)
   }
 
-  /** Updates the deleted content saved in undo steps with later remote edits, before a reload discards them. */
+  /** Copies remote edits to deleted content into the undo steps, because a reload would discard those edits. */
   #renew(): void {
     for (const { effects } of [...this.#done, ...this.#undone]) {
       for (const [i, effect] of effects.entries()) effects[i] = renewed(this.#root, effect)

@@ -22,7 +22,7 @@ import { listName } from './watch.ts'
 const BATCH = 500
 
 export interface ForwardOptions extends Omit<Log, 'pastOf'> {
-  /** The encoded document before `changes`. Edits cannot be forwarded for elements deleted in this state. */
+  /** The encoded document before `changes`. Edits to elements already deleted at that point cannot be forwarded. */
   readonly parts: readonly Uint8Array[]
   readonly changes: readonly Uint8Array[]
   readonly matchTexts: MatchTexts
@@ -123,7 +123,7 @@ function write(batch: readonly Missed[], versions: Versions, { matchTexts, onCha
 
 type Element = Pick<Missed, 'list' | 'element'>
 
-/** The same element in another version of the document. */
+/** Returns the corresponding element in another version of the document, or undefined if it cannot be resolved. */
 function elementIn(doc: Doc, { list, element }: Element): Element | undefined {
   const there = counterpart(list, doc) as Rga | undefined
   const id = there && findElementId(there[$.place].site, formatElementId(list[$.place].site, element))

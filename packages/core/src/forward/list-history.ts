@@ -69,7 +69,7 @@ export class ListHistory {
     this.#droppedEarlier = new Set([...this.#copies.keys()].filter((copy) => isDropped(this.#list, copy)))
   }
 
-  /** Returns the edited or assigned elements whose latest copy is deleted, and could be restored by another undo. */
+  /** Returns the edited or assigned elements whose latest copy is deleted. Another undo could restore that copy. */
   waiting(): number[] {
     const list = this.#list
     const lost = [...this.#copies.keys()].filter((copy) => isDropped(list, copy))

@@ -105,7 +105,7 @@ function pastIn(headers: readonly ChangeHeader[], last: number): Set<number> {
   return past
 }
 
-/** The containers of the elements of a list, including deleted ones. */
+/** Returns a list's child containers by element, including those of deleted elements. */
 export function containersOf(list: Rga): Pick<Map<number, Container>, 'get' | 'set'> {
   return (list as unknown as { readonly children: Map<number, Container> }).children
 }

@@ -48,7 +48,7 @@ function announcedBy(mark: Run, written: readonly (readonly Ids[])[]): CopiedRun
 /** Whether a copy was dropped in favour of a concurrent copy of the same element. */
 export const isDropped = (list: Rga, element: number): boolean => list[$.restored].dropped.get(element) !== undefined
 
-/** Whether an element was deleted and copied. The copy may be deleted, too. */
+/** Whether an element has been deleted and replaced by a copy, even if that copy was later deleted too. */
 export const isReplaced = (list: Rga, element: number): boolean =>
   list[$.shownAt](element) === undefined && list[$.standIn](element) !== element
 

@@ -5,7 +5,7 @@ import type { JsonSchema } from './keywords.ts'
 interface Location {
   /** A JSON Pointer from the root, for errors. */
   readonly path: string
-  /** The nearest schema with an `$id`, in which fragments are looked up. */
+  /** The nearest enclosing schema with an `$id`. URI fragments are resolved against it. */
   readonly resource: JsonSchema
 }
 

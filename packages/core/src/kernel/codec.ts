@@ -13,7 +13,7 @@ import { SELF, type Site } from './site.ts'
 export class Encoder<S extends Site = Site> {
   declare readonly writer: Writer
   declare readonly site: S
-  /** Actor indices in the order of their references. */
+  /** The block's actor table: maps each reference number to an in-memory actor index. */
   declare readonly table: number[]
   readonly #references: number[]
   /** Caches the last array that `refersAs` found equal to `table`. */
@@ -104,8 +104,8 @@ export class Decoder<S extends Site = Site> implements Frame {
   declare author: number | undefined
   declare ownLast: number
   /**
-   * Whether all dependencies of the change have been applied. If so, it may refer only to known dots and its own. A
-   * change that arrives early is validated without this check, and again when it is applied.
+   * Whether all dependencies of the change have been applied. If so, the change may refer only to known dots and its
+   * own. A change that arrives early skips this check and is validated again when it is applied.
    */
   isDue = false
   /** The first counter of the change. @internal */
@@ -145,7 +145,7 @@ export class Decoder<S extends Site = Site> implements Frame {
   }
 }
 
-/** Throws for input that contains dots of the local actor that this replica never wrote. */
+/** Throws `CORE_ACTOR_REUSED`: the input attributes dots to the local actor, but this replica never wrote them. */
 export function reusedActor(): never {
   return refuse('CORE_ACTOR_REUSED', 'this actor lost its own changes: use a new actor')
 }

@@ -186,7 +186,7 @@ export abstract class Container extends RetiredMembers implements Encodable {
   [$.childAt]?(step: string, tag: number): Container | undefined
   /** Visits the dots of all removable content. @internal */
   [$.visitTags](_visit: (dot: number) => void): void {}
-  /** Visits the authors of the visible value, as far as the type knows them. @internal */
+  /** Visits the authors of the visible value, to the extent that the type tracks authorship. @internal */
   [$.visitAuthors](visit: (actor: number) => void): void {
     this[$.visitTags]((dot) => visit(dotActor(dot)))
   }
@@ -244,7 +244,7 @@ export abstract class Container extends RetiredMembers implements Encodable {
     this[$.reset]()
   }
 
-  /** The same as `observedReset`, for JavaScript callers, on types that do not declare `clear`. @internal */
+  /** An alias of `observedReset`, so that JavaScript callers can use `clear` on any type. @internal */
   clear(): void {
     this.observedReset()
   }
@@ -275,7 +275,7 @@ export abstract class Container extends RetiredMembers implements Encodable {
     }
   }
 
-  /** Field names, map keys and list indices that lead here from the root. */
+  /** Returns the path from the root to this container, as field names, map keys and list indices. */
   path(): Path {
     const { parent, step } = this[$.place]
     return parent === undefined ? [] : parent[$.childPath](step)

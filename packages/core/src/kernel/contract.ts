@@ -4,7 +4,7 @@ import type { Decoder, Encoder, Frame } from './codec.ts'
 import * as $ from './members.ts'
 import type { Site } from './site.ts'
 
-/** Applies a block that was read and checked. Cannot fail. */
+/** Applies a block that has been decoded and validated. Cannot fail. */
 export type Apply = () => void
 
 /** The key of the method that writes either the changes since the last delta, or the whole state. */

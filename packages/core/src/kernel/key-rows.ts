@@ -18,9 +18,9 @@ export class KeyRows<K extends ValueKey> {
   /** How many rows have a key. */
   size = 0
   /**
-   * The hash buckets; 0 means free. The low bits (as many as a bucket index has) hold the row plus 1. The high bits
-   * hold those of the hash, which avoids most key comparisons. Deleting a key leaves its bucket unchanged, which is
-   * safe because lookups compare the row's current key.
+   * The hash buckets; 0 means free. The low bits (the width of a bucket index) hold the row number plus 1. The
+   * remaining bits come from the key's hash, which avoids most key comparisons. Deleting a key leaves its bucket
+   * unchanged, which is safe because lookups compare the row's current key.
    */
   #places: Int32Array = NO_PLACES
   #taken = 0

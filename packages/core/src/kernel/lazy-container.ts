@@ -101,7 +101,7 @@ export abstract class LazyContainer extends CausalContainer implements PartReade
   [$.writeState](out: Encoder): void {
     if (this.#unread === undefined) this[$.writeContent](out)
     else if (!copyUnread(out, this.#unread)) {
-      // Decode into a temporary container, so that a snapshot does not leave every record of the document in memory.
+      // Decode into a temporary container, so that taking a snapshot does not keep every decoded record in memory.
       const reader = (out.site.types?.(this[$.tag], this[$.place]) ?? this) as LazyContainer
       reader.#unread = this.#unread
       reader[$.writeContent](out)

@@ -43,7 +43,7 @@ function checkSize(bytes: number, path: Path): void {
   refuse('CORE_LIMIT_EXCEEDED', message)
 }
 
-/** A lower bound for the size of a change that writes a value as containers. Throws as `checkValue` does. */
+/** Returns a lower bound on the size of a change that stores `value` as containers. Throws like `checkValue`. */
 export function leastBytes(value: JsonValue, path: Path): number {
   const steps = [...path]
   let bytes = 0
@@ -76,7 +76,7 @@ export function leastBytes(value: JsonValue, path: Path): number {
   return bytes
 }
 
-/** A scalar's minimum size. String lengths are checked on write, since text fields allow more than plain values. */
+/** Returns a scalar's minimum size. String length is checked on write, because text fields have a higher limit. */
 function scalarBytes(value: JsonValue): number {
   if (typeof value === 'string' && isWellFormed(value)) return value.length
   normalizeJson(value)

@@ -100,7 +100,7 @@ export function writeInto(container: Container, value: JsonValue): void {
 
 let writeText = (target: Text, text: string): void => target.set(text)
 
-/** Calls `run` with a custom way to update text inside JSON, such as a diff algorithm too large to ship to browsers. */
+/** Uses `writer` to update text inside JSON during `run`, for example a diff algorithm too large for browsers. */
 export function withTextWriter<R>(writer: typeof writeText, run: () => R): R {
   const former = writeText
   writeText = writer

@@ -70,7 +70,7 @@ export class RemovableCounterState extends CounterState<ContainerSite, CutEntry>
     this.#cutPending.add(actor)
   }
 
-  /** Returns how much of an entry in `other` this state has seen. `other` may use different actor indices. */
+  /** Returns the part of an actor's total in `other` that this state has seen. Their actor indices may differ. */
   #shownOf(other: RemovableCounterState, actor: number): number {
     const here = other === this ? actor : this.site.actors.find(other.site.actors.id(actor))
     if (here === undefined || this.#first(here) !== other.#first(actor)) return 0

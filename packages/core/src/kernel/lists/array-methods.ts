@@ -41,7 +41,7 @@ export abstract class ArrayMethods<E, V, J extends JsonValue> extends ListConten
     return this.slice().map(convert)
   }
 
-  /** An array of the elements that pass a test. */
+  /** Returns an array of the elements that satisfy `test`. */
   filter<S extends E>(test: (element: E, index: number) => element is S): S[]
   filter(test: (element: E, index: number) => unknown): E[]
   filter(test: (element: E, index: number) => unknown): E[] {
@@ -55,20 +55,20 @@ export abstract class ArrayMethods<E, V, J extends JsonValue> extends ListConten
     return this.slice().reduce(...(args as [never]))
   }
 
-  /** The element at an index. A negative index counts from the end. */
+  /** Returns the element at an index, or undefined if out of range. A negative index counts from the end. */
   at(index: number): E | undefined {
     if (index === undefined) return undefined
     const whole = Math.trunc(index) || 0
     return this.get(whole < 0 ? this.length + whole : whole)
   }
 
-  /** The index of the first element that passes a test, or -1. */
+  /** Returns the index of the first element that satisfies `test`, or -1 if there is none. */
   findIndex(test: (element: E, index: number) => unknown): number {
     for (let i = 0; i < this.length; i += 1) if (test(this.get(i) as E, i)) return i
     return -1
   }
 
-  /** The first element that passes a test. */
+  /** Returns the first element that satisfies `test`, or undefined if there is none. */
   find<S extends E>(test: (element: E, index: number) => element is S): S | undefined
   find(test: (element: E, index: number) => unknown): E | undefined
   find(test: (element: E, index: number) => unknown): E | undefined {
@@ -103,7 +103,7 @@ export abstract class ArrayMethods<E, V, J extends JsonValue> extends ListConten
    */
   splice(...args: [start: number, count?: number, ...values: V[]]): J[] {
     const [start, count = args.length === 1 ? this.length : 0, ...values] = args
-    // Arrays treat undefined as 0. Reject it here, because `indexOf` returns undefined for a missing element.
+    // Reject undefined, which arrays treat as 0, because a list's `indexOf` returns it for a missing element.
     if (start === undefined) refuse('CORE_POSITION_INVALID', 'expected an index, got undefined')
     const from = this[$.clamped](start)
     const length = Math.min(count, this.length - from)

@@ -19,7 +19,7 @@ type List = ListContent<unknown, JsonValue>
 /** A plain value, or a container's type tag, its copied content, and whether other users had edited it. */
 export type Content = readonly [value: JsonValue] | readonly [tag: number, copied: JsonValue, shared: boolean]
 
-/** The undo record of an assignment. `count` is 0, so older versions that treat it as an insertion delete nothing. */
+/** An assignment's undo record. Older releases read it as an insertion, so `count` is 0 to make them delete nothing. */
 type Undoing = readonly [does: 'assign', element: string, count: 0, former: Content, written: Content, replaced: string]
 
 /** Maximum length of a chain of copies, which replicas follow recursively. The next assignment starts a new chain. */

@@ -136,7 +136,7 @@ export class ElementContainers {
         continue
       }
       const step = readPart(input, container)
-      // The element's author decided its type. Ignore a container of another type instead of rejecting the block,
+      // An element's type is fixed at creation. Ignore a container of another type instead of rejecting the block,
       // because a block's validity must not depend on the state of this replica.
       if (known !== undefined && known !== container) continue
       containers.set(dot, container)

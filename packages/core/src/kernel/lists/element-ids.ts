@@ -59,7 +59,7 @@ export abstract class ElementIds extends CausalContainer {
     return formatElementId(this[$.place].site, this[$.dotAt](position))
   }
 
-  /** Ids of all elements, in order. O(n). */
+  /** Returns the ids of all elements, in order. O(n). */
   ids(): string[] {
     return this[$.visibleDots]().map((dot) => formatElementId(this[$.place].site, dot))
   }
@@ -92,7 +92,7 @@ export abstract class ElementIds extends CausalContainer {
     return this[$.shownAt](parseElementId(this[$.place].site, id))
   }
 
-  /** The index of an element; undefined when it is deleted or unknown. @internal */
+  /** Returns the index of an element, or undefined if it is deleted or unknown. @internal */
   protected [$.shownAt](element: number): number | undefined {
     const slot = this[$.slotOf](element)
     const actor = dotActor(slot)

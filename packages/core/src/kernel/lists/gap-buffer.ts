@@ -103,7 +103,7 @@ export class GapBuffer<V, B extends Block<V>> {
 }
 
 function move<V>(block: Block<V>, target: number, start: number, end: number): void {
-  // On plain arrays engines run `copyWithin` item by item with a property look-up each, which is slower than a loop.
+  // Use a loop for plain arrays: `copyWithin` is slower on them, because it does a property lookup per item.
   if (!Array.isArray(block)) block.copyWithin(target, start, end)
   else if (target < start) for (let i = start; i < end; i += 1) block[target + i - start] = block[i]
   else for (let i = end - 1; i >= start; i -= 1) block[target + i - start] = block[i]
