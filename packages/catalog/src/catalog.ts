@@ -95,7 +95,7 @@ export interface Catalog {
   stop(options?: StopOptions): Promise<void>
 }
 
-/** High enough to keep all shards in memory and leave room for the node's other documents. */
+/** Maximum number of loaded documents: enough for all shards, with room for the node's other documents. */
 const DOCUMENTS_LOADED_MAX = 2 * shards.length
 
 const documentsOf = new WeakMap<Catalog, ShardDocuments>()
@@ -105,7 +105,7 @@ export async function catalogLoaded(catalog: Catalog, entries?: readonly EntryKe
   await documentsOf.get(catalog)?.load(entries && new Set(entries.map(shardOf)))
 }
 
-/** Loads the documents that contain concurrent writes, the only ones that `conflicts` needs. */
+/** Loads only the documents that `conflicts` needs: those that contain concurrent writes. */
 export async function conflictsLoaded(catalog: Catalog): Promise<void> {
   await documentsOf.get(catalog)?.loadContested()
 }

@@ -25,7 +25,7 @@ const ownLimits = {
   deltasPostMax: 1_000,
   /** Maximum size of the change or snapshot in one delta. A snapshot holds one of the catalog's 256 shards. */
   deltaBytesMax: 16_777_216,
-  /** Maximum authors per shard. Each adds a version vector entry, and forged deltas could name any number. */
+  /** Maximum authors per shard. Keeps forged deltas from growing the version vector without bound. */
   authorsMax: 4_096,
   /** Maximum delta consumers. The least recently active is evicted, and gets all deltas again if it comes back. */
   consumersMax: 1_000,

@@ -133,7 +133,7 @@ export class ShardDocuments {
 
   #readAgain(shard: Shard): void {
     this.#read(shard).catch(() => {
-      // A node overloaded with writes also rejects reads. The indexer will call `#describe`, which retries.
+      // The read may fail if the node is overloaded. Schedule the indexer, whose `#describe` call retries it.
       this.#indexer.changed(shard)
     })
   }
@@ -150,7 +150,7 @@ export class ShardDocuments {
       this.#reading.delete(shard)
     } catch (error) {
       const isMissing = error instanceof NodeError && error.code === 'NODE_DOCUMENT_MISSING'
-      // The node fetches a damaged document from its peers, and reports the changes as they arrive.
+      // Damage is not fatal: the node refetches the document from its peers and reports the changes as they arrive.
       const isDamaged = error instanceof ReplicationError && error.code === 'REPLICATION_DAMAGED'
       if (!isMissing && !isDamaged) throw error
       if (isMissing || this.#unread.has(shard)) this.#close(shard)

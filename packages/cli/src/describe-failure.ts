@@ -32,7 +32,7 @@ const INSTALL = 'Install it next to joinery; add -g if joinery is installed glob
 const DAMAGED =
   'Restore a backup into a new store with joinery restore, or start the node with --rebuild to fetch all data from the other nodes.'
 
-/** Advice and exit status. The status tells scripts whether to retry, to check the data, or to use another target. */
+/** Advice and exit status by error code. The status tells scripts to retry, check the data, or change the target. */
 const dataAdvice: Readonly<Record<DataError['code'], readonly [string, number]>> = {
   DATA_TARGET_IS_SOURCE: ['Specify a destination store that differs from the source.', 2],
   DATA_NOT_BACKUP: ['Use joinery import, which adds documents to a store.', 2],

@@ -17,7 +17,7 @@ export function pathsOf(url: StoreUrl): string[] {
   return existsSync(path) ? [...new Set([path, realpathSync(path)])] : [path]
 }
 
-/** Opens an existing store, and refuses a missing one: a mistyped address must not look like an empty store. */
+/** Opens an existing store. Throws if there is none, so that a mistyped address does not look like an empty store. */
 export async function openExisting(url: StoreUrl): Promise<Store> {
   if (isMissing(url)) {
     throw new UsageError(
@@ -55,7 +55,7 @@ export async function openIfPresent(url: StoreUrl): Promise<Store | undefined> {
   }
 }
 
-/** An empty or missing file with a leftover `.fence` or `-wal` file is a damaged store, not a new one. */
+/** Returns whether a store file is missing or empty, with no leftover `.fence` or `-wal` file to indicate damage. */
 function isNewFile(path: string): boolean {
   const isEmpty = !existsSync(path) || statSync(path).size === 0
   return isEmpty && !existsSync(`${path}.fence`) && !existsSync(`${path}-wal`)

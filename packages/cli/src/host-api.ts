@@ -160,7 +160,7 @@ async function jsonIn<T>(response: Response, advice: string, { mayBeEmpty = fals
   const answer = isJson ? await bodyOf(response) : undefined
   if (typeof answer !== 'object' || answer === null) throw foreignAnswer(response, advice)
   if (response.headers.has('x-request-id')) return answer as T
-  // Every host sends this header, but a proxy may remove it, so its absence alone is not an error.
+  // Every host sends `X-Request-ID`, but a proxy may strip it, so a missing header alone is not an error.
   if (!mayBeEmpty && Object.keys(answer).length === 0) throw foreignAnswer(response, advice)
   const { origin } = new URL(response.url)
   if (!doubtedOrigins.has(origin)) process.emitWarning(`${origin} may not be a Joinery server: it sent no X-Request-ID`)

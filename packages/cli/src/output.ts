@@ -20,8 +20,8 @@ export interface Output {
 }
 
 /**
- * Prints a line: strings as text, objects as JSON. Control characters other than newlines and tabs are escaped, so pass
- * untrusted text through `row` or `printable` first.
+ * Prints a line: strings as text, objects as JSON. Escapes all control characters except newlines and tabs. To escape
+ * those as well, pass untrusted text through `row` or `printable` first.
  */
 export function printLine(output: Output, line: string | object): void {
   output.write(`${printableText(typeof line === 'string' ? line : JSON.stringify(line))}\n`)

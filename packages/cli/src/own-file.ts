@@ -4,7 +4,7 @@
  */
 import { fileURLToPath } from 'node:url'
 
-/** @param path relative to the package root */
+/** Returns the absolute path for `path`, which is relative to the package root. */
 export function ownFile(path: string): string {
   return fileURLToPath(new URL(`../${path}`, import.meta.url))
 }

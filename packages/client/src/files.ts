@@ -88,7 +88,7 @@ class ClientFiles implements Files {
   readonly #endGivingWay: () => void
   readonly #adding = new Set<Promise<FileValue>>()
   readonly #urls = new Map<string, string>()
-  /** The last-used times most recently written to the storage. */
+  /** Each file's last-used time, as most recently written to the storage. */
   readonly #used = new Map<string, number>()
 
   constructor(client: Client, { storage, limits }: FilesOptions) {
@@ -180,7 +180,7 @@ class ClientFiles implements Files {
     }
     await this.#downloads.noteStored(nameOfKey(key))
     await this.#uploads.changed()
-    // Fail if another user has signed in, or the caller would write the file reference into that user's copy.
+    // Fail after a user switch. Otherwise the caller would write the file reference into the new user's copy.
     if (turn.isOver) throw turnOverError()
     return file
   }
@@ -288,7 +288,7 @@ class ClientFiles implements Files {
       if (kept && (await sendAgainIfGone(this.#ledger, this.#transfer, kept))) await this.#uploads.changed()
     }
     touch().catch(() => {
-      // The read itself succeeded. The next read retries this update.
+      // Ignore the error, since the read itself succeeded. The next read retries the update.
       this.#used.delete(nameOfKey(key))
     })
   }

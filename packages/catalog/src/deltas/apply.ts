@@ -14,7 +14,7 @@ export interface Applied {
   readonly applied: number
   /** The number of deltas that were already known and are durable. */
   readonly stale: number
-  /** Names of changes with a missing dependency. These are not durable: resend them after the dependency. */
+  /** Names of changes that were not stored because a dependency is missing. Send it first, then resend them. */
   readonly waiting: readonly string[]
 }
 

@@ -9,7 +9,7 @@ import type { CatalogLimits } from '../limits.ts'
 import { type ChangeRange, ChangeSet, type ChangeSetJson } from './change-set.ts'
 
 const PREFIX = `${ownValuePrefix}catalog/consumer/`
-/** The key that is set when a catalog first uses the store. If present, page versions may have been issued. */
+/** Store key that is set on first use. If it exists, consumers may hold page versions from an earlier run. */
 const USED = `${ownValuePrefix}catalog/begun`
 
 /** What to acknowledge: specific changes, a page version, or all deltas since the last request that had no cursor. */
@@ -23,7 +23,7 @@ interface Page {
   readonly changes: ReadonlyMap<string, ChangeRange>
 }
 
-/** After a restart, versions start at a random number below 2^48, so that all languages can represent them exactly. */
+/** Size of the random first version after a restart. 48 bits can be represented exactly in any language. */
 const FIRST_VERSION_BYTES = 6
 
 type ConsumerLimits = Pick<CatalogLimits, 'consumersMax' | 'consumerVersionsMax'>
@@ -49,8 +49,8 @@ export class Consumer {
   }
 
   /**
-   * Starts a new chain of pages. Acknowledging one of them must not acknowledge deltas from the previous chain: the
-   * consumer may have lost those deltas, and the new chain may not repeat them until a later page.
+   * Starts a new chain of pages. Acknowledging a new page must not acknowledge deltas from the previous chain: the
+   * consumer may have lost those deltas, and the new chain might only repeat them on a later page.
    */
   startChain(): void {
     this.#returned = new ChangeSet()
@@ -117,7 +117,7 @@ export class Consumers {
   readonly #store: ConsumersOptions['store']
   readonly #randomBytes: ConsumersOptions['randomBytes']
   readonly #limits: ConsumerLimits
-  /** The most recently active consumer comes last. */
+  /** Consumers by name, ordered from least to most recently active. */
   readonly #byName = new Map<string, Consumer>()
   /** True if no stale acknowledgement can arrive, in which case versions can start at 1. */
   #isNew: boolean
@@ -164,7 +164,7 @@ export class Consumers {
     this.#byName.delete(name)
     this.#isNew = false
     this.#store.setValue(PREFIX + name, undefined).catch(() => {
-      // Harmless: the consumer is reloaded after a restart and evicted again if the limit is exceeded.
+      // Ignore the error: after a restart, the consumer is reloaded and evicted again if the limit is exceeded.
     })
   }
 

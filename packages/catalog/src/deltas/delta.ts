@@ -17,7 +17,7 @@ interface Common {
   readonly timestamp: number
   /** The node that made the change. */
   readonly node: string
-  /** Vector clock: this change, plus the latest change from every other author seen when it was made. */
+  /** Vector clock: this change, plus the latest change that its author had seen from each other author. */
   readonly clock: Readonly<Record<string, number>>
   /** The encoded change, in base64. */
   readonly bytes: string

@@ -11,7 +11,7 @@ export interface ShardDocument {
   readonly doc: SchemaDoc
   /** The counter of this node's last durable change. Later changes must not be sent yet. */
   readonly ownDurable: number
-  /** Returns undefined if the changes after `version` were compacted into a snapshot. */
+  /** Returns the changes after `version`, or undefined if they have been compacted into a snapshot. */
   changesSince(version: VersionVector): readonly Uint8Array[] | undefined
 }
 
@@ -69,7 +69,7 @@ class PageWriter {
     this.#limits = limits
   }
 
-  /** Returns false when the page is full. */
+  /** Adds pending changes to the page. Returns false if the page fills up before all have been added. */
   add(pending: readonly Pending[], shard: Shard, after: string | undefined): boolean {
     const from = after === undefined ? 0 : pending.findIndex(({ name }) => name === after) + 1
     for (const { name, range, deltas } of pending.slice(from)) {
@@ -122,7 +122,7 @@ function pendingOf(shard: Shard, document: ShardDocument, acknowledged: ChangeSe
   return pending
 }
 
-/** Changes that were not made through the catalog may not be expressible as deltas: they are skipped. */
+/** Converts a change to deltas. Returns an empty list if it is not a valid catalog change. */
 function described(bytes: Uint8Array): readonly Delta[] {
   try {
     return deltasOf(readCatalogChange(bytes))

@@ -105,7 +105,7 @@ function valueIn(text: string | undefined): Value | undefined {
   try {
     return text === undefined ? undefined : ((JSON.parse(text) as Value | null) ?? undefined)
   } catch {
-    // A damaged index is rebuilt from its document.
+    // Treat a damaged index as missing, so that it is rebuilt from its document.
     return undefined
   }
 }

@@ -126,7 +126,7 @@ export class Indexer {
     return Math.min(REST_MS_MAX, Math.max(REST_MS_MIN, REST * (scheduler.nowMs() - fromMs)))
   }
 
-  /** Returns false if the shard has changes that are not durable yet. */
+  /** Writes a shard's index. Returns false if the shard has non-durable changes or the table may be stale. */
   async #write(shard: Shard): Promise<boolean> {
     const { values, table, node, describe } = this.#options
     const [state, document] = [durableStateOf(node, documentOf(shard)), describe(shard)]

@@ -23,7 +23,7 @@ export interface ConflictsOptions {
   readonly cursor?: string | undefined
 }
 
-/** A dummy query to bind conflict cursors to, so that they cannot be used with a real query. */
+/** Conflict cursors are bound to this dummy query, so that real queries reject them. */
 const request = { q: 'conflicts', sort: 'part' }
 
 interface Contested {

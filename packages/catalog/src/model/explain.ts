@@ -59,7 +59,7 @@ export function explainFields(
   )
 }
 
-/** Returns undefined if the entry does not exist. */
+/** Returns the time and node of an entry's latest write, or undefined if the entry does not exist. */
 export function lastWriteOf(doc: SchemaDoc, entry: EntryKey, fields: readonly string[]): LastWrite | undefined {
   let last: KeyWrite | undefined
   for (const write of writesOf(doc, entry, ['', ...fields])) {

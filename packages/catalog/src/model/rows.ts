@@ -5,7 +5,7 @@
  */
 import type { EntryKey, Kind } from './kinds.ts'
 
-/** Cannot occur in an id or a field name. */
+/** Separates the id from the field name in a row key. Neither may contain this character. */
 const SEPARATOR = '\u0000'
 
 /** Returns the row key of a field. Without `field`, returns the key that records the entry's addition. */
@@ -14,7 +14,7 @@ export function rowKey(id: string, field = ''): string {
 }
 
 export interface Row extends EntryKey {
-  /** Empty in the row that records that the entry was added. */
+  /** The field name, or an empty string for the row that records the entry's addition. */
   readonly field: string
 }
 

@@ -13,7 +13,7 @@ const PREFIX = 'catalog/'
 
 export const shards: readonly Shard[] = Array.from({ length: 256 }, (_, i) => i.toString(16).padStart(2, '0'))
 
-/** First byte of SHA-256 over `kind:id`. */
+/** Returns an entry's shard: the first byte of the SHA-256 hash of `kind:id`. */
 export function shardOf({ kind, id }: EntryKey): Shard {
   return shards[createHash('sha256').update(`${kind}:${id}`).digest()[0] as number] as Shard
 }

@@ -14,7 +14,7 @@ export function addEntry(doc: SchemaDoc, entry: EntryKey, metadata: Metadata): v
   setFields(doc, entry, metadata)
 }
 
-/** Writes fields of an entry. An update also keeps the entry if another node removes it concurrently. */
+/** Writes fields of an entry. The updated entry survives a concurrent removal by another node. */
 export function updateEntry(doc: SchemaDoc, entry: EntryKey, metadata: Metadata): void {
   if (Object.keys(metadata).length === 0) addEntry(doc, entry, metadata)
   else setFields(doc, entry, metadata)

@@ -36,7 +36,7 @@ function parsed(text: string): readonly unknown[] {
     const value: unknown = JSON.parse(Buffer.from(text, 'base64url').toString())
     return Array.isArray(value) ? value : []
   } catch {
-    // An empty result makes the caller reject the cursor.
+    // The cursor is malformed. Return an empty array, which the caller rejects.
     return []
   }
 }

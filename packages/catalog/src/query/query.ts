@@ -31,7 +31,7 @@ export interface QueryPage {
   readonly cursor?: string
 }
 
-/** Throws `CATALOG_QUERY_INVALID`, `CATALOG_CURSOR_INVALID`. */
+/** Returns one page of matching entries. Throws `CATALOG_QUERY_INVALID`, `CATALOG_CURSOR_INVALID`. */
 export function runQuery(table: Table, request: QueryRequest, limits: CatalogLimits): QueryPage {
   const { kind, q = '', sort, natural, limit, cursor, fields } = request
   const expression = parseQuery(q, limits)

@@ -25,7 +25,7 @@ export interface TableOptions {
 
 export class Table {
   readonly ofKind: Readonly<Record<Kind, EntryTable>>
-  /** Ids of the rare entries that exist only through concurrent updates. They disappear with their last field. */
+  /** Ids of removed entries that survive through a concurrent update, until their last field is removed. */
   readonly #unadded: Readonly<Record<Kind, Set<string>>> = { snapshots: new Set(), images: new Set() }
 
   constructor(options: TableOptions) {
@@ -130,7 +130,7 @@ export class Table {
     for (const { kind, id } of entries) this.#unadded[kind].add(id)
   }
 
-  /** Applies rows to one entry. Returns false if the entry exists neither before nor afterwards. */
+  /** Applies rows to one entry. Returns false if the entry did not exist and the rows do not create it. */
   #applyTo({ kind, id }: EntryKey, rows: readonly RowChange[]): boolean {
     const [table, unadded] = [this.ofKind[kind], this.#unadded[kind]]
     const before = table.get(id)

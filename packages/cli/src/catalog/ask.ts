@@ -87,7 +87,7 @@ export async function syncNodes({ other, ...target }: PairOptions, { stdout }: E
   printLine(stdout, `${await transfer(here, there)} deltas there, ${await transfer(there, here)} back`)
 }
 
-/** Returns the number of deltas that the receiver applied. */
+/** Transfers pending deltas from one node to another. Returns how many the receiver applied. */
 async function transfer(from: HostApi, to: HostApi): Promise<number> {
   // Name the consumer after the receiver's actor. A node that lost its data keeps its name but gets a new actor, so it
   // becomes a new consumer and receives everything again.

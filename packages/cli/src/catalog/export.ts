@@ -13,7 +13,7 @@ type Format = (typeof formats)[number]
 export interface ExportOptions extends QueryOptions {
   readonly file: string
   readonly type: string | undefined
-  /** If undefined, the format is inferred from the file extension. */
+  /** The output format. If undefined, it is inferred from the file extension. */
   readonly format: string | undefined
 }
 

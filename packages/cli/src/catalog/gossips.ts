@@ -32,7 +32,7 @@ export async function startGossips(
 ): Promise<() => Promise<void>> {
   const { node: name, address } = node.status()
   const options: GossipStartOptions = {
-    // Encoded, since a comma would end the name of a Serf event.
+    // Percent-encode the cluster name, because a comma would terminate a Serf event name.
     topic: cluster === DEFAULT_CLUSTER ? 'joinery' : `joinery-${encodeURIComponent(cluster)}`,
     node: name,
     // One address is enough: nodes exchange their remaining addresses once connected.

@@ -23,7 +23,7 @@ export interface ImportOptions extends QueryOptions {
   readonly type: string | undefined
 }
 
-/** Checks all entries before it adds the first one. */
+/** Imports entries from a file. Validates all of them before adding any. */
 export async function importEntries({ file, type, ...target }: ImportOptions, { stdout }: Environment): Promise<void> {
   if (type !== undefined) choice('--type', type, kinds)
   const records = await readRecords(file, shape)

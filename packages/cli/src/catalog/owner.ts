@@ -34,7 +34,7 @@ function readPid(path: string | undefined): number | undefined {
     const text = readFileSync(path, 'utf8')
     return /^\d{1,10}\n$/.test(text) ? Number(text) : undefined
   } catch {
-    // The lock error is then reported without a process id.
+    // Ignore an unreadable PID file: the lock error then omits the process id.
     return undefined
   }
 }

@@ -21,7 +21,7 @@ export interface CatalogServeOptions extends HostOptions, GossipOptions {
   readonly indexed: readonly string[] | undefined
 }
 
-/** Resolves once the node has stopped. */
+/** Runs a catalog node until it stops. Resolves to the exit status. */
 export async function serveCatalogCommand(options: CatalogServeOptions, environment: Environment): Promise<number> {
   const url = parseStoreUrl(options.store)
   const gossips = [serfOf(options), libp2pOf(options)].filter((gossip) => gossip !== undefined)

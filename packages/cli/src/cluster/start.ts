@@ -13,7 +13,7 @@ export interface ClusterStartOptions extends HostOptions {
   readonly tuning: Pick<ClusterOptions, 'antiEntropyInterval' | 'gossipFanout' | 'limits'>
 }
 
-/** Resolves once the node has stopped. */
+/** Runs a cluster node until it stops. Resolves to the exit status. */
 export async function startClusterCommand(options: ClusterStartOptions, environment: Environment): Promise<number> {
   const url = parseStoreUrl(options.store)
   const { rebuild, join } = options

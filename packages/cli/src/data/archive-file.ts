@@ -80,7 +80,7 @@ function streamSink(target: Writable, gzip: boolean): Sink {
   const first: Writable = compressor ?? target
   const ended = compressor === undefined ? finished(target) : pipeline(compressor, target)
   ended.catch(() => {
-    // The next `write()` or `end()` reports the error.
+    // Ignore the error here: the next `write()` or `end()` reports it.
   })
   return {
     async write(chunk) {
@@ -123,7 +123,7 @@ async function renameToNew(from: string, to: string): Promise<void> {
   try {
     await link(from, to)
   } catch {
-    // Either the name is taken, or the file system has no hard links. `rename` reports any other cause.
+    // If the name is free, assume that hard links are unsupported and use `rename`, which reports other errors.
     requireNew(to)
     return await rename(from, to)
   }

@@ -24,7 +24,7 @@ export async function compactStore(options: CompactOptions, environment: Environ
   const signal = interruption(environment)
   const shown = progress(environment)
   const url = lastingStore(options.store)
-  // Only warn if the location exists but has no store yet: a scheduled job may run before the first server starts.
+  // If the location exists but has no store, warn instead of failing: a cron job may run before the first server.
   const path = storePath(url)
   const isPrepared = path === undefined || existsSync(path)
   const opened = await openOrRunning(url, stderr, isPrepared ? () => openOrWarn(url, stderr) : openExisting)

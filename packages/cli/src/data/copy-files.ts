@@ -100,7 +100,7 @@ function placeOf({ named, of }: End, other: FilesUrl): FilesUrl {
   return lastingFiles(known)
 }
 
-/** Throws `UsageError` if the source is empty because it is mistyped, unmounted or not the store's file location. */
+/** Checks an empty source. Throws `UsageError` if it looks mistyped or unmounted, or lacks the store's files. */
 async function requireEmpty(source: FileStore, { of }: End, url: FilesUrl, environment: Environment): Promise<void> {
   if (of !== undefined) {
     // Check ownership only in the location that the server uses: no other location has an ownership marker.

@@ -37,7 +37,7 @@ export async function openDespiteDamage(
   }
 }
 
-/** If a running server reports damage, advises stopping it: data cannot be salvaged while the files are changing. */
+/** Adds advice to stop the server to its damage error: data cannot be salvaged while the files are changing. */
 export function adviseToStop(opened: Opened, error: unknown): unknown {
   if (!('running' in opened && error instanceof DamagedStoreError)) return error
   return new DamagedDataError(

@@ -15,8 +15,8 @@ const CLOSED_BECAUSE = {
 }
 
 /**
- * Prints the documents that the import locked, or whose versions and files it skipped, because their grants may be
- * stale.
+ * Prints the documents whose grants may be stale. The import has either locked these documents or skipped their
+ * versions and files.
  */
 export function printGuarded(stderr: Output, { closed, withheld }: ImportGuard): void {
   const print = (text: string) => stderr.write(`${printable(text)}\n`)

@@ -248,7 +248,7 @@ async function verifyOpened(
   }
 }
 
-/** Returns undefined if the file location record is damaged, so other records can still be verified and repaired. */
+/** Reads the store's file metadata. If it is damaged, warns and returns undefined so that verification continues. */
 async function filesUnlessDamaged(opened: Opened, { stderr }: Environment): Promise<KnownFiles | undefined> {
   try {
     return await filesKnownTo(opened)

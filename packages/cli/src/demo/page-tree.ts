@@ -23,7 +23,7 @@ interface OldPage {
   readonly parent: string | undefined
   /** The position among the page's siblings. */
   readonly index: number
-  /** Pages that were deleted together share the same value. */
+  /** When the page was deleted. Pages that were deleted together have the same timestamp. */
   readonly deletedAtMs: number | undefined
 }
 

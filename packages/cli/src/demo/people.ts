@@ -17,7 +17,7 @@ const people = [
   { id: 'dani', name: 'Dani', colour: 6 },
 ] as const
 
-/** A separate tenant from the public demo lists, which anybody with a link can open. */
+/** The demo users' tenant. It is separate from the public demo tenant, whose lists anybody with a link can open. */
 const TENANT = 'people'
 const ISSUER = 'joinery demo'
 /** Token lifetime. Kept short so that the demo also shows token renewal. */

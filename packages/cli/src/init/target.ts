@@ -7,7 +7,7 @@ import { UsageError } from '../failure.ts'
 /** npm's limit on the length of a package name. */
 const NAME_LENGTH_MAX = 214
 
-/** @param own a directory entry to ignore, because this command created it */
+/** Throws `UsageError` if `target` is unusable. Ignores the directory entry `own`, which this command created. */
 export async function checkTarget(target: string, own?: string): Promise<void> {
   checkName(basename(target))
   if (!existsSync(target)) return

@@ -44,7 +44,7 @@ export async function get(
   const { revision, value } = entry
   if (json) printLine(stdout, { key, ...jsonValue(value), revision })
   else stdout.write(stdout.isTTY && !raw ? printableText(Buffer.from(value).toString()) : value)
-  // Scripts read values line by line, and on a terminal the prompt has to start on a new line.
+  // End with a newline, so that scripts can read the value as a line and the shell prompt starts on its own line.
   if (!json && !raw && (stdout.isTTY || isOpenLine(value))) stdout.write('\n')
   await stdout.drained()
   return 0

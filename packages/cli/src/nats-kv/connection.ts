@@ -13,7 +13,7 @@ import { defined, set } from '../options.ts'
 import { type ConnectionFlags, DEFAULT_NATS_URL } from './connection-flags.ts'
 import { fromFile } from './secret-file.ts'
 
-/** @param url the server URL; defaults to `--nats-url` */
+/** Builds the options for connecting to the NATS server at `url` (default: `--nats-url`). */
 export async function connectionOptions(
   flags: ConnectionFlags,
   { variables }: Environment,

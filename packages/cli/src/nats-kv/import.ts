@@ -66,7 +66,7 @@ function checkSizes(records: Iterable<FileRecord>, bytesMax: number): void {
   }
 }
 
-/** Checks the whole file before it writes anything. */
+/** Imports a file's records into a bucket. Validates the whole file before writing anything. */
 export async function importFile(options: BucketOptions, file: string, { stdout }: Environment): Promise<void> {
   const records = await readRecords(file, shape)
   let count = 0

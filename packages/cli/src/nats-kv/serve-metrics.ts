@@ -7,7 +7,7 @@ import type { Logger } from 'pino'
 import type { Environment } from '../environment.ts'
 import { withLog } from '../log-metrics.ts'
 
-/** The metrics contain nothing secret, so no API key is required, even on a public address. */
+/** Starts the metrics server. It requires no API key, even on a public address, as the metrics hold no secrets. */
 export async function serveMetrics(
   { address, keepAliveTimeoutMs }: { readonly address: string; readonly keepAliveTimeoutMs: number },
   agent: Agent,

@@ -14,7 +14,7 @@ export interface SyncOptions extends Omit<AgentOptions, 'logger' | 'limits'> {
   readonly keepAlive: number
 }
 
-/** Resolves once the agent has stopped. */
+/** Runs an agent until it stops. Resolves to the exit status. */
 export async function sync(options: SyncOptions, environment: Environment): Promise<number> {
   const { stderr } = environment
   const isTTY = options.logFormat === 'auto' ? stderr.isTTY : options.logFormat === 'text'

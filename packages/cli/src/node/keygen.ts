@@ -3,7 +3,7 @@ import { writeIdentity, writeSecret } from '@joinery/node'
 import { generateIdentity } from '@joinery/transport/nodes'
 import type { Environment } from '../environment.ts'
 
-/** Prints only the public key, so that scripts can use `KEY=$(joinery node keygen …)`. */
+/** Writes a new key to a file. Prints only the public key, so that scripts can use `KEY=$(joinery node keygen …)`. */
 export function generateKey(path: string, { stdout }: Environment): void {
   const identity = generateIdentity()
   writeIdentity(path, identity)

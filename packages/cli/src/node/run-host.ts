@@ -51,7 +51,7 @@ export interface HostKind {
   readonly start: (parts: HostParts) => Promise<StartedHost>
 }
 
-/** Resolves once the host has stopped. */
+/** Runs a host until it stops. Resolves to the exit status. */
 export async function runHost(options: HostOptions, environment: Environment, kind: HostKind): Promise<number> {
   const { nowMs: wallMs, random: randomBytes, stderr, version } = environment
   const logger = createLog({ level: options.logLevel, output: stderr })

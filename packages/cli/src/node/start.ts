@@ -17,7 +17,7 @@ export interface StartOptions extends NodeOptions {
   readonly control?: string
 }
 
-/** Resolves once the node has stopped. */
+/** Runs a node until it stops. Resolves to the exit status. */
 export async function startCommand(options: StartOptions, environment: Environment): Promise<number> {
   const url = parseStoreUrl(options.store)
   const control = controlPathOf(options)

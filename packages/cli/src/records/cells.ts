@@ -10,7 +10,7 @@ export class CellError extends Error {
 }
 
 const plain = /^[-+]?\d+(?:\.\d+)?$/
-/** In locales where the comma is the decimal separator, 1.234 may mean 1234. */
+/** Matches numbers whose dots may be thousands separators: in some locales, 1.234 means 1234. */
 const grouped = /^[-+]?\d{1,3}(?:\.\d{3})+$/
 const commas = /^[-+]?\d+,\d+(?:e[-+]?\d+)?$/i
 /** `1.14366E+19`: a long number that a spreadsheet has rounded. */

@@ -8,7 +8,7 @@ import type { FileRecord, RecordShape } from './record.ts'
 import { tableRecords } from './table-records.ts'
 
 const STDIN = '-'
-/** The whole file is validated before anything is written, so it must fit within the maximum string length. */
+/** Maximum file size. The whole file is read and validated before any write, so it must fit in one string. */
 const BYTES_MAX = 500_000_000
 const TOO_LARGE = `is larger than ${BYTES_MAX} bytes`
 

@@ -3,7 +3,7 @@
 const formula = /^[-+=@'"]/
 const errorValue = /^#(?:N\/?[AV]|[\p{L}/0]+[!?])$/iu
 const truthValue = /^(?:true|false|wahr|falsch|vrai|faux|verdadero|verdadeiro|vero|falso|waar|onwaar)$/i
-/** Only short integers survive: spreadsheets save longer ones as `1.23457E+11`, and may read `1.5` as a date. */
+/** Integers that spreadsheets preserve. Longer ones are saved as `1.23457E+11`, and `1.5` may be read as a date. */
 const shortInteger = /^(?:0|[1-9]\d{0,10})$/
 
 const month = /^(?:jan|feb|mar|mär|mrz|apr|may|mai|jun|jul|aug|sep|oct|okt|nov|dec|dez)\p{L}*$/iu
@@ -21,7 +21,7 @@ function mayBeNumber(text: string): boolean {
   const words = text.match(/\p{L}+/gu) ?? []
   const isDate = (word: string): boolean => month.test(word) || weekday.test(word)
   if (!/\p{N}/u.test(text)) return words.length === 0 || (words.length === 1 && month.test(words[0] as string))
-  // A name such as `t3` or `e2e`: no number begins with these letters.
+  // Names such as `t3` and `e2e` are safe, because no number begins with these letters.
   if (/^[etapm]\d/i.test(text)) return false
   return words.every((word) => isDate(word) || numberPart.test(word))
 }

@@ -60,7 +60,7 @@ function newHandle<S extends FieldSpecs>(
     clearTimeout(ending)
     ending = setTimeout(() => {
       if (holders > 0 || handle.isClosed) return
-      // Closing now would lose edits, or block reopening until the storage has space for them.
+      // Postpone closing if it would lose edits, or would block reopening until the storage has space for them.
       if (!mayClose()) return endWhenKept()
       handle.isClosed = true
       onClose()

@@ -16,7 +16,7 @@ export function inertDoc<S extends FieldSpecs>(schema: Schema<S>): OpenDoc<S> {
   return doc
 }
 
-/** Only placeholder documents have an empty id. */
+/** Returns whether `doc` is a placeholder. Only placeholders have an empty id. */
 export const isInert = (doc: { readonly id: string }): boolean => doc.id === ''
 
 /** Never settles, because a placeholder never becomes ready. */

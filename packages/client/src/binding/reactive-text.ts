@@ -26,7 +26,7 @@ export function reactiveText<S extends FieldSpecs>(
     })
     return () => {
       unsubscribe()
-      // Unbinding commits any IME composition. Clear `bound` first, so that this cannot restore a deleted text.
+      // Unbinding commits any IME composition, which could restore a deleted text field. Clear `bound` first.
       if (isReplaced) bound = undefined
       unbind()
     }

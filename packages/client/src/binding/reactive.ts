@@ -43,7 +43,7 @@ function follow<O, T>(reactivity: Reactivity, owner: Getter<O>, sourceOf: (owner
   )
 }
 
-/** Observes a part of a document's state that can change when it becomes ready or is edited. */
+/** Returns a reactive getter for `read(doc)`, updated when the document becomes ready or is edited. */
 export function docState<S extends FieldSpecs, T>(
   reactivity: Reactivity,
   doc: Getter<OpenDoc<S>>,

@@ -9,7 +9,7 @@ export interface Reactivity {
   signal(): { track(): unknown; trigger(): void }
   /** Caches a computation. Its dependents run again only if the result changes. */
   derived<T>(compute: Getter<T>): Getter<T>
-  /** Runs now and after its dependencies change, except on a server. `run` may return a cleanup function. */
+  /** Calls `run` now and whenever its dependencies change, except during SSR. It may return a cleanup function. */
   effect(run: () => (() => void) | undefined): void
 }
 

@@ -65,7 +65,7 @@ export class Reader<S extends FieldSpecs, T> {
   readonly #share: (before: T | undefined, now: T) => T
   #value: T | undefined
   #keys = NO_KEYS
-  /** The version at which the value was valid, or undefined if it was invalidated. */
+  /** The document version at which `#value` was valid, or undefined if `#value` has been invalidated. */
   #at: number | undefined
   #listener: (() => void) | undefined
 
@@ -101,7 +101,7 @@ export class Reader<S extends FieldSpecs, T> {
     this.#listener?.()
   }
 
-  /** Supports only one listener at a time. */
+  /** Subscribes to changes in the selector's dependencies. Supports only one listener at a time. */
   readonly subscribe = (listener: () => void): (() => void) => {
     if (this.#at !== this.#readers.version) this.#at = undefined
     this.#listener = listener

@@ -27,7 +27,7 @@ export async function deviceId(key = 'joinery-device'): Promise<string> {
       localStorage.setItem(key, name)
       return name
     } catch {
-      // The browser denies `localStorage`, so each visit is a new device.
+      // `localStorage` is unavailable, so use an unsaved id. Each visit then counts as a new device.
       return drawn
     }
   }

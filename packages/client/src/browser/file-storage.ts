@@ -95,7 +95,7 @@ function storageIn(database: IDBDatabase): FileStorage {
         records.put(file, nameOfKey(file))
         if (content !== undefined) contents.put(content, nameOfKey(file))
       }).catch(async (error: unknown) => {
-        // Release the blobs, so that the files the caller is about to evict actually free their quota.
+        // Release the blob handles. Otherwise, evicting files would not free any quota.
         if (isFull(error)) await blobs.release()
         throw error
       }),

@@ -13,7 +13,7 @@ export const updatesKey = (name: string, tenant: string, id: string): string =>
   `joinery-updates:${name}/${JSON.stringify([tenant, id])}`
 
 export interface LocalWriteAhead extends WriteAhead {
-  /** Returns false if the change is too large or `localStorage` is full. */
+  /** Writes a change synchronously. Returns false if it is too large or `localStorage` is full. */
   put(...args: Parameters<WriteAhead['put']>): boolean
   has(...args: Parameters<WriteAhead['drop']>): boolean
 }
@@ -40,7 +40,7 @@ export function localWriteAhead(
         texts.setItem(of(tenant, id) + nameOf(own), toBase64(own.bytes))
         return true
       } catch {
-        // `localStorage` is full. The change still reaches the main storage shortly.
+        // Skip the change if `localStorage` is full: it will be written to the main storage shortly.
         return false
       }
     },
@@ -71,7 +71,7 @@ function localTexts(): Storage | undefined {
   try {
     return globalThis.localStorage
   } catch {
-    // The browser denies access. Edits go to the main storage only.
+    // Access to `localStorage` is denied, so edits are written only to the main storage.
     return undefined
   }
 }

@@ -22,7 +22,7 @@ export class ReadBlobs {
     try {
       await new Promise((resolve) => setTimeout(resolve, COLLECTION_MS, new ArrayBuffer(PRESSURE_BYTES)))
     } catch {
-      // Ignore allocation failures: the browser has collected garbage by then, which was the goal.
+      // Ignore allocation failures: the attempt has already triggered garbage collection.
     }
   }
 }

@@ -1,4 +1,4 @@
-/** An input or textarea that shows a text. */
+/** Wraps an input or textarea element that displays a document's text field. */
 import { lineBreaks } from './line-breaks.ts'
 import { applied, type Edit } from './text-edit.ts'
 

@@ -52,7 +52,7 @@ export interface ClientContext {
   readonly undoGrouping?: ClientOptions['undoGrouping']
   /** Generates a new, globally unique actor id. */
   readonly drawActorId: () => ActorId
-  /** Resolves to undefined if the client has no storage. */
+  /** Resolves to the open storage, or to undefined if the client has none. */
   readonly storage: () => Promise<OpenStorage | undefined>
   readonly tabs: Tabs | undefined
   readonly writeAhead: PageWriteAhead | undefined

@@ -176,7 +176,7 @@ export class LiveClient implements Client {
   }
 
   touch(documents: boolean): void {
-    // Components can report their status before the constructor has finished.
+    // `#status` is undefined if a part of the client reports its status during construction.
     this.#status?.touch()
     if (documents) this.documents.touch()
   }

@@ -1,4 +1,4 @@
-/** On-demand loading for code that needs a connection anyway. */
+/** Lazy loading for code that is only needed while online. */
 import { ClientError } from '@joinery/http-client/common'
 
 /** Runs a dynamic import. Rejects with `CLIENT_OFFLINE` if it fails. */

@@ -9,14 +9,14 @@ import type { ReplicaState } from '../local/replica-state.ts'
 export interface StorageProvider {
   /** Distinguishes storages on the same device. Clients with different storage names do not share files. */
   readonly name?: string | undefined
-  /** Resolves to undefined if the platform denies storage. Rejects if the storage exists but cannot be read. */
+  /** Opens the store. Resolves to undefined if the platform denies storage. Rejects if the store is unreadable. */
   open(): Promise<Store | undefined>
   /**
    * Releases the provider's resources when the client closes without an open store, so that other clients can open the
    * storage. If this method is omitted, an unusable store is closed immediately.
    */
   close?(): Promise<void>
-  /** Set if several tabs share the storage. */
+  /** Cross-tab coordination. Set if several tabs share the storage. */
   readonly tabs?: Tabs | undefined
   /** Per-tab storage, for example for undo steps. Defaults to the store. */
   readonly shelf?: Shelf | undefined
@@ -36,7 +36,7 @@ export interface OpenStorage {
 /** String storage private to one tab or process. */
 export interface Shelf {
   read(name: string): Promise<string | undefined> | string | undefined
-  /** Writing undefined removes the entry. */
+  /** Stores `text` under `name`, or removes the entry if `text` is undefined. */
   write(name: string, text: string | undefined): Promise<void> | void
 }
 
@@ -54,7 +54,7 @@ export interface WriteAhead {
   forget(tenant: string, id: string): void
 }
 
-/** Opens a shared socket. With `isGuest` (no credential), it closes unless another tab has authenticated. */
+/** Opens a shared socket. A guest socket has no credential, and closes unless another tab has authenticated. */
 export type OpenSharedSocket = (url: string, isGuest?: boolean) => WebSocketLike
 
 /** Coordination between the tabs of an origin. */
@@ -81,7 +81,7 @@ export interface DocReplica<S extends FieldSpecs> {
   readonly isReady: boolean
   readonly isLive: boolean
   readonly contact?: ServerContact
-  /** Undefined until the document has reached the server, and always for replicas shared between tabs. */
+  /** The incarnation id. Undefined if the document has not reached the server or the replica is shared by tabs. */
   readonly incarnation?: string | undefined
   readonly doc: SchemaDoc<S, JsonValue>
   /** The document and its unsent changes. @internal */

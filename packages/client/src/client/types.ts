@@ -53,7 +53,7 @@ export interface ClientOptions {
 }
 
 export interface OpenConnection extends OpenWebSocket {
-  /** For connections over HTTP: returns an opener whose requests go through the client's `fetch`. */
+  /** For connections over HTTP: returns a version of this function that sends its requests with the given `fetch`. */
   readonly withFetch?: (fetch: Fetch) => OpenWebSocket
 }
 

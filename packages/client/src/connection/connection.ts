@@ -74,7 +74,7 @@ export class Connection {
       this.#failed = true
       this.#renewal?.stop()
       const failure = this.#failure()
-      // Keep an earlier refusal of this key: if tabs share a connection attempt, only one is told why it failed.
+      // Keep an earlier rejection of this key: when tabs share a connection attempt, only one learns why it failed.
       if (session.goodbye || key() !== this.#refusedKey) this.error = failure
       const isRefused = this.error?.code === 'CLIENT_UNAUTHENTICATED'
       this.#refusedKey = isRefused ? key() : undefined
@@ -150,7 +150,7 @@ export class Connection {
     else this.#socket.retryNow()
   }
 
-  /** Borrows another tab's connection until there is a key, because this tab may sync documents for other tabs. */
+  /** Borrows another tab's connection until `auth` returns a key, since other tabs may rely on this one to sync. */
   joinAsGuest(): void {
     const { tabs, session } = this.#options
     if (tabs && !this.#socket && !this.#closed && !session.online) this.#guest = this.#open(true)

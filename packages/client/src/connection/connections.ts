@@ -12,7 +12,7 @@ import { Credentials } from './credentials.ts'
 export interface ConnectionsOptions extends Pick<ClientOptions, 'url' | 'tenant' | 'nodeId' | 'auth' | 'compression'> {
   readonly host: Host
   readonly limits: LiveLimits
-  /** Defaults to the platform's WebSocket. */
+  /** Opens the socket for a connection. Defaults to the platform's WebSocket. */
   readonly openSocket: ((url: string, connection: number, isGuest?: boolean) => WebSocketLike) | undefined
   readonly tabs: Tabs | undefined
   /** The user that the client is restricted to, if any. */

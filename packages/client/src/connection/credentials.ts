@@ -18,7 +18,7 @@ export class Credentials {
   readonly #onOverdue: () => void
   #answer: Promise<string> | undefined
   #cancel: (() => void) | undefined
-  /** Calls `auth` again. Set only while its result is overdue. */
+  /** Retries `auth`. Set only while an `auth` call is overdue. */
   again: (() => void) | undefined
   /** The timeout error, set only while an `auth` call is overdue. */
   error: ClientError | undefined

@@ -12,7 +12,7 @@ interface Users {
 
 /** The period from one user's sign-in until another user signs in. */
 export interface Turn {
-  /** Undefined until the application, the storage or the server has identified the user. */
+  /** The signed-in user. Undefined until identified by the application, the storage or the server. */
   person: string | undefined
   isOver?: true
 }

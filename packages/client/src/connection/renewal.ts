@@ -74,7 +74,7 @@ export class Renewal {
       onToken(key)
       return key
     } catch {
-      // Renewal is retried until the token expires. After that, the connection calls `auth` and reports any error.
+      // Ignore the error and retry. Once the token expires, the connection calls `auth` itself and reports errors.
       return before
     }
   }

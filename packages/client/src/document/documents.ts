@@ -147,7 +147,7 @@ export class Documents {
     return task
   }
 
-  /** Opens documents that have edits to be sent, if there is a connection. */
+  /** If the client is online, reopens closed documents to send their pending edits. */
   #send(): void {
     const { connection, context } = this.#options
     if (this.#isClosed || connection() !== 'online') return
@@ -193,7 +193,7 @@ export class Documents {
     return (this.#documents.get(id)?.count ?? 0) > 0
   }
 
-  /** Removes a document that is not open. Throws `CLIENT_DOCUMENT_OPEN`. */
+  /** Removes a document by calling `run`. Throws `CLIENT_DOCUMENT_OPEN` if the document is open. */
   async remove(id: string, run: () => Promise<void>): Promise<void> {
     const opened = this.#documents.get(id)
     if (this.isOpen(id)) refuse('CLIENT_DOCUMENT_OPEN', `"${id}" is still open`)

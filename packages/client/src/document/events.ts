@@ -46,7 +46,7 @@ type EventDocument = Pick<LiveDoc, 'status' | 'onStatus'>
 
 /** An event counts as lost after this time, for example if the relaying tab has closed. */
 const RESPONSE_MS = 10_000
-/** Maximum number of events awaiting a response. Far more would make the server close the connection. */
+/** Maximum number of events awaiting a response. Keeps the server from closing the connection due to flooding. */
 const WAITING_MAX = 1_000
 
 const channels = new WeakMap<DocumentParts, DocumentEvents>()

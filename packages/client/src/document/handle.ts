@@ -263,7 +263,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     this.#replicas.sow(seed)
   }
 
-  /** Starts running `migrations`. Does nothing if the document already has migrations. */
+  /** Starts running `migrations`. Does nothing if migrations have already been set for this document. */
   migrate(migrations: readonly Migration[]): void {
     if (this.#migrator !== undefined) return
     this.#migrations = migrations
@@ -309,7 +309,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
 
   /** Refreshes derived state after a possible change to the connection or the document. */
   touch(): void {
-    // The replica can report its status before this constructor has finished.
+    // Ignore status reports that the replica makes while this handle is still being constructed.
     if (this.#status === undefined) return
     this.#replica.touch?.()
     this.#presence.live(this.#replica.isLive)

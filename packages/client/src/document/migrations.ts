@@ -8,7 +8,7 @@ import { connectWaitMs } from '../local/retry.ts'
 import { mayWrite } from './access.ts'
 import type { Migrator, MigratorOptions, MigratorTools } from './migrator.ts'
 
-/** How many migration suffixes fit in an incarnation id. Only older releases need more than the last suffix. */
+/** Maximum migration suffixes in an incarnation id. All but the last are kept only for older releases. */
 const SUFFIXES_MAX = 6
 
 const tools: MigratorTools = { connectWaitMs, mayWrite, planOf, showsOnlySeed }

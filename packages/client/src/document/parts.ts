@@ -10,7 +10,7 @@ import type { DocReplica } from '../client/storage-provider.ts'
 export interface DocumentParts extends Pick<ReplicaOptions<FieldSpecs>, 'schema' | 'types' | 'context'> {
   readonly replica: Pick<DocReplica<FieldSpecs>, 'isLive' | 'broadcast' | 'state'>
   isClosed?: true
-  /** Set by `documentEvents`. Called without a frame when the document is closed. */
+  /** The event handler set by `documentEvents`. Called without a frame when the document closes. */
   onEvent?: (frame?: EventFrame) => void
 }
 

@@ -27,11 +27,11 @@ import { Subscription } from './subscription.ts'
 /** The in-memory state that a tab already has when it takes over writing a document to the storage. */
 export interface Handover<S extends FieldSpecs> {
   readonly copy: LocalCopy<S>
-  /** Whether the copy already contains the document, rather than still needing to be loaded. */
+  /** True if `copy` already holds the document's content, false if it has yet to be loaded. */
   readonly isTakingOver: boolean
   /** Whether storage has only just become available, so no local change has been written yet. */
   readonly isLate?: boolean
-  /** Resolves to whether the last actor may be reused. */
+  /** Tries to claim the previous actor for reuse. Resolves to true on success. */
   readonly claim?: (actor: Actor['id']) => Promise<boolean>
 }
 
@@ -300,7 +300,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     // Reload, because the previous leader tab replaced the stored state without notifying this tab.
     if (isLate) this.#subscription.leave(copy.state)
     const again = await load(copy.drawActor().id, true)
-    // No `await` below this point, so that no further edit can slip in.
+    // Do not `await` below this point: an edit made in the meantime would be missed.
     const unwritten = this.#parked.describeUnwritten()
     const leftBehind = isLate ? [...again.leftBehind, ...pending.map(({ bytes }) => bytes)] : again.leftBehind
     copy.resume({ ...again, leftBehind })
@@ -354,7 +354,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     return next !== undefined
   }
 
-  /** Records new permissions, and retries refused edits if access or lost changes may have been restored. */
+  /** Records new permissions. Retries refused edits if access was granted or the server recovered lost changes. */
   #permitted(access: AccessState): void {
     const former = this.access
     const isBack = former?.lacking && !access.lacking

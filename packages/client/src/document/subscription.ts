@@ -90,7 +90,7 @@ export class Subscription<S extends FieldSpecs> {
   renew(state: ReplicaState<S>): void {
     const { remote } = state
     this.leave(state)
-    // A restored server may have reached the same position with a different history, so do not resume there.
+    // Drop the position if dependencies are missing: a restored server may have a different history up to it.
     state.position = remote?.refusal?.code === 'missing_dependencies' ? undefined : remote?.position
     this.begin(state)
   }
@@ -118,7 +118,7 @@ export class Subscription<S extends FieldSpecs> {
         onEvent,
         onAuthors: (authors) => this.#copy.onAuthors(authors),
         onAccess: (access) => {
-          // Forget a refused recovery, so that it is tried again if the user later becomes an owner.
+          // Clear the refusal, so that recovery is attempted again if the user later becomes an owner.
           if (access.role !== 'owner') this.#recovery.refusedBy = undefined
           this.#events.onAccess(access)
         },
@@ -158,7 +158,7 @@ export class Subscription<S extends FieldSpecs> {
     return doc
   }
 
-  /** Replaces the state, and subscribes again once the storage has the new one. */
+  /** Replaces the state, and resubscribes once the new state has been stored. */
   async replace(rebuilt: RebuiltState<S>): Promise<void> {
     const before = this.#copy.state
     this.leave(before)

@@ -94,7 +94,7 @@ export interface LiveDocEvent {
   readonly origin: 'local' | 'remote' | 'reset'
   /** What changed, by path; empty for `reset`. */
   readonly patches: readonly Patch[]
-  /** Absent if the event combines several changes, as a `reset` does. */
+  /** Who made the change and when. Absent if the event combines several changes, as a `reset` does. */
   readonly change?: ChangeInfo
 }
 

@@ -27,7 +27,7 @@ export interface UndoHistoryOptions {
   readonly isProvisional: (timeMicros: number) => boolean
   /** Whether changes are grouped by time alone, whatever they edit. */
   readonly isByTime?: boolean
-  /** Resolves to undefined if there is nowhere to save steps. */
+  /** Resolves to the storage for undo steps, or to undefined if there is none. */
   readonly shelf: () => Promise<Shelf | undefined>
 }
 
@@ -70,7 +70,7 @@ export class UndoHistory {
     return this.#isResumed
   }
 
-  /** Begins a step that stays open. Returns a function that ends it, unless another one has begun since. */
+  /** Opens an undo step. Returns a function that ends the step, or does nothing if a newer step has begun. */
   begin(): () => void {
     const end = (): void => {
       if (this.#end === end) this.end()
@@ -88,7 +88,7 @@ export class UndoHistory {
   /** Groups the changes made by `run` into one step. If it returns a promise, the step ends when that settles. */
   group<R>(run: () => R): R {
     const { manager } = this
-    // A group inside another group or an open step joins it.
+    // If a group or step is already open, add these changes to it.
     if (this.#manner !== typedIn) return run()
     if (manager?.isStepOpen) return this.as('joined', run)
     const end = this.begin()
@@ -117,7 +117,7 @@ export class UndoHistory {
     return this.#manager
   }
 
-  /** Reads the saved steps. To be called when the document is loaded, before it is changed. */
+  /** Loads the saved undo steps. Call this after the document has loaded and before its first change. */
   async resume(): Promise<void> {
     const kept = await this.#read().catch(() => {
       // Start with an empty undo history. The document itself is unaffected.
@@ -170,15 +170,15 @@ export class UndoHistory {
   }
 
   /**
-   * Schedules a fix for counters that were restored twice, by this user's undo and another user's. Skipped while edits
-   * are pending: the fix removes one total, and discarding a pending undo could then remove the other.
+   * Schedules a fix for counters that were doubled because two users restored them by undo. Skipped while edits are
+   * pending: the fix removes one of the two restored amounts, and discarding a pending undo could remove the other.
    */
   repair(doc: { change(mutate: () => void): unknown }, replica: { readonly pending: number }): void {
     if (!this.#manager?.needsRepair) return
     Promise.resolve()
       .then(() => replica.pending === 0 && doc.change(() => this.#manager?.repair()))
       .catch(() => {
-        // The document is not writable now. The next change retries, and the other user applies the same fix.
+        // Ignore a document that is not writable: the next change retries, and the other user applies the same fix.
       })
   }
 

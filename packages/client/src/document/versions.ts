@@ -43,7 +43,7 @@ export interface KeptVersion {
   readonly storedAtMs: number
   /** For a checkpoint, the authors who edited the document since the previous checkpoint. */
   readonly authors: readonly VersionAuthor[]
-  /** Absent for a checkpoint that nobody has named. */
+  /** The version's name. Absent for an unnamed checkpoint. */
   readonly name?: string
   readonly namedAtMs?: number
   /** The user who named the version. Absent once that user's data has been erased. */

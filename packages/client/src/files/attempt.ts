@@ -51,7 +51,7 @@ export class Attempt {
   async #send(): Promise<Wait | undefined> {
     const { parts, transfer, ledger } = this.#with
     const [file, origin] = [this.#file, this.#origin]
-    // If `origin` is set, no check is needed here: the server itself rejects the file unless it has the document.
+    // Skip the check if `origin` is set: the server then rejects the upload if the document is missing.
     const missing = async (): Promise<Wait | undefined> => {
       const reason = origin === undefined ? await missingDocument(parts, transfer, file) : undefined
       return reason && { reason, cause: file.document }

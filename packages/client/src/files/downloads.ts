@@ -41,7 +41,7 @@ export class Downloads {
 
   async read(key: FileKey, file: FileValue, { onProgress, signal }: ReadOptions): Promise<Blob> {
     signal?.throwIfAborted()
-    // Include the size in the key: it affects the result, and another reader may have passed a wrong one.
+    // Include the size in the key, so that a reader that passes the wrong size cannot affect other readers.
     const name = `${nameOfKey(key)} ${file.size}`
     const download = this.#running.get(name) ?? this.#begin(name, key, file)
     if (onProgress !== undefined) download.listeners.add(onProgress)
@@ -66,7 +66,7 @@ export class Downloads {
       queueMicrotask(() => this.#fetch(key.document, file, { isWanted, tell }).then(resolve, reject))
     }).finally(() => this.#running.delete(name))
     content.catch(() => {
-      // Waiting readers receive the error. This avoids an unhandled rejection if all readers have aborted.
+      // Avoid an unhandled rejection if all readers have aborted. Any remaining readers receive the error.
     })
     const download: Download = { key, finish, content, listeners, waiting: 0 }
     this.#running.set(name, download)

@@ -3,7 +3,7 @@ import type { Client } from '../client/types.ts'
 import type { FileLedger } from './ledger.ts'
 import type { Uploads } from './types.ts'
 
-/** Space to free at first. A failed write does not report how much it needs, so this grows with each failure. */
+/** Initial number of bytes to free. Grows with each failure, since writes do not report the space they need. */
 const ROOM_BYTES_FIRST = 262_144
 const GROWTH = 4
 /** Stop evicting once this much space is free. If writes still fail, the documents must be on another disk. */

@@ -11,7 +11,7 @@ interface Hold extends Partial<Wait> {
 }
 
 export class Holds {
-  /** Ordered by the time of the last attempt. */
+  /** Postponed uploads by file key, ordered by the time of their last attempt. */
   readonly #holds = new Map<string, Hold>()
   readonly #transfer: Transfer
   readonly #onDue: () => void

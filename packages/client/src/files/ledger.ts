@@ -161,7 +161,7 @@ export class FileLedger {
   /** Evicts files until `attempt` succeeds. Doubles the count each time, to limit rewrites of large content. */
   async #evictUntil(spare: KeptFile[], attempt: () => Promise<boolean>): Promise<boolean> {
     for (let count = 1; spare.length > 0; count *= 2) {
-      // Another tab may have queued one of these files for upload during the last attempt.
+      // Reload the index: another tab may have queued one of these files for upload during the last attempt.
       this.refresh()
       await this.#load()
       for (const each of spare.splice(0, count)) {
@@ -210,10 +210,10 @@ export class FileLedger {
 
   async #writePostponed(): Promise<void> {
     for (const unwritten of this.#unwritten.all) {
-      // Skip moved files, which are too costly to copy every round. They are copied on their next update or restart.
+      // Skip moved files: copying them on every retry is too costly. The next update or restart copies them.
       const isMoved = this.#unwritten.formerKey(unwritten.file) !== undefined
       if (!isMoved && (await fits(this.#write(unwritten.file, undefined)))) continue
-      // Announce the record again, for tabs that have opened since.
+      // Announce the unwritten record again, so that newly opened tabs learn about it.
       this.tell({ kind: 'changed', unwritten })
     }
   }

@@ -1,6 +1,6 @@
 /**
- * A file uploaded before its document exists goes to whoever creates the document, and is deleted if nothing references
- * it. A file is therefore not uploaded or reported as saved until its locally edited document has reached the server.
+ * Delays uploading a file, and reporting it as saved, until its locally edited document has reached the server. A file
+ * uploaded earlier would belong to whoever creates the document, and be deleted if nothing references it.
  */
 import type { ClientError } from '@joinery/http-client/common'
 import type { ClientParts } from '../client/parts.ts'

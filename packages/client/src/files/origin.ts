@@ -27,7 +27,7 @@ export interface Origin {
 
 type Dot = readonly [actor: ActorId, last: number]
 
-/** Maximum number of actors of each kind, limited because they are sent in the request URL. */
+/** Maximum number of actors of each kind in an origin, which must fit in the request URL. */
 const ACTORS_MAX = { server: 24, own: 8, others: 4 }
 
 export function openDocument({ documents }: ClientParts, id: string): Document | undefined {
@@ -76,7 +76,7 @@ export function originOf(file: KeptFile, present: Origin | undefined, nodeId: st
  */
 export async function belongsToCopy({ context }: ClientParts, file: KeptFile): Promise<boolean> {
   if (file.upload !== undefined && !file.upload.isAgain) return true
-  // Earlier releases recorded no `Origin`. Assume that such a file belongs if the local copy was never replaced.
+  // Earlier releases recorded no `Origin`. Accept their files if the local copy has never been replaced.
   if (file.seen === undefined && (await storedRecord(context, file.document))?.generation === 0) return true
   return isInOwnEdit(context, file)
 }

@@ -16,7 +16,7 @@ export interface OwnFiles {
   readonly files: readonly KeptFile[]
 }
 
-/** Ranks duplicate records of a file. The newest unsent one wins, then an uploaded one, then a download. */
+/** Ranks duplicate records of a file, from highest to lowest: unsent (newest first), uploaded, downloaded. */
 const rankOf = ({ upload, storeId }: KeptFile): number =>
   upload ? (upload.isAgain ? 0 : upload.addedMs) : storeId ? -1 : -2
 
@@ -24,7 +24,7 @@ export class FileOwner {
   readonly #context: ClientContext
   readonly #ledger: FileLedger
   readonly #isShared: boolean
-  /** Files from earlier releases known to belong to another user, by scope and key. */
+  /** Files that an earlier release stored and that are known to belong to another user, by scope and key. */
   readonly #foreign = new Set<string>()
   #claimed: Promise<unknown> = Promise.resolve()
   /** True while waiting for the server to reveal who added an unsent file. */
@@ -43,7 +43,7 @@ export class FileOwner {
     return this.#scopeOf(this.#context.person)
   }
 
-  /** Returns a user's files, plus those added before the first sign-in that have not been moved yet. */
+  /** Returns a user's files, including any that remain in the scope used before the first sign-in. */
   async filesOf({ person }: Turn): Promise<readonly KeptFile[]> {
     const scopes = [this.#scopeOf(person), this.#scopeOf(undefined)]
     return (await this.#ledger.list()).filter(({ scope }) => scopes.includes(scope))

@@ -16,7 +16,7 @@ export function spareFiles(files: readonly KeptFile[]): KeptFile[] {
 
 export const bytesOf = (files: readonly KeptFile[]): number => files.reduce((sum, { file }) => sum + file.size, 0)
 
-/** Returns false if the write fails for lack of space. */
+/** Awaits a write. Returns true on success and false if the storage is full. Rethrows other errors. */
 export async function fits(write: Promise<void>): Promise<boolean> {
   try {
     await write

@@ -56,7 +56,7 @@ function partSender(kept: KeptFile, { ledger, transfer, owner, origin }: Sending
   const request = (part?: Part): Promise<Received> =>
     transfer.request(part?.content.size ?? 0, async ({ sendPart }, options) => {
       if ((await owner.scope()) !== kept.scope) throw new ClientError('CLIENT_OFFLINE', 'another user is signed in')
-      // The device may have synced the document since this attempt began.
+      // Look up the incarnation again: the document may have synced since this attempt began.
       const incarnation = bound === undefined ? (await ledger.get(kept))?.incarnation : undefined
       if (incarnation !== undefined) bound = { incarnation, seen: {} }
       // Send `seen` so that the server refuses the upload if the document was deleted since the last check.

@@ -46,7 +46,7 @@ export interface FileStorage {
   /** Stores a record and resolves once it is durable. If `content` is omitted, the existing content is kept. */
   put(file: KeptFile, content?: Blob): Promise<void>
   remove(key: FileKey): Promise<void>
-  /** Set if several tabs share the storage. */
+  /** Cross-tab coordination. Set if several tabs share the storage. */
   readonly tabs?: FileTabs
   /** Called by `openFiles`, before anything is read. @internal */
   openedBy?(nodeId: string): void

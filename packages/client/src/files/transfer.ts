@@ -48,7 +48,7 @@ export class Transfer {
     return this.#client.status.online
   }
 
-  /** Throws if offline. Requests need a connection, because it establishes which user they are sent for. */
+  /** Throws if offline. File requests need the sync connection to identify the current user. */
   requireOnline(): void {
     if (!this.isOnline) throw new ClientError('CLIENT_OFFLINE', 'the client is offline')
   }
@@ -74,7 +74,7 @@ export class Transfer {
     const startedMs = host.nowMs()
     try {
       const answer = await this.#parts.request((options) => {
-        // `auth` may return a new user's token before the previous user's session has ended.
+        // Check the token's user: `auth` may return a new user's token before the previous session has ended.
         if (subjectOf(options.apiKey) !== this.#sessionSubject()) {
           throw new ClientError('CLIENT_OFFLINE', 'another user is signing in')
         }

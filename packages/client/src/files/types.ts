@@ -18,9 +18,9 @@ export interface FilesOptions {
 }
 
 export interface FileDetails {
-  /** Defaults to the content's `name` if it is a `File`. */
+  /** The file name. If the content is a `File`, defaults to its `name`. */
   readonly name?: string
-  /** Defaults to the content's `type` if it is a `Blob`. */
+  /** The MIME type. If the content is a `Blob`, defaults to its `type`. */
   readonly type?: string
 }
 

@@ -33,7 +33,7 @@ export interface UploadQueueOptions {
   readonly keptBytesMax: number
 }
 
-/** The backoff step for retrying an unreadable storage, which gives a delay of a few seconds. */
+/** The failure count passed to the backoff when the storage is unreadable. Gives a delay of a few seconds. */
 const FAILURES = 4
 
 /** After these errors, `retry` attaches the file to whichever document now has the id, even a re-created one. */
@@ -340,7 +340,7 @@ export class UploadQueue implements Uploads {
   }
 }
 
-/** Returns whether a file is queued. Ignores re-uploads without an incarnation, queued by earlier releases. */
+/** Returns whether a file is queued. Ignores re-uploads that earlier releases queued without an incarnation. */
 function isPending(file: KeptFile): file is Pending {
   return file.upload !== undefined && !(file.upload.isAgain && file.incarnation === undefined)
 }

@@ -1,4 +1,4 @@
-/** Once a document has first synced, binds the files added before then to the document's incarnation. */
+/** Binds files that were added before a document's first sync to its incarnation, once that sync completes. */
 
 import type { ClientParts } from '../client/parts.ts'
 import type { Document } from '../document/documents.ts'

@@ -4,7 +4,7 @@ import { LiveClient } from '../client/live-client.ts'
 import type { Client, ClientOptions } from '../client/types.ts'
 import { LoadingBackend } from './loading-backend.ts'
 
-/** Created by `browserStorage` from `@joinery/client/lazy`. */
+/** The storage configuration returned by `browserStorage` from `@joinery/client/lazy`. */
 export interface LazyStorage {
   readonly options: BrowserStorageOptions
 }

@@ -1,4 +1,4 @@
-/** Keeps the edits of open documents in `localStorage` while that is their only stored copy. */
+/** Keeps the edits of open documents in `localStorage` until the backend can store them. */
 import type { Outgoing } from '@joinery/sync'
 import type { LocalWriteAhead } from '../browser/local-write-ahead.ts'
 import { onHide } from '../client/host.ts'

@@ -1,6 +1,6 @@
 /**
- * A document that was opened before the backend had loaded. It shows the stored copy, if it can, and passes all calls
- * to the backend's replica as soon as there is one. That replica adopts the copy, so the application notices nothing.
+ * A replica for a document opened before the backend has loaded. It shows the stored copy if possible. Once the
+ * backend's replica exists, that replica adopts the copy and handles all calls, transparently to the application.
  */
 import type { ChangeNote, FieldSpecs, SchemaDoc, Seed } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
@@ -182,7 +182,7 @@ export class EarlyReplica<S extends FieldSpecs> implements DocReplica<S> {
     const copy = this.#copy
     if (copy.undurable > 0) {
       await this.durable().catch(() => {
-        // The failure is already reported in `client.status`.
+        // Do not rethrow: `client.status` already reports the failure.
         return this.#keepEdits()
       })
     }

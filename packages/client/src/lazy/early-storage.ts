@@ -1,4 +1,4 @@
-/** The storage of a page until the backend is loaded: IndexedDB is only read, and edits wait in `localStorage`. */
+/** The storage used until the backend has loaded. It reads from IndexedDB and buffers edits in `localStorage`. */
 import type { FieldSpecs } from '@joinery/core'
 import { type ClientError, refuse } from '@joinery/http-client/common'
 import { defaultIndexedDbLimits } from '@joinery/storage/indexeddb/limits'
@@ -38,7 +38,7 @@ export class EarlyStorage implements BackendStorage {
   readonly #reads: Promise<void>[] = []
   /** The cross-tab locks. Set only while documents can be shown without the backend. */
   #locks: TabLocks | undefined
-  /** Resolves `storage` with the real storage, or with none. */
+  /** Resolves `storage` with the backend's storage, or with undefined if `next` is omitted. */
   continueIn!: (next?: BackendStorage) => void
   readonly #next = new Promise<BackendStorage | undefined>((resolve) => {
     this.continueIn = resolve
@@ -114,12 +114,12 @@ export class EarlyStorage implements BackendStorage {
       const epoch = await this.#resume(store)
       // Stored edits may depend on deferred updates, which only the backend can recover.
       if (localStorage.getItem(updatesKey(name, this.#client.context.scope, copy.id)) !== null) return
-      // The cast is safe: a copy without a log writer only reads.
+      // The cast is safe: the copy has no log writer, so it never writes to the store.
       if (epoch !== undefined) await copy.show({ store: store as Store, epoch }, locks)
     })
   }
 
-  /** Returns the storage epoch, or undefined if the backend must first write to the storage before it is usable. */
+  /** Returns the storage epoch, or undefined if the storage cannot be used until the backend has updated it. */
   async #resume(store: StoreReader): Promise<string | undefined> {
     const { context, user, clock } = this.#client
     const [node, epoch] = await Promise.all([store.value(nodeName(context.tenant)), boundValue(store, EPOCH_NAME)])

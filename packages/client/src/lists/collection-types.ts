@@ -11,7 +11,7 @@ export type PlainField<S extends FieldSpecs> = {
 
 type ValueOf<S extends FieldSpecs, F> = NonNullable<JsonOf<S>[F & keyof JsonOf<S>]>
 
-/** The fields of a document in a list. Unset and null values are omitted. */
+/** The field values that a list shows for one document. Unset and null values are omitted. */
 export type ShownFields<S extends FieldSpecs, K extends string> = { readonly [F in K]?: ValueOf<S, F> }
 
 /** A value to match, a list of alternatives, or a comparison. Text is matched case-insensitively. */
@@ -80,7 +80,7 @@ export interface DocumentList<S extends FieldSpecs = FieldSpecs, K extends Plain
   readonly isLive: boolean
   /** The reason why the server refused the list, if it did. */
   readonly refusal: string | undefined
-  /** Resolves when the server has sent the list for the first time, or refuses it. */
+  /** Resolves when the server has sent the initial items or has refused the list. */
   readonly loaded: Promise<void>
   /** Calls `listener` when `items`, `isLive` or `refusal` changes. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void

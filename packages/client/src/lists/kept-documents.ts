@@ -50,7 +50,7 @@ export class KeptDocuments {
     try {
       return this.#open(id)
     } catch {
-      // The client is closed, or the application already has this document open with another schema.
+      // Skip the document: the client is closed, or the application has it open with another schema.
       return undefined
     }
   }

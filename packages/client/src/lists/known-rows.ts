@@ -82,7 +82,7 @@ export class KnownRows {
     const storage = await usableStorage(context)
     const text = JSON.stringify([...this.#own])
     await storage?.store.setValue(listName(this.#scope, name), text).catch(() => {
-      // The stored rows are a cache, which the next connection fills again.
+      // Ignore write errors: the stored rows are only a cache, which the next connection refills.
     })
   }
 

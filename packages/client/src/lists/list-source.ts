@@ -26,7 +26,7 @@ export class ListSource {
   readonly known: KnownRows
   readonly own: OwnRows
   readonly lists: Set<OpenList> = new Set()
-  /** Open documents that have updated their cached row. */
+  /** Ids of the open documents whose cached rows have been refreshed. */
   readonly #refreshed = new Set<string>()
 
   constructor(options: ListSourceOptions) {
@@ -42,7 +42,7 @@ export class ListSource {
       onStored: (id, row) => this.#confirm(id, row),
       onCurrent: (id, row) => this.#refresh(id, row),
     })
-    // Flush now, since there might be no open list to do so when the client closes.
+    // Flush the cache when a document closes: by the time the client closes, no list may be left to flush it.
     documents.ended.add(({ id }) => this.#refreshed.delete(id) && this.known.flush())
     documents.removed.add((id, isDeleted) => isDeleted && id.startsWith(prefix) && this.#confirm(id, undefined))
   }

@@ -37,7 +37,7 @@ interface Edited {
 export class OwnRows {
   readonly #options: OwnRowsOptions
   readonly #edited = new Map<string, Edited>()
-  /** The fields that have changed in each handle. */
+  /** The names of the changed fields, per document handle. */
   readonly #changed = new WeakMap<Document, Set<string>>()
 
   constructor(options: OwnRowsOptions) {

@@ -1,6 +1,6 @@
 /**
- * Applies edits made on a stale or never-loaded copy to the server's row. A plain value replaces the row's value. A
- * counter or text also depends on changes that the copy is missing, so its local value would be wrong.
+ * Merges edits from a stale or never-loaded copy into the server's row. Plain values overwrite the row's values.
+ * Counters and texts cannot be overwritten, because their local values omit changes that the copy has not received.
  */
 import { type Container, CoreError, isSeedActor, tags } from '@joinery/core'
 import { tagOf } from '@joinery/core/internal'
@@ -37,8 +37,8 @@ export function uneditedRow(document: Document, fields: ListQuery['fields']): Sh
 type Value = PlainValue | undefined
 
 /**
- * Applies the difference between `unedited` and `edited` to a counter or text in the server's row. A text that differs
- * from `unedited` is returned unchanged, since the position of the edit in it is not known yet.
+ * Applies the difference between `unedited` and `edited` to a counter or text in the server's row. If the server's text
+ * differs from `unedited`, it is returned unchanged, because the edit's position is not known yet.
  */
 export function merged(row: Value, unedited: Value, edited: Value): Value {
   if (row === unedited) return edited

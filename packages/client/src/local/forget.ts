@@ -83,7 +83,7 @@ function inspect(storage: OpenStorage, context: ClientContext, id: string): Prom
 async function requireSent(storage: OpenStorage, context: ClientContext, id: string): Promise<void> {
   const { pending, parked, leftBehind, found } = await inspect(storage, context, id)
   const { lacking, role } = found?.access ?? {}
-  // Keep changes that the server has lost, unless access was revoked and the loss cannot be confirmed.
+  // Refuse if the server has lost changes. Skip this check without a role, since the loss cannot be confirmed.
   if (lacking && role !== 'none') refuse('CLIENT_UNSENT', lacking)
   const count = pending.length + parked.length + leftBehind.length
   if (count > 0) refuse('CLIENT_UNSENT', `"${id}" has ${count} unsynced edits`)
@@ -133,7 +133,7 @@ function generationOf(text: string): number {
   try {
     return readRecord(text).generation
   } catch {
-    // The damaged record is removed. If it referred to a later generation, that data is orphaned but harmless.
+    // The caller removes the damaged record. Any later generation that it referred to is orphaned but harmless.
     return 0
   }
 }

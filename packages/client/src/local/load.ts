@@ -27,7 +27,7 @@ export interface LoadOptions {
   readonly drawn: ActorId
   /** Whether this tab has already used `drawn` while another tab was the leader. */
   readonly isTakingOver: boolean
-  /** Resolves to whether the last actor may be reused. If omitted, it always may. */
+  /** Tries to claim the previous actor, and resolves to true on success. If omitted, reuse is always allowed. */
   readonly claim?: ((actor: ActorId) => Promise<boolean>) | undefined
 }
 

@@ -258,7 +258,7 @@ export class LocalCopy<S extends FieldSpecs> {
         // Queue the change before notifying listeners, since their own changes would depend on it.
         if ((origin === 'local' || this.#isTaking) && record !== undefined) this.#add(state, record)
         this.#isTaking = false
-        // Clear the seed: the author of this change is responsible for sending it.
+        // Clear the seed, which the author of this change is responsible for sending.
         state.seed = undefined
         this.#options.onChange({ origin, patches, ...(header && { change: this.authors.describe(header) }) })
         this.#options.onStatus()
@@ -432,7 +432,7 @@ export class LocalCopy<S extends FieldSpecs> {
     await this.#log?.move(storage, { base, pending: [...pending], position: remote?.position, parked })
   }
 
-  /** Called on each new connection with the last counter of this actor that the server has stored. */
+  /** Called on each new connection. `last` is the highest counter that the server has stored for this actor. */
   onKnown(last: number): void {
     const { actor, pending } = this.#state
     this.#drop(pending.filter((change) => change.actor === actor.id && change.last <= last))
@@ -471,7 +471,7 @@ export class LocalCopy<S extends FieldSpecs> {
     for (const observer of this.observers) observer.stored(new Set(stored.map(nameOf)))
     const log = this.#log
     log?.mark({ storedAtMs, ...withStored(log.record, state.actor.id, stored) })
-    // Save the first sync now. Otherwise the changes would look unsynced and be replayed into a later incarnation.
+    // Save the record right after the first sync, or the changes could be replayed into a later incarnation as unsent.
     if (isFirst) void log?.save()
     this.#options.onStatus()
   }

@@ -47,7 +47,7 @@ export class LogWriter {
   /** Set while the write of `#queued` is being deferred. */
   #cancelDelay: (() => void) | undefined
   #replacement: Replacement | undefined
-  /** Other work, which runs before changes are written. */
+  /** Additional storage operations, which run before changes are written. */
   #tasks: Step[] = []
   /** The steps of the current batch, which run sequentially. */
   #steps: Step[] = []
@@ -175,7 +175,7 @@ export class LogWriter {
     if (this.#hasOwn) refuse('CLIENT_STORAGE', 'the document was closed with unsaved edits')
   }
 
-  /** Like `flush`, but retries only for local edits, since the server has everything else. Never rejects. */
+  /** Like `flush`, but retries only writes of local edits, since the server has all other data. Never rejects. */
   close(): Promise<void> {
     this.#isClosing = true
     this.#wakeUp?.()
@@ -184,7 +184,7 @@ export class LogWriter {
     })
   }
 
-  /** Makes one last attempt at failing writes, then gives up. */
+  /** Retries failed writes one last time, then gives up. */
   abandon(): void {
     this.#isAbandoned = true
     this.#wakeUp?.()
@@ -205,7 +205,7 @@ export class LogWriter {
       const isLast = this.#isAbandoned
       try {
         await step.run()
-        // The store was replaced meanwhile, so everything is being rewritten.
+        // Ignore the result if the store was replaced during this step, since everything is being rewritten.
         if (store !== this.#stored.store) continue
         this.#steps.shift()
         if (this.#steps.length === 0) for (const resolve of this.#waitingForSteps.splice(0)) resolve()

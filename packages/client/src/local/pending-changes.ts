@@ -28,7 +28,7 @@ export function localChange(
   return { bytes, record, actor, first, last: first + length - 1, timeMicros, order, state, restamped: false, place }
 }
 
-/** Returns whether the first change is a seed. A seed precedes the first edit and does not count as one. */
+/** Returns whether the first change is a seed. A seed precedes all edits and is not counted as an edit. */
 export function beginsWithSeed([first]: readonly LocalChange[]): boolean {
   return first !== undefined && isSeedActor(first.actor)
 }

@@ -4,7 +4,7 @@ import { refuse } from '@joinery/http-client/common'
 import type { AccessState, DocumentKey, Outgoing } from '@joinery/sync'
 import type { RefusedEdit } from '../document/types.ts'
 
-/** An actor previously used on this device, with its last counter that the server has stored. */
+/** An actor previously used on this device, and the highest counter that the server has stored for it. */
 export interface FormerActor {
   readonly actor: ActorId
   readonly stored: number
@@ -18,7 +18,7 @@ export interface DocRecord {
   readonly actor: ActorId
   /** The epoch of the storage in which the actor may write. */
   readonly epoch: string
-  /** The actor's last counter that the server has acknowledged. */
+  /** The highest counter that the server has acknowledged for `actor`. */
   readonly stored: number
   readonly storedAtMs?: number
   /** The id of the server store that was last known to hold this incarnation of the document. */

@@ -21,7 +21,7 @@ export interface ReplicaState<S extends FieldSpecs> {
   seed: Uint8Array | undefined
   /** Whether the server has ever stored any part of the document. */
   synced: boolean
-  /** The position in the server's log up to which this state was complete when it was created. */
+  /** A position in the server's log. When this state was created, it contained all changes up to that position. */
   position: Position | undefined
   remote: RemoteDocument | undefined
   /** The server's refusal, kept until the application retries or discards. */

@@ -28,7 +28,7 @@ export class SaveWaiters {
     this.settle(0)
   }
 
-  /** Resolves callers waiting for changes before `oldest`, the oldest pending change. By default, resolves all. */
+  /** Resolves the waiters for all changes before `oldest`, the oldest pending change. Default: all waiters. */
   settle(oldest: number = Number.POSITIVE_INFINITY): void {
     const done = this.#waiting.filter(({ order }) => order < oldest)
     this.#waiting = this.#waiting.filter(({ order }) => order >= oldest)

@@ -46,7 +46,7 @@ export class StorageManager {
     })
   }
 
-  /** Resolves to undefined if there is no storage. Rejects with a `ClientError`. */
+  /** Resolves to the open storage, or to undefined if there is none. Rejects with a `ClientError`. */
   get storage(): Promise<OpenStorage | undefined> {
     return this.#opened
   }
@@ -118,7 +118,7 @@ export class StorageManager {
     try {
       const epoch = await claimStore(store, this.#options)
       await onOpen(store)
-      // React to a lost store even when idle, because data that was durable no longer is.
+      // Handle the loss of the store even while idle, because previously written data is no longer durable.
       void store.lost?.then((error) => this.#closed || this.failed(error))
       return { store, epoch }
     } catch (error) {

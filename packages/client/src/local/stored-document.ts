@@ -193,8 +193,8 @@ export async function readParts(store: Store, key: DocumentKey): Promise<Uint8Ar
 }
 
 /**
- * Determines how many of `entries` a failed write actually stored. `others` counts unexpected entries before them,
- * which the previous leader tab wrote after this tab had read the log.
+ * Returns how many of `entries` a failed write actually stored. `others` counts unexpected entries that precede them.
+ * These appear if the previous leader tab wrote to the log after this tab had read it.
  */
 export async function findWritten(
   store: Store,
