@@ -48,7 +48,7 @@ function turnClock(): () => number {
   }
 }
 
-/** A hybrid clock over the system's wall clock. */
+/** Creates a hybrid logical clock based on the system's wall clock. */
 export function systemClock(): HybridClock {
   return new HybridClock(turnClock())
 }

@@ -41,7 +41,7 @@ export interface HistoryQuery {
   readonly limit?: number
   /** The `next` value of the previous page. */
   readonly before?: number
-  /** Whether to include the id ranges that each entry's changes used. */
+  /** Whether to include the id ranges used by each entry's changes. */
   readonly ids?: boolean
   /** Whether to combine simultaneous edits from several devices into one entry with `authors`. */
   readonly together?: boolean
@@ -54,7 +54,7 @@ export interface IdRange {
   readonly last: number
 }
 
-/** One change, or a group of changes without a message that one device made within a minute. */
+/** One change, or several made by one device within a minute. Only changes without a message are grouped. */
 export interface HistoryEntry {
   /** The document's server version after this entry. */
   readonly version: number
@@ -71,7 +71,7 @@ export interface HistoryEntry {
   readonly message: string | undefined
   /** The modifications, in the same format as in document change events. */
   readonly patches: readonly Patch[]
-  /** With `together`: all authors, if there were several. `who` and `node` then identify the last one. */
+  /** All authors, if the query set `together` and there are several. `who` and `node` identify the last author. */
   readonly authors?: readonly { readonly who?: string; readonly node: string }[]
   /** The id ranges that the changes used, if the query set `ids`. */
   readonly ids?: readonly IdRange[]

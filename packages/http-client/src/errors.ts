@@ -37,7 +37,7 @@ const table = {
   CLIENT_UNAUTHENTICATED: 'The server refused the key: pass a valid one, or a function if it expires.',
 } as const
 
-/** Codes added later. They are left out of `ClientErrorCode` so that exhaustive switches keep compiling. */
+/** Codes added in later releases. They are omitted from `ClientErrorCode` so exhaustive switches keep compiling. */
 const newer = {
   CLIENT_READ_ONLY: 'You may not change this document: see `doc.access`.',
   CLIENT_QUOTA_EXCEEDED:

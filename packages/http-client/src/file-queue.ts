@@ -81,7 +81,7 @@ class FileQueue implements Queue {
     this.#path = journalOf(directory)
     this.#lock = lock
     this.#limits = limits
-    // Remove the leftover of a crash during compaction. The journal itself is intact.
+    // Remove any temporary file left by a crash during compaction. The journal itself is intact.
     rmSync(`${this.#path}.new`, { force: true })
     this.#file = openSync(this.#path, 'a+', 0o600)
     try {
@@ -160,8 +160,8 @@ class FileQueue implements Queue {
   }
 
   /**
-   * Appends two empty writes, so that corruption of the last data line is not mistaken for a torn write. One is not
-   * enough: a corrupt line break would merge it with the data line.
+   * Appends two empty writes, so that corruption of the last data line is not mistaken for a torn write. A single empty
+   * write is not enough, because a corrupt line break would join it to the data line.
    */
   #seal(): void {
     for (let i = 0; i < 2; i += 1) {

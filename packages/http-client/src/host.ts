@@ -8,7 +8,7 @@ export type Fetch = (
     readonly headers: Record<string, string>
     readonly body?: string
     readonly signal: AbortSignal
-    /** Set for writes, because `fetch` turns some redirects into a GET, whose success would not confirm the write. */
+    /** Disables redirects for writes: `fetch` may follow one with a GET, whose success would not confirm the write. */
     readonly redirect?: 'manual'
   },
 ) => Promise<FetchAnswer>

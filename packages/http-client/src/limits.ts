@@ -2,7 +2,7 @@
 export const defaultClientLimits = {
   /** Maximum total number of queued and refused operations. Further pushes throw `CLIENT_QUEUE_FULL`. */
   queuedOpsMax: 100_000,
-  /** Maximum JSON size of queued and refused operations. A single operation can carry a megabyte. */
+  /** Maximum total JSON size of queued and refused operations. A single operation can be a megabyte in size. */
   queuedBytesMax: 67_108_864,
   /** Maximum number of operations per request. The server accepts 1000, but smaller requests are cheaper to retry. */
   requestOpsMax: 500,

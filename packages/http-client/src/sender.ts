@@ -87,7 +87,7 @@ export function createSender(options: SenderOptions): Sender {
       if (!closed && cancelWait === undefined) void begin()
     },
     async flush() {
-      // The current run may miss the caller's latest push, so wait for it and start another if needed.
+      // The current send loop may miss the latest push. Wait for the loop to end, then start another if needed.
       await running
       const isIdle = cancelWait === undefined && outbox.entries.length === 0 && outbox.seal === undefined
       if (!closed && !isIdle) await begin()

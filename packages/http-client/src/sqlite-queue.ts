@@ -112,7 +112,7 @@ class SqliteQueue implements Queue {
 /** Creates the file if missing. Never opens an existing one: closing it would drop this process's POSIX locks. */
 function createFile(path: string): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
-  // Refuse a WAL without its database: SQLite would start a new one and discard the latest writes in the WAL.
+  // Refuse a WAL without its database: SQLite would create an empty database and discard the writes in the WAL.
   if (sizeOf(path) === 0 && sizeOf(`${path}-wal`) > 0) {
     refuse('CLIENT_QUEUE_CORRUPT', `${path} is missing or empty: restore it, or remove ${path}-wal`)
   }

@@ -90,8 +90,8 @@ export interface RefusedRequest {
 export interface RefusedRequests {
   list(): readonly RefusedRequest[]
   /**
-   * Appends a refused request to the queue, based on the current state, and resolves once it is stored locally. Throws
-   * `CLIENT_NOT_REFUSED`, or `CLIENT_UNRESOLVED` if it refers to elements that never reached the server.
+   * Requeues a refused request against the current document state. Resolves once the request is stored locally. Throws
+   * `CLIENT_NOT_REFUSED`, or `CLIENT_UNRESOLVED` if the request refers to elements that never reached the server.
    */
   retry(handle: number): Promise<Mutation>
   /** Discards a refused request. Throws `CLIENT_NOT_REFUSED` for an unknown handle. */
@@ -127,7 +127,7 @@ export interface RichTextValue<F extends RichTextFormat = RichTextFormat> extend
 export interface ContentRequests {
   /** Fetches the server's value, adding an `$id` property to each record in a list. */
   getRecords(id: string): Promise<DocumentValue>
-  /** Reads the rich text at a path: a field, then keys, indices or ids. */
+  /** Reads the rich text at `path`, which is a field name followed by keys, indices or ids. */
   getRichText<F extends RichTextFormat>(id: string, path: Path, format: F): Promise<RichTextValue<F>>
   /** Writes the difference between `read` and `value`. Edits that others have made since the read are preserved. */
   setRichText<F extends RichTextFormat>(

@@ -10,7 +10,7 @@ import type { HttpLimits } from './limits.ts'
 
 const DISCARD_MS_MAX = 2_000
 
-/** Node's request, or a stream if the fetch handler runs inside another framework. */
+/** The source of a request body: a Node request, or a stream if the handler runs inside another framework. */
 export type BodySource = IncomingMessage | ReadableStream<Uint8Array> | null
 
 export interface BodyReader {

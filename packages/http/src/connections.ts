@@ -11,7 +11,7 @@ export interface ConnectionsOptions {
   readonly limits: Pick<HttpLimits, 'unreadBytesMax' | 'idleTimeoutMs' | 'headersTimeoutMs'>
   /** Returns the current time in milliseconds. */
   readonly now: () => number
-  /** Called with the number of connections that were cut off. */
+  /** Called with the number of connections that were forcibly closed. */
   readonly onCutOff: (count: number) => void
 }
 

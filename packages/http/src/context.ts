@@ -35,7 +35,7 @@ export interface Load {
 
 /** A request in progress, counted against its tenant's limits. */
 export interface Visit {
-  /** Ends the request. A stream that belongs to it may continue. */
+  /** Marks the request as finished. Its response stream, if any, may stay open. */
   leave(): void
   /** Counts a stream as open until the returned function is called. Throws `OVERLOADED` or `RATE_LIMITED`. */
   stay(): () => void

@@ -14,9 +14,9 @@ export interface EndpointDescription<Query, Body> {
   readonly description: string
   readonly query: z.ZodType<Query>
   readonly body?: z.ZodType<Body>
-  /** The default for requests that have no body. If omitted, a body is required. */
+  /** The body to assume when a request has none. If omitted, a body is required. */
   readonly withoutBody?: JsonValue
-  /** Responses by status code. The first is the usual one. */
+  /** Responses by status code. The first entry is the normal response. */
   readonly answers: Readonly<Record<number, { readonly description: string; readonly schema: z.ZodType }>>
   /** Whether the request body is binary instead of JSON. */
   readonly takesBytes?: boolean

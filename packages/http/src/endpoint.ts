@@ -132,7 +132,7 @@ async function bodyOf<Body, Code extends string>(
   const source = c.env?.incoming ?? c.req.raw.body
   const bytes = await bodies.read(source, { tenant: EVERYBODY, contentLength: c.req.header('content-length') })
   if (mayBeNone && bytes.length === 0) return checkValue(withoutBody, schema)
-  // A body without a content type is refused.
+  // The optional body is present, so it must have a content type.
   if (mayBeNone) checkMediaType(type, c.req.header('content-encoding'))
   return checkValue(parseJson(bytes, limits.bodyDepthMax), schema)
 }

@@ -7,7 +7,7 @@ type Take = (frame: string, last: boolean) => void
 type Begin = (take: Take) => Promise<() => void>
 
 export interface EventStreamOptions {
-  /** Restarts the events from the full state after the reader has fallen behind. */
+  /** Resends the full state and resumes sending events after the reader has fallen behind. */
   readonly catchUp: Begin
   readonly scheduler: Scheduler
   readonly heartbeatMs: number

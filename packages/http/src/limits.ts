@@ -27,7 +27,7 @@ export const defaultHttpLimits = {
    * the balancer closes first and never uses a closing connection. Idle connections close early at `connectionsMax`.
    */
   keepAliveTimeoutMs: 620_000,
-  /** Closes a connection, upgraded or not, that makes no progress for this long, as when its client stops reading. */
+  /** How long a connection (even an upgraded one) may stall before it is closed, e.g. if the client stops reading. */
   idleTimeoutMs: 120_000,
   /** Maximum unread output across all connections and sessions. Above it, the slowest readers are disconnected. */
   unreadBytesMax: 268_435_456,

@@ -17,7 +17,7 @@ export function loadGate(limits: LoadLimits): LoadGate {
   let active = 0
   let draining = false
   const leaving = new AbortController()
-  // Every stream and long poll adds a listener to this signal.
+  // Disable the listener limit, because every stream and long poll listens to this signal.
   setMaxListeners(0, leaving.signal)
   const waiting: (() => void)[] = []
   const requests = new Budget(limits.requestsConcurrentMax, limits.requestsTenantMax)

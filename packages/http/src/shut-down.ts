@@ -21,7 +21,7 @@ export interface ShutDownOptions {
   readonly graceMs: number
   /** Closes long-lived connections gracefully. */
   readonly farewell?: () => Promise<void>
-  /** Called when all requests are answered, to finish pending writes. */
+  /** Finishes pending writes. Called after all responses have been sent. */
   readonly drain?: () => Promise<void>
   /** Closes long-lived connections immediately. */
   readonly terminate?: () => void

@@ -1,4 +1,4 @@
-/** Chooses and binds the listen address: loopback until API keys exist, unless `insecure` is set. */
+/** Chooses and binds the listen address. Only loopback is allowed unless API keys exist or `insecure` is set. */
 
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server } from 'node:net'

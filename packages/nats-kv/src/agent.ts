@@ -42,7 +42,7 @@ export interface Agent {
   stop(): Promise<void>
 }
 
-/** Resolves once all writes made while no agent was running are published. Throws a `NatsKvError`. */
+/** Starts an agent. Resolves once it has published all writes made while no agent ran. Throws a `NatsKvError`. */
 export async function startAgent(options: AgentOptions): Promise<Agent> {
   const closing = new AbortController()
   const limits = { ...natsKvLimits, ...options.limits }
@@ -157,7 +157,7 @@ class RunningAgent implements Agent {
   }
 
   async stop(): Promise<void> {
-    // If the server is down, unfinished work is resumed at the next start.
+    // Limit the wait in case the server is down. Unfinished work is resumed at the next start.
     await Promise.race([this.#finish(), delay(FINISH_MS_MAX, undefined, { ref: false })])
     this.#closing.abort()
     this.#site.publisher.close()

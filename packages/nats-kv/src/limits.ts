@@ -31,7 +31,7 @@ export const natsKvLimits = {
   peersMax: 256,
   /** Maximum keys per response during a bucket comparison. */
   rowsMax: 2_000,
-  /** How long operations stay in the log for disconnected sites. After that, the sites compare their buckets. */
+  /** How long the log retains operations. Sites that are disconnected for longer catch up by comparing buckets. */
   logDays: 7,
 } as const
 

@@ -24,7 +24,7 @@ export interface AgentOptions {
   readonly logger: Logger
 }
 
-/** When the bucket is compared with the buckets of other sites. */
+/** Controls when this site compares its bucket with those of other sites. */
 export interface ReconcileOptions {
   /** Whether to compare buckets with each site after the agent starts. */
   readonly onStart: boolean

@@ -48,7 +48,7 @@ export class CurrentIncarnations {
     this.#last.set(document, last)
   }
 
-  /** The incarnation to read; undefined if there is none, or it is deleted. */
+  /** Returns a document's current incarnation, or undefined if the document is deleted or does not exist. */
   current(document: string): IncarnationKey | undefined {
     const last = this.#last.get(document)
     return last === undefined || last.hasEnded ? undefined : incarnationOf(document, last.number)
@@ -68,7 +68,7 @@ export class CurrentIncarnations {
   }
 }
 
-/** The next incarnation; undefined if this one is not numbered. */
+/** Returns the next incarnation, or undefined if the given incarnation has a non-numeric name. */
 export function successorOf({ document, incarnation }: IncarnationKey): IncarnationKey | undefined {
   return ordinal.test(incarnation) ? incarnationOf(document, Number(incarnation) + 1) : undefined
 }

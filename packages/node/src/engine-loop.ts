@@ -115,7 +115,7 @@ export class EngineLoop {
     })
   }
 
-  /** @param lost the number of reads so far that have found the content unreadable. */
+  /** @param lost the number of earlier attempts that failed because the content was unreadable. */
   async #load(incarnation: IncarnationKey, lost = 0): Promise<void> {
     const { store, observer } = this.#options
     let parts: Uint8Array[]

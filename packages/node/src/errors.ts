@@ -10,7 +10,7 @@ export type NodeErrorCode =
   | 'NODE_STORE_SHARED'
   /** The store has signed changes but the node does not sign, or vice versa. A cluster cannot switch modes. */
   | 'NODE_STORE_SIGNING'
-  /** No other node confirmed the change in time. It is stored here, and is sent again until another node has it. */
+  /** No peer confirmed the change in time. The change is stored locally and resent until a peer has it. */
   | 'NODE_NOT_REPLICATED'
   /** No peer received all of this node's data in time. The node stays in the cluster to avoid data loss. */
   | 'NODE_NOT_HANDED_OVER'

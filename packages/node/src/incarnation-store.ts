@@ -142,7 +142,7 @@ export function isUnreadable(error: unknown): boolean {
   return error instanceof DamagedRecordError || (error instanceof StoreError && error.code === 'STORE_IO')
 }
 
-/** Builds the head of an incarnation known only by its deletion. Version 2 counts the creation and the deletion. */
+/** Builds the head of a deleted incarnation with no local content. Its version is 2: one creation, one deletion. */
 function neverHere(key: DocumentKey, incarnation: string): DocumentHead {
   return { key, version: 2, incarnation, deleted: true, attributes: '', snapshotVersion: 0, compactedVersion: 2 }
 }

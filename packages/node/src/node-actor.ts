@@ -12,7 +12,7 @@ import type { ActorChoice } from '@joinery/sync/replication'
 const VALUE = `${ownValuePrefix}node/actor`
 /** Store key for the actors of repaired documents, saved together with the node's main actor. */
 const REPAIRED = `${ownValuePrefix}node/repaired`
-/** Maximum number of documents with their own actor. Beyond it, the node gets a new actor for all documents. */
+/** Maximum number of documents with their own actor. Above this limit, all documents switch to one new actor. */
 const REPAIRED_MAX = 100
 const EPOCH_BYTES = 12
 
@@ -35,7 +35,7 @@ export class NodeActor {
   #isDurable = true
   /** Incremented whenever the actors change and need to be stored. */
   #revision = 0
-  /** Whether the actor was created since startup. If so, no peer has a change by it that this node lacks. */
+  /** Whether the actor was created since startup. If so, this node has all of the actor's changes that peers have. */
   #isFresh = false
   /** Incarnations that were opened with the current actor. */
   readonly #used = new Set<string>()
@@ -53,7 +53,7 @@ export class NodeActor {
     const kept = await boundValue(store, VALUE)
     const known = kept === undefined ? undefined : parseActorId(kept)
     const actor = new NodeActor(options, known ?? newId(options))
-    // The node was renamed if the stored actor has another name.
+    // Create a new actor on the first start, or if the node has been renamed.
     if (known === undefined || replicaOf(known) !== node) {
       actor.renew()
       await actor.durable()
@@ -118,7 +118,7 @@ export class NodeActor {
     })
   }
 
-  /** Resolves when the actor would survive a restart. */
+  /** Resolves once the actor is durably stored. */
   async durable(): Promise<void> {
     if (this.#isDurable) return
     try {

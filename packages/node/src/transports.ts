@@ -1,4 +1,4 @@
-/** Combines the transports of a node. A message goes over the one that has a connection to its receiver. */
+/** Combines a node's transports. Each message is sent over a transport that is connected to the recipient. */
 import { memberAddressBytesMax, type NodeId } from '@joinery/sync/replication'
 import {
   type NodeTransport,
@@ -44,7 +44,7 @@ export class Transports {
     }
   }
 
-  /** Prefers a transport that has a connection. */
+  /** Sends a message, preferring a transport that is already connected to the recipient. */
   send(to: NodeId, bytes: Uint8Array): boolean {
     const connected = this.#transports.find((transport) => transport.reaches(to))
     if (connected !== undefined) return connected.send(to, bytes)

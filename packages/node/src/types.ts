@@ -15,7 +15,7 @@ export interface NodeOptions {
   readonly region: string
   /** A store for this node's exclusive use. It stays open when the node stops. */
   readonly store: Store
-  /** Unopened transports. Without any, the node runs standalone. */
+  /** The transports to use, which must not be open yet. If the list is empty, the node runs standalone. */
   readonly transports: readonly NodeTransport[]
   /** A 16-byte secret shared by all nodes of the cluster. Derive it with `clusterKeys`. */
   readonly digestKey: Uint8Array

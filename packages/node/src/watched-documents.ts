@@ -12,12 +12,12 @@ export type DocumentEvent =
       readonly doc: SchemaDoc
     }
 
-/** Called inside the engine: it must not throw or change anything. */
+/** Receives document events. Runs inside the replication engine, so it must not throw or change anything. */
 export type DocumentListener = (event: DocumentEvent) => void
 
 export class WatchedDocuments {
   readonly #listeners = new Map<string, Set<DocumentListener>>()
-  /** Documents that are already subscribed to. */
+  /** The documents whose changes this class already subscribes to. */
   readonly #heard = new WeakSet<SchemaDoc>()
 
   /** @param open the document, if it is in memory. */

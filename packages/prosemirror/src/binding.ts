@@ -43,7 +43,7 @@ interface Shown {
   readonly structure: object
 }
 
-/** The containers that each version of a block was shown in. */
+/** Maps each block version to the containers in which it was rendered. */
 const paths = new WeakMap<object, Block['inside']>()
 /** Versions of blocks whose surrounding structure in the editor may differ from the stored structure. */
 const restructured = new WeakSet<object>()
@@ -116,7 +116,7 @@ export class Binding {
     return around && [around]
   }
 
-  /** One update for each changed block; undefined if the structure around them may have changed. */
+  /** Returns one update per changed block, or undefined if the surrounding structure may have changed. */
   #singleUpdates(text: BlockView, former: readonly object[], { start, end }: Difference): Update[] | undefined {
     const { versions } = text
     if (versions.length !== former.length) return undefined

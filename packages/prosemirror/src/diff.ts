@@ -1,4 +1,4 @@
-/** The differences between two sequences, by Myers's algorithm. */
+/** Computes the differences between two sequences with Myers's algorithm. */
 import { type Difference, difference } from '@joinery/core/internal'
 
 /** Elements `from` to `to` of the first sequence become elements `nextFrom` to `nextTo` of the second. */

@@ -32,7 +32,7 @@ export class IdIndex {
     for (let i = 0; i < rows.length; i += CHUNK) this.#chunks.push([...rows.subarray(i, i + CHUNK)])
   }
 
-  /** Returns the last span that starts at or before an id. If any span contains the id, it is this one. */
+  /** Returns the last span that starts at or before an id. No other span can contain that id. */
   floor(actor: number, counter: number): number {
     const key = actor * COUNTERS + counter
     // Try the last result first: most edits look up the same span repeatedly, or add a span right after it.

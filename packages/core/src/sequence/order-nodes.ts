@@ -1,4 +1,4 @@
-/** The layout of the nodes of `order-tree.ts`. */
+/** The memory layout of `OrderTree` nodes. */
 
 /** Children per node: 128 bytes, or two cache lines to scan. */
 export const WIDTH = 32

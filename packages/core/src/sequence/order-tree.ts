@@ -14,7 +14,7 @@ import { FEW, FILL, KIDS, NODE, NOTHING, SUM, UP, WIDTH } from './order-nodes.ts
 import { doubled, LEAF, NEXT, PREV, ROOT, type Spans, WEIGHT } from './spans.ts'
 
 export class OrderTree {
-  /** Number of visible ids before the span that `find` returned last. */
+  /** The number of visible ids before the span most recently returned by `find`. */
   before = 0
 
   readonly #spans: Spans
@@ -101,7 +101,7 @@ export class OrderTree {
       const slot = this.#slotOf(node, kid)
       nodes.copyWithin(slot, slot + 1, node + KIDS + nodes[node + FILL]!--)
       if (nodes[node + FILL]! > 0) break
-      // The leaf of the root span never empties, so there is always a parent here.
+      // An empty node always has a parent, because the leaf that holds the root span is never empty.
       this.#free = added(this.#free, node)
       kid = node
       node = nodes[node + UP]!

@@ -164,7 +164,7 @@ export class Sequence {
     return this.#start + weight
   }
 
-  /** Returns the position of an id if it is the last, but not the only, id of the span at the cursor. Otherwise -1. */
+  /** Returns an id's position if the cursor's span ends with that id and has at least two ids. Otherwise -1. */
   typedAt(actor: number, counter: number): number {
     const spans = this.#spans
     const row = this.#row
@@ -341,8 +341,8 @@ export class Sequence {
     const spans = this.#spans
     const row = this.#row
     this.#tree.expose(row, offset, RIGHT)
-    // Fugue's rule: become the right child of the left origin if it has none. Otherwise become the left child of the
-    // next id (the right origin), which has no left children yet.
+    // Fugue's rule: if the left origin has no right child, the new id becomes its right child. Otherwise the new id
+    // becomes the left child of the next id (the right origin), which has no left children yet.
     const side = spans.cells[row + CHILDREN + RIGHT] === ROOT ? RIGHT : LEFT
     const end = this.#start + spans.weight(row)
     const created = this.#put(row, side === RIGHT ? row : spans.next(row), side, actor, counter, count, false)

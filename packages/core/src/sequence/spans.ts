@@ -99,7 +99,7 @@ export class Spans {
     return this.actor(row) === this.actor(former) && this.counter(row) === this.counter(former) + this.count(former)
   }
 
-  /** Whether a span's first id is the right child of its actor's previous id, the placement implied within a run. */
+  /** Whether a span's first id has the default placement in a run: right child of the same actor's previous id. */
   isImplied(row: number): boolean {
     const { cells } = this
     return (

@@ -37,7 +37,7 @@ export function copyNodes(tree: TreeNodes, site: Site, copied: Iterable<TreeNode
   return { slots: slots.map((slot) => slotName(site, slot)), nodes } as unknown as JsonValue
 }
 
-/** Removes nodes and their descendants, recording a copy for undo. Keeps their positions, which moves refer to. */
+/** Removes nodes and their descendants, saving a copy for undo. Keeps their positions because moves refer to them. */
 export function eraseNodes(container: Container, tree: TreeNodes, ids: readonly string[]): void {
   const { shape } = tree
   const nodes = new Set(ids.flatMap((id) => shape.get(id) ?? []))
@@ -48,7 +48,7 @@ export function eraseNodes(container: Container, tree: TreeNodes, ids: readonly 
   unrecorded(container, () => tree.erase(Array.from(nodes, ({ id }) => id)))
 }
 
-/** Restores copied nodes over deleted ones with the same ids. Nodes revived by other users' edits stay in place. */
+/** Restores copied nodes, replacing deleted ones with the same ids. Nodes revived by others' edits stay in place. */
 export function pasteNodes(container: Container, tree: TreeNodes, copied: JsonValue): void {
   const { slots, nodes } = (Array.isArray(copied) ? { slots: [], nodes: copied } : copied) as unknown as CopiedTree
   const { order } = tree

@@ -33,7 +33,7 @@ export type Showing = readonly [id: string, isPresent: boolean, mark: Mark]
 
 /**
  * The undo record of a move: the node, its new position, and its old parent and position. Undo format 2 has only these
- * fields, and format 3 lacks `to`, the new parent.
+ * four fields. Format 3 lacks `to`, the new parent.
  */
 type MoveNote = readonly [id: string, put: string, parent: string, left: string, deletedAbove?: number, to?: string]
 
@@ -198,7 +198,7 @@ export class TreeEdits {
     return !isPresent && (this.#nodes.takenOver.get(id) ?? 0) > (recordedAt.get(state) ?? 0)
   }
 
-  /** Filters a `show` inverse with `#isTakenOver` now, because a later session lacks the data for that check. */
+  /** Drops states that match `#isTakenOver` from a `show` inverse. A later session lacks the data for this check. */
   withoutTakenOver([does, states, ...rest]: Inverse): Inverse {
     return [does, (states as unknown as Showing[]).filter((state) => !this.#isTakenOver(state)), ...rest]
   }

@@ -108,7 +108,7 @@ function listed(nodes: readonly TreeNode[], levels: number): readonly TreeNode[]
   return levels > 1 ? nodes : nodes.flatMap((node) => [...subtree(node)])
 }
 
-/** Returns the pre-order index, among the descendants of `top`, of the node at a path of child indices. */
+/** Follows the child `indices` from `top`. Returns that node's pre-order index among the descendants of `top`. */
 function flatIndex(top: TreeNode, indices: readonly number[]): number {
   let flat = -1
   let at = top

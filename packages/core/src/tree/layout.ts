@@ -26,7 +26,7 @@ export class TreeLayout {
   readonly #listener: ShapeListener
   readonly #standings: Standings
   #shape: TreeShape | undefined
-  /** Nodes that changed while there were no subscribers. The shape catches up when it is read. */
+  /** Nodes that changed while there were no subscribers. They are updated the next time `shape` is read. */
   #stale = new Set<string>()
   /** Nodes that do not exist but are named as a parent by other nodes, and may be recreated. */
   readonly #missing = new Set<string>()
@@ -60,7 +60,7 @@ export class TreeLayout {
     return (this.#parts.records.get(id, tags.struct)?.state.dot ?? 0) !== 0
   }
 
-  /** Runs an operation, then recomputes the positions of the nodes that it reported with `noteChanged`. */
+  /** Runs `operation`, then recomputes the positions of all nodes passed to `noteChanged` during the call. */
   settling(operation: () => void): void {
     if (this.#changed !== undefined) {
       operation()

@@ -126,7 +126,7 @@ export class TreeNodes implements TreeParts {
     if (slot === undefined || slot.state.dot === 0) return
     this.noteTakeover(id)
     slot.state.remove(this.#tree[$.place].site)
-    // The next edit must make the node present again.
+    // Reset the stamp so that the next edit marks the node as present again.
     if (slot.child !== undefined) slot.child[$.place].stamp = 0
     this.records.enqueue(slot)
     this.layout.noteChanged(id)

@@ -6,7 +6,7 @@ import * as $ from '../kernel/members.ts'
 import { bare, type FillingSpec, type Spec, type TreeSpec } from '../kernel/spec.ts'
 import * as tags from './tag-numbers.ts'
 
-/** The mutators of all types. Their classes are not imported, so that a bundle only holds the types that it uses. */
+/** The mutators of all container types, declared here so that bundles do not import unused classes. */
 interface Target extends Container {
   insert(at: number, text: string): void
   increment(by: number): void

@@ -47,8 +47,8 @@ type NestedIds<H, J> = H extends { idAt: unknown; get(index: number): infer E | 
       ? { [K in keyof J]: K extends keyof H ? NestedIds<H[K], J[K]> : J[K] }
       : J
 
-/** A plain value under a key, written by `setLww`. */
+/** The type of a plain map value, as written by `setLww`. */
 export type PlainJson<H> = H extends LwwRegister<infer T> ? T : JsonValue
 
-/** Initial values of a new element: its plain data, or a part of it. */
+/** The initial values of a new element: some or all of its plain data. */
 export type InitialValues<E> = E extends { toJSON(): infer J extends object } ? J : never

@@ -324,7 +324,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
       let isRestored = false
       for (const write of delta.writes) {
         if (noteRestoration(this, slot.key, write, !!apply)) isRestored = true
-        // A delta that replaces no earlier write has created the value. Full states do not list replaced writes.
+        // If a delta replaces no earlier write, the value is new. Skip full states, which do not list replaced writes.
         else if (!input.context && delta.removed.length === 0) slot.isNew = true
       }
       const joint = isRestored && !site.joint?.isRestorationArriving && site.joint

@@ -83,7 +83,7 @@ export class NodePlaces {
     this.#noteLast(id, parent)
   }
 
-  /** Returns an explicit timestamp if one is needed to beat a placement from a clock that is ahead. */
+  /** Returns a timestamp later than the node's last placement if the local clock is behind that placement. */
   #laterStamp(id: string): Stamp | undefined {
     const now = this.#site.time()
     if (now !== this.#now) {

@@ -30,7 +30,7 @@ import { ElementTable } from '../kernel/sets/element-table.ts'
 import { isKeptByUndo, isSharedEdit, markSharedEdit, unmarkSharedEdit } from '../kernel/shared-edit-marks.ts'
 import * as tags from './tag-numbers.ts'
 
-/** An element, and whether another user had also added it. */
+/** A copied element, and whether another user also added that element. */
 type CopiedElem<T> = readonly [elem: T, shared: boolean]
 
 export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
@@ -62,7 +62,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
       this.#added.push(this.#insert(key, value, dot), dot)
     } else {
       this.#added.push(row, dot)
-      // The new dot replaces those that the author had seen.
+      // The new dot replaces all of the element's dots that the author has seen.
       this.#table.setDots(row, [...this.#unseen(row), dot])
     }
   }
@@ -183,7 +183,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     return this.values()
   }
 
-  /** Calls a function for each element that the set has when the call begins. */
+  /** Calls `visit` for each element that is present when iteration starts. */
   forEach(visit: (elem: T) => void): void {
     new Set(this).forEach(visit)
   }

@@ -41,7 +41,7 @@ export class Struct extends LazyContainer implements Parent {
   #read: Map<string, Field[]> | undefined
   /** Fields to include in the next delta. */
   #dirty: Container[] = NO_CONTAINERS
-  /** The used length of `#dirty`. Truncating the array would free memory that the next change needs. */
+  /** The number of `#dirty` entries in use. The array is not truncated, so the next change can reuse its memory. */
   #dirtyCount = 0
   /** The field that was received last. */
   #arrived: Field | undefined
@@ -262,7 +262,7 @@ export class Struct extends LazyContainer implements Parent {
     const count = reader.count(3)
     const fresh: Field[] = []
     const steps: Apply[] = []
-    // Treat fields missing from a full state as empty, so the merge removes content that its author had seen.
+    // Treat fields missing from a full state as empty, so the merge removes content that the state's author had seen.
     const shown = input.context && this.#fields.size > 0 ? new Set<Container>() : undefined
     const order = new ListOrder(reader, input.context !== undefined)
     for (let left = count; left > 0; left -= 1) {

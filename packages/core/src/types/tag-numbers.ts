@@ -15,7 +15,7 @@ export const text = 13
 export const struct = 14
 export const tree = 15
 
-/** False for types that cannot be reset, and therefore cannot be below a removable key. */
+/** Whether a type can be reset. Only resettable types may be nested under a removable key. */
 export function isResettable(tag: number): boolean {
   return tag !== gset && tag !== twoPhaseSet && tag !== bcounter
 }

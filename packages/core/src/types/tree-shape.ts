@@ -20,7 +20,7 @@ export class TreeNode {
   isPresent = false
   /** The visible children, in order. */
   children: TreeNode[] = []
-  /** The number of the `hasCircle` traversal that last visited this node. */
+  /** The id of the last `hasCircle` traversal that visited this node. */
   walk = 0
 
   constructor(id: string) {

@@ -108,7 +108,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
     const slot = this.#records.get(child[$.place].step as string, child[$.tag]) as Slot
     if (site.joint !== undefined) beforeOwnEdit(slot)
     this[$.nodes].noteTakeover(slot.key)
-    // Writes in one change share a timestamp, so mark the node present only once. Standalone trees do so each time.
+    // Mark the node present once per change, since its writes share a timestamp. Standalone trees mark on every write.
     const isRenewed = !site.standalone && slot.state.rest === undefined && isPrivate(site, slot.state.dot)
     if (slot.state.dot === 0) {
       if (!site.migration?.deleted.has(child)) this.#makePresent(slot, child)
@@ -130,7 +130,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
     return child !== this.#order && this[$.nodes].shown(child[$.place].step as string) !== undefined
   }
 
-  /** Returns the path of a node. For a deleted node it ends in -1. @internal */
+  /** Returns the path of a node. The path of a deleted node ends in -1. @internal */
   [$.childPath](step: string | number): Path {
     const node = this[$.nodes].shape.get(`${step}`)
     return [...this.path(), ...((node && this[$.treeJson].stepsTo(node)) ?? [-1])]

@@ -103,7 +103,7 @@ export class Tree<N = Struct> extends TreeState {
     const { parent, before } = this.#target(place)
     if (name !== undefined) this.#checkNew(name)
     const id = name ?? this.#newId()
-    // Validate the values in a scratch tree first, so that invalid ones do not destroy the deleted node.
+    // When replacing a deleted node, validate the values in a scratch tree first, so a failure leaves it intact.
     if (this[$.shape].get(id) !== undefined) {
       new Tree(trialActor(this), this.#nodes, this[$.place].site.types)[$.bind](this.#nodes, this.#fill).create(values)
     }
@@ -257,7 +257,7 @@ export class Tree<N = Struct> extends TreeState {
     return parent === undefined || parent.id === ROOT ? undefined : this.#handle(parent)
   }
 
-  /** Returns the ancestors, top first, and then the node. Throws `CORE_POSITION_INVALID` if it is not in the tree. */
+  /** Returns the nodes from the top level down to `id`. Throws `CORE_POSITION_INVALID` if `id` is not in the tree. */
   pathTo(id: string): N[] {
     const way: N[] = []
     for (let at = this.#node(id); at.parent !== undefined; at = at.parent) way.push(this.#handle(at))

@@ -49,8 +49,8 @@ export function readPage(json: JsonObject): DocumentPage {
 }
 
 /**
- * Returns the state to resynchronize from in a 409 response, or undefined if there is none. The document type is passed
- * in, because the `type` field of a problem document identifies the problem.
+ * Reads the document state from a 409 response so that the client can resynchronize. Returns undefined if there is
+ * none. The caller passes the document type, because the response's `type` field holds the problem type.
  */
 export function readReset(json: JsonObject, type: DocumentType): DocumentValue | undefined {
   try {

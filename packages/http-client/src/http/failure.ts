@@ -32,8 +32,8 @@ export class Refusal extends Error {
 }
 
 /**
- * Statuses that are not caused by the request's content: a missing or invalid key, a wrong URL, or an overloaded
- * server. They can be fixed externally, so queued requests must stay in the queue.
+ * Retryable statuses, caused by a missing or invalid key, a wrong URL or an overloaded server. These problems can be
+ * fixed without changing the request, so the request must stay queued.
  */
 const LATER_STATUSES = new Set([401, 403, 405, 407, 408, 421, 425, 429])
 

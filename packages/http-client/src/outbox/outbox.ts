@@ -207,7 +207,7 @@ export class Outbox {
   }
 
   show(id: string, view: DocumentView | undefined): void {
-    // Views are rebuilt on demand, so simply clearing the cache is enough.
+    // Clear the whole cache when it is full. Views are rebuilt on demand.
     if (this.#views.size >= this.limits.documentsMax) this.#views.clear()
     this.#views.set(id, view)
   }

@@ -115,7 +115,7 @@ function requireRoom({ queuedOps, queuedBytes, limits }: Outbox, ops: number, by
   }
 }
 
-/** Returns the base version for a new request: that of the last known server value. */
+/** Returns the last known server version of a document, which new requests use as their base. */
 export function sinceOf(outbox: Outbox, id: string): Base {
   return outbox.record(id)?.base ?? NOTHING_SEEN
 }

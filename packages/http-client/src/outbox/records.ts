@@ -108,7 +108,7 @@ export interface DocumentRecord {
   readonly anchors?: Readonly<Record<string, string | null>>
   /** The last version returned by `get` or `pull`. Responses to writes advance `base` but not this. */
   readonly told?: Base
-  /** The version reached, and the parts modified, by this client's writes accepted while others were queued. */
+  /** Tracks local writes accepted while more were queued: the resulting version and the parts they modified. */
   readonly own?: { readonly base: Base; readonly touched: readonly string[] }
 }
 
@@ -120,7 +120,7 @@ export interface Meta {
   readonly nodeId: string
   /** The next sequence number to assign. */
   nextUid: number
-  /** The offset from local sequence numbers to the wire `SEQ`. Increased if the server has seen higher ones. */
+  /** Added to a local sequence number to get the wire `SEQ`. Increased if the server has seen a higher `SEQ`. */
   shift: number
   /** Server time minus local time, as learned from the last `CLOCK_SKEW` error. */
   offsetMs: number

@@ -39,7 +39,7 @@ class Draft {
   /** The element ids as the server will see them. Undefined once a position could not be determined. */
   #ids: string[] | undefined
   readonly #created = new Map<string, JsonValue>()
-  /** Whether a delete by index, added while ids were unknown, may have removed elements this request inserts. */
+  /** Whether this request may delete its own insertions, because it deletes by index while the ids are unknown. */
   #isVague = false
   /** The last element of the previous insertion. An insertion right after it is merged into that operation. */
   #end: string | undefined

@@ -51,7 +51,7 @@ function dequeue(outbox: Outbox, seal: Seal, state: DocumentState): void {
   }
 }
 
-/** Replaces temporary references in queued operations with the ids the server gave this request's new elements. */
+/** Updates queued operations: replaces temporary references to newly inserted elements with server-assigned ids. */
 function nameCreated(
   outbox: Outbox,
   { id, created }: Seal,

@@ -40,7 +40,7 @@ export function viewOf(type: DocumentType, value: JsonValue | undefined, ids?: r
   return { kind: 'leaf', type, leaf: leafOf(type, value) }
 }
 
-/** Applies one queued operation. Throws `OperationError` or `ClientError`; a `Leaf` value is then unchanged. */
+/** Applies one queued operation. Throws `OperationError` or `ClientError`. On error, a `Leaf` is left unchanged. */
 export function applyToView(view: DocumentView, op: Operation, uid: number, anchors?: Anchors): void {
   if (view.kind === 'sequence') applyToSequence(view.sequence, op, uid, anchors)
   else if (view.kind === 'leaf') view.leaf.apply(op)

@@ -33,7 +33,7 @@ export interface Leaf {
 
 /** Creates a leaf. `value` is undefined if the current value is unknown. */
 export function leafOf(type: OperationType, value: JsonValue | undefined): Leaf {
-  // A multi-value register reads as an array. Do not load that array: it would become a single value.
+  // The JSON of a multi-value register is an array. Do not load it, or the whole array would become one value.
   const shown = type === 'mvreg' ? value : undefined
   const applied: Operation[] = []
   const build = (): Container => {

@@ -4,7 +4,7 @@ import { truncate } from '@joinery/core/internal'
 export interface FailureShown {
   readonly type: string
   readonly code?: string
-  /** Set only for errors with a code. Other messages, such as parser errors, may quote user input. */
+  /** The message, included only if the error has a code. Other errors, such as parse errors, may quote user input. */
   readonly message?: string
   /** The stack frames, innermost first. */
   readonly at?: readonly string[]

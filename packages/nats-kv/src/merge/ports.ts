@@ -50,7 +50,7 @@ export interface OperationLog {
 export interface Meta {
   readonly stamp: Stamp
   readonly deleted: boolean
-  /** The revision that the stamp belongs to. */
+  /** The bucket revision of the stamped entry. */
   readonly revision: number
 }
 

@@ -97,7 +97,7 @@ export class Replica {
     const isBehind = this.#past !== undefined && this.#past.revision > last
     this.#past = undefined
     if (!isBehind) return !this.#hasLostEntries
-    // Clear the revision of each deletion that the bucket lost. A new entry could reuse that revision and match it.
+    // Clear the revisions of tombstones that the bucket lost, so a new entry with a reused revision cannot match them.
     for (const key of this.table.keys()) {
       const known = this.table.get(key) as Known
       if (!known.deleted || (known.revision > 0 && known.revision <= last)) continue
@@ -108,8 +108,8 @@ export class Replica {
   }
 
   /**
-   * Recovers from the log a stamp that was not stored before the replica stopped. An entry can have two stamps, one
-   * published just before the stop and one after the restart. The later one wins, as it does at the other sites.
+   * Uses the log to recover a stamp that was not stored before shutdown. An entry can have two stamps: one published
+   * just before shutdown and one after the restart. The later stamp wins, as it does at the other sites.
    */
   recall(key: string, meta: Meta): void {
     const known = this.table.get(key)
@@ -238,7 +238,7 @@ export class Replica {
       if (known.stamp.node !== stamp.node) this.#reportOverride(key, stamp, known.stamp)
       return 'beaten'
     }
-    // The log also delivers this site's own operations.
+    // Skip this site's own operations, which the log also delivers.
     if (stamp.node === this.#options.node) return 'known'
     const digest = this.#options.digest(operation, stamp)
     const same = isEqual(digest, known.digest) || isEqual(UNKNOWN, known.digest)

@@ -33,7 +33,7 @@ async function follow({ connection, health, logger }: Watched): Promise<void> {
   let isBroken = false
   let logged = ''
   for await (const status of connection.status()) {
-    // The client also reports a disconnect for each failed reconnect attempt.
+    // Handle only the first disconnect event: the client emits another for each failed reconnect attempt.
     if (status.type === 'disconnect' && !isBroken) {
       isBroken = true
       logged = ''

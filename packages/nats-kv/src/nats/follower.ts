@@ -1,7 +1,7 @@
 /**
  * Reads a stream in order and without gaps across reconnects. A disconnect loses in-flight messages that the server
- * counts as delivered, and the NATS client notices only when the next one arrives. This class therefore checks the
- * count in the server's heartbeats, and resumes after the last received message whenever something goes wrong.
+ * counts as delivered, and the NATS client notices only when the next message arrives. This class therefore checks the
+ * delivery count in the server's heartbeats, and on any failure resumes after the last received message.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import {

@@ -65,7 +65,7 @@ export class NatsBucket implements Bucket {
   }
 }
 
-/** Whether a write failed because the key has changed in the meantime. */
+/** Whether an error code means that a compare-and-set write failed because the key's revision has changed. */
 export function isOutdated(code: number | undefined): boolean {
   return code === JetStreamApiCodes.StreamWrongLastSequence || code === JetStreamApiCodes.StreamWrongLastSequenceUnknown
 }

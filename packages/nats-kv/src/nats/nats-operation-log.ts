@@ -16,7 +16,7 @@ const KEY_SHOWN = 100
 const ACK_MS = 1_000
 
 export interface LogSubjects {
-  /** The subject from which other Joinery agents fetch. */
+  /** The subject from which other Joinery agents fetch this site's operations. */
   readonly own: string
   /** The subject shared by Joinery agents and third-party programs. */
   readonly all: string

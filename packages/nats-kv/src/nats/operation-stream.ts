@@ -33,7 +33,7 @@ export interface OperationStreamOptions {
   readonly name: string
   /** The subject on which agents and third-party programs publish operations. */
   readonly subject: string
-  /** The consumer that stores how far the agent has read. */
+  /** The name of the durable consumer that tracks the agent's read position. */
   readonly durable: string
 }
 
@@ -155,7 +155,7 @@ export class OperationStream {
     }
   }
 
-  /** Domains whose streams send no heartbeats. */
+  /** Returns the domains whose source streams have not sent a heartbeat recently. */
   async silent(): Promise<ReadonlySet<string>> {
     const { sources = [] } = await this.#site.manager.streams.info(this.options.name)
     const heard = new Set(sources.filter(({ active }) => active >= 0 && millis(active) <= SILENCE_MS).map(domainOf))
@@ -234,7 +234,7 @@ function routeOf({ connection, domain }: Site): Route {
   return isRecent(connection) ? 'renamed' : 'own-subjects'
 }
 
-/** The domains that an existing stream fetches from. */
+/** Returns the domains of a stream's agent-managed sources. */
 function domainsOf({ config }: StreamInfo): ReadonlySet<string> {
   const own = (config.sources ?? []).filter((source) => isOwn(source, config.name))
   return new Set(own.map(domainOf).filter((domain) => domain !== undefined))

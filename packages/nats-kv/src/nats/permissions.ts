@@ -7,7 +7,7 @@ import { type NatsConnection, PermissionViolationError } from '@nats-io/transpor
 /** This permission is optional: it is only used to clean up consumers, which the server also does itself. */
 const OPTIONAL = '.CONSUMER.DELETE.'
 
-/** Calls back for each missing permission until the connection is closed. */
+/** Calls `onForbidden` for each permission violation until the connection closes. */
 export async function watchPermissions(
   connection: NatsConnection,
   onForbidden: (error: PermissionViolationError) => void,

@@ -6,7 +6,7 @@ export function formatStamp({ ts, node }: Stamp): string {
   return `${ts} ${encodeURIComponent(node)}`
 }
 
-/** Returns undefined if the string is malformed. */
+/** Parses a `TIME NODE` stamp. Returns undefined if the string is malformed. */
 export function parseStamp(text: string): Stamp | undefined {
   const [, time, name] = /^(\d{1,16}) (\S+)$/.exec(text) ?? []
   if (time === undefined || name === undefined) return undefined

@@ -54,7 +54,7 @@ export class AgentRequests {
       const answer = await this.#answerTo(message)
       if (answer !== undefined) message.respond(answer)
     } catch (error) {
-      // No response is sent, so the request times out.
+      // Log the error without responding. The sender's request will time out.
       this.#site.logger.warn({ err: error, subject: message.subject }, 'a request from another agent failed')
     }
   }

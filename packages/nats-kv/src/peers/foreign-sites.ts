@@ -155,7 +155,7 @@ export class ForeignSites {
     return [...this.#known].some(([name, { streams }]) => this.#isForeign(name, streams))
   }
 
-  /** Whether some of the streams do not belong to a known agent. */
+  /** Whether a domain has more streams than known agents, which indicates a third-party program. */
   #isForeign(name: string, streams: number): boolean {
     const { domain = '' } = this.#site
     const ours = this.#options.peers().filter(({ isThere, presence }) => isThere && (presence.domain ?? '') === name)

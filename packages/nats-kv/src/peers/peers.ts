@@ -147,7 +147,7 @@ export class Peers {
     const endMs = performance.now() + SETTLE_MS_MAX
     for (let before = ''; !this.#isStopped && performance.now() < endMs; ) {
       const both = await Promise.all([this.#options.source.backlog(), requestStatus(this.#site, instance)])
-      // Servers before 2.10 also count messages that are not fetched by this site, so the lag may never become 0.
+      // Wait for a stable lag rather than 0: servers before 2.10 also count messages that this site never fetches.
       const lags = both.map(({ lag }) => lag).join()
       const isDone = both.every(({ pending, ackPending, isFetching }) => isFetching && pending + ackPending === 0)
       if (isDone && lags === before) return

@@ -28,12 +28,12 @@ export interface Peer {
   readonly isEqual: boolean
 }
 
-/** Why a peer is reported: it is new, back after a disconnection, or has restarted. */
+/** The reason for an `onArrival` call: the peer is new, has reconnected, or has restarted. */
 export type Arrival = 'new' | 'returned' | 'restarted'
 
 export interface PresenceOptions {
   readonly onArrival: (peer: Presence, arrival: Arrival) => void
-  /** Called when another agent that started earlier has the same node name. */
+  /** Called when this agent's node name is already in use by an agent that started earlier. */
   readonly onNameTaken: (peer: Presence) => void
   readonly own: () => Presence
   readonly nowMs: () => number

@@ -14,7 +14,7 @@ import { type BucketWrite, connectionOf, write } from './write.ts'
 const WRITES_AT_ONCE = 256
 const MESSAGES_AHEAD = 256
 
-/** Throws `NATS_KV_BUCKET_MISSING` or `NATS_KV_UNREACHABLE`. */
+/** Opens an existing bucket. Throws `NATS_KV_BUCKET_MISSING` or `NATS_KV_UNREACHABLE`. */
 export async function openBucket(connection: NatsConnection, name: string): Promise<KV> {
   const bucket = await new Kvm(connection).open(name, { bindOnly: true })
   await bucket.status().catch((cause) => {

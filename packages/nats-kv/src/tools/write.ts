@@ -11,7 +11,7 @@ export interface BucketWrite {
   readonly value: string | Uint8Array | null
 }
 
-/** Returns the revision of a written value. Throws `NATS_KV_TOO_LARGE` or `NATS_KV_REFUSED`. */
+/** Writes a value and returns its revision; `null` deletes the key. Throws `NATS_KV_TOO_LARGE`, `NATS_KV_REFUSED`. */
 export async function write(bucket: KV, { key, value }: BucketWrite): Promise<number | undefined> {
   try {
     if (value !== null) return await bucket.put(key, value)

@@ -39,7 +39,7 @@ function listItemsOfWord(pasted: HTMLElement): void {
     const start = numberOfMarker(bullet?.textContent ?? '')
     bullet?.remove()
     lists = paragraph.previousElementSibling === lists[0] ? lists.slice(0, level) : []
-    // Bullets that follow numbers, or the reverse, begin a new list.
+    // Start a new list when the marker switches between bullets and numbers.
     const open = lists[level - 1]
     if (open && open.hasAttribute('start') !== (start !== undefined)) lists.pop()
     while (lists.length < level) {

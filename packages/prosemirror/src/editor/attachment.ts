@@ -50,7 +50,7 @@ export const attached: WeakMap<EditorView, Attachment> = new WeakMap()
 /** A `Suggester` factory for each editor that supports suggestions. Returns undefined outside suggestion mode. */
 export const suggesting: WeakMap<EditorView, (text: RichText) => Suggester | undefined> = new WeakMap()
 
-/** Per-editor hooks that wrap the storing of each direct (not suggested) edit. */
+/** Per-editor hooks that wrap each write of a direct edit (one that is not a suggestion). */
 export const aroundEdits: WeakMap<
   EditorView,
   (edit: Edit, before: Binding, text: RichText, write: () => Binding) => Binding
@@ -267,7 +267,7 @@ export class Attachment {
     this.#binding = this.#binding.withLayout(layout)
     if (!hasValues || this.#view.editable === false || this.#values.hold(this.text)) return
     this.#changeAutomatically((stored) => {
-      // Recompute, because empty table cells have only just been stored and given ids.
+      // Recompute the blocks, because empty table cells have just been stored and assigned ids.
       const { first, end, blocks } = reactionTo(former, edit, stored)
       stored.replace(first, end, blocks)
     })
@@ -280,8 +280,8 @@ export class Attachment {
 
   #write(transforms: readonly Transform[], { tr: missed, binding: present }: Rendering, undo: boolean): void {
     const [outdated, edit] = [this.#binding, asOneEdit(transforms)]
-    // Plugins that maintain an attribute set it again whenever it is reverted. To avoid a loop, their edits never
-    // become suggestions, and stay in the editor even if they are not stored.
+    // If a plugin maintains an attribute, reverting the attribute makes the plugin set it again. To avoid this loop,
+    // such edits never become suggestions, and stay in the editor even if they are not stored.
     const isAutomatic = !undo && isFormatting(outdated.doc, edit)
     const stays = isAutomatic && !missed.docChanged
     this.#binding = stays ? present.withLayout(present.layout.withDoc(edit.doc)) : Binding.of(edit.doc)

@@ -1,6 +1,6 @@
 /**
- * Saves the selection before each user edit, so that undo and redo can restore it. The editor cannot inspect the undo
- * stack, so it restores a saved selection when that selection's block returns to the content it had at the time.
+ * Saves the selection and its block before each user edit, so that undo and redo can restore the selection. The editor
+ * cannot inspect the undo stack, so it restores a selection when the block matches its saved content again.
  */
 import type { RichText } from '@joinery/core'
 import { resolveRestored } from '@joinery/core/internal'

@@ -1,7 +1,7 @@
 /** Tracks IME compositions, during which the editor and the stored text can each have changes the other lacks. */
 import type { EditorView } from 'prosemirror-view'
 
-/** Delay after a composition ends. ProseMirror reads the DOM after 20 ms. */
+/** How long to wait after a composition ends. Must exceed the 20 ms that ProseMirror waits before reading the DOM. */
 const COMPOSED_MS = 50
 
 /** Page exit events. `beforeunload` precedes the client's final save; `pagehide` covers mobile browsers. */
@@ -17,7 +17,7 @@ export function isComposing(view: EditorView): boolean {
   return view.composing && !abandoned.has(view)
 }
 
-/** @param onExit is called if the user leaves the page before the composition has ended. */
+/** @param onExit called if the user leaves the page during the composition. */
 export function beginComposition(view: EditorView, onExit: () => void): void {
   abandoned.delete(view)
   ignoreExit(view)

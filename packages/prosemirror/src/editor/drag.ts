@@ -18,7 +18,7 @@ export function keepDragCurrent(view: EditorView, tr: Transform, dispatch: () =>
   const rangeBefore = tr.before.slice(former.from, former.to)
   const range = doc.slice(present.from, present.to)
   const isSame = present.content().eq(former.content())
-  // If the slice has no parent nodes, as when a drag handle captured it, keep that form.
+  // If the slice was captured without its parent nodes (e.g. by a drag handle), omit them from the new slice too.
   const slice = isSame
     ? drag.slice
     : drag.slice.eq(rangeBefore)

@@ -1,4 +1,4 @@
-/** Browsers report caret moves asynchronously. An editor update in the meantime would move the caret back. */
+/** Reads the caret from the DOM. Browsers report caret moves asynchronously, so an editor update could revert one. */
 import { TextSelection } from 'prosemirror-state'
 import type { EditorView } from 'prosemirror-view'
 import { isComposing } from './composition.ts'

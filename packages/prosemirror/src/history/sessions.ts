@@ -1,4 +1,4 @@
-/** Joins changes that one person makes within a few minutes into one entry of the history. */
+/** Groups changes made by one person within a few minutes into a single history entry. */
 import { truncate } from '@joinery/core/internal'
 import type { PastChange } from './past-document.ts'
 

@@ -47,7 +47,7 @@ export class Layout {
     return extra?.leaf === leaf ? extra.start : 0
   }
 
-  /** The number of blocks that begin before a leaf. */
+  /** Returns the number of stored blocks that begin before an editor leaf. */
   blocksBefore(leaf: number): number {
     return leaf - this.#extrasBefore(leaf)
   }
@@ -63,7 +63,7 @@ export class Layout {
     return new Layout(doc, this.#extras)
   }
 
-  /** The layout of a document in which some leaves were replaced. */
+  /** Returns the layout for an edited document in which the leaves from `first` to `end` were replaced. */
   replace(doc: Node, { first, end }: Span, starts: readonly LeafStart[]): Layout {
     recount(this.doc, doc)
     const shift = starts.length - (end - first)

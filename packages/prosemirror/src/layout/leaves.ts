@@ -1,4 +1,4 @@
-/** The leaves of an editor's document: text blocks, and other blocks without children. Most show one stored block. */
+/** Editor leaves are text blocks and other blocks without children. Most correspond to one stored block. */
 import { type Difference, firstWhere } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import { sameEnds } from '../diff.ts'
@@ -90,7 +90,7 @@ const childReaching = (sums: Uint32Array, value: number): number =>
 /** The index of the child that contains a leaf, or the child count if `leaf` is out of range. */
 export const childWithLeaf = (parent: Node, leaf: number): number => childReaching(sumsOf(parent).leaves, leaf)
 
-/** Lists the leaves in a span, which may reach beyond the document. */
+/** Lists the leaves in an index range. The range may extend beyond the document. */
 export function listLeaves(doc: Node, { first, end }: Span): Leaf[] {
   const found: Leaf[] = []
   const visit = (parent: Node, start: number, before: number, parents: readonly Located[]): void => {
@@ -122,7 +122,7 @@ export function leavesUpTo(doc: Node, position: number): number {
   return count
 }
 
-/** The leaf that contains a position; undefined between blocks. */
+/** Returns the leaf that contains a position, or undefined if the position is between blocks. */
 export function leafAt(doc: Node, position: number): Leaf | undefined {
   const leaf = leafOf(doc, leavesUpTo(doc, position))
   return leaf && leaf.pos < position ? leaf : undefined

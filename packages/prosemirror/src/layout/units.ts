@@ -1,4 +1,4 @@
-/** Offsets in stored units, in which an inline node counts as one unit regardless of its content. */
+/** Converts between editor offsets and stored offsets, where an inline node has length 1 regardless of its content. */
 import type { Node } from 'prosemirror-model'
 
 export const EMBED = '\uFFFC'

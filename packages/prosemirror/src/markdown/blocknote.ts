@@ -40,7 +40,7 @@ function flattened(nodes: readonly RichNode[]): RichNode[] {
   return blocks
 }
 
-/** Gives each block its own container, as the editor does. Concurrent edits can leave several blocks in one. */
+/** Gives each block its own container, as the editor does. After concurrent edits, blocks may share a container. */
 function ungrouped(each: RichNode): RichNode[] {
   const { type, content = [] } = each
   if (type === 'blockGroup') return content.flatMap(ungrouped)
@@ -69,7 +69,7 @@ function basicTablePart({ attrs, ...part }: RichNode): RichNode {
 const present = (attrs: Readonly<Record<string, JsonValue | undefined>>): Attributes =>
   Object.fromEntries(Object.entries(attrs).filter(([, value]) => value !== undefined)) as Attributes
 
-/** Converts to BlockNote's structure. Names that it shares with TipTap are converted later, by `toTiptap`. */
+/** Converts nodes to BlockNote's structure. `toTiptap` later converts the names that BlockNote shares with TipTap. */
 export const toBlockNote = (nodes: readonly RichNode[]): RichNode[] => grouped(nodes.flatMap(containersOf))
 
 const grouped = (containers: readonly RichNode[]): RichNode[] =>

@@ -18,7 +18,7 @@ export function escapeFirstWord(word: string): string {
 /** Returns a numeric character reference, which Markdown treats as punctuation. */
 export const escapeCharacter = (character: string): string => `&#${character.codePointAt(0)};`
 
-/** Whether a numeric reference is safe. Parsers turn those for control characters and noncharacters into U+FFFD. */
+/** Whether a character can be escaped numerically. Escaped control characters and noncharacters parse as U+FFFD. */
 export const canEscape = (character: string): boolean => !/[\p{Cc}\p{Cs}\p{NChar}]/u.test(character)
 
 export function codeSpan(code: string): string {

@@ -61,7 +61,7 @@ function takeMarker(element: Dom.Element, depth: number): string | undefined {
   return undefined
 }
 
-/** Returns the lists that are open after the item, the outermost first. */
+/** Adds an item to its list, creating the list if needed. Returns the lists that remain open, outermost first. */
 function addItem(item: WordItem, open: readonly OpenList[], top: Dom.ChildNode[]): OpenList[] {
   const outer = open.filter(({ first }) => first.level < item.level)
   const continued = open.find(({ first }) => first.level === item.level && first.list === item.list)

@@ -79,7 +79,7 @@ function blocksOf(element: Dom.Element, marks: readonly RichMark[], depth: numbe
   return LINES.test(tag) ? inside() : undefined
 }
 
-/** Falls back to one empty paragraph, which is how editors represent a blank line. */
+/** Returns the blocks or, if there are none, an empty paragraph, which editors use for a blank line. */
 const orEmpty = (blocks: RichNode[]): RichNode[] => (blocks.length > 0 ? blocks : [{ type: 'paragraph' }])
 
 const TEXT_BLOCKS = new Set(['paragraph', 'heading', 'code_block'])

@@ -1,4 +1,4 @@
-/** The nodes and marks of Milkdown's presets `commonmark` and `gfm`. */
+/** Converts nodes and marks to and from those of Milkdown's `commonmark` and `gfm` presets. */
 import type { RichNode } from '@joinery/core'
 import { inverted, renamed } from './names.ts'
 import { mapTree, node, stringOf } from './nodes.ts'

@@ -15,7 +15,7 @@ export function whole(value: unknown, otherwise: number, min: number, max: numbe
   return Number.isInteger(value) ? Math.min(max, Math.max(min, value as number)) : otherwise
 }
 
-/** Creates a container. Editors require it to be non-empty, and list items to start with a paragraph. */
+/** Creates a container. Editors need a leading paragraph in list items and empty containers, so adds one if missing. */
 export function container(type: string, attrs: Attributes, content: readonly RichNode[]): RichNode {
   const wantsText = type.endsWith('_item') ? content[0]?.type !== 'paragraph' : content.length === 0
   return node(type, attrs, holdsBlocks(type) && wantsText ? [{ type: 'paragraph' }, ...content] : content)

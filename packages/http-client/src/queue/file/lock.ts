@@ -74,7 +74,7 @@ function highest(directory: string): number {
   return Math.max(0, ...numbers(directory))
 }
 
-/** Atomically creates a lock file with its content. Returns false if that number already exists. */
+/** Atomically creates and fills a lock file. Returns false if a lock file with this number already exists. */
 function create(directory: string, number: number, me: Holder): boolean {
   const draft = join(directory, `lock-draft.${me.pid}`)
   writeFileSync(draft, JSON.stringify(me), { mode: 0o600 })
