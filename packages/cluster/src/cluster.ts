@@ -256,7 +256,10 @@ export class Cluster {
   async reclaimCredits(): Promise<readonly Credits[]> {
     const { nodes, credits } = this.#usable
     if (this.status().isSigned)
-      fail('CLUSTER_CREDITS_SIGNED', 'cannot reclaim the credits of a lost store while change signing is enabled')
+      fail(
+        'CLUSTER_CREDITS_SIGNED',
+        'cannot reclaim the counter credits of a lost store while change signing is enabled',
+      )
     const behind = nodes.neverInSync().filter((id) => id !== this.#options.nodeId)
     if (behind.length > 0) {
       fail('CLUSTER_NODES_UNMET', `this node has not synced with ${behind.join(', ')} since it started`)

@@ -2,7 +2,7 @@
 export type CoreErrorCode =
   /** The data was truncated in transfer. Fetch it again. */
   | 'CORE_DECODE_TRUNCATED'
-  /** Malformed data: wrong order, out of range, not minimal, or an unknown reference. Quarantine and report it. */
+  /** Malformed data: an invalid order, value, encoding or reference. Quarantine the data and report the error. */
   | 'CORE_DECODE_INVALID'
   /** The data uses a newer format or an unknown type. Keep the bytes, upgrade, and try again. */
   | 'CORE_FORMAT_UNSUPPORTED'

@@ -86,7 +86,7 @@ export class Struct extends LazyContainer implements Parent {
     pushTo(this.#fields, field.name, field)
   }
 
-  /** Returns the existing field with a name and type tag, or by default the visible one. @internal */
+  /** Returns the existing field with the given name and type tag, or the visible one if `tag` is omitted. @internal */
   protected [$.findChild](name: string | number, tag?: number): Container | undefined {
     if (tag !== undefined) return this.#field(`${name}`, tag)?.container
     return shownOf(this.#fields.get(`${name}`) ?? [], undefined)?.container

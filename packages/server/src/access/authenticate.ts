@@ -105,7 +105,7 @@ async function ask(options: AuthenticatedAccessOptions, claim: Claim, sender: Se
     return answer
   } catch (error) {
     log.failed(error, { tenant: claim.tenant && loggable(claim.tenant) }, 'authenticate failed')
-    throw new ServerError('POLICY_UNAVAILABLE', 'your sign-in cannot be checked right now: retry later')
+    throw new ServerError('POLICY_UNAVAILABLE', 'your sign-in cannot be checked right now')
   }
 }
 

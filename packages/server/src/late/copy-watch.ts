@@ -1,4 +1,4 @@
-/** Detects when a restored list element may be missing edits. A log replay is needed to confirm that it is. */
+/** Detects restored list elements that may be missing edits. Confirming this requires replaying the log. */
 import type { ChangeHeader, Doc, Head, Rga } from '@joinery/core'
 import { type Forwarded, isDropped, isReplaced, listName, watchLists } from '@joinery/core/internal'
 import { revisionOf } from '../documents/revision.ts'

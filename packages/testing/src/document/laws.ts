@@ -20,7 +20,7 @@ export function checkConvergence(play: DocumentPlay, random: SeededRandom): void
   }
   for (const doc of others.slice(1)) play.sync(first, doc)
   const expected = fingerprint(first)
-  for (const other of others) assertSame(other, expected, 'replicas with all changes')
+  for (const other of others) assertSame(other, expected, 'replicas that have received all changes')
   play.compare(first, 'with all changes')
   for (const replica of replicas) play.compareMirror(replica)
 }

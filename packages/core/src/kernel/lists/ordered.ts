@@ -208,7 +208,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     return 2
   }
 
-  /** Fast path: merges a single typed character from `writeTyped`. Returns false for any other block. @internal */
+  /** Fast path: merges a one-character insertion from `writeTyped`. Returns false for other input. @internal */
   protected [$.joinTyped]?(input: Decoder): boolean
 
   /** Fast path: merges a delta that consists of deletions and at most one inserted run. @internal */

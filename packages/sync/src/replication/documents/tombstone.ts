@@ -115,7 +115,7 @@ export function readTombstone(bytes: Uint8Array): Tombstone | undefined {
 export function joinTombstones(known: Uint8Array | undefined, other: Uint8Array): Uint8Array {
   if (known === undefined) return other
   const [mine, theirs] = [readTombstone(known), readTombstone(other)]
-  // Signed tombstones cannot be merged without a new signature, so keep the smaller one.
+  // Signed tombstones cannot be merged without a new signature, so deterministically keep one of them.
   if (!mine || !theirs || mine.signature || theirs.signature) return isSmaller(other, known) ? other : known
   const first = isSmaller(nameOf(theirs), nameOf(mine)) ? theirs : mine
   const joined = encodeTombstone({ ...first, seen: mine.seen && theirs.seen && joinSeen(mine.seen, theirs.seen) })

@@ -71,7 +71,7 @@ export interface StoredThere {
   version(): VersionVector
   /** Returns a snapshot of the stored changes, or undefined if none is available or the server refuses it. */
   snapshot(): Uint8Array | undefined
-  /** Returns the stored changes unmerged. Used when unknown types prevent a snapshot. Since protocol version 6. */
+  /** Returns the stored changes unmerged, for when unknown types prevent taking a snapshot. Added in protocol 6. */
   history?(): readonly Uint8Array[] | undefined
   /** Whether the server last reported this client's role as `owner`. Since protocol version 7. */
   owns?(): boolean
