@@ -10,7 +10,6 @@ import { tableRecords } from './table-records.ts'
 const STDIN = '-'
 /** Maximum file size. The whole file is read and validated before any write, so it must fit in one string. */
 const BYTES_MAX = 500_000_000
-const TOO_LARGE = `is larger than ${BYTES_MAX} bytes`
 
 /** Magic numbers of file formats that users pass by mistake. */
 const otherFormats: readonly (readonly [string, string])[] = [
@@ -42,19 +41,19 @@ async function bytesOf(path: string): Promise<Uint8Array> {
     throw new UsageError(`cannot read ${path}: ${message}`, 'Specify a readable file, or - for standard input.')
   }
   if (bytes <= BYTES_MAX) return Buffer.concat(chunks)
-  throw new UsageError(`${nameOf(path)} ${TOO_LARGE}`, 'Split it into several files.')
+  throw tooLarge(path)
 }
+
+const tooLarge = (path: string): UsageError =>
+  new UsageError(`${nameOf(path)} is larger than ${BYTES_MAX} bytes`, 'Split it into several files.')
 
 function decompressed(path: string, bytes: Uint8Array): Uint8Array {
   if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes
   try {
     return gunzipSync(bytes, { maxOutputLength: BYTES_MAX })
   } catch (error) {
-    const what = (error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE' ? TOO_LARGE : 'is a damaged gzip file'
-    throw new UsageError(
-      `${nameOf(path)} ${what}`,
-      'Replace the file if it is damaged, or split it if it is too large.',
-    )
+    if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE') throw tooLarge(path)
+    throw new UsageError(`${nameOf(path)} is a damaged gzip file`, 'Copy or compress the file again.')
   }
 }
 

@@ -82,7 +82,7 @@ function memberOf(value: JsonValue | undefined, key: string | number): JsonValue
   return (value as { readonly [key: string | number]: JsonValue })[key]
 }
 
-/** Whether a map hides `key` because its record was deleted and lacks a required field. `find` returns such keys. */
+/** Whether a map hides `key` because a deletion left its record incomplete. `find` does not check this. */
 const isHiddenKey = (parent: object | undefined, key: string | number): boolean =>
   parent !== undefined && 'getLww' in parent && !(parent as OrMap).has(`${key}`)
 

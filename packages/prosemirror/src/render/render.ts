@@ -33,7 +33,7 @@ function withTrailingFiller(layout: Layout, update: Update): Update {
   return { ...update, content: content.addToEnd(filler), starts: [...starts, FILLER] }
 }
 
-/** Returns the content match after a node's first child, if any number of children can follow in any order. */
+/** Returns the content match after the first child, or undefined if it limits the number or order of the others. */
 export function repeatingMatch(doc: Node): ContentMatch | undefined {
   if (isLeaf(doc)) return undefined
   const match = doc.contentMatchAt(1)

@@ -63,7 +63,7 @@ export class AccessLease {
     return this.#isFilled
   }
 
-  /** Sets `isFilled`; call after finding a document. Rejects on an outage or a restore (`STORE_UNFINISHED`). */
+  /** Records that the store has documents. Rejects if the store is unavailable or is being restored. */
   confirmFilled(): Promise<void> {
     this.#confirmation ??= this.renew()
       .catch(unlessReported)

@@ -39,6 +39,7 @@ export function optionWarnings(options: object, known: object = types, prefix = 
     const type: string | number | object = Reflect.get(known, name)
     const [expected, found] = [typeof type === 'string' ? type : typeOf(type), typeOf(value)]
     if (!expected.includes(found)) return `option "${prefix}${name}" must be of type ${expected}, got ${found}`
+    if (found === 'number' && value < 0) return `option "${prefix}${name}" must not be negative, got ${value}`
     return typeOf(type) === 'object' ? optionWarnings(value, type as object, `${name}.`) : []
   })
 }

@@ -51,7 +51,7 @@ function layoutPath(patch: Patch): Patch['path'] | undefined {
   return isFormat && isLayout(patch.value) ? patch.path.slice(0, -2) : undefined
 }
 
-/** Whether a format affects layout. The first block's type and attributes do, as prepended blocks inherit them. */
+/** Whether a format affects layout. This includes the first block's formats, which prepended blocks inherit. */
 function isLayout([name, , begin]: readonly unknown[]): boolean {
   return LAYOUT.includes(name) || (begin === '' && `${name}`.startsWith(':'))
 }

@@ -196,7 +196,7 @@ function stretchesOf(lines: Lines, blocks: readonly MergedBlock[]): Stretch[] {
   return stretches
 }
 
-/** Maps each deleted line to a container for text typed in it concurrently, based on the preceding stored line. */
+/** For each deleted line, chooses the container that receives text typed concurrently into that line. */
 function homesOf(lines: Lines, blocks: readonly MergedBlock[]): Map<Line, string> {
   const lastBlocks = new Map(blocks.flatMap(({ sources }, at) => sources.map((line) => [line, at] as const)))
   const homes = new Map<Line, string>()

@@ -49,6 +49,12 @@ test('misspelt limits and limits that are not numbers are reported', async () =>
   ])
 })
 
+test('a negative limit is reported', async () => {
+  const warnings = watchWarnings()
+  await start({ fileLimits: { fileBytesMax: -1 }, serviceLimits: { historyVersionsMin: 0 } })
+  expect(warnings()).toEqual(['createSyncServer: option "fileLimits.fileBytesMax" must not be negative, got -1'])
+})
+
 test('a misspelt tenant limit is reported and not stored', async () => {
   const [warnings, { tenantLimits }] = [watchWarnings(), await start({})]
   await tenantLimits.set({ tenant: 'acme', settings: { docs: 1, bytes: 2 } as never })

@@ -156,7 +156,7 @@ export class Upload {
 
   async #read(piece: Piece): Promise<Uint8Array> {
     const bytes = await this.#context.files.read(this.#target + nameOfPiece(piece))
-    if (bytes === undefined) throw elsewhere(0, 'the uploaded parts have since been removed')
+    if (bytes === undefined) throw elsewhere(0, 'the uploaded parts were removed, so start again')
     return bytes
   }
 
@@ -282,7 +282,7 @@ export class Upload {
     if (found?.hash !== hash) {
       await this.#discard(listed, renew)
       // A sweep may remove old staged pieces at any time, because it locks the staging folder, not the file's.
-      if (found === undefined) throw elsewhere(0, 'the uploaded parts have since been removed')
+      if (found === undefined) throw elsewhere(0, 'the uploaded parts were removed, so start again')
       throw new FileError('FILE_DIFFERS', `the ${size} bytes received do not match the expected SHA-256 hash`)
     }
     const content = { size, pieces: pieces.map(({ length }) => length), imageType: found.imageType }
@@ -298,7 +298,7 @@ export class Upload {
     const record = await readRecord(this.#context.files, this.#folder)
     if (typeof record === 'object' && (await this.#isIntact(record, renew))) return record
     const isCopied = await copyPieces(this.#context, piecesOf(staged), { from: this.#target, to: this.#folder, renew })
-    if (!isCopied) throw elsewhere(0, 'the uploaded parts have since been removed')
+    if (!isCopied) throw elsewhere(0, 'the uploaded parts were removed, so start again')
     return staged
   }
 
