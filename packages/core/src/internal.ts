@@ -58,7 +58,7 @@ export {
   reinstateRegister,
 } from './reinstate.ts'
 export type { PlannedWrite } from './rich/block-writer.ts'
-export { EMPTY_CONTAINER, isSameHead, sliceRuns, unitsOf } from './rich/blocks.ts'
+export { EMPTY_CONTAINER, fromUnits, isSameHead, sliceRuns, toUnits, unitsOf } from './rich/blocks.ts'
 export { documentAttributeKey } from './rich/containers.ts'
 export {
   ascending,

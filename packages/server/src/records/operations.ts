@@ -15,7 +15,8 @@ import {
   text,
 } from '@joinery/sync/internal'
 import { isContent } from '../rich-text/content.ts'
-import { isRichText } from '../rich-text/stored.ts'
+import { isRichText, mayBeRichText } from '../rich-text/stored.ts'
+import { suggestReplacement } from '../rich-text/suggest-replacement.ts'
 import { refuse, type WriteContext } from './context.ts'
 import { applyToList } from './list-operations.ts'
 import { applyToMap } from './map-operations.ts'
@@ -71,6 +72,7 @@ export function applyTo(doc: Doc, type: DocumentType, op: Operation, context: Wr
 function apply(target: Container, type: ContentType, op: Operation, context: WriteContext): Operation {
   requireShown(target, type, kindOf(op) === 'create' && target instanceof Rga)
   context.examples.add(target)
+  if (type === 'richtext' && op.type === 'suggest') return applySuggestion(target, op, context)
   if (type === 'record' || type === 'richtext') return applyToStruct(target, type, op, context)
   if (target instanceof Struct && type === 'ormap' && (op.type === 'set' || op.type === 'merge')) {
     if (isRichText(target)) wrongType(target, 'record')
@@ -101,6 +103,14 @@ function applyToStruct(target: Container, type: ContentType, op: Operation, cont
     patchRecord(target, fieldsIn(member(op, 'values')), Shape.of(target, context, fieldsIn(op.types ?? {})), context)
   } else if (isContent(members)) patchRichText(target, members, context)
   else refuse('OP_INVALID', 'expected one of "markdown", "html" or "prosemirror"')
+  return op
+}
+
+function applySuggestion(target: Container, op: Operation, { nowMicros }: WriteContext): Operation {
+  if (!mayBeRichText(target)) wrongType(target, 'richtext')
+  onlyMembers(op, 'find', 'replace', 'by')
+  const [find, replace, by] = [text(op, 'find'), text(op, 'replace'), text(op, 'by')]
+  suggestReplacement(target, { find, replace, by, atMs: Math.floor(nowMicros / 1000) })
   return op
 }
 

@@ -23,7 +23,7 @@ function typeNamedBy(op: Operation): JsonValue | undefined {
 /** Whether an operation sets a record or a rich text. */
 export function setsRecord(op: Operation): boolean {
   const type = typeNamedBy(op)
-  return type === 'record' || type === 'richtext'
+  return type === 'record' || (type === 'richtext' && innermost(op).type !== 'suggest')
 }
 
 export const isPatch = (op: Operation): boolean => ['merge', 'patch'].includes(`${innermost(op).type}`)

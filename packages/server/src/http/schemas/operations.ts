@@ -199,6 +199,13 @@ const setRichText = z
       'Takes content as one of `markdown`, `html` and `prosemirror`, and writes its difference from the rich text at `since`. Content that the format cannot express is preserved.',
     example: { type: 'set', markdown: '# Soup\n\nAdd **salt**.' },
   })
+const suggestReplacement = z
+  .strictObject({ type: z.literal('suggest'), find: z.string().min(1), replace: z.string(), by: z.string().min(1) })
+  .openapi('SuggestOperation', {
+    description:
+      'Suggests replacing `find`, which must occur exactly once in the plain text. `by` is shown as the author.',
+    example: { type: 'suggest', find: 'Add salt', replace: 'Add pepper', by: 'Cook' },
+  })
 const RANGE = 'requires either "index" (with "count") or "ids"'
 const deleteElements = z
   .strictObject({
@@ -298,7 +305,8 @@ export const operations: Readonly<Record<ValueType, z.ZodType<Operation>>> = {
   tree: z.discriminatedUnion('type', [createNode, moveNode, deleteNode, restoreNode, updateNode]),
 } as unknown as Readonly<Record<ValueType, z.ZodType<Operation>>>
 
-const contentOperations = { ...operations, record: setFields, richtext: setRichText } as unknown as Readonly<
+const richtext = z.discriminatedUnion('type', [setRichText, suggestReplacement])
+const contentOperations = { ...operations, record: setFields, richtext } as unknown as Readonly<
   Record<ContentType, z.ZodType<Operation>>
 >
 
@@ -306,6 +314,7 @@ const contentOperations = { ...operations, record: setFields, richtext: setRichT
 export const nestedOperations: Readonly<Record<string, z.ZodType>> = {
   SetFieldsOperation: setFields,
   SetRichTextOperation: setRichText,
+  SuggestOperation: suggestReplacement,
 }
 
 const path = listOf(z.union([z.string(), count]), { min: 1, max: PATH_STEPS_MAX })
@@ -328,6 +337,6 @@ export const pathOperation: z.ZodType<Operation> = z
   })
   .openapi('PathOperation', {
     description:
-      'An operation on the value at `path`, with two additional members. `path` is the field, followed by keys, indices or element ids. `of` is the type at the path, or the types of all its steps (omitted types default to the existing type, then to the type in other records, then to `ormap`). The type `record` supports SetFieldsOperation, and `richtext` supports SetRichTextOperation.',
+      'An operation on the value at `path`, with two additional members. `path` is the field, followed by keys, indices or element ids. `of` is the type at the path, or the types of all its steps (omitted types default to the existing type, then to the type in other records, then to `ormap`). The type `record` supports SetFieldsOperation, and `richtext` supports SetRichTextOperation and SuggestOperation.',
     example: { path: ['tags'], of: 'orset', type: 'add', elem: 'home' },
   }) as unknown as z.ZodType<Operation>

@@ -1,0 +1,103 @@
+/** Suggests replacing a passage of a rich text. The passage is identified by its text, so no positions are needed. */
+import { type Marks, type PlacedBlock, type RichText, richText, type Struct } from '@joinery/core'
+import { difference, fromUnits, isWellFormed, toUnits, truncate } from '@joinery/core/internal'
+import { type SuggestedPart, type Suggester, suggest, suggestions } from '@joinery/core/suggestions'
+import { refuse } from '../records/context.ts'
+import { commonRanges } from '../records/write-text.ts'
+import { isCode, isLeaf } from './block-kinds.ts'
+
+export interface Replacement extends Suggester {
+  readonly find: string
+  readonly replace: string
+}
+
+/** Replaces `deleted`, which starts at position `from`, with `inserted`. */
+interface Edit {
+  readonly from: number
+  readonly deleted: string
+  readonly inserted: string
+}
+
+/** Throws `PRECONDITION_FAILED` unless the passage is unique and the edit touches no open suggestion. */
+export function suggestReplacement(stored: Struct, { find, replace, ...author }: Replacement): void {
+  if (![find, replace, author.by].every(isWellFormed) || `${find}${replace}`.includes('\uFFFC'))
+    refuse('VALUE_INVALID', 'a suggestion must not contain lone surrogates or U+FFFC')
+  const text = richText().handle(stored)
+  const open = suggestions(text).all.flatMap(({ parts }) => parts.filter(({ kind }) => kind !== 'formatting'))
+  const edit = locate(text, open, withLineFeeds(find), withLineFeeds(replace))
+  if (edit.deleted === edit.inserted) return
+  const [from, to] = [edit.from, edit.from + edit.deleted.length]
+  if (open.some((part) => part.from <= to && part.to >= from))
+    refuse(
+      'PRECONDITION_FAILED',
+      'the passage already has an open suggestion, which must be accepted or rejected first',
+    )
+  const blocks = text.slice(text.blockAt(from), text.blockAt(to) + 1)
+  requireJoinable(blocks)
+  const by = suggest(text, author)
+  by.delete(from, to - from)
+  let position = to
+  for (const [piece, marks] of formattedPieces(blocks, edit)) {
+    by.insert(position, blocks.some(isCode) ? toUnits(piece) : piece, marks)
+    position += piece.length
+  }
+}
+
+const withLineFeeds = (text: string): string => fromUnits(text).replaceAll('\r\n', '\n')
+
+/** Finds the passage in the text without its suggested insertions, and narrows the edit to the words that differ. */
+function locate(text: RichText, open: readonly SuggestedPart[], find: string, replace: string): Edit {
+  const hidden = open.filter(({ kind }) => kind === 'insertion').sort((a, b) => a.from - b.from)
+  const whole = fromUnits(text.blocks().map(textOf).join('\n'))
+  const shown = [0, ...hidden.map(({ to }) => to)].map((from, i) => whole.slice(from, hidden[i]?.from)).join('')
+  const [at, quoted] = [shown.indexOf(find), JSON.stringify(truncate(find, 40))]
+  if (at < 0) refuse('PRECONDITION_FAILED', `${quoted} is not in the text: quote plain text, without Markdown syntax`)
+  if (shown.includes(find, at + 1))
+    refuse('PRECONDITION_FAILED', `${quoted} occurs more than once: include more of the surrounding text`)
+  const [before, after] = [wordsOf(find), wordsOf(replace)]
+  const { start, end } = difference(before, after, Object.is)
+  const changed = (words: readonly string[]): string => words.slice(start, words.length - end).join('')
+  let from = at + before.slice(0, start).join('').length
+  for (const part of hidden) if (part.from < from) from += part.to - part.from
+  return { from, deleted: changed(before), inserted: changed(after) }
+}
+
+const textOf = ({ runs }: PlacedBlock): string => runs.map(({ text }) => text).join('')
+const wordsOf = (text: string): string[] => text.match(/\s|\S+/g) ?? []
+
+/** Accepting a deletion joins its blocks, which would break a table or list, or drop an image. */
+function requireJoinable(blocks: readonly PlacedBlock[]): void {
+  const containers = new Set(blocks.map(({ inside }) => inside.at(-1)?.ref))
+  if (containers.size > 1 || blocks.some(isLeaf) || (blocks.length > 1 && blocks.some(isCode)))
+    refuse('OP_INVALID', 'a suggestion cannot cross the boundary of a list item, cell, quote, code block or image')
+}
+
+/** Splits the new text by formatting. Retained text keeps its marks, and new text takes those of what it replaces. */
+function formattedPieces(blocks: readonly PlacedBlock[], { from, deleted, inserted }: Edit): [string, Marks?][] {
+  if (deleted === '') return [[inserted]]
+  const marks = marksByPosition(blocks).slice(from - (blocks[0] as PlacedBlock).from)
+  const pieces: [string, Marks][] = []
+  const append = (text: string, source: number): void => {
+    const last = pieces.at(-1)
+    if (last !== undefined && last[1] === marks[source]) last[0] += text
+    else if (text !== '') pieces.push([text, marks[source] as Marks])
+  }
+  let [read, written] = [0, 0]
+  for (const match of commonRanges(deleted, inserted)) {
+    append(inserted.slice(written, match.to), match.from > read ? read : Math.max(0, read - 1))
+    for (let i = 0; i < match.length; i += 1) append(inserted.charAt(match.to + i), match.from + i)
+    read = match.from + match.length
+    written = match.to + match.length
+  }
+  return pieces
+}
+
+/** Returns the marks of each position in the blocks. Absent marks are null, which stops them from being inherited. */
+function marksByPosition(blocks: readonly PlacedBlock[]): Marks[] {
+  const names = blocks.flatMap(({ runs }) => runs.flatMap(({ marks }) => Object.keys(marks)))
+  const none: Marks = Object.fromEntries(names.map((name) => [name, null]))
+  return blocks.flatMap(({ runs }) => [
+    ...runs.flatMap(({ text, marks }) => new Array<Marks>(text.length).fill({ ...none, ...marks })),
+    none,
+  ])
+}
