@@ -12,6 +12,8 @@ export interface AccessOptions {
   readonly tenant: string
   /** The API key. Read only from the environment, because other users of the machine can see command lines. */
   readonly key: string | undefined
+  /** A user's bearer token, used instead of a key. */
+  readonly token?: string | undefined
   readonly json: boolean
 }
 
@@ -72,9 +74,14 @@ function print({ rules }: Rules, { json }: AccessOptions, stdout: Environment['s
 }
 
 /** Returns a client for one tenant of a sync server. It throws error responses as `UsageError`. */
-export function serverApi({ url, tenant, key }: AccessOptions, node = 'joinery-access', unreachable?: string): HostApi {
+export function serverApi(options: AccessOptions, node = 'joinery-access', unreachable?: string): HostApi {
+  const { url, tenant, key, token } = options
   const advice = 'Start a server with joinery serve, or point to a running one with --url.'
-  const headers = { 'X-Tenant-ID': Buffer.from(tenant).toString('latin1'), 'X-Node-ID': node }
+  const headers = {
+    'X-Tenant-ID': Buffer.from(tenant).toString('latin1'),
+    'X-Node-ID': node,
+    ...(token !== undefined && { Authorization: `Bearer ${token}` }),
+  }
   const mapRefusal = (error: HostRefusal) => new UsageError(`${error.message} (${error.code})`, error.advice)
   return hostApi({ url, key, advice }, { headers, unreachable, mapRefusal })
 }

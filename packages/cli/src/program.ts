@@ -16,6 +16,7 @@ import { type Failure, UsageError } from './failure.ts'
 import { addInit } from './init/init-command.ts'
 import { addKeys } from './keys-command.ts'
 import { addLimits } from './limits-command.ts'
+import { addMcp } from './mcp/mcp-command.ts'
 import { longFlags } from './nats-kv/go-flags.ts'
 import { addNatsKv } from './nats-kv/nats-kv-command.ts'
 import { addNode } from './node/node-command.ts'
@@ -65,6 +66,7 @@ function buildProgram(environment: Environment, done: (status: number) => void):
   addWebhooks(program, environment)
   addAudit(program, environment, done)
   addDocuments(program, environment)
+  addMcp(program, environment)
   addData(program, environment)
   addNode(program, environment, done)
   addCluster(program, environment, done)

@@ -12,14 +12,17 @@ export interface TenantFlags {
   readonly json: boolean
 }
 
-export function tenantCommand(parent: Command, name: string, description: string): Command {
+export function serverCommand(parent: Command, name: string, description: string): Command {
   return parent
     .command(name)
     .description(description)
     .option('--url <url>', `address of the server (env JOINERY_URL, default ${DEFAULT_URL})`)
     .option('--tenant <id>', 'tenant that the documents belong to (env TENANT)')
-    .option('--json', 'print JSON', false)
     .addHelpText('after', '\nSet JOINERY_API_KEY if the server requires a key.')
+}
+
+export function tenantCommand(parent: Command, name: string, description: string): Command {
+  return serverCommand(parent, name, description).option('--json', 'print JSON', false)
 }
 
 export function tenantOptions({ url, tenant, json }: TenantFlags, { variables }: Environment): AccessOptions {

@@ -1,0 +1,118 @@
+/** The MCP tools. Each makes one request, which the sync server validates and authorizes. */
+import type { McpServer } from '@modelcontextprotocol/server'
+import { z } from 'zod'
+import type { HostApi } from '../host-api.ts'
+import { jsonResult, pageResult, withAdvice } from './results.ts'
+
+/** Each mode includes the tools of those before it. */
+export type Mode = 'read' | 'suggest' | 'edit'
+
+export interface ToolOptions {
+  readonly mode: Mode
+  readonly author: string
+}
+
+interface Versioned<Value = unknown> {
+  readonly id: string
+  readonly type: string
+  readonly version: number
+  readonly value: Value
+}
+
+// A URL cannot express these ids: they would select another route.
+const id = z.string().refine((text) => !['', '.', '..'].includes(text), 'is not a document id')
+const path = z.array(z.string()).min(1).describe('A field, then keys or record ids: ["body"], ["cards", ID, "notes"]')
+const paging = {
+  offset: z.int().min(0).default(0).describe('`nextOffset` of the previous page; requires `version`'),
+  version: z.int().min(1).optional().describe('`version` of the previous page, or an earlier version to read'),
+}
+const isPinned = (page: { offset: number; version?: number | undefined }): boolean =>
+  page.offset === 0 || page.version !== undefined
+const UNPINNED = '`offset` requires the `version` of the previous page'
+const readOnly = { readOnlyHint: true, openWorldHint: false }
+
+const routeOf = (document: string): string => `/v1/docs/${encodeURIComponent(document)}`
+
+export function addTools(server: McpServer, api: HostApi, { mode, author }: ToolOptions): void {
+  addListDocuments(server, api)
+  addReadDocument(server, api)
+  addReadText(server, api)
+  if (mode !== 'read') addSuggestEdits(server, api, author)
+  if (mode === 'edit') addEditDocument(server, api)
+}
+
+function addListDocuments(server: McpServer, api: HostApi): void {
+  const description = 'Lists the documents that you may read. If the result has a `cursor`, pass it to get more.'
+  const inputSchema = z.strictObject({ prefix: z.string().optional(), cursor: z.string().optional() })
+  const list = withAdvice(async (query: z.output<typeof inputSchema>) => {
+    const { documents, cursor } = await api.get<{ documents: Versioned[]; cursor?: string }>('/v1/docs', query)
+    return jsonResult({ documents: documents.map(({ id, type, version }) => ({ id, type, version })), cursor })
+  })
+  server.registerTool('list_documents', { description, inputSchema, annotations: readOnly }, list)
+}
+
+function addReadDocument(server: McpServer, api: HostApi): void {
+  const description = `Returns the type and version of a document, then its value as JSON. Records in lists have a \`$id\`.
+Rich text appears in its stored form, an object with "text" and usually "formats": read it with read_text instead.`
+  const inputSchema = z.strictObject({ id, ...paging }).refine(isPinned, UNPINNED)
+  const read = withAdvice(async (input: z.output<typeof inputSchema>) => {
+    const query = { recordIds: 'true', version: input.version?.toString() }
+    const { type, version, value } = await api.get<Versioned>(routeOf(input.id), query)
+    return pageResult({ type, version }, JSON.stringify(value), input.offset)
+  })
+  server.registerTool('read_document', { description, inputSchema, annotations: readOnly }, read)
+}
+
+function addReadText(server: McpServer, api: HostApi): void {
+  const description = `Returns the version of a document, then a rich text field as Markdown, without open suggestions.
+A field that does not exist is empty.`
+  const inputSchema = z.strictObject({ id, path, ...paging }).refine(isPinned, UNPINNED)
+  const read = withAdvice(async (input: z.output<typeof inputSchema>) => {
+    const query = { path: JSON.stringify(input.path), version: input.version?.toString() }
+    const { version, value } = await api.get<Versioned<string>>(`${routeOf(input.id)}/richtext`, query)
+    return pageResult({ version }, value, input.offset)
+  })
+  server.registerTool('read_text', { description, inputSchema, annotations: readOnly }, read)
+}
+
+function addSuggestEdits(server: McpServer, api: HostApi, by: string): void {
+  const description = `Proposes changes to a rich text field, which people then accept or reject. All are stored, or none.
+Use plain text without Markdown syntax or escapes, and a single \\n between paragraphs. Formatting is kept.
+To insert, repeat the neighbouring words in both strings. One edit cannot span several list items or table cells.`
+  const edit = z.strictObject({ find: z.string().min(1).describe('Must occur exactly once'), replace: z.string() })
+  const inputSchema = z.strictObject({ id, path, edits: z.array(edit).min(1) })
+  const annotations = { destructiveHint: false, openWorldHint: false }
+  const suggest = withAdvice(({ id, path, edits }: z.output<typeof inputSchema>) => {
+    const ops = edits.map((each) => ({ path, of: 'richtext', type: 'suggest', by, ...each }))
+    return write(api, id, { type: 'doc', ops })
+  })
+  server.registerTool('suggest_edits', { description, inputSchema, annotations }, suggest)
+}
+
+const EDIT_DESCRIPTION = `Applies operations to a document, all or none, and merges them with concurrent edits. Examples:
+- Edit a record in a list, map or tree: {"path":["cards",ID],"of":"record","type":"set","values":{"done":true}}
+- Append a record to a list: {"path":["cards"],"of":"rga","type":"create","values":{"title":"Soup"}}
+- Move it: {"path":["cards"],"of":"rga","type":"move","id":ID,"before":OTHER_ID}
+- Delete it: {"path":["cards"],"of":"rga","type":"delete","ids":[ID]}
+- Remove a key from a map: {"path":["people"],"of":"ormap","type":"remove","key":KEY}
+Record fields take their types from other records. If none has the field, it becomes a plain value, unless you add
+"types", such as {"title":"text","notes":"richtext"}. The application ignores a field of the wrong type, so ask the user
+instead of guessing a type. The value of a rich text field is {"markdown":"..."}; prefer suggest_edits to change one.`
+
+function addEditDocument(server: McpServer, api: HostApi): void {
+  const inputSchema = z.strictObject({
+    id,
+    type: z.string().default('doc').describe('The type of the document'),
+    since: z.int().min(1).describe('The version that you last read'),
+    ops: z.array(z.looseObject({ type: z.string() })).min(1),
+  })
+  const annotations = { destructiveHint: true, openWorldHint: false }
+  const edit = withAdvice(({ id, ...body }: z.output<typeof inputSchema>) => write(api, id, body))
+  server.registerTool('edit_document', { description: EDIT_DESCRIPTION, inputSchema, annotations }, edit)
+}
+
+/** Omits the new version: used as `since`, it would claim concurrent edits that the agent has not read. */
+async function write(api: HostApi, id: string, body: object) {
+  const { createdIds } = await api.send<{ createdIds?: string[] }>('POST', `${routeOf(id)}/ops?snapshot=false`, body)
+  return jsonResult({ stored: true, createdIds })
+}

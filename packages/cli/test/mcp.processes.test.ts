@@ -1,0 +1,101 @@
+/** `joinery mcp` between the official client and a real sync server. */
+import { join } from 'node:path'
+import { joineryCommand } from '@joinery/test-servers'
+import { Client } from '@modelcontextprotocol/client'
+import { StdioClientTransport } from '@modelcontextprotocol/client/stdio'
+import { expect, onTestFinished, test } from 'vitest'
+import { serverApi } from '../src/access.ts'
+import { joinery, joineryHere, serve, temporaryDirectory } from './joinery.ts'
+
+const id = 'plans/50% off?'
+
+async function startServer(markdown = 'The boat leafs at noon.') {
+  const store = ['--store', `sqlite:${join(temporaryDirectory(), 'joinery.sqlite')}`]
+  const { url, stop } = await serve(store)
+  const api = serverApi({ url, tenant: 'acme', key: undefined, json: true })
+  const write = (document: string, ...ops: object[]) =>
+    api.send('POST', `/v1/docs/${encodeURIComponent(document)}/ops`, { type: 'doc', ops })
+  await write(
+    id,
+    { path: ['body'], of: 'richtext', type: 'set', markdown },
+    { path: ['cards'], of: 'rga', type: 'create', values: { title: 'Soup', done: false }, types: { title: 'text' } },
+  )
+  return { url, stop, store, write }
+}
+
+async function connect(url: string, flags: readonly string[] = [], env: Record<string, string> = {}) {
+  const client = new Client({ name: 'test', version: '1' })
+  const args = [joineryCommand(), 'mcp', '--url', url, '--tenant', 'acme', ...flags]
+  await client.connect(new StdioClientTransport({ command: process.execPath, args, env }))
+  onTestFinished(() => client.close())
+  async function call(name: string, input: Record<string, unknown> = {}) {
+    const { content, isError } = await client.callTool({ name, arguments: input })
+    const [first = '', text] = content.map((part) => (part.type === 'text' ? part.text : ''))
+    if (isError) throw new Error(first)
+    return { ...JSON.parse(first), text }
+  }
+  return { call, tools: async () => (await client.listTools()).tools.map(({ name }) => name) }
+}
+
+test('an agent edits a record without reverting a concurrent edit', async () => {
+  const { url, write } = await startServer()
+  const { call } = await connect(url)
+  expect((await call('list_documents')).documents).toEqual([{ id, type: 'doc', version: 2 }])
+  const { version: since, text } = await call('read_document', { id })
+  const card = { path: ['cards', JSON.parse(text).cards[0].$id], of: 'record', type: 'set' }
+  await write(id, { ...card, values: { title: 'Pea Soup' } })
+  const ops = [{ ...card, values: { title: 'Soup', done: true } }]
+  await call('edit_document', { id, since, ops })
+  expect(JSON.parse((await call('read_document', { id })).text).cards).toMatchObject([
+    { title: 'Pea Soup', done: true },
+  ])
+  await expect(call('edit_document', { id: 'typo', since, ops })).rejects.toThrow('NOT_FOUND')
+  await expect(call('read_document', { id: '..' })).rejects.toThrow('not a document id')
+})
+
+test('in suggest mode, an agent proposes all of its changes or none, and cannot edit', async () => {
+  const { call, tools } = await connect((await startServer()).url, ['--mode', 'suggest', '--author', 'Proofreader'])
+  expect(await tools()).toEqual(['list_documents', 'read_document', 'read_text', 'suggest_edits'])
+  const [body, edit] = [
+    { id, path: ['body'] },
+    { find: 'leafs', replace: 'leaves' },
+  ]
+  const edits = [edit, { find: 'train', replace: 'bus' }]
+  await expect(call('suggest_edits', { ...body, edits })).rejects.toThrow('not in the text')
+  await call('suggest_edits', { ...body, edits: [edit] })
+  expect(await call('read_text', body)).toEqual({ version: 3, text: 'The boat leafs at noon.\n' })
+  expect((await call('read_document', { id })).text).toContain('Proofreader')
+})
+
+test('the pages of a long text belong to one version, and do not split characters', async () => {
+  const markdown = `a${'😀'.repeat(25_000)}\n`
+  const { url, write, stop } = await startServer(markdown)
+  const { call, tools } = await connect(url, ['--mode', 'read'])
+  expect(await tools()).toEqual(['list_documents', 'read_document', 'read_text'])
+  const { text, version, nextOffset: offset } = await call('read_text', { id, path: ['body'] })
+  expect(text).toBe(markdown.slice(0, 39_999))
+  await write(id, { path: ['body'], of: 'richtext', type: 'set', markdown: 'Other' })
+  const next = { id, path: ['body'], offset }
+  await expect(call('read_text', next)).rejects.toThrow('requires the `version`')
+  expect(await call('read_text', { ...next, version })).toEqual({ version, text: markdown.slice(offset) })
+  await stop()
+  await expect(call('list_documents')).rejects.toThrow('did not respond')
+})
+
+test('an agent has only the role and the documents of its key', async () => {
+  const { url, store, write } = await startServer()
+  await write('payroll', { path: ['total'], of: 'gcounter', type: 'increment' })
+  const limits = ['--tenant', 'acme', '--name', 'agent', '--role', 'reader', '--documents', 'plans/*']
+  const { stdout } = await joineryHere(['keys', 'create', ...store, ...limits])
+  const { call } = await connect(url, [], { JOINERY_API_KEY: /jk_\S+/.exec(stdout)?.[0] ?? '' })
+  expect((await call('list_documents')).documents).toMatchObject([{ id }])
+  await expect(call('read_document', { id: 'payroll' })).rejects.toThrow('FORBIDDEN')
+  const edits = [{ find: 'leafs', replace: 'leaves' }]
+  await expect(call('suggest_edits', { id, path: ['body'], edits })).rejects.toThrow('FORBIDDEN')
+})
+
+test('the command exits when its input ends, and refuses two credentials', async () => {
+  const args = ['mcp', '--tenant', 'acme']
+  expect(await joinery(args)).toEqual({ code: 0, stdout: '', stderr: '' })
+  expect(await joineryHere(args, { JOINERY_API_KEY: 'a', JOINERY_TOKEN: 'b' })).toMatchObject({ code: 2 })
+})
