@@ -49,6 +49,8 @@ describe.each(['sqlite', 'leveldb'])('joinery compact: %s', (kind) => {
   test('one document, one tenant or all documents of an unused store, without losing anything', async () => {
     const { url, server } = await filled(kind)
     expect(await server.stop()).toBe(0)
+    const mistyped = await joineryHere(['compact', '--store', url, '--tenant', 'acne'])
+    expect(mistyped).toMatchObject({ code: 0, stderr: expect.stringContaining('No document matches') })
     expect(await compact(url, '--keep', '10', '--tenant', 'acme', '--id', 'a')).toBe('1 of 1 documents compacted\n')
     expect(await headOf(url, 'a')).toMatchObject({ version: 40, compactedVersion: 30, snapshotVersion: 30 })
     expect(await headOf(url, 'b')).toMatchObject({ compactedVersion: 0 })
