@@ -44,7 +44,10 @@ test('an agent edits a record without reverting a concurrent edit', async () => 
   const { version: since, text } = await call('read_document', { id })
   const card = { path: ['cards', JSON.parse(text).cards[0].$id], of: 'record', type: 'set' }
   await write(id, { ...card, values: { title: 'Pea Soup' } })
-  const ops = [{ ...card, values: { title: 'Soup', done: true } }]
+  const ops = [
+    { ...card, values: { title: 'Soup', done: true } },
+    { path: ['status'], of: 'lww', set: 'done' },
+  ]
   await call('edit_document', { id, since, ops })
   expect(JSON.parse((await call('read_document', { id })).text).cards).toMatchObject([
     { title: 'Pea Soup', done: true },
@@ -89,9 +92,9 @@ test('an agent has only the role and the documents of its key', async () => {
   const { stdout } = await joineryHere(['keys', 'create', ...store, ...limits])
   const { call } = await connect(url, [], { JOINERY_API_KEY: /jk_\S+/.exec(stdout)?.[0] ?? '' })
   expect((await call('list_documents')).documents).toMatchObject([{ id }])
-  await expect(call('read_document', { id: 'payroll' })).rejects.toThrow('FORBIDDEN')
+  await expect(call('read_document', { id: 'payroll' })).rejects.toThrow('PERMISSION_DENIED')
   const edits = [{ find: 'leafs', replace: 'leaves' }]
-  await expect(call('suggest_edits', { id, path: ['body'], edits })).rejects.toThrow('FORBIDDEN')
+  await expect(call('suggest_edits', { id, path: ['body'], edits })).rejects.toThrow('PERMISSION_DENIED')
 })
 
 test('the command exits when its input ends, and refuses two credentials', async () => {

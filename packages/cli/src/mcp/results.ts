@@ -1,6 +1,5 @@
 /** Converts responses of the HTTP API to tool results. */
 import type { CallToolResult } from '@modelcontextprotocol/server'
-import { UsageError } from '../failure.ts'
 
 /** Keeps a result within the output limits of common agents. In UTF-16 code units. */
 const PAGE_LENGTH = 40_000
@@ -14,13 +13,4 @@ export function pageResult(header: object, text: string, offset: number): CallTo
   const page = text.slice(offset, offset + PAGE_LENGTH).replace(/[\uD800-\uDBFF]$/, '')
   const end = offset + page.length
   return textResult(JSON.stringify({ ...header, ...(end < text.length && { nextOffset: end }) }), page)
-}
-
-/** Wraps a tool so that the agent sees the advice of a refusal. The SDK reports all other errors. */
-export function withAdvice<Input>(tool: (input: Input) => Promise<CallToolResult>): typeof tool {
-  return (input) =>
-    tool(input).catch((error: unknown) => {
-      if (!(error instanceof UsageError)) throw error
-      return { ...textResult(`${error.message}\n${error.advice}`), isError: true }
-    })
 }

@@ -2,7 +2,7 @@
 import type { McpServer } from '@modelcontextprotocol/server'
 import { z } from 'zod'
 import type { HostApi } from '../host-api.ts'
-import { jsonResult, pageResult, withAdvice } from './results.ts'
+import { jsonResult, pageResult } from './results.ts'
 
 /** Each mode includes the tools of those before it. */
 export type Mode = 'read' | 'suggest' | 'edit'
@@ -44,10 +44,10 @@ export function addTools(server: McpServer, api: HostApi, { mode, author }: Tool
 function addListDocuments(server: McpServer, api: HostApi): void {
   const description = 'Lists the documents that you may read. If the result has a `cursor`, pass it to get more.'
   const inputSchema = z.strictObject({ prefix: z.string().optional(), cursor: z.string().optional() })
-  const list = withAdvice(async (query: z.output<typeof inputSchema>) => {
+  const list = async (query: z.output<typeof inputSchema>) => {
     const { documents, cursor } = await api.get<{ documents: Versioned[]; cursor?: string }>('/v1/docs', query)
     return jsonResult({ documents: documents.map(({ id, type, version }) => ({ id, type, version })), cursor })
-  })
+  }
   server.registerTool('list_documents', { description, inputSchema, annotations: readOnly }, list)
 }
 
@@ -55,11 +55,11 @@ function addReadDocument(server: McpServer, api: HostApi): void {
   const description = `Returns the type and version of a document, then its value as JSON. Records in lists have a \`$id\`.
 Rich text appears in its stored form, an object with "text" and usually "formats": read it with read_text instead.`
   const inputSchema = z.strictObject({ id, ...paging }).refine(isPinned, UNPINNED)
-  const read = withAdvice(async (input: z.output<typeof inputSchema>) => {
+  const read = async (input: z.output<typeof inputSchema>) => {
     const query = { recordIds: 'true', version: input.version?.toString() }
     const { type, version, value } = await api.get<Versioned>(routeOf(input.id), query)
     return pageResult({ type, version }, JSON.stringify(value), input.offset)
-  })
+  }
   server.registerTool('read_document', { description, inputSchema, annotations: readOnly }, read)
 }
 
@@ -67,11 +67,11 @@ function addReadText(server: McpServer, api: HostApi): void {
   const description = `Returns the version of a document, then a rich text field as Markdown, without open suggestions.
 A field that does not exist is empty.`
   const inputSchema = z.strictObject({ id, path, ...paging }).refine(isPinned, UNPINNED)
-  const read = withAdvice(async (input: z.output<typeof inputSchema>) => {
+  const read = async (input: z.output<typeof inputSchema>) => {
     const query = { path: JSON.stringify(input.path), version: input.version?.toString() }
     const { version, value } = await api.get<Versioned<string>>(`${routeOf(input.id)}/richtext`, query)
     return pageResult({ version }, value, input.offset)
-  })
+  }
   server.registerTool('read_text', { description, inputSchema, annotations: readOnly }, read)
 }
 
@@ -82,10 +82,10 @@ To insert, repeat the neighbouring words in both strings. One edit cannot span s
   const edit = z.strictObject({ find: z.string().min(1).describe('Must occur exactly once'), replace: z.string() })
   const inputSchema = z.strictObject({ id, path, edits: z.array(edit).min(1) })
   const annotations = { destructiveHint: false, openWorldHint: false }
-  const suggest = withAdvice(({ id, path, edits }: z.output<typeof inputSchema>) => {
+  const suggest = ({ id, path, edits }: z.output<typeof inputSchema>) => {
     const ops = edits.map((each) => ({ path, of: 'richtext', type: 'suggest', by, ...each }))
     return write(api, id, { type: 'doc', ops })
-  })
+  }
   server.registerTool('suggest_edits', { description, inputSchema, annotations }, suggest)
 }
 
@@ -95,6 +95,9 @@ const EDIT_DESCRIPTION = `Applies operations to a document, all or none, and mer
 - Move it: {"path":["cards"],"of":"rga","type":"move","id":ID,"before":OTHER_ID}
 - Delete it: {"path":["cards"],"of":"rga","type":"delete","ids":[ID]}
 - Remove a key from a map: {"path":["people"],"of":"ormap","type":"remove","key":KEY}
+- Set a top-level register: {"path":["status"],"of":"lww","set":"done"}
+- Edit a top-level plain text: {"path":["title"],"of":"text","type":"insert","index":0,"text":"New "}, or "type":"delete"
+  with "index" and "count"
 Record fields take their types from other records. If none has the field, it becomes a plain value, unless you add
 "types", such as {"title":"text","notes":"richtext"}. The application ignores a field of the wrong type, so ask the user
 instead of guessing a type. The value of a rich text field is {"markdown":"..."}; prefer suggest_edits to change one.`
@@ -104,10 +107,10 @@ function addEditDocument(server: McpServer, api: HostApi): void {
     id,
     type: z.string().default('doc').describe('The type of the document'),
     since: z.int().min(1).describe('The version that you last read'),
-    ops: z.array(z.looseObject({ type: z.string() })).min(1),
+    ops: z.array(z.looseObject({})).min(1),
   })
   const annotations = { destructiveHint: true, openWorldHint: false }
-  const edit = withAdvice(({ id, ...body }: z.output<typeof inputSchema>) => write(api, id, body))
+  const edit = ({ id, ...body }: z.output<typeof inputSchema>) => write(api, id, body)
   server.registerTool('edit_document', { description: EDIT_DESCRIPTION, inputSchema, annotations }, edit)
 }
 

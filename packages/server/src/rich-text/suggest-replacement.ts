@@ -1,21 +1,14 @@
 /** Suggests replacing a passage of a rich text. The passage is identified by its text, so no positions are needed. */
-import { type Marks, type PlacedBlock, type RichText, richText, type Struct } from '@joinery/core'
+import { type PlacedBlock, type RichText, richText, type Struct } from '@joinery/core'
 import { difference, fromUnits, isWellFormed, toUnits, truncate } from '@joinery/core/internal'
 import { type SuggestedPart, type Suggester, suggest, suggestions } from '@joinery/core/suggestions'
 import { refuse } from '../records/context.ts'
-import { commonRanges } from '../records/write-text.ts'
 import { isCode, isLeaf } from './block-kinds.ts'
+import { type Edit, editedBlocks, formattedPieces } from './inherited-formats.ts'
 
 export interface Replacement extends Suggester {
   readonly find: string
   readonly replace: string
-}
-
-/** Replaces `deleted`, which starts at position `from`, with `inserted`. */
-interface Edit {
-  readonly from: number
-  readonly deleted: string
-  readonly inserted: string
 }
 
 /** Throws `PRECONDITION_FAILED` unless the passage is unique and the edit touches no open suggestion. */
@@ -32,13 +25,19 @@ export function suggestReplacement(stored: Struct, { find, replace, ...author }:
       'PRECONDITION_FAILED',
       'the passage already has an open suggestion, which must be accepted or rejected first',
     )
-  const blocks = text.slice(text.blockAt(from), text.blockAt(to) + 1)
+  const [first, end] = [text.blockAt(from), text.blockAt(to) + 1]
+  const blocks = text.slice(first, end)
   requireJoinable(blocks)
   const by = suggest(text, author)
+  if (!blocks.some(isCode) && `${edit.deleted}${edit.inserted}`.includes('\n')) {
+    const { refused } = by.replace(first, end, editedBlocks(blocks, edit), { knows: () => true })
+    if (refused !== undefined) refuse('OP_INVALID', refused)
+    return
+  }
   by.delete(from, to - from)
   let position = to
   for (const [piece, marks] of formattedPieces(blocks, edit)) {
-    by.insert(position, blocks.some(isCode) ? toUnits(piece) : piece, marks)
+    by.insert(position, toUnits(piece), marks)
     position += piece.length
   }
 }
@@ -51,6 +50,7 @@ function locate(text: RichText, open: readonly SuggestedPart[], find: string, re
   const whole = fromUnits(text.blocks().map(textOf).join('\n'))
   const shown = [0, ...hidden.map(({ to }) => to)].map((from, i) => whole.slice(from, hidden[i]?.from)).join('')
   const [at, quoted] = [shown.indexOf(find), JSON.stringify(truncate(find, 40))]
+  if (shown === '') refuse('PRECONDITION_FAILED', 'the text is empty or does not exist: check the document id and path')
   if (at < 0) refuse('PRECONDITION_FAILED', `${quoted} is not in the text: quote plain text, without Markdown syntax`)
   if (shown.includes(find, at + 1))
     refuse('PRECONDITION_FAILED', `${quoted} occurs more than once: include more of the surrounding text`)
@@ -70,34 +70,4 @@ function requireJoinable(blocks: readonly PlacedBlock[]): void {
   const containers = new Set(blocks.map(({ inside }) => inside.at(-1)?.ref))
   if (containers.size > 1 || blocks.some(isLeaf) || (blocks.length > 1 && blocks.some(isCode)))
     refuse('OP_INVALID', 'a suggestion cannot cross the boundary of a list item, cell, quote, code block or image')
-}
-
-/** Splits the new text by formatting. Retained text keeps its marks, and new text takes those of what it replaces. */
-function formattedPieces(blocks: readonly PlacedBlock[], { from, deleted, inserted }: Edit): [string, Marks?][] {
-  if (deleted === '') return [[inserted]]
-  const marks = marksByPosition(blocks).slice(from - (blocks[0] as PlacedBlock).from)
-  const pieces: [string, Marks][] = []
-  const append = (text: string, source: number): void => {
-    const last = pieces.at(-1)
-    if (last !== undefined && last[1] === marks[source]) last[0] += text
-    else if (text !== '') pieces.push([text, marks[source] as Marks])
-  }
-  let [read, written] = [0, 0]
-  for (const match of commonRanges(deleted, inserted)) {
-    append(inserted.slice(written, match.to), match.from > read ? read : Math.max(0, read - 1))
-    for (let i = 0; i < match.length; i += 1) append(inserted.charAt(match.to + i), match.from + i)
-    read = match.from + match.length
-    written = match.to + match.length
-  }
-  return pieces
-}
-
-/** Returns the marks of each position in the blocks. Absent marks are null, which stops them from being inherited. */
-function marksByPosition(blocks: readonly PlacedBlock[]): Marks[] {
-  const names = blocks.flatMap(({ runs }) => runs.flatMap(({ marks }) => Object.keys(marks)))
-  const none: Marks = Object.fromEntries(names.map((name) => [name, null]))
-  return blocks.flatMap(({ runs }) => [
-    ...runs.flatMap(({ text, marks }) => new Array<Marks>(text.length).fill({ ...none, ...marks })),
-    none,
-  ])
 }

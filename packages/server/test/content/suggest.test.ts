@@ -35,6 +35,14 @@ test.each([
   ['```\na\nb\n```', 'a\nb', 'a\nc\nb', '```\na\nc\nb\n```'],
   ['![x](/x.png) a 😀 b', '😀', '😁', '![x](/x.png) a 😁 b'],
   ['- a\n- b', 'a\nb', 'a\nc', '- a\n- c'],
+  ['1. a\n2. b', 'a', 'a\nc', '1. a\n\n   c\n2. b'],
+  ['> a\n\nb', 'a', 'a\nc', '> a\n>\n> c\n\nb'],
+  ['one\n\ntwo\n\n# H', 'two\n', '', 'one\n\n# H'],
+  ['# H\n\ntext', 'H\ntext', 'text', 'text'],
+  ['one\n\n# H', 'one\nH', 'one\nnew\nH', 'one\n\nnew\n\n# H'],
+  ['# H', 'H', 'H\nnew', '# H\n\nnew'],
+  ['# H', 'H', 'new\nH', 'new\n\n# H'],
+  ['# a b\n\nc d', 'b\nc', 'x\ny', '# a x\n\ny d'],
   [TABLE, 'c', 'e', TABLE.replace('c', 'e')],
 ])('in %j, %j can be replaced with %j', async (before, find, replace, after) => {
   for (const how of ['accept', 'reject'] as const) {
@@ -55,6 +63,13 @@ test.each([
   ['a 😀', '\uD83D', 'x', 'lone surrogates'],
 ])('in %j, replacing %j with %j is refused', async (before, find, replace, message) => {
   await expect(open(before).propose(find, replace)).rejects.toThrow(message)
+})
+
+test('a paragraph added at the end of a cell stays in it', async () => {
+  const { body, propose, settle } = open(TABLE)
+  await propose('c', 'c\nx')
+  settle('accept')
+  expect(body.toJSON().content).toMatchObject([{ content: [{}, { content: [{ content: [{}, {}] }, {}] }] }])
 })
 
 test('only the words that differ are marked, and a repeated request is refused', async () => {
