@@ -96,7 +96,7 @@ async function inputOf<Query, Body, Code extends string>(
 ): Promise<EndpointInput<Query, Body>> {
   const params = paramsOf(c, path, to.parameters)
   const query = checkQuery(c, querySchema)
-  const body = bodySchema === undefined ? undefined : await bodyOf(c, to, { schema: bodySchema, withoutBody })
+  const body = bodySchema === undefined ? undefined : await bodyOf(c, to, bodySchema, withoutBody)
   const header = (name: string): string | undefined => c.req.header(name)
   return { params, query, body: body as Body, header, gone: c.req.raw.signal, visit }
 }
@@ -116,15 +116,11 @@ function paramsOf(
   return params
 }
 
-interface BodyShape<Body> {
-  readonly schema: z.ZodType<Body>
-  readonly withoutBody: JsonValue | undefined
-}
-
 async function bodyOf<Body, Code extends string>(
   c: Context<HttpEnv>,
   { bodies, limits }: Endpoints<Code>,
-  { schema, withoutBody }: BodyShape<Body>,
+  schema: z.ZodType<Body>,
+  withoutBody: JsonValue | undefined,
 ): Promise<Body> {
   const type = c.req.header('content-type')
   const mayBeNone = withoutBody !== undefined && type === undefined

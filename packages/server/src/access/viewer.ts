@@ -42,6 +42,7 @@ export function tenantFor({ tenant }: Viewer, asked: string | undefined): string
 /** The device name that identifies the console to policies and in the audit log, alongside the viewer's key id. */
 const NODE = 'console'
 
-export function callerFor({ key }: Viewer, tenant: string): Caller {
-  return { tenant, node: NODE, ...(key !== undefined && { key }) }
+export function callerFor(viewer: Viewer, asked: string | undefined): Caller {
+  const { key } = viewer
+  return { tenant: tenantFor(viewer, asked), node: NODE, ...(key !== undefined && { key }) }
 }

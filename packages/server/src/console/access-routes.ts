@@ -3,7 +3,7 @@ import { isUsableText } from '@joinery/http'
 import { roles } from '@joinery/sync'
 import { z } from 'zod'
 import type { KeyRecord } from '../access/key-record.ts'
-import { callerFor, tenantFor, type Viewer } from '../access/viewer.ts'
+import { callerFor, type Viewer } from '../access/viewer.ts'
 import { callerOfEntry } from '../audit/audit.ts'
 import { ServerError } from '../errors.ts'
 import { rule, who } from '../features/sharing/rule-schemas.ts'
@@ -105,7 +105,7 @@ const PATTERNS_MAX = 100
 function addRules(to: ConsoleEndpoints, access: TenantAccess): void {
   const { limits } = to.options
   const rulesOf = async (viewer: Viewer, asked: string | undefined): Promise<object> => ({
-    rules: await access.rules(callerFor(viewer, tenantFor(viewer, asked))),
+    rules: await access.rules(callerFor(viewer, asked)),
   })
   addConsoleEndpoint(to, 'GET rules', {
     query: z.strictObject({ tenant }),
@@ -115,14 +115,14 @@ function addRules(to: ConsoleEndpoints, access: TenantAccess): void {
     query: z.strictObject({ tenant }),
     body: rule(limits),
     async handle({ viewer, query, body }) {
-      await access.setRule(callerFor(viewer, tenantFor(viewer, query.tenant)), body)
+      await access.setRule(callerFor(viewer, query.tenant), body)
       return rulesOf(viewer, query.tenant)
     },
   })
   addConsoleEndpoint(to, 'DELETE rules', {
     query: z.strictObject({ tenant, documents: pattern(limits), who }),
     async handle({ viewer, query: { tenant, ...key } }) {
-      await access.removeRule(callerFor(viewer, tenantFor(viewer, tenant)), key)
+      await access.removeRule(callerFor(viewer, tenant), key)
       return rulesOf(viewer, tenant)
     },
   })

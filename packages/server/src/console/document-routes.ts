@@ -1,6 +1,6 @@
 /** Console routes for a tenant's documents: search, values at any version, and history. */
 import { z } from 'zod'
-import { callerFor, tenantFor } from '../access/viewer.ts'
+import { callerFor } from '../access/viewer.ts'
 import { stateOf } from '../documents/attributes.ts'
 import { ServerError } from '../errors.ts'
 import { pageOf } from '../http/page-of.ts'
@@ -33,7 +33,7 @@ export function addDocumentRoutes(to: ConsoleEndpoints, connections: ConnectionL
   addConsoleEndpoint(to, 'GET documents', {
     query: z.strictObject({ tenant, q: z.string().default(''), cursor: z.string().optional() }),
     async handle({ viewer, query: { q, cursor, ...query } }): Promise<DocumentPage> {
-      const caller = callerFor(viewer, tenantFor(viewer, query.tenant))
+      const caller = callerFor(viewer, query.tenant)
       const found = await pageOf(() => findDocuments(service, caller, { text: q, cursor }))
       return { ...found, documents: await rowsOf(caller.tenant, found.documents) }
     },
@@ -41,7 +41,7 @@ export function addDocumentRoutes(to: ConsoleEndpoints, connections: ConnectionL
   addConsoleEndpoint(to, 'GET state', {
     query: z.strictObject({ tenant, id: z.string() }),
     async handle({ viewer, query: { id, ...query } }): Promise<DocumentRow> {
-      const caller = callerFor(viewer, tenantFor(viewer, query.tenant))
+      const caller = callerFor(viewer, query.tenant)
       const refusal = await service.live.refusal(caller, id, 'http')
       if (refusal !== undefined) throw new ServerError('PERMISSION_DENIED', refusal.message, { cause: refusal })
       const head = await store.head({ tenant: caller.tenant, id })
@@ -52,14 +52,13 @@ export function addDocumentRoutes(to: ConsoleEndpoints, connections: ConnectionL
   })
   addConsoleEndpoint(to, 'GET document', {
     query: z.strictObject({ tenant, id: z.string(), version: wholeNumber.optional() }),
-    handle: ({ viewer, query: { id, version, ...query } }) =>
-      service.get(callerFor(viewer, tenantFor(viewer, query.tenant)), id, { version }),
+    handle: ({ viewer, query: { tenant, id, version } }) => service.get(callerFor(viewer, tenant), id, { version }),
   })
   addConsoleEndpoint(to, 'GET history', {
     query: z.strictObject({ tenant, id: z.string(), before: wholeNumber.optional() }),
     handle({ viewer, query: { id, before, ...query } }) {
       if (service.history === undefined) throw new ServerError('NOT_FOUND', 'history is not enabled on this server')
-      const caller = callerFor(viewer, tenantFor(viewer, query.tenant))
+      const caller = callerFor(viewer, query.tenant)
       return service.history.read(caller, id, { before, limit: consoleLimits.consolePageMax })
     },
   })

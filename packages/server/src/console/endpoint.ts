@@ -1,12 +1,12 @@
 /** Defines console endpoints, which accept query parameters and a JSON body, and return JSON. */
-import { checkMediaType, checkQuery, checkValue, type HttpEnv, parseJson } from '@joinery/http'
+import { checkQuery, checkValue, type HttpEnv, parseJson } from '@joinery/http'
 import type { Store } from '@joinery/sync'
 import type { Context } from 'hono'
 import type { z } from 'zod'
 import { type Viewer, viewerOf } from '../access/viewer.ts'
 import type { DocumentService } from '../document-service.ts'
 import type { ResolvedOptions } from '../http/context.ts'
-import type { Endpoints } from '../http/endpoint.ts'
+import { type Endpoints, readBody } from '../http/endpoint.ts'
 import type { PeerNetwork } from '../peers/network.ts'
 import type { LoadRecorder } from './load-recorder.ts'
 
@@ -73,13 +73,6 @@ export function admitted(c: Context<HttpEnv>, { options, console }: ConsoleEndpo
   return viewer
 }
 
-async function bodyOf(
-  c: Context<HttpEnv>,
-  { bodies, options }: ConsoleEndpoints,
-  { tenant = '' }: Viewer,
-): Promise<unknown> {
-  checkMediaType(c.req.header('content-type'), c.req.header('content-encoding'))
-  const source = c.env?.incoming ?? c.req.raw.body
-  const bytes = await bodies.read(source, { tenant, contentLength: c.req.header('content-length') })
-  return parseJson(bytes, options.limits.bodyDepthMax)
+async function bodyOf(c: Context<HttpEnv>, to: ConsoleEndpoints, { tenant = '' }: Viewer): Promise<unknown> {
+  return parseJson(await readBody(c, to, tenant), to.options.limits.bodyDepthMax)
 }

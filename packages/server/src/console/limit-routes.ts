@@ -23,7 +23,7 @@ export function addLimitRoutes(
 ): void {
   addConsoleEndpoint(to, 'GET limits', {
     query,
-    handle: ({ viewer, query }) => quotas.show(callerFor(viewer, tenantFor(viewer, query.tenant))),
+    handle: ({ viewer, query }) => quotas.show(callerFor(viewer, query.tenant)),
   })
   addConsoleEndpoint(to, 'POST limits', {
     query,

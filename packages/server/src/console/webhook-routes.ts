@@ -1,6 +1,6 @@
 /** Console routes that list a tenant's webhooks and rejected deliveries, and replay those deliveries. */
 import { z } from 'zod'
-import { callerFor, tenantFor, type Viewer } from '../access/viewer.ts'
+import { callerFor, type Viewer } from '../access/viewer.ts'
 import type { TenantWebhooks } from '../features/webhooks/types.ts'
 import type { WebhooksAnswer } from './answers.ts'
 import { addConsoleEndpoint, type ConsoleEndpoints } from './endpoint.ts'
@@ -9,7 +9,7 @@ const tenant = z.string().optional()
 
 export function addWebhookRoutes(to: ConsoleEndpoints, webhooks: TenantWebhooks): void {
   const answer = async (viewer: Viewer, asked: string | undefined): Promise<WebhooksAnswer> => {
-    const caller = callerFor(viewer, tenantFor(viewer, asked))
+    const caller = callerFor(viewer, asked)
     const all = await webhooks.list(caller)
     return {
       webhooks: await Promise.all(
@@ -24,7 +24,7 @@ export function addWebhookRoutes(to: ConsoleEndpoints, webhooks: TenantWebhooks)
   addConsoleEndpoint(to, 'POST webhooks/replay', {
     query: z.strictObject({ tenant, id: z.string() }),
     async handle({ viewer, query }) {
-      await webhooks.replay(callerFor(viewer, tenantFor(viewer, query.tenant)), query.id)
+      await webhooks.replay(callerFor(viewer, query.tenant), query.id)
       return answer(viewer, query.tenant)
     },
   })

@@ -172,7 +172,8 @@ async function inputOf<Query, Body>(
   const who = endpoint.path.includes('{who}') ? whoOf(c, endpoint.path) : ''
   const hash = endpoint.path.includes('{hash}') ? hashOf(c) : ''
   const query = checkQuery(c, endpoint.query)
-  const bytes = endpoint.body === undefined ? new Uint8Array() : await readBody(c, to, caller, endpoint.bodyBytesMax)
+  const { tenant } = caller
+  const bytes = endpoint.body === undefined ? new Uint8Array() : await readBody(c, to, tenant, endpoint.bodyBytesMax)
   const body = endpoint.body === undefined ? undefined : checkBody(bytes, endpoint.body, options)
   const idempotency = endpoint.method === 'get' ? undefined : idempotencyOf(c, bytes, options)
   const header = (name: string): string | undefined => c.req.header(name)
@@ -187,10 +188,10 @@ async function inputOf<Query, Body>(
   return { ...made, once, accepted, lastEventId, gone, visit }
 }
 
-async function readBody(
+export async function readBody(
   c: HttpContext,
   { bodies }: Endpoints,
-  { tenant }: Caller,
+  tenant: string,
   bytesMax?: number,
 ): Promise<Uint8Array> {
   checkMediaType(c.req.header('content-type'), c.req.header('content-encoding'))

@@ -24,20 +24,17 @@ export function addEventRoutes(to: Endpoints): void {
     refusals: ['NOT_FOUND', 'GONE'],
     async handle({ caller, document, lastEventId, gone, visit }) {
       const since = lastEventId === undefined ? undefined : sinceOf(lastEventId)
-      const body = await eventStream(
-        (onEvent) =>
-          service.watch(caller, document, { since, onEvent: (event) => onEvent(frameOf(event), event.kind === 'end') }),
-        {
-          // If a slow client falls behind, resend the whole value once it has read its backlog.
-          catchUp: (onEvent) =>
-            service.watch(caller, document, { onEvent: (event) => onEvent(frameOf(event), event.kind === 'end') }),
-          scheduler: service.live.scheduler,
-          heartbeatMs: limits.streamHeartbeatMs,
-          stay: visit.stay,
-          ends: [to.load.leaving, gone],
-          hold: (onEnd) => hold(to, { caller, document, end: (code) => onEnd(endOf(code)) }),
-        },
-      )
+      const watchFrom = (from: Since | undefined) => (send: (frame: string, isLast: boolean) => void) =>
+        service.watch(caller, document, { since: from, onEvent: (event) => send(frameOf(event), event.kind === 'end') })
+      const body = await eventStream(watchFrom(since), {
+        // If a slow client falls behind, resend the whole value once it has read its backlog.
+        catchUp: watchFrom(undefined),
+        scheduler: service.live.scheduler,
+        heartbeatMs: limits.streamHeartbeatMs,
+        stay: visit.stay,
+        ends: [to.load.leaving, gone],
+        hold: (onEnd) => hold(to, { caller, document, end: (code) => onEnd(endOf(code)) }),
+      })
       return { status: 200, body, headers: EVENT_STREAM_HEADERS }
     },
   })
