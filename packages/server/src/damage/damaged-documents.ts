@@ -36,15 +36,13 @@ import { missingOf } from './salvage.ts'
 import { DAMAGED, standIn } from './stand-in.ts'
 import { unlessDamaged } from './watched-store.ts'
 
-export interface DamagedDocumentsOptions
-  extends Pick<ServiceContext, 'limits' | 'nowMs' | 'observer' | 'permissions' | 'hooks'> {
+export interface DamagedDocumentsOptions extends ServiceContext {
   /** The store without damage reporting, because the documents read here are already known to be damaged. */
   readonly store: Store
   readonly registry: DocumentRegistry
   readonly gate: Gate
   readonly sessionLimits: SessionLimits
   readonly scheduler: Scheduler
-  readonly onWarning: ((message: string, cause: unknown) => void) | undefined
 }
 
 interface Damage {

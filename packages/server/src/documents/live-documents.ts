@@ -12,9 +12,7 @@ import {
   type Subscribe,
 } from '@joinery/sync'
 import { measure } from '../metrics/measure.ts'
-import type { ServiceObserver } from '../metrics/observer.ts'
 import { denial } from '../permissions/permission.ts'
-import type { Permissions } from '../permissions/permissions.ts'
 import { roleToRecover } from '../permissions/rights.ts'
 import type { Gate } from '../policy/gate.ts'
 import { reading } from '../policy/requests.ts'
@@ -23,6 +21,7 @@ import type { Caller, DocumentType, PolicyDoor } from '../types.ts'
 import { documentAttributes, grantsOf } from './attributes.ts'
 import { isAhead, UNKNOWN } from './catch-up.ts'
 import type { Compactor } from './compactor.ts'
+import type { ServiceContext } from './context.ts'
 import type { LiveDocument } from './live-document.ts'
 import type { FoundDocument } from './loaded-document.ts'
 import { LossReports } from './loss-reports.ts'
@@ -33,19 +32,16 @@ import type { DocumentRegistry } from './registry.ts'
 import { actorOf, asSessionRefusal } from './session-refusal.ts'
 import type { TransferCache } from './transfer-cache.ts'
 
-export interface LiveDocumentsOptions {
+export interface LiveDocumentsOptions extends Pick<ServiceContext, 'permissions' | 'observer' | 'onWarning'> {
   readonly registry: DocumentRegistry
   readonly compactor: Pick<Compactor, 'consider'>
   readonly transfers: TransferCache
   /** The total size of presence data across all documents, in bytes. */
   readonly presence: { readonly used: number }
   readonly gate: Gate
-  readonly permissions: Permissions
   readonly limits: SessionLimits
   readonly scheduler: Scheduler
-  readonly observer: ServiceObserver | undefined
   readonly storeId: string
-  readonly onWarning: ((message: string, cause: unknown) => void) | undefined
   /** Opens a placeholder for a document known to be damaged. Returns undefined for other documents. */
   readonly damage: { open(caller: Caller, wanted: Wanted): Promise<Opened | undefined> }
 }

@@ -1,14 +1,13 @@
 /** Coordinates documents between servers: routes each document's writes to one "home" server and relays its changes. */
 
 import { isSnapshot } from '@joinery/core'
-import type { DocumentHead, DocumentKey, LogEntry, Store, Submission, Verdict } from '@joinery/sync'
+import type { DocumentHead, DocumentKey, LogEntry, Submission, Verdict } from '@joinery/sync'
 import type { AccessLease } from '../access/lease.ts'
+import type { ServiceContext } from '../documents/context.ts'
 import { labelOf, nameOf } from '../documents/document-name.ts'
-import type { Hooks } from '../documents/hooks.ts'
 import { reach, type StoredNews, takeNews } from '../documents/other-servers.ts'
 import type { FollowedDocument, Peers, Submit } from '../documents/peers.ts'
 import type { DocumentRegistry } from '../documents/registry.ts'
-import type { ServiceObserver } from '../metrics/observer.ts'
 import { TooLong } from './calls.ts'
 import { EditRoute } from './edit-route.ts'
 import { FollowedDocuments } from './followed-documents.ts'
@@ -21,18 +20,14 @@ import type { PeerEvents, PeerNetwork } from './network.ts'
 import { RefCounted } from './ref-counted.ts'
 import { SharedPresence } from './shared-presence.ts'
 
-export interface DocumentPeersOptions {
+export interface DocumentPeersOptions extends Pick<ServiceContext, 'store' | 'observer' | 'hooks' | 'onWarning'> {
   readonly network: PeerNetwork
-  readonly store: Store
   readonly lease?: Pick<AccessLease, 'isValid'> | undefined
   /** Getters for components that are created after this object, but before the first message arrives. */
   readonly registry: () => DocumentRegistry
   readonly writes: () => Parameters<typeof carryOut>[0]
   readonly isDraining: () => boolean
   readonly newKey: () => string
-  readonly observer: ServiceObserver | undefined
-  readonly hooks: Hooks
-  readonly onWarning: ((message: string, cause: unknown) => void) | undefined
 }
 
 export class DocumentPeers implements Peers, PeerEvents {

@@ -7,7 +7,6 @@ import { DamagedRecordError, type DocumentHead, type OnDamaged } from '@joinery/
 import { pages } from '@joinery/sync/internal'
 import { exemptFromReview, requireAdmitted } from '../../access/admission.ts'
 import type { SignOuts } from '../../access/sign-outs.ts'
-import type { ServiceParts } from '../../api/assemble.ts'
 import { entryOf } from '../../api/entries.ts'
 import type { Erased } from '../../audit/audit.ts'
 import { auditedRevocation, callerOfEntry, entryBy, recordOrDefer } from '../../audit/audit.ts'
@@ -26,9 +25,7 @@ import { CHANGES_MAX, keysNaming, type PersonSearchOptions, requirePerson, rules
 import type { RuleEditor } from './rules.ts'
 import { tracesOf } from './traces.ts'
 
-export interface ErasureOptions
-  extends PersonSearchOptions,
-    Pick<ServiceParts, 'gate' | 'registry' | 'compactor' | 'committer'> {
+export interface ErasureOptions extends PersonSearchOptions {
   readonly invitations: InvitationEditor
   readonly rules: RuleEditor | undefined
   readonly ruleBook: Pick<RuleBook, 'refresh'> | undefined

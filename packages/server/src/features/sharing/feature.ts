@@ -5,7 +5,7 @@ import type { Feature } from '../../feature.ts'
 import type { KeyRing } from '../../keys.ts'
 import { addAccessRoutes } from './access-routes.ts'
 import { erasePerson } from './erasure.ts'
-import { GrantEditor, type GrantEditorOptions } from './grants.ts'
+import { GrantEditor } from './grants.ts'
 import { addInvitationRoutes } from './invitation-routes.ts'
 import { InvitationEditor } from './invitations.ts'
 import type { People } from './people.ts'
@@ -22,8 +22,7 @@ export const sharingFeature: Feature<
 > = {
   attach(parts, { keys, signOuts, rules: book, newIncarnation }) {
     const shared = { ...parts, keys }
-    const granting: GrantEditorOptions = { ...shared, read: (...asked) => parts.reader.read(...asked) }
-    const invitations = new InvitationEditor({ ...granting, newSecret: newIncarnation })
+    const invitations = new InvitationEditor({ ...shared, newSecret: newIncarnation })
     const rules = book && new RuleEditor({ ...shared, rules: book, invitations })
     const about = { ...shared, signOuts, invitations, rules, ruleBook: book }
     const people: People = {
@@ -31,7 +30,7 @@ export const sharingFeature: Feature<
       erase: (caller, who, cursor) => erasePerson(about, caller, who, cursor),
       signOut: (caller, who, token) => signOutPerson(about, caller, who, token),
     }
-    return { api: { access: new GrantEditor(granting), invitations, rules, people } }
+    return { api: { access: new GrantEditor(shared), invitations, rules, people } }
   },
   http: ({ access, invitations, rules, people }) => ({
     routes(to) {

@@ -3,12 +3,11 @@
  * that it allows or forbids.
  */
 import { type DocumentHead, includesRole, type Role } from '@joinery/sync'
+import type { ServiceParts } from '../../api/assemble.ts'
 import { entryOf } from '../../api/entries.ts'
 import { entryBy } from '../../audit/audit.ts'
 import { grantsOf, invitationsOf, stateOf, suspendedOf } from '../../documents/attributes.ts'
-import type { Committer } from '../../documents/commit.ts'
-import type { ServiceContext } from '../../documents/context.ts'
-import type { ExistingDocument, LoadedDocument } from '../../documents/loaded-document.ts'
+import type { LoadedDocument } from '../../documents/loaded-document.ts'
 import type { Outcome } from '../../documents/outcome.ts'
 import type { ShortAnswer } from '../../documents/receipts.ts'
 import { requireExisting } from '../../documents/since.ts'
@@ -20,17 +19,12 @@ import { denial } from '../../permissions/permission.ts'
 import type { Grants } from '../../permissions/permissions.ts'
 import { requireNone } from '../../permissions/require.ts'
 import { isWho, ownNameOf, RULES } from '../../permissions/who.ts'
-import type { Gate } from '../../policy/gate.ts'
 import { granting, reading } from '../../policy/requests.ts'
 import type { Caller } from '../../types.ts'
 import type { DocumentAccess, GrantAnswer, GrantRequest, GrantsAnswer } from './types.ts'
 
-export interface GrantEditorOptions extends ServiceContext {
-  readonly gate: Gate
-  readonly committer: Committer
+export interface GrantEditorOptions extends ServiceParts {
   readonly keys: KeyRing | undefined
-  /** Checks that the caller may read a document, then runs a task under the document's lock. */
-  readonly read: <A>(caller: Caller, id: string, task: (existing: ExistingDocument) => Promise<A>) => Promise<A>
 }
 
 export class GrantEditor implements DocumentAccess {
@@ -42,7 +36,7 @@ export class GrantEditor implements DocumentAccess {
 
   async list(caller: Caller, id: string): Promise<GrantsAnswer> {
     await this.#options.gate.require(reading(caller, id, 'http'))
-    return this.#options.read(caller, id, async ({ head }) => {
+    return this.#options.reader.read(caller, id, async ({ head }) => {
       const suspended = suspendedOf(head)
       const grants = grantListOf(head)
       return { ...stateOf(head, this.#storeId), grants, ...(suspended && { suspended: listOf(suspended) }) }
@@ -147,11 +141,7 @@ export function withGrant(before: Grants | undefined, { who, role }: Grant, call
       { words: LAST_OWNER },
     )
   }
-  return checked(after)
-}
-
-function checked(grants: Grants): Grants {
-  if (Object.keys(grants).length <= GRANTS_MAX) return grants
+  if (Object.keys(after).length <= GRANTS_MAX) return after
   throw new ServerError('LIMIT_EXCEEDED', `a document can grant at most ${GRANTS_MAX} roles; use a group instead`)
 }
 

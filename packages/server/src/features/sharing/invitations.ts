@@ -48,7 +48,7 @@ export class InvitationEditor implements DocumentInvitations {
 
   async list(caller: Caller, id: string): Promise<InvitationsAnswer> {
     await this.#options.gate.require(reading(caller, id, 'http'))
-    return this.#options.read(caller, id, async (existing) => {
+    return this.#options.reader.read(caller, id, async (existing) => {
       this.#requireOwner(caller, existing)
       const open = this.#open(existing)
       return {

@@ -1,8 +1,7 @@
 /** Finds all references to one person, device or key. Available to tenant owners and to that person. */
 import { cursorAfter } from '@joinery/sync'
 import type { KeyRecord } from '../../access/key-record.ts'
-import type { Reader } from '../../api/reader.ts'
-import type { ServiceContext } from '../../documents/context.ts'
+import type { ServiceParts } from '../../api/assemble.ts'
 import { ServerError } from '../../errors.ts'
 import type { KeyRing } from '../../keys.ts'
 import { requireNone } from '../../permissions/require.ts'
@@ -12,8 +11,7 @@ import type { Caller } from '../../types.ts'
 import type { PersonAnswer, PersonDocument, PersonQuery } from './people.ts'
 import { tracesOf } from './traces.ts'
 
-export interface PersonSearchOptions extends ServiceContext {
-  readonly reader: Pick<Reader, 'list'>
+export interface PersonSearchOptions extends ServiceParts {
   readonly keys: KeyRing | undefined
 }
 

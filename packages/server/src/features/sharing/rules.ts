@@ -1,6 +1,6 @@
 /** Reads and edits a tenant's access rules, and explains why a request is allowed or denied. */
 import { isDeepStrictEqual } from 'node:util'
-import { includesRole, type Principal, type Role } from '@joinery/sync'
+import { includesRole, type Principal } from '@joinery/sync'
 import type { ServiceParts } from '../../api/assemble.ts'
 import { audited, auditedRevocation, entryBy, type PermissionEvent } from '../../audit/audit.ts'
 import { unlessDamaged } from '../../damage/watched-store.ts'
@@ -26,10 +26,7 @@ export interface RuleEditorOptions extends Pick<ServiceParts, 'store' | 'permiss
 }
 
 /** The role required for each action other than `write`, where the role depends on the field. */
-const needed = { read: 'reader', delete: 'owner', grant: 'owner', recover: 'owner' } as const satisfies Record<
-  string,
-  Role
->
+const needed = { read: 'reader', delete: 'owner', grant: 'owner', recover: 'owner' } as const
 
 /** The number of documents scanned per page when listing documents closed after a restore. */
 const PAGE = 1_000
