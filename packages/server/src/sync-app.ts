@@ -4,14 +4,11 @@ import { type Connections, within } from '@joinery/http'
 import type { WebSocketUpgrades } from '@joinery/transport/websocket-server'
 import type { Logger } from 'pino'
 import { accessByKey } from './access/by-key.ts'
-import type { AppOptions } from './app.ts'
-import { createApp } from './app.ts'
-import type { DocumentService } from './document-service.ts'
+import { type AppOptions, createApp } from './app.ts'
 import { webhookFigures } from './features/webhooks/metrics.ts'
 import type { App } from './http/app.ts'
 import { syncEndpoint } from './http/sync-endpoint.ts'
 import { refreshKeys } from './keys-refresh.ts'
-import type { CurrentFigures } from './metrics/metrics.ts'
 
 export interface SyncApp extends Pick<App, 'fetch' | 'load'> {
   /** Starts a session on a connection. The name identifies it in the log. */
@@ -48,7 +45,25 @@ export function createSyncApp({ version, logger, ...given }: SyncAppOptions): Sy
     sockets,
     watch(connections) {
       connections.include(() => app.links.all)
-      metrics?.watch(figuresOf({ service, sockets, app, connections }))
+      const { live } = service
+      metrics?.watch({
+        sockets: () => sockets.size + app.links.size,
+        subscriptions: () => app.sessions.budgets.subscriptions.used,
+        streams: () => app.load.streams,
+        requests: () => app.load.active,
+        unreadBytes: () => connections.unreadBytes,
+        followed: () => live.size,
+        resident: () => service.resident.documents,
+        residentBytes: () => service.resident.bytes,
+        transferBytes: () => live.transferBytes,
+        presenceBytes: () => live.presenceBytes,
+        changesWaiting: () => live.waiting,
+        pendingBytes: () => app.sessions.budgets.pending.used,
+        tasksWaiting: () => service.backlog.tasks,
+        compactionsWaiting: () => service.backlog.compactions,
+        heapLimit: () => getHeapStatistics().heap_size_limit,
+        ...webhookFigures(service),
+      })
     },
     async review() {
       await Promise.all([app.sessions.review(), app.streams.review(service)])
@@ -67,34 +82,5 @@ export function createSyncApp({ version, logger, ...given }: SyncAppOptions): Sy
       // Wait for commits in progress, so that the store is not closed while they are running.
       if (!clean) await within(limits.shutdownGraceMs, () => service.drain())
     },
-  }
-}
-
-interface FiguresOptions {
-  readonly service: DocumentService
-  readonly sockets: WebSocketUpgrades
-  readonly app: App
-  readonly connections: Connections
-}
-
-function figuresOf({ service, sockets, app, connections }: FiguresOptions): CurrentFigures {
-  const { live } = service
-  return {
-    sockets: () => sockets.size + app.links.size,
-    subscriptions: () => app.sessions.budgets.subscriptions.used,
-    streams: () => app.load.streams,
-    requests: () => app.load.active,
-    unreadBytes: () => connections.unreadBytes,
-    followed: () => live.size,
-    resident: () => service.resident.documents,
-    residentBytes: () => service.resident.bytes,
-    transferBytes: () => live.transferBytes,
-    presenceBytes: () => live.presenceBytes,
-    changesWaiting: () => live.waiting,
-    pendingBytes: () => app.sessions.budgets.pending.used,
-    tasksWaiting: () => service.backlog.tasks,
-    compactionsWaiting: () => service.backlog.compactions,
-    heapLimit: () => getHeapStatistics().heap_size_limit,
-    ...webhookFigures(service),
   }
 }

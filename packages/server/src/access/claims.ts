@@ -113,7 +113,7 @@ function roleOf(claims: JWTPayload, { roleClaim }: TokenOptions): Role | undefin
   if (roleClaim === false) return undefined
   if (roleClaim === undefined) return roles.find((role) => role === claims.role)
   const found = [claimAt(claims, roleClaim)].flat()
-  return roles.filter((role) => found.includes(role)).at(-1) ?? 'none'
+  return roles.findLast((role) => found.includes(role)) ?? 'none'
 }
 
 /**
@@ -122,7 +122,7 @@ function roleOf(claims: JWTPayload, { roleClaim }: TokenOptions): Role | undefin
  */
 function defaultRoleOf({ role: list }: JWTPayload, { roleClaim }: TokenOptions): Role | undefined {
   if (roleClaim !== undefined || !Array.isArray(list) || !list.every((name) => roles.includes(name))) return undefined
-  return list.includes('owner') ? undefined : roles.filter((role) => list.includes(role)).at(-1)
+  return list.includes('owner') ? undefined : roles.findLast((role) => list.includes(role))
 }
 
 /** Whether the default `role` claim is a list that mixes Joinery roles with other names, and is thus ignored. */

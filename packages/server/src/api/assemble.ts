@@ -13,7 +13,7 @@ import { commitPaces } from '../documents/commit-pace.ts'
 import { Compactor } from '../documents/compactor.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import { Hooks } from '../documents/hooks.ts'
-import { type ServiceLimits, serviceLimits } from '../documents/limits.ts'
+import { serviceLimits } from '../documents/limits.ts'
 import { DocumentLoader, type LoadedDocument, RESIDENT } from '../documents/loaded-document.ts'
 import { followOtherServers } from '../documents/other-servers.ts'
 import { PastStates } from '../documents/past-states.ts'
@@ -77,7 +77,8 @@ export function assemble(options: BaseServiceOptions, snapshotBuilder?: Snapshot
   const hooks = new Hooks(onWarning)
   const peers = peersOf(options, hooks, () => ({ registry, writer, live }))
   const context = { store, mutex, limits, nowMs, permissions, hooks, peers, observer, audit, onWarning }
-  const gate = gateOf(options, { scheduler, ...limits, ...sessions })
+  const { policyMsMax, retryAfterMs } = { ...limits, ...sessions }
+  const gate = new Gate({ policy: options.policy, scheduler, policyMsMax, retryAfterMs, onWarning })
   const loader = new DocumentLoader(store, actor, options.servers)
   const { pastBytesMax: bytesMax, residentIdleMsMax: idleMsMax } = limits
   const pastStates = new RecentlyUsed<LoadedDocument>({ bytesMax, idleMsMax, nowMs })
@@ -129,12 +130,10 @@ export function assemble(options: BaseServiceOptions, snapshotBuilder?: Snapshot
 }
 
 function compactorOf(context: ServiceContext, registry: DocumentRegistry, builder?: SnapshotBuilder): Compactor {
-  const { store, limits, nowMs, hooks, observer, onWarning } = context
+  const { hooks, observer } = context
   return new Compactor({
+    ...context,
     snapshotBuilder: builder,
-    store,
-    limits,
-    nowMs,
     keptVersions: { beforeCut: async (cut) => hooks.keptVersions?.beforeCut(cut) },
     hasLogReaders: (tenant) => hooks.followsLog(tenant),
     onDone(key, snapshot, keepAfter) {
@@ -143,7 +142,6 @@ function compactorOf(context: ServiceContext, registry: DocumentRegistry, builde
       void registry.locked(key, async () => registry.compacted(key, snapshot, keepAfter))
     },
     onFailed: () => observer?.compactionFailed(),
-    onWarning,
   })
 }
 
@@ -177,15 +175,6 @@ function writesOf(writer: Writer, peers: DocumentPeers | undefined): Writes {
     ops: forwarded('ops', (...asked) => writer.ops(...asked), forwarding),
     remove: forwarded('remove', (...asked) => writer.remove(...asked), forwarding),
   }
-}
-
-/** Creates the gate that evaluates the application's policy. */
-function gateOf(
-  { policy, onWarning }: BaseServiceOptions,
-  { scheduler, policyMsMax, retryAfterMs }: { readonly scheduler: Scheduler } & ServiceLimits & SessionLimits,
-): Gate {
-  const onFailure = (error: unknown): void => onWarning?.('the policy failed', error)
-  return new Gate({ policy, after: (ms, task) => scheduler.after(ms, task), policyMsMax, retryAfterMs, onFailure })
 }
 
 /** Drops idle entries periodically. Returns a function that stops the timer. */

@@ -92,7 +92,7 @@ export class Writer {
     const again = async (before: ShortAnswer): Promise<DocumentState> => before
     return this.#options.committer.commitRequest({ caller, id, idempotency, again }, async (loaded) => {
       requireNone(denial(this.#rights(id, loaded).of(caller), 'owner'))
-      const { head, doc } = this.#require(loaded, id)
+      const { head, doc } = requireExisting(loaded, id, this.#storeId)
       precondition?.(this.#state(head))
       // The tombstone records the document's version vector at the time of deletion.
       const change = new Uint8Array(Buffer.from(JSON.stringify(doc.version())))
@@ -182,7 +182,7 @@ export class Writer {
       const head = newHead({ tenant: '', id }, doc, { type, base: 0 })
       return { head, doc, arrivals: new Arrivals(), bytes: 0 }
     }
-    const existing = this.#require(loaded, id)
+    const existing = requireExisting(loaded, id, this.#storeId)
     checkType(existing, type)
     checkSince(existing, since, this.#storeId)
     return existing
@@ -229,10 +229,6 @@ export class Writer {
   #moment(message?: string): Moment {
     const { nowMs, limits } = this.#options
     return { nowMs: nowMs(), driftMsMax: limits.clockDriftMsMax, message }
-  }
-
-  #require(loaded: LoadedDocument | undefined, id: string): ExistingDocument {
-    return requireExisting(loaded, id, this.#storeId)
   }
 
   #newDocument(): Doc {

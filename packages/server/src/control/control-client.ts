@@ -125,14 +125,12 @@ function controlClient(begin: (request: ControlRequest) => Promise<Readable>): C
           command: 'keys.create',
           ...{ tenant, name, role, documents, node, expiresAt, isOperator },
         })) as NewKey,
-      list: async (tenant) =>
-        (await ask({ command: 'keys.list', ...(tenant !== undefined && { tenant }) })) as KeyRecord[],
+      list: async (tenant) => (await ask({ command: 'keys.list', tenant })) as KeyRecord[],
       revoke: async (id) => ((await ask({ command: 'keys.revoke', id })) ?? undefined) as KeyRecord | undefined,
     },
     limits: {
       list: async () => (await ask({ command: 'limits.list' })) as TenantSettings[],
-      set: async ({ tenant, settings }) =>
-        (await ask({ command: 'limits.set', ...(tenant !== undefined && { tenant }), settings })) as TenantSettings,
+      set: async ({ tenant, settings }) => (await ask({ command: 'limits.set', tenant, settings })) as TenantSettings,
       show: async (tenant) => (await ask({ command: 'limits.show', tenant })) as TenantQuota,
     },
     countWebhooks: () =>

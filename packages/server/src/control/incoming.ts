@@ -4,8 +4,8 @@ import type { Readable } from 'node:stream'
 export interface Incoming {
   /** Returns the next line without its newline. Throws if it exceeds `bytesMax` or the stream ends first. */
   line(bytesMax: number): Promise<string>
-  /** Yields the remaining bytes, up to `endByte` if given. */
-  rest(endByte?: number): AsyncGenerator<Uint8Array, void, undefined>
+  /** Yields the remaining bytes, up to `endByte` if it occurs. */
+  rest(endByte: number): AsyncGenerator<Uint8Array, void, undefined>
 }
 
 const NEWLINE = 0x0a
@@ -41,7 +41,7 @@ export function incoming(answer: Readable): Incoming {
     },
     async *rest(endByte) {
       for (let chunk = await next(); chunk !== undefined; chunk = await next()) {
-        const end = endByte === undefined ? -1 : chunk.indexOf(endByte)
+        const end = chunk.indexOf(endByte)
         if (end >= 0) left = chunk.subarray(end + 1)
         const part = end < 0 ? chunk : chunk.subarray(0, end)
         if (part.byteLength > 0) yield part

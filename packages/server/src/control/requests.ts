@@ -5,11 +5,6 @@ import { limitSettings } from '../features/quotas/schemas.ts'
 import type { TenantChange } from '../features/quotas/types.ts'
 import type { KeyOptions } from '../keys.ts'
 
-export type KeysRequest =
-  | (KeyOptions & { readonly command: 'keys.create' })
-  | { readonly command: 'keys.list'; readonly tenant?: string | undefined }
-  | { readonly command: 'keys.revoke'; readonly id: string }
-
 /** The scope of a request: the whole store, one tenant, or one document. */
 interface Part {
   readonly tenant?: string | undefined
@@ -42,11 +37,6 @@ export interface CompactRequest extends Part {
   readonly keepVersions: number
 }
 
-export type LimitsRequest =
-  | { readonly command: 'limits.list' }
-  | (TenantChange & { readonly command: 'limits.set' })
-  | { readonly command: 'limits.show'; readonly tenant: string }
-
 /** Requests the location or the owner of the server's file storage. */
 export interface FilesRequest {
   readonly command: 'files' | 'files.owner'
@@ -60,8 +50,12 @@ export interface ExpectedFilesRequest extends Part {
 export type ControlRequest =
   | ExpectedFilesRequest
   | { readonly command: 'webhooks.count' | 'missing-writes' }
-  | KeysRequest
-  | LimitsRequest
+  | (KeyOptions & { readonly command: 'keys.create' })
+  | { readonly command: 'keys.list'; readonly tenant?: string | undefined }
+  | { readonly command: 'keys.revoke'; readonly id: string }
+  | { readonly command: 'limits.list' }
+  | (TenantChange & { readonly command: 'limits.set' })
+  | { readonly command: 'limits.show'; readonly tenant: string }
   | ReadRequest
   | CompactRequest
   | VerifyRequest

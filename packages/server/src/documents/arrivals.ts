@@ -7,7 +7,7 @@
  * Changes from clients without a subject do not establish ownership.
  */
 import type { ActorId, Dot } from '@joinery/core'
-import { firstWhere } from '@joinery/core/internal'
+import { firstWhere, pushTo } from '@joinery/core/internal'
 import { isSuccessor } from './successor.ts'
 
 interface Run {
@@ -88,11 +88,7 @@ export class Arrivals {
   /** Serializes the version at which each given dot arrived, for storage with a snapshot. */
   toJSON(tags: readonly Dot[]): ArrivalsJson {
     const byActor = new Map<ActorId, [number, number][]>()
-    for (const tag of tags) {
-      const list = byActor.get(tag.actor) ?? []
-      byActor.set(tag.actor, list)
-      list.push([tag.counter, this.versionOf(tag)])
-    }
+    for (const tag of tags) pushTo(byActor, tag.actor, [tag.counter, this.versionOf(tag)])
     for (const list of byActor.values()) list.sort(([a], [b]) => a - b)
     return Object.fromEntries(byActor)
   }

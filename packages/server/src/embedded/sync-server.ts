@@ -160,23 +160,15 @@ function accessOf(
   const insecure = isEnabled(options.insecure)
   const { keys, service } = backend
   if (authenticate === undefined) {
-    if (tokens !== undefined) {
-      const { signOuts } = service
-      return accessByToken(accessByKey(keys, { onlyLocal: !insecure }), tokens, { ...options.tokens, signOuts })
-    }
+    const byKey = accessByKey(keys, { onlyLocal: !insecure })
+    if (tokens !== undefined) return accessByToken(byKey, tokens, { ...options.tokens, signOuts: service.signOuts })
     if (insecure && !keys.required()) logger.warn('the server accepts unauthenticated clients from any machine')
-    return accessByKey(keys, { onlyLocal: !insecure })
+    return byKey
   }
   const { policyMsMax } = { ...serviceLimits, ...options.serviceLimits }
   const { scheduler } = service.live
-  return accessByCallback({
-    authenticate,
-    limits,
-    log,
-    policyMsMax,
-    after: (ms, task) => scheduler.after(ms, task),
-    onWarning: (message) => logger.warn(message),
-  })
+  const onWarning = (message: string): void => logger.warn(message)
+  return accessByCallback({ authenticate, limits, log, policyMsMax, scheduler, onWarning })
 }
 
 /** Shuts down gracefully. Resolves to `true` if nothing had to be aborted. */

@@ -7,7 +7,7 @@ import { collectDefaultMetrics, Gauge, Registry } from 'prom-client'
 import { fileMetrics } from '../features/files/metrics.ts'
 import { webhookGauges, webhookMetrics } from '../features/webhooks/metrics.ts'
 import { type Instruments, instrumentsIn } from './instruments.ts'
-import type { OperationName, OperationOutcome, ServiceObserver, StoreRead } from './observer.ts'
+import type { ServiceObserver } from './observer.ts'
 
 export interface RequestMeasure {
   readonly method: string
@@ -39,7 +39,7 @@ export function serverMetrics(): ServerMetrics {
   return {
     request: ({ method, route, status, seconds }) =>
       measured.requestSeconds.observe({ method, route, status: String(status) }, seconds),
-    operation(operation: OperationName, outcome: OperationOutcome, seconds: number) {
+    operation(operation, outcome, seconds) {
       measured.operations.inc({ operation, outcome })
       measured.operationSeconds.observe({ operation }, seconds)
     },
@@ -47,7 +47,7 @@ export function serverMetrics(): ServerMetrics {
       measured.changes.inc({ door }, count)
       measured.commitSeconds.observe(seconds)
     },
-    storeRead: (read: StoreRead, seconds: number) => measured.storeReadSeconds.observe({ read }, seconds),
+    storeRead: (read, seconds) => measured.storeReadSeconds.observe({ read }, seconds),
     sent: (seconds) => measured.lagSeconds.observe(seconds),
     merged: (count) => measured.conflictsResolved.inc(count),
     conflict: () => measured.storeConflicts.inc(),

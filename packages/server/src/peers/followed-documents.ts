@@ -14,7 +14,7 @@ export class FollowedDocuments {
   readonly #own = new Map<string, FollowedDocument>()
   readonly #servers = new Map<string, Set<string>>()
   /** Local subscription changes from this event loop turn that have not been sent to the peers yet. */
-  #changed: FollowsNote['documents'][number][] = []
+  readonly #changed: FollowsNote['documents'][number][] = []
 
   constructor(network: PeerNetwork) {
     this.#network = network
@@ -54,9 +54,7 @@ export class FollowedDocuments {
   }
 
   #flush(): void {
-    const changed = this.#changed
-    this.#changed = []
-    this.#send(this.#network.connected(), changed)
+    this.#send(this.#network.connected(), this.#changed.splice(0))
   }
 
   #send(servers: readonly string[], documents: FollowsNote['documents']): void {

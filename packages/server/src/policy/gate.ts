@@ -10,7 +10,7 @@ export interface GateOptions extends Deadline {
   readonly policy: PreviewingPolicy | undefined
   /** How long clients should wait before retrying after the policy has failed. */
   readonly retryAfterMs: number
-  readonly onFailure: ((error: unknown) => void) | undefined
+  readonly onWarning: ((message: string, cause: unknown) => void) | undefined
 }
 
 /** Why a request is not allowed. */
@@ -82,7 +82,7 @@ export class Gate {
   }
 
   #failed(error: unknown): Denial {
-    this.#options.onFailure?.(error)
+    this.#options.onWarning?.('the policy failed', error)
     return { kind: 'unknown', reason: 'the server policy could not be evaluated: try again later' }
   }
 }
