@@ -18,6 +18,7 @@ import { RenamePolicy } from './forks/rename/rename-policy.ts'
 import { EarlyPushes } from './gossip/early-pushes.ts'
 import { Pusher } from './gossip/pusher.ts'
 import { Receiver } from './gossip/receiver.ts'
+import { hashText } from './hash64.ts'
 import { fixedMembership } from './membership/fixed-membership.ts'
 import type { Membership } from './membership/membership.ts'
 import { PeerChoice } from './membership/peer-choice.ts'
@@ -216,7 +217,7 @@ export class NodeEngine {
     const { plain, deflated } = this.#context.codec.measured
     return {
       lives: index.count,
-      digest: index.rootText,
+      digest: hashText(index.root),
       unstoredBytes: writes.stagedBytes,
       pushes: this.#pusher.pending,
       early,

@@ -4,7 +4,7 @@
  */
 
 import { Writer } from '@joinery/core'
-import { firstWhere } from '@joinery/core/internal'
+import { firstWhere, pushTo } from '@joinery/core/internal'
 import { type HashKey, hash64, hashText } from './hash64.ts'
 import type { NodeId } from './messages/messages.ts'
 
@@ -22,7 +22,7 @@ const GATEWAYS = 2
 
 export class Roster {
   readonly #peers = new Map<NodeId, Placed>()
-  readonly #rings = new Map<string, readonly Placed[]>()
+  readonly #rings = new Map<string, Placed[]>()
   readonly #members: readonly Placed[]
   readonly regions: readonly string[]
   readonly #gateways = new Map<string, readonly NodeId[]>()
@@ -35,9 +35,7 @@ export class Roster {
     this.#members = [...peers].map((peer) => ({ ...peer, place: this.#place(peer.node) })).sort(byPlace)
     for (const peer of this.#members) {
       this.#peers.set(peer.node, peer)
-      const ring = this.#rings.get(peer.region) as Placed[] | undefined
-      if (ring === undefined) this.#rings.set(peer.region, [peer])
-      else ring.push(peer)
+      pushTo(this.#rings, peer.region, peer)
     }
     this.regions = [...this.#rings.keys()].sort()
     const marks = new Set<number>()

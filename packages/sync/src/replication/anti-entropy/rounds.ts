@@ -154,7 +154,6 @@ export class Rounds {
     const { shortListMax } = this.#context.limits
     if (message.cells.length > 0) this.#read(from, message)
     else if (this.#index.count <= shortListMax && message.count <= shortListMax) {
-      this.#repair.sendFrontiers(from, this.#index.others(NONE, this.#context.limits.shortListMax), { complete: true })
       this.#pursue(from, PURSUITS)
     } else this.#ask(from, message.root, this.#readSoFar(from, message))
   }
@@ -166,8 +165,9 @@ export class Rounds {
     return isSame ? known.decoder.length : 0
   }
 
-  /** Schedules a retry in case the documents requested from a peer do not arrive. */
+  /** Sends all frontiers to a peer, and schedules a retry in case the requested documents do not arrive. */
   #pursue(from: NodeId, tries: number): void {
+    this.#repair.sendFrontiers(from, this.#index.others(NONE, this.#context.limits.shortListMax), { complete: true })
     if (this.#pursuit !== undefined && this.#pursuit.dueMs > this.#context.nowMs) return
     const dueMs = this.#context.nowMs + this.#context.jitter(this.#context.limits.askAgainMs)
     this.#pursuit = { from, root: this.#index.root, dueMs, tries }
@@ -178,9 +178,6 @@ export class Rounds {
     if (pursuit === undefined || pursuit.dueMs > this.#context.nowMs) return
     this.#pursuit = undefined
     if (!sameHash(pursuit.root, this.#index.root) || pursuit.tries === 0) return
-    this.#repair.sendFrontiers(pursuit.from, this.#index.others(NONE, this.#context.limits.shortListMax), {
-      complete: true,
-    })
     this.#pursue(pursuit.from, pursuit.tries - 1)
   }
 
@@ -224,12 +221,8 @@ export class Rounds {
     const reading: Reading = { root, own, decoder: new SketchDecoder(this.#index.sketch) }
     this.#readings.delete(from)
     this.#readings.set(from, reading)
-    if (this.#readings.size > this.#context.limits.digestsMax) {
-      for (const [oldest] of this.#readings) {
-        this.#readings.delete(oldest)
-        break
-      }
-    }
+    const [oldest] = this.#readings.keys()
+    if (this.#readings.size > this.#context.limits.digestsMax && oldest !== undefined) this.#readings.delete(oldest)
     return reading
   }
 

@@ -81,12 +81,9 @@ export class Scrub {
 
   receive(from: NodeId, { life: key, item, state, answer }: ChecksumMessage): void {
     const replica = this.#documents.index.peek(key)
-    if (replica?.digestItem === undefined || !sameHash(replica.digestItem, item)) return
+    if (replica === undefined || !hasItem(replica, item)) return
     this.#documents.residents.whenLoaded(replica, () => {
-      const own =
-        replica.digestItem !== undefined && sameHash(replica.digestItem, item)
-          ? stateOf(this.#context, replica)
-          : undefined
+      const own = hasItem(replica, item) ? stateOf(this.#context, replica) : undefined
       if (own === undefined) return
       if (answer) this.#send(from, replica, own, false)
       const inquiry = this.#inquiries.get(replica)
@@ -107,10 +104,7 @@ export class Scrub {
     const { replica, item, votes } = inquiry
     if (this.#inquiries.get(replica) !== inquiry) return
     this.#inquiries.delete(replica)
-    const own =
-      replica.digestItem !== undefined && sameHash(replica.digestItem, item)
-        ? stateOf(this.#context, replica)
-        : undefined
+    const own = hasItem(replica, item) ? stateOf(this.#context, replica) : undefined
     if (own === undefined) return
     const counts = new Map<string, number>([[hashText(own), 1]])
     for (const vote of votes.values()) counts.set(vote, (counts.get(vote) ?? 0) + 1)
@@ -127,4 +121,8 @@ function stateOf(context: Context, replica: DocumentReplica): Hash64 | undefined
   if (replica.staged.length > 0 || replica.damaged || replica.tombstone !== undefined) return undefined
   const snapshot = replica.snapshot()
   return snapshot === undefined ? undefined : hash64(context.hashKey, snapshot)
+}
+
+function hasItem({ digestItem }: DocumentReplica, item: Hash64): boolean {
+  return digestItem !== undefined && sameHash(digestItem, item)
 }

@@ -33,10 +33,6 @@ export class DocumentIndex {
     return this.#root
   }
 
-  get rootText(): string {
-    return hashText(this.#root)
-  }
-
   /** Number of documents with durable content, including deleted ones. */
   get count(): number {
     return this.#byItem.size + this.#deleted.size

@@ -8,6 +8,8 @@ import type { Documents } from './documents.ts'
 import type { DocumentReplica } from './replica.ts'
 import { encodeTombstone, signTombstone } from './tombstone.ts'
 
+type Write = (replica: DocumentReplica, document: SchemaDoc) => void
+
 export class LocalWrites {
   readonly #context: Context
   readonly #documents: Documents
@@ -57,11 +59,7 @@ export class LocalWrites {
   }
 
   /** Like `#whenLoaded`, but refuses a damaged replica. For writes that depend on the existing content. */
-  #whenWhole(
-    key: IncarnationKey,
-    ticket: number,
-    write: (replica: DocumentReplica, document: SchemaDoc) => void,
-  ): void {
+  #whenWhole(key: IncarnationKey, ticket: number, write: Write): void {
     this.#whenLoaded(key, ticket, (replica, document) => {
       if (replica.damaged)
         this.#refuse(ticket, 'REPLICATION_DAMAGED', 'the stored document is unreadable, and no peer has sent a copy')
@@ -69,11 +67,7 @@ export class LocalWrites {
     })
   }
 
-  #whenLoaded(
-    key: IncarnationKey,
-    ticket: number,
-    write: (replica: DocumentReplica, document: SchemaDoc) => void,
-  ): void {
+  #whenLoaded(key: IncarnationKey, ticket: number, write: Write): void {
     const isBusy = this.#documents.writes.isFull
     const replica = isBusy ? undefined : this.#documents.obtain(key)
     if (replica === undefined) {

@@ -11,7 +11,7 @@ import type { ReplicationErrorCode } from '../errors.ts'
 import { seenActorsMax } from '../limits.ts'
 import { readActor, readCount } from '../messages/fields.ts'
 import type { FrontierEntry, IncarnationKey } from '../messages/messages.ts'
-import { type Signing, signatureBytes } from '../signing.ts'
+import { type Signing, sameBytes, signatureBytes } from '../signing.ts'
 
 /** Leading bytes of tombstones. No change, bundle or snapshot starts with these. */
 const KIND_SEEN = 0x1d
@@ -77,16 +77,12 @@ export function tombstoneRefusal(
   return isSigned ? undefined : 'REPLICATION_SIGNATURE'
 }
 
-function digestOf(
-  signing: Signing,
-  { document, incarnation }: IncarnationKey,
-  { actor, timeMicros }: Tombstone,
-): Uint8Array {
+function digestOf(signing: Signing, { document, incarnation }: IncarnationKey, tombstone: Tombstone): Uint8Array {
   const writer = new Writer(256)
   for (const byte of 'joinery end 1\n') writer.byte(byte.charCodeAt(0))
   writer.string(document)
   writer.string(incarnation)
-  writer.append(encodeTombstone({ actor, timeMicros }))
+  writer.append(nameOf(tombstone))
   return signing.hash(writer.finish())
 }
 
@@ -119,7 +115,7 @@ export function joinTombstones(known: Uint8Array | undefined, other: Uint8Array)
   if (!mine || !theirs || mine.signature || theirs.signature) return isSmaller(other, known) ? other : known
   const first = isSmaller(nameOf(theirs), nameOf(mine)) ? theirs : mine
   const joined = encodeTombstone({ ...first, seen: mine.seen && theirs.seen && joinSeen(mine.seen, theirs.seen) })
-  return isSmaller(joined, known) || isSmaller(known, joined) ? joined : known
+  return sameBytes(joined, known) ? known : joined
 }
 
 function nameOf({ actor, timeMicros }: Tombstone): Uint8Array {

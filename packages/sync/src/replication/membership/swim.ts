@@ -5,6 +5,7 @@
  *
  * Dead members are pinged occasionally, so that the halves of a partitioned cluster find each other again.
  */
+import { batches } from '@joinery/core/internal'
 import type { Context } from '../context.ts'
 import type { MemberNews, NodeId, PingMessage, PongMessage } from '../messages/messages.ts'
 import { Roster } from '../roster.ts'
@@ -88,7 +89,7 @@ export class Swim implements Membership {
     if (node === this.#self.node || this.#members.has(node)) return
     this.#take(this.#self.node, { node, region, address, incarnation: 0, state: 'alive' })
     // Introduce this node. The new member replies with its member list.
-    this.#ping(node, '', [this.#self])
+    this.#ping(node, [this.#self])
   }
 
   heard(node: NodeId): void {
@@ -97,7 +98,7 @@ export class Swim implements Membership {
     if (member === undefined || !isGone(member.news) || member.toldMs + limits.probeMs > nowMs) return
     // Let the member refute its `dead` or `left` state. Throttle the pings, as each reply calls this method again.
     member.toldMs = nowMs
-    this.#ping(node, '', [member.news])
+    this.#ping(node, [member.news])
   }
 
   receive(from: NodeId, message: PingMessage | PongMessage): void {
@@ -107,7 +108,7 @@ export class Swim implements Membership {
     else if (message.target === '' || message.target === this.#self.node) {
       this.#send(from, { kind: 'pong', sequence: message.sequence, target: '', news: this.#tell() })
     } else {
-      const sequence = this.#ping(message.target, '', this.#tell())
+      const sequence = this.#ping(message.target, this.#tell())
       this.#passedOn.set(sequence, { to: from, sequence: message.sequence })
       if (this.#passedOn.size > PAGE) this.#passedOn.delete(this.#passedOn.keys().next().value as number)
     }
@@ -130,8 +131,7 @@ export class Swim implements Membership {
     this.#left = true
     const news: MemberNews = { ...this.#self, incarnation: this.#self.incarnation + 1, state: 'left' }
     this.#set(news)
-    const others = [...this.roster.regions].length === 0 ? [] : this.#there()
-    for (const node of others.slice(0, PAGE)) this.#ping(node, '', [news])
+    for (const node of this.#there().slice(0, PAGE)) this.#ping(node, [news])
   }
 
   wake(): void {
@@ -148,7 +148,7 @@ export class Swim implements Membership {
     if (node === undefined) return
     const { news } = this.#members.get(node) as Member
     const isSuspect = news.state === 'suspect'
-    const sequence = this.#ping(node, '', isSuspect ? [news, ...this.#tell()] : this.#tell())
+    const sequence = this.#ping(node, isSuspect ? [news, ...this.#tell()] : this.#tell())
     const probe: Probe = { node, sequence }
     this.#probing = probe
     this.#timers.add(nowMs + roundMs * 0.4, () => this.#askOthers(probe))
@@ -220,8 +220,7 @@ export class Swim implements Membership {
     }
     const member = this.#members.get(news.node)
     if (member === undefined) {
-      if (this.#members.size >= this.#context.limits.membersMax || news.state === 'dead' || news.state === 'left')
-        return
+      if (this.#members.size >= this.#context.limits.membersMax || isGone(news)) return
       this.#set(news)
       return
     }
@@ -267,7 +266,7 @@ export class Swim implements Membership {
     const gone = [...this.#members.values()].filter(({ news }) => isGone(news))
     const dead = gone.filter(({ news: { state } }) => state === 'dead')
     const lost = dead[options.random(Math.max(1, dead.length))]
-    if (lost !== undefined) this.#ping(lost.news.node, '', [lost.news, this.#self])
+    if (lost !== undefined) this.#ping(lost.news.node, [lost.news, this.#self])
     for (const { news, sinceMs } of gone) {
       if (nowMs - sinceMs > limits.deadMemberMsMax) this.#members.delete(news.node)
     }
@@ -277,21 +276,20 @@ export class Swim implements Membership {
     const other = this.roster.somebody(options.random, new Set([this.#self.node]))
     const from = options.random(known.length)
     const page = [...known, ...known].slice(from, from + Math.min(PAGE, known.length)).map(({ news }) => news)
-    if (other !== undefined) this.#ping(other, '', page)
+    if (other !== undefined) this.#ping(other, page)
   }
 
   #tellEverything(to: NodeId): void {
-    const all = this.members
-    for (let i = 0; i < all.length; i += PAGE) this.#ping(to, '', all.slice(i, i + PAGE))
+    for (const page of batches(this.members, PAGE)) this.#ping(to, page)
   }
 
   #tell(): MemberNews[] {
     return this.#news.take(this.#members.size)
   }
 
-  #ping(to: NodeId, target: string, news: readonly MemberNews[]): number {
+  #ping(to: NodeId, news: readonly MemberNews[]): number {
     this.#sequence += 1
-    this.#send(to, { kind: 'ping', sequence: this.#sequence, target, news })
+    this.#send(to, { kind: 'ping', sequence: this.#sequence, target: '', news })
     return this.#sequence
   }
 

@@ -4,6 +4,7 @@
  * offline receive it through anti-entropy.
  */
 import { type ActorId, type ChangeSeal, openChange, type SchemaDoc } from '@joinery/core'
+import { batches } from '@joinery/core/internal'
 import type { RepairBudget } from '../../anti-entropy/budget.ts'
 import type { Context } from '../../context.ts'
 import type { Documents } from '../../documents/documents.ts'
@@ -165,8 +166,7 @@ export class QuarantinePolicy implements ForkPolicy {
 
   /** Sends as many fork proofs as the peer's repair budget allows. */
   #tell(to: NodeId, replica: DocumentReplica, proofs: readonly ForkProof[]): void {
-    for (let at = 0; at < proofs.length; at += forksPerMessageMax) {
-      const some = proofs.slice(at, at + forksPerMessageMax)
+    for (const some of batches(proofs, forksPerMessageMax)) {
       if (!this.#parts.budget.take(to, some.length * PROOF_BYTES)) return
       const forks = some.map((proof) => ({ life: replica.key, proof }))
       this.#context.send(to, { kind: 'forks', forks }, 'repair')

@@ -67,7 +67,7 @@ export class SignedHistories implements Histories {
     const rest = documentParts(parts)
     for (const proof of parts.map(decodeProof)) if (proof !== undefined) this.#keep(proof)
     for (const part of rest) {
-      const change = openedChange(part)
+      const change = part[0] === KIND_CHANGE ? openChange(part) : undefined
       if (change !== undefined) this.log.append(change)
       const isSigned = change?.header.signature?.length === claimBytes
       this.isPrivate ||= change === undefined || !(isSigned || this.#isOfFork(change))
@@ -260,8 +260,4 @@ export class SignedHistories implements Histories {
 
 function proofOf(actor: ActorId, one: Claim, other: Claim): ForkFinding {
   return { type: 'proof', proof: { actor, claims: [one, other] } }
-}
-
-function openedChange(part: Uint8Array): Change | undefined {
-  return part[0] === KIND_CHANGE ? openChange(part) : undefined
 }

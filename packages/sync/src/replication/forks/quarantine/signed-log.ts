@@ -28,11 +28,6 @@ export class SignedLog {
     pushTo(this.#byActor, entry.actor, entry)
   }
 
-  /** Returns an actor's last counter, or 0 if it has no changes. */
-  last(actor: ActorId): number {
-    return this.head(actor)?.last ?? 0
-  }
-
   head(actor: ActorId): LogEntry | undefined {
     return this.#byActor.get(actor)?.at(-1)
   }

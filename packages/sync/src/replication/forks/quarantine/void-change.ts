@@ -5,7 +5,7 @@
  *
  * It is an unsigned format 1 change with time 0, no dependencies and no fields.
  */
-import { type ActorId, KIND_CHANGE, limits, Writer } from '@joinery/core'
+import { type ActorId, type ChangeHeader, KIND_CHANGE, limits, Writer } from '@joinery/core'
 import { writeUint32 } from '@joinery/core/internal'
 
 /** @param check the chain check of the change that precedes `first`, or 0 if there is none. */
@@ -30,14 +30,6 @@ export function voidChange(incarnation: string, actor: ActorId, first: number, c
 }
 
 /** Returns whether a stored change is void. Only void changes are unsigned and end at the maximum counter. */
-export function isVoid({
-  first,
-  length,
-  signature,
-}: {
-  first: number
-  length: number
-  signature?: Uint8Array
-}): boolean {
+export function isVoid({ first, length, signature }: ChangeHeader): boolean {
   return first + length - 1 === limits.dotCounterMax && signature === undefined
 }
