@@ -2,7 +2,7 @@
  * Runs a real, disposable PostgreSQL server for tests, on a free loopback port and in a temporary directory. It shares
  * nothing with any other PostgreSQL server on the machine.
  */
-import { type ChildProcess, spawn } from 'node:child_process'
+import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { chownSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -109,14 +109,7 @@ function findBinaries(): string {
   )
 }
 
-interface RunAs {
-  readonly cwd: string
-  readonly uid?: number
-  readonly gid?: number
-  readonly env?: NodeJS.ProcessEnv
-}
-
-async function finished(file: string, args: readonly string[], as: RunAs): Promise<void> {
+async function finished(file: string, args: readonly string[], as: SpawnOptions): Promise<void> {
   const child = spawn(file, args, { ...as, stdio: ['ignore', 'ignore', 'pipe'] })
   let said = ''
   child.stderr.on('data', (chunk) => {

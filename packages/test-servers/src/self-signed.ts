@@ -1,5 +1,5 @@
 /** Creates a self-signed certificate. The DER is encoded manually, because Node has no API to create one. */
-import { generateKeyPairSync, sign } from 'node:crypto'
+import { generateKeyPairSync, sign, X509Certificate } from 'node:crypto'
 
 function der(tag: number, ...parts: Uint8Array[]): Buffer {
   const content = Buffer.concat(parts)
@@ -40,12 +40,8 @@ export function selfSigned(host = 'localhost'): { readonly cert: string; readonl
   )
   const signature = sign('sha256', certificate, privateKey)
   const signed = sequence(certificate, ECDSA_WITH_SHA256, der(0x03, Buffer.of(0), signature))
-  const lines = signed
-    .toString('base64')
-    .match(/.{1,64}/g)!
-    .join('\n')
   return {
-    cert: `-----BEGIN CERTIFICATE-----\n${lines}\n-----END CERTIFICATE-----\n`,
+    cert: new X509Certificate(signed).toString(),
     key: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
   }
 }

@@ -2,7 +2,7 @@
  * A minimal self-signed certificate: TLS requires one, but nodes identify each other only by key. It is derived
  * deterministically from the key and never expires.
  */
-import { createPublicKey, type KeyObject, sign } from 'node:crypto'
+import { createPublicKey, type KeyObject, sign, X509Certificate } from 'node:crypto'
 import { der, derTag, derText } from './der.ts'
 
 /** The Ed25519 OID (RFC 8410), used without parameters for both the key and the signature algorithm. */
@@ -14,7 +14,6 @@ const SERIAL = Uint8Array.of(1)
 /** The `notAfter` value for a certificate that never expires (RFC 5280 section 4.1.2.5). */
 const WITHOUT_END = '99991231235959Z'
 const BEGINNING = '200101000000Z'
-const LINE = 64
 
 /** Creates a self-signed certificate for an Ed25519 key, in PEM format. */
 export function selfSignedCertificate(privateKey: KeyObject): string {
@@ -28,11 +27,5 @@ export function selfSignedCertificate(privateKey: KeyObject): string {
   const body = der(sequence, version, der(integer, SERIAL), algorithm, name, validity, name, publicKey)
   // A DER bit string starts with the number of unused bits in its last byte.
   const signature = der(bitString, Uint8Array.of(0), sign(null, body, privateKey))
-  return pem(der(sequence, body, algorithm, signature))
-}
-
-function pem(bytes: Uint8Array): string {
-  const text = Buffer.from(bytes).toString('base64')
-  const lines = text.match(new RegExp(`.{1,${LINE}}`, 'g')) ?? []
-  return ['-----BEGIN CERTIFICATE-----', ...lines, '-----END CERTIFICATE-----', ''].join('\n')
+  return new X509Certificate(der(sequence, body, algorithm, signature)).toString()
 }

@@ -39,7 +39,7 @@ export function decodeHello(bytes: Uint8Array): Hello {
       throw new TransportError('TRANSPORT_VERSION', `the peer uses unsupported protocol version ${version}`)
     return {
       cluster: reader.string(clusterNameBytesMax),
-      node: nonEmpty(reader, reader.string(nodeNameBytesMax)),
+      node: reader.string(nodeNameBytesMax) || reader.invalid('empty node name'),
       region: reader.string(nodeNameBytesMax),
       address: reader.string(addressBytesMax),
       instance: reader.view(instanceBytes).slice(),
@@ -91,10 +91,6 @@ const sayable: readonly Bye['code'][] = [
   'TRANSPORT_STALLED',
 ]
 const known: ReadonlySet<string> = new Set(sayable)
-
-function nonEmpty(reader: Reader, text: string): string {
-  return text === '' ? reader.invalid('empty node name') : text
-}
 
 function decoding<T>(bytes: Uint8Array, decode: (reader: Reader) => T): T {
   const reader = new Reader(bytes)

@@ -80,7 +80,7 @@ class SecureTransport implements NodeTransport, ConnectionContext {
       limits: this.limits,
       random: (bound) => randomBelow(bound, options.randomBytes),
       connect: (address) => this.#dial(address),
-      isLinked: (node) => this.#links.of(node) !== undefined,
+      isLinked: (node) => this.reaches(node),
     })
   }
 
@@ -153,11 +153,9 @@ class SecureTransport implements NodeTransport, ConnectionContext {
   }
 
   async close(): Promise<void> {
-    if (this.#state !== 'open') {
-      this.#state = 'closed'
-      return
-    }
+    const wasOpen = this.#state === 'open'
     this.#state = 'closed'
+    if (!wasOpen) return
     this.#stopTending()
     this.#dials.close()
     const open = [...this.#links.all(), ...this.#handshakes.all()]
