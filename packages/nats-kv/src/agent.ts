@@ -193,7 +193,7 @@ class RunningAgent implements Agent {
       take: (operation) => replica.operation(operation),
       stored: () => this.#metas.stored(),
       // Skip the relay if links between NATS servers have already delivered the operation to the other sites.
-      relay: async ({ operation }) => {
+      relay: async (operation) => {
         if (!log.reach.others) await log.publishToOwn(operation, 0)
       },
       fetchBatch,

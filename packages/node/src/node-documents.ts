@@ -19,13 +19,13 @@ export class NodeDocuments {
 
   /** The incarnation to edit: the current one, or a new one. */
   toEdit(document: string): IncarnationKey {
-    return this.#undeleted(document, () => this.incarnations.toWrite(document))
+    return this.#undeleted(() => this.incarnations.toWrite(document))
   }
 
   /** Throws `NODE_DOCUMENT_MISSING`. */
   existing(document: string): IncarnationKey {
     checkDocumentName(document)
-    const incarnation = this.#undeleted(document, () => this.incarnations.current(document))
+    const incarnation = this.#undeleted(() => this.incarnations.current(document))
     if (incarnation === undefined) {
       throw new NodeError('NODE_DOCUMENT_MISSING', `there is no document ${JSON.stringify(document)} on this node`)
     }
@@ -33,11 +33,11 @@ export class NodeDocuments {
   }
 
   /** Calls `find`, skipping incarnations that a peer has deleted but whose tombstone is not stored yet. */
-  #undeleted<K extends IncarnationKey | undefined>(document: string, find: () => K): K {
+  #undeleted<K extends IncarnationKey | undefined>(find: () => K): K {
     const incarnation = find()
     if (incarnation === undefined || this.#engine()?.stateOf(incarnation) !== 'ended') return incarnation
     this.incarnations.add(incarnation, true)
-    return this.#undeleted(document, find)
+    return this.#undeleted(find)
   }
 
   /** Opens a document for the engine. */

@@ -15,6 +15,7 @@ interface TicketWaiter extends Waiting<readonly ChangeHeader[]> {
 }
 
 type Replicated = Extract<Output, { type: 'replicated' }>
+type OutcomeLimits = Pick<NodeLimits, 'replicationWaitersMax' | 'replicationMsMax'>
 
 interface ReplicationWaiter extends Waiting<void> {
   readonly incarnation: IncarnationKey
@@ -24,21 +25,14 @@ interface ReplicationWaiter extends Waiting<void> {
 
 export class Outcomes {
   readonly #scheduler: Pick<Scheduler, 'after'>
-  readonly #limits: Pick<NodeLimits, 'replicationWaitersMax' | 'replicationMsMax'>
+  readonly #limits: OutcomeLimits
   readonly #byTicket = new Map<number, TicketWaiter>()
   readonly #replications = new Set<ReplicationWaiter>()
   #lastTicket = 0
 
-  constructor(
-    scheduler: Pick<Scheduler, 'after'>,
-    limits: Pick<NodeLimits, 'replicationWaitersMax' | 'replicationMsMax'>,
-  ) {
+  constructor(scheduler: Pick<Scheduler, 'after'>, limits: OutcomeLimits) {
     this.#scheduler = scheduler
     this.#limits = limits
-  }
-
-  get waiting(): number {
-    return this.#byTicket.size
   }
 
   /** Returns a new request id (`ticket`) and a promise for the request's result. */
@@ -96,11 +90,7 @@ export class Outcomes {
 
   /** Rejects pending writes. Pending reads are not affected. */
   refuseWrites(error: Error): void {
-    for (const [ticket, { reject, isWrite }] of this.#byTicket) {
-      if (!isWrite) continue
-      reject(error)
-      this.#byTicket.delete(ticket)
-    }
+    for (const [ticket, { isWrite }] of this.#byTicket) if (isWrite) this.refused(ticket, error)
   }
 
   /** Rejects all pending reads and writes. */

@@ -1,5 +1,6 @@
 /** Signs changes and checks signatures with SHA-256 and Ed25519, using the keys that nodes connect with. */
 import { createHash, createPublicKey, type KeyObject, sign, verify } from 'node:crypto'
+import { pushTo } from '@joinery/core/internal'
 import { isSignedSummary, type Signing, type StoredIncarnation } from '@joinery/sync/replication'
 import type { AllowList, NodeIdentity, NodePublicKey } from '@joinery/transport/nodes'
 import { NodeError } from './errors.ts'
@@ -44,7 +45,7 @@ class SignerKeys {
     if (list !== this.#list) {
       this.#list = list
       this.#byNode = new Map()
-      for (const [key, name] of list) this.#byNode.set(name, [...(this.#byNode.get(name) ?? []), keyObject(key)])
+      for (const [key, name] of list) pushTo(this.#byNode, name, keyObject(key))
     }
     return this.#byNode.get(node) ?? []
   }

@@ -6,7 +6,7 @@ import { readCursor, writeCursor } from './cursor.ts'
 import { comparePlaces, type EntryFields, type EntryPlace, fieldOf } from './entry.ts'
 import type { Expression } from './expression.ts'
 import { type IndexKey, keysOf } from './index-key.ts'
-import { type QueryLimits, queryLimits } from './limits.ts'
+import { queryLimits } from './limits.ts'
 import { matches } from './matches.ts'
 import { compareIds } from './natural-order.ts'
 import { expressionOf, type Where } from './where.ts'
@@ -41,7 +41,6 @@ export class LiveQuery<Fields extends object = EntryFields> {
   readonly #field: string
   readonly #isDescending: boolean
   readonly #collation: Collation | undefined
-  readonly #limits: QueryLimits
   readonly #matches = new Map<string, Match>()
   #sorted: Match[] = []
   /** Pending additions to and removals from `#sorted`. */
@@ -51,8 +50,7 @@ export class LiveQuery<Fields extends object = EntryFields> {
 
   /** Throws `QUERY_INVALID`. */
   constructor({ where, sort = 'id', locale, limit = Number.POSITIVE_INFINITY }: LiveQueryOptions<Fields> = {}) {
-    this.#limits = queryLimits
-    this.#expression = expressionOf(where, this.#limits)
+    this.#expression = expressionOf(where, queryLimits)
     this.#isDescending = sort.startsWith('-')
     this.#field = this.#isDescending ? sort.slice(1) : sort
     this.#collation = locale === undefined ? undefined : new Collation(locale)
@@ -99,7 +97,7 @@ export class LiveQuery<Fields extends object = EntryFields> {
   set(id: string, fields: Fields): boolean {
     const hasMatched = this.delete(id)
     const item = { id, fields: fields as EntryFields }
-    if (this.#expression !== undefined && !matches(this.#expression, item, this.#limits)) return hasMatched
+    if (this.#expression !== undefined && !matches(this.#expression, item, queryLimits)) return hasMatched
     const match = { item, key: this.#keyOf(item), id, table: '' }
     this.#matches.set(id, match)
     this.#added.add(match)

@@ -122,10 +122,6 @@ export class OrderedIndex {
     }
   }
 
-  get size(): number {
-    return this.#blocks.reduce((sum, { keys }) => sum + keys.length, 0)
-  }
-
   /** Returns the block and offset of the first pair for which `isLess` is false. */
   #find(isLess: (key: IndexKey, entry: number) => boolean): [number, number] {
     // Find the last block whose first pair satisfies `isLess`. The target is in that block or starts the next one.

@@ -64,10 +64,6 @@ function append(postings: Postings, entry: number): void {
 }
 
 function addAll(found: number | Postings | undefined, into: Bitset): void {
-  if (found === undefined) return
-  if (typeof found === 'number') {
-    into.add(found)
-    return
-  }
-  into.addAll(found.entries, found.length)
+  if (typeof found === 'number') into.add(found)
+  else if (found !== undefined) into.addAll(found.entries, found.length)
 }

@@ -7,7 +7,7 @@ import type { CatalogLimits } from '../limits.ts'
 import { mapErrors } from '../map-errors.ts'
 import { documentOf } from '../model/shards.ts'
 import type { ShardDocuments } from '../shard-documents.ts'
-import { type AdmittedDelta, admitDelta, timeMaxMicros } from './admit.ts'
+import { type AdmissionOptions, type AdmittedDelta, admitDelta, timeMaxMicros } from './admit.ts'
 
 export interface Applied {
   /** The number of deltas that changed the catalog and are durable. */
@@ -67,7 +67,7 @@ export class DeltaApplier {
     return { applied: counts.applied, stale: counts.stale, waiting }
   }
 
-  #admit(delta: unknown, at: number, options: Parameters<typeof admitDelta>[1]): AdmittedDelta {
+  #admit(delta: unknown, at: number, options: AdmissionOptions): AdmittedDelta {
     try {
       return admitDelta(delta, options)
     } catch (error) {

@@ -114,18 +114,14 @@ interface ConsumersOptions {
 }
 
 export class Consumers {
-  readonly #store: ConsumersOptions['store']
-  readonly #randomBytes: ConsumersOptions['randomBytes']
-  readonly #limits: ConsumerLimits
+  readonly #options: ConsumersOptions
   /** Consumers by name, ordered from least to most recently active. */
   readonly #byName = new Map<string, Consumer>()
   /** True if no stale acknowledgement can arrive, in which case versions can start at 1. */
   #isNew: boolean
 
-  private constructor({ store, randomBytes, limits }: ConsumersOptions, isNew: boolean) {
-    this.#store = store
-    this.#randomBytes = randomBytes
-    this.#limits = limits
+  private constructor(options: ConsumersOptions, isNew: boolean) {
+    this.#options = options
     this.#isNew = isNew
   }
 
@@ -140,9 +136,10 @@ export class Consumers {
   }
 
   #create(acknowledged: ChangeSet): Consumer {
-    if (this.#isNew) return new Consumer(acknowledged, 0, this.#limits)
-    const random = Buffer.from(this.#randomBytes(FIRST_VERSION_BYTES))
-    return new Consumer(acknowledged, random.readUIntBE(0, FIRST_VERSION_BYTES), this.#limits)
+    const { randomBytes, limits } = this.#options
+    if (this.#isNew) return new Consumer(acknowledged, 0, limits)
+    const random = Buffer.from(randomBytes(FIRST_VERSION_BYTES))
+    return new Consumer(acknowledged, random.readUIntBE(0, FIRST_VERSION_BYTES), limits)
   }
 
   get count(): number {
@@ -155,7 +152,7 @@ export class Consumers {
     this.#byName.delete(name)
     this.#byName.set(name, consumer)
     const [oldest] = this.#byName.keys()
-    if (this.#byName.size > this.#limits.consumersMax && oldest !== undefined) this.#forget(oldest)
+    if (this.#byName.size > this.#options.limits.consumersMax && oldest !== undefined) this.#forget(oldest)
     return consumer
   }
 
@@ -163,7 +160,7 @@ export class Consumers {
   #forget(name: string): void {
     this.#byName.delete(name)
     this.#isNew = false
-    this.#store.setValue(PREFIX + name, undefined).catch(() => {
+    this.#options.store.setValue(PREFIX + name, undefined).catch(() => {
       // Ignore the error: after a restart, the consumer is reloaded and evicted again if the limit is exceeded.
     })
   }
@@ -172,7 +169,7 @@ export class Consumers {
   async clear(name: string, clearing: Clearing): Promise<number> {
     const consumer = this.obtain(name)
     const count = consumer.clear(clearing)
-    if (count > 0) await this.#store.setValue(PREFIX + name, JSON.stringify(consumer.acknowledged))
+    if (count > 0) await this.#options.store.setValue(PREFIX + name, JSON.stringify(consumer.acknowledged))
     return count
   }
 }

@@ -83,7 +83,7 @@ export function deltasOf(change: CatalogChange): (OrSetDelta | LwwDelta)[] {
 
 function clockOf({ actor, first, length, deps }: ChangeHeader): Record<string, number> {
   const clock = [...deps.map((dep): [string, number] => [dep.actor, dep.counter]), [actor, first + length - 1]] as const
-  return Object.fromEntries([...clock].sort(([a], [b]) => (a < b ? -1 : 1)))
+  return Object.fromEntries(clock.toSorted(([a], [b]) => (a < b ? -1 : 1)))
 }
 
 function tagsOf(additions: readonly RowEffect[]): OrSetDelta['tags'] {

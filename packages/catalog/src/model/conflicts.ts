@@ -1,5 +1,6 @@
 /** Pages through the entries that have concurrent writes, reading only as many shards as each page needs. */
 import type { SchemaDoc } from '@joinery/core'
+import { pushTo } from '@joinery/core/internal'
 import { readCursor, writeCursor } from '../query/cursor.ts'
 import { type ExplainedField, explainFields } from './explain.ts'
 import { compareNames, type EntryKey, kinds } from './kinds.ts'
@@ -84,7 +85,7 @@ export function contestedIn(doc: SchemaDoc): Contested[] {
       const row = parseRow(kind, key)
       // Concurrent additions of an entry do not conflict.
       if (row === undefined || row.field === '') continue
-      byId.set(row.id, [...(byId.get(row.id) ?? []), row.field])
+      pushTo(byId, row.id, row.field)
     }
     for (const [id, fields] of byId) found.push({ key: { kind, id }, fields: fields.sort() })
   }

@@ -54,7 +54,7 @@ const fieldsSpec = orMap()
 export class Records {
   readonly #options: RecordsOptions
   /** Records keyed by document, then by id. */
-  readonly #rows = new Map<string, Map<string, Record<string, JsonValue>>>()
+  readonly #rows = new Map<string, Rows>()
   /** Conflicts keyed by `FIELD:ID`. */
   readonly #conflicts = new Map<string, Conflict>()
   #ids: string[] | undefined

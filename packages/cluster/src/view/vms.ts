@@ -1,6 +1,7 @@
 /** Reads virtual machines, joining their own fields with the assigned node and that node's region. */
 import { firstWhere } from '@joinery/core/internal'
 import { compareIds } from '@joinery/http'
+import { vmNumbers, vmTexts } from '../inventory/records.ts'
 import type { ClusterLimits } from '../limits.ts'
 import { metadataName } from '../model/field-keys.ts'
 import type { Vm, VmFilter, VmPage } from '../model/types.ts'
@@ -13,15 +14,7 @@ export interface VmSources {
   readonly nodeRecords: Records
 }
 
-const vmFields: ReadonlySet<string> = new Set([
-  'status',
-  'cpuCores',
-  'memoryMb',
-  'diskGb',
-  'ipAddress',
-  'createdAt',
-  'updatedAt',
-])
+const vmFields: ReadonlySet<string> = new Set([...vmTexts, ...vmNumbers, 'createdAt', 'updatedAt'])
 
 /** Returns whether this is a known VM field. Unknown fields from later releases are kept but hidden. */
 export function isVmField(field: string): boolean {

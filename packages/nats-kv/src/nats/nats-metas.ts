@@ -22,23 +22,19 @@ export class NatsMetas implements MetaStore {
     this.#site = site
   }
 
-  set(key: string, meta: Meta): void {
-    this.#add(key, meta)
+  set(key: string, meta: Meta | undefined): void {
+    this.#waiting.set(key, meta)
+    this.#next ??= this.#soon()
   }
 
   /** Removes the stamp of a key. */
   forget(key: string): void {
-    this.#add(key, undefined)
+    this.set(key, undefined)
   }
 
   /** Resolves once all pending stamps are stored. */
   stored(): Promise<void> {
     return this.#next ?? this.#current
-  }
-
-  #add(key: string, meta: Meta | undefined): void {
-    this.#waiting.set(key, meta)
-    this.#next ??= this.#soon()
   }
 
   async #soon(): Promise<void> {

@@ -33,7 +33,8 @@ export interface Reach {
 export class NatsOperationLog implements OperationLog {
   readonly #site: Site
   readonly #subjects: LogSubjects
-  #notPublished = 0
+  /** The number of writes that were not published because the value is too large or the key is unsupported. */
+  notPublished = 0
   #published = 0
   /** Assumes that third-party programs exist until discovery shows otherwise. */
   reach: Reach = { others: false, foreign: true }
@@ -90,11 +91,6 @@ export class NatsOperationLog implements OperationLog {
     return { published: this.#published, acknowledged: this.#site.publisher.acknowledged }
   }
 
-  /** The number of writes that were not published because the value is too large or the key is unsupported. */
-  get notPublished(): number {
-    return this.#notPublished
-  }
-
   /** Encodes an operation as a message. Returns undefined if the operation cannot be published. */
   #encode(operation: Operation, revision: number): OperationMessage | undefined {
     const { bucket, limits } = this.#site
@@ -109,7 +105,7 @@ export class NatsOperationLog implements OperationLog {
     const message = this.#encode(operation, revision)
     if (message !== undefined) return message
     const { key, value } = operation
-    this.#notPublished += 1
+    this.notPublished += 1
     this.#site.logger.error(
       { key: key.slice(0, KEY_SHOWN), bytes: value?.length, bytesMax: this.#bytesMax() },
       'a write was not replicated: the value is too large, or the key is unsupported',

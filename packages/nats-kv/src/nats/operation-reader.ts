@@ -6,7 +6,7 @@ import type { Outcome } from '../merge/replica.ts'
 import { readAhead, requestOptions } from './consume-limits.ts'
 import { Gate } from './gate.ts'
 import { REVISION } from './names.ts'
-import { decodeOperation, type ReceivedOperation } from './operation-codec.ts'
+import { decodeOperation } from './operation-codec.ts'
 import type { OperationStream } from './operation-stream.ts'
 import type { Site } from './site.ts'
 
@@ -22,7 +22,7 @@ export interface OperationReaderOptions {
   /** Resolves once the stamps of all operations applied so far are stored. */
   readonly stored: () => Promise<void>
   /** Republishes a third-party operation on this site's subject, so that other sites can fetch it. */
-  readonly relay: (received: ReceivedOperation) => Promise<void>
+  readonly relay: (operation: Operation) => Promise<void>
   /** The maximum number of operations per pull request, and how long the request waits for them. */
   readonly fetchBatch: number
   readonly fetchWaitMs: number
@@ -120,7 +120,7 @@ export class OperationReader {
     const { source, relay } = this.#options
     const isForeign = header(REVISION) === ''
     if (isForeign && source.route === 'own-subjects' && message.subject === source.options.subject)
-      await relay(received)
+      await relay(received.operation)
     return taken
   }
 

@@ -57,26 +57,19 @@ async function restoreStamps(site: Site, replica: Replica, isSameBucket: boolean
       site.logger.warn({ key }, 'the stored timestamp of this key is invalid')
       continue
     }
-    const known = { stamp: { ts: meta.ts, node: meta.node_id }, deleted: meta.deleted }
     const named = message.headers?.get(REVISION) ?? ''
     if (named === '') {
-      replica.adopt(key, known, millisecondsOf(message))
+      replica.adopt(key, meta, millisecondsOf(message))
       continue
     }
     const revision = isSameBucket ? Number(named) || 0 : 0
-    replica.remember(key, { ...known, revision })
+    replica.remember(key, { ...meta, revision })
     past = later(past, { revision, rememberedMs: millisecondsOf(message) })
   }
   return past
 }
 
-interface MetaBody {
-  readonly ts: number
-  readonly node_id: string
-  readonly deleted: boolean
-}
-
-function parseMeta(text: string): MetaBody | undefined {
+function parseMeta(text: string): Omit<Meta, 'revision'> | undefined {
   try {
     const { ts, node_id: node, deleted = false } = JSON.parse(text) as Readonly<Record<string, unknown>>
     const isValid =
@@ -84,7 +77,7 @@ function parseMeta(text: string): MetaBody | undefined {
       (ts as number) <= natsKvLimits.clockTicksMax &&
       typeof node === 'string' &&
       typeof deleted === 'boolean'
-    return isValid ? { ts: ts as number, node_id: node, deleted } : undefined
+    return isValid ? { stamp: { ts: ts as number, node }, deleted } : undefined
   } catch {
     // Treat a parse error as an invalid stamp. The caller logs the key.
     return undefined

@@ -43,7 +43,6 @@ export class Peers {
     this.#options = options
     this.#presence = new PresenceTable(site, {
       own: () => this.#own(),
-      nowMs: () => performance.now(),
       onArrival: (peer, arrival) => this.#enqueue(() => this.#welcome(peer, arrival), peer),
       onNameTaken: options.onNameTaken,
     })

@@ -34,9 +34,8 @@ export type Arrival = 'new' | 'returned' | 'restarted'
 export interface PresenceOptions {
   readonly onArrival: (peer: Presence, arrival: Arrival) => void
   /** Called when this agent's node name is already in use by an agent that started earlier. */
-  readonly onNameTaken: (peer: Presence) => void
+  readonly onNameTaken: () => void
   readonly own: () => Presence
-  readonly nowMs: () => number
 }
 
 export class PresenceTable {
@@ -73,7 +72,7 @@ export class PresenceTable {
 
   #send(): void {
     const { connection, limits } = this.#site
-    const silent = this.#options.nowMs() - limits.absenceMs
+    const silent = performance.now() - limits.absenceMs
     for (const [node, peer] of this.#peers) {
       if (peer.isThere && peer.heardMs < silent) this.#peers.set(node, { ...peer, isThere: false })
     }
@@ -83,13 +82,13 @@ export class PresenceTable {
   #receive(presence: Presence | undefined): void {
     const own = this.#options.own()
     if (presence === undefined || presence.instance === own.instance) return
-    if (presence.node_id === own.node_id && isOlder(presence, own)) this.#options.onNameTaken(presence)
+    if (presence.node_id === own.node_id && isOlder(presence, own)) this.#options.onNameTaken()
     const before = this.#peers.get(presence.node_id)
     if (before === undefined && this.#peers.size === this.#site.limits.peersMax) return
     // Reply with a heartbeat, so that a newly started agent discovers this one immediately.
     if (before?.presence.instance !== presence.instance) this.#send()
     const isEqual = presence.sum === own.sum
-    this.#peers.set(presence.node_id, { presence, heardMs: this.#options.nowMs(), isThere: true, isEqual })
+    this.#peers.set(presence.node_id, { presence, heardMs: performance.now(), isThere: true, isEqual })
     if (before === undefined) this.#options.onArrival(presence, 'new')
     else if (before.presence.instance !== presence.instance) this.#options.onArrival(presence, 'restarted')
     else if (!before.isThere || before.presence.breaks !== presence.breaks)

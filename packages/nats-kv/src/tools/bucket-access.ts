@@ -61,12 +61,10 @@ async function* read(kv: KV): AsyncGenerator<KvWatchEntry | undefined> {
 
 function accessError(error: unknown, name: string): NatsKvError {
   if (error instanceof NatsKvError) return error
-  if (error instanceof JetStreamApiError && error.code === JetStreamApiCodes.StreamNotFound) return missing(name, error)
+  if (error instanceof JetStreamApiError && error.code === JetStreamApiCodes.StreamNotFound) {
+    return new NatsKvError('NATS_KV_BUCKET_MISSING', `the bucket ${name} does not exist`, { cause: error })
+  }
   return unreachable(error)
-}
-
-function missing(name: string, cause: unknown): NatsKvError {
-  return new NatsKvError('NATS_KV_BUCKET_MISSING', `the bucket ${name} does not exist`, { cause })
 }
 
 /** Writes concurrently, preserving the order per key. Returns the number of writes, or throws the first error. */

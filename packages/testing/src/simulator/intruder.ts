@@ -92,8 +92,7 @@ export class Intruder {
 
   /** Sends a random harmful message. */
   act(): void {
-    const { random, victims } = this.#options
-    this.#pick(this.#harms)(victims[random.below(victims.length)] as string)
+    this.#pick(this.#harms)(this.#pick(this.#options.victims))
   }
 
   #pick<T>(items: readonly T[]): T {
