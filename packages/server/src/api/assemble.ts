@@ -130,10 +130,12 @@ export function assemble(options: BaseServiceOptions, snapshotBuilder?: Snapshot
 }
 
 function compactorOf(context: ServiceContext, registry: DocumentRegistry, builder?: SnapshotBuilder): Compactor {
-  const { hooks, observer } = context
+  const { store, limits, nowMs, hooks, observer, onWarning } = context
   return new Compactor({
-    ...context,
     snapshotBuilder: builder,
+    store,
+    limits,
+    nowMs,
     keptVersions: { beforeCut: async (cut) => hooks.keptVersions?.beforeCut(cut) },
     hasLogReaders: (tenant) => hooks.followsLog(tenant),
     onDone(key, snapshot, keepAfter) {
@@ -142,6 +144,7 @@ function compactorOf(context: ServiceContext, registry: DocumentRegistry, builde
       void registry.locked(key, async () => registry.compacted(key, snapshot, keepAfter))
     },
     onFailed: () => observer?.compactionFailed(),
+    onWarning,
   })
 }
 

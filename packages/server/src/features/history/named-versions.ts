@@ -1,11 +1,12 @@
 /** Lists the kept versions of a document for a caller, and adds and deletes the named ones. */
 import { isUsableText } from '@joinery/http'
 import { type DocumentHead, StoreError } from '@joinery/sync'
-import type { ServiceParts } from '../../api/assemble.ts'
 import { checkVersion } from '../../api/earlier-version.ts'
-import { readStored } from '../../api/read-stored.ts'
+import { readStored, type StoredReading } from '../../api/read-stored.ts'
 import { documentAttributes, grantsOf, stateOf } from '../../documents/attributes.ts'
 import { excessError } from '../../documents/excess.ts'
+import type { Hooks } from '../../documents/hooks.ts'
+import type { Previews } from '../../documents/previews.ts'
 import { ServerError } from '../../errors.ts'
 import { denial } from '../../permissions/permission.ts'
 import { requireNone } from '../../permissions/require.ts'
@@ -18,10 +19,13 @@ import { isNamed, type Shelf, type Slot, type Slots, slotsOf } from './slots.ts'
 import { bytesOf, type Kept, type Named } from './thinning.ts'
 import type { DocumentVersions, KeptVersion, NameRequest, VersionRequest, VersionsAnswer } from './version-types.ts'
 
-export interface NamedVersionsOptions extends Omit<ServiceParts, 'limits'> {
+export interface NamedVersionsOptions extends StoredReading {
   readonly slots: Slots
   readonly keeper: Keeper
+  readonly previews: Previews
+  readonly hooks: Hooks
   readonly limits: HistoryLimits
+  readonly nowMs: () => number
 }
 
 const FULL = { title: 'The document has too many named versions', advice: 'Delete some of them first.' }

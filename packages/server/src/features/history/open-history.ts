@@ -11,7 +11,7 @@ import type { DocumentVersions } from './version-types.ts'
 export type KeptHistory = Attached<{ readonly versions: DocumentVersions }>
 
 export function openHistory(parts: ServiceParts, given: Partial<HistoryLimits> = {}): KeptHistory {
-  const { store, hooks, scheduler, nowMs, onWarning } = parts
+  const { store, loader, gate, permissions, previews, hooks, scheduler, nowMs, onWarning } = parts
   const limits = { ...historyLimits, ...given }
   const onResized = (tenant: string, bytes: number): void => {
     hooks.notify('afterResize', tenant, { documents: 0, bytes })
@@ -32,7 +32,9 @@ export function openHistory(parts: ServiceParts, given: Partial<HistoryLimits> =
   let cancel = scheduler.after(limits.versionSweepMs / 10, sweep)
   return {
     keptVersions: keeper,
-    api: { versions: new NamedVersions({ ...parts, slots, keeper, limits }) },
+    api: {
+      versions: new NamedVersions({ store, loader, gate, permissions, previews, hooks, slots, keeper, limits, nowMs }),
+    },
     stop: () => cancel(),
   }
 }
