@@ -40,6 +40,7 @@ export class Cluster {
   readonly limits: ClusterLimits
   readonly #options: ClusterOptions
   #running: RunningCluster | undefined
+  #starting: Promise<void> | undefined
 
   constructor(options: ClusterOptions) {
     checkId('node', options.nodeId, clusterLimits)
@@ -50,6 +51,13 @@ export class Cluster {
   /** Connects, loads the store and registers the node. Throws `TransportError`, `StoreError`, `NODE_STORE_SHARED`. */
   async start(): Promise<void> {
     if (this.#running !== undefined) return
+    this.#starting ??= this.#start().finally(() => {
+      this.#starting = undefined
+    })
+    await this.#starting
+  }
+
+  async #start(): Promise<void> {
     const { limits: _, ...options } = this.#options
     const node = await startNode({ ...options, node: options.nodeId, replication: replicationOf(options) })
     try {
@@ -62,6 +70,7 @@ export class Cluster {
 
   /** Stops the node. With `leave`, throws `NODE_NOT_HANDED_OVER` and keeps running if no peer has all its data. */
   async stop({ leave = false, force = false }: StopOptions = {}): Promise<void> {
+    if (this.#starting !== undefined) await Promise.allSettled([this.#starting])
     const running = this.#running
     if (leave && !force) await running?.node.handOver()
     this.#running = undefined

@@ -226,6 +226,13 @@ describe('virtual machines', () => {
 })
 
 describe('nodes', () => {
+  test('start once for overlapping calls, and can be stopped while they start', async () => {
+    const a = await testNetwork().start({ nodeId: 'a' })
+    await a.stop()
+    await Promise.all([a.start(), a.start(), a.stop()])
+    expect(await code(() => a.status())).toBe('CLUSTER_NOT_RUNNING')
+  })
+
   test('report their usage without writing to the log', async () => {
     const network = testNetwork()
     let cpu = 0.1

@@ -27,8 +27,7 @@ export class WatchedDocuments {
     listeners.add(listener)
     if (open !== undefined) this.#hear(document, open)
     return () => {
-      listeners.delete(listener)
-      if (listeners.size === 0) this.#listeners.delete(document)
+      if (listeners.delete(listener) && listeners.size === 0) this.#listeners.delete(document)
     }
   }
 
