@@ -148,7 +148,7 @@ async function itemOf(fields: Fields, lines: Lines): Promise<StoreItem> {
       return { type: 'value', ...hostValueOf(fields) }
     default:
       throw fields.damaged(
-        `${fields.kind === undefined ? '"kind" is missing' : `unexpected line kind ${JSON.stringify(fields.kind)}`}`,
+        fields.kind === undefined ? '"kind" is missing' : `unexpected line kind ${JSON.stringify(fields.kind)}`,
       )
   }
 }

@@ -3,15 +3,15 @@ import { DataError } from './errors.ts'
 import type { Line } from './lines.ts'
 
 export class Fields {
+  readonly number: number
   readonly #line: Line
-  readonly #number: number
   readonly #pieces: readonly string[]
   readonly #left: Set<string>
   #used = 0
 
   constructor(line: Line, number: number, pieces: readonly string[]) {
     this.#line = line
-    this.#number = number
+    this.number = number
     this.#pieces = pieces
     this.#left = new Set(Object.keys(line))
     this.#left.delete('sum')
@@ -20,10 +20,6 @@ export class Fields {
 
   get kind(): unknown {
     return this.#line.kind
-  }
-
-  get number(): number {
-    return this.#number
   }
 
   has(name: string): boolean {
@@ -76,8 +72,8 @@ export class Fields {
     if (this.#used !== this.#pieces.length) throw this.damaged('unexpected "part" lines before this record')
   }
 
-  damaged(rule: string, options: ErrorOptions = {}): DataError {
-    return new DataError('DATA_DAMAGED', rule, { ...options, line: this.#number })
+  damaged(rule: string): DataError {
+    return new DataError('DATA_DAMAGED', rule, { line: this.number })
   }
 
   #take(name: string): unknown {

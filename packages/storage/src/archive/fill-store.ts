@@ -13,7 +13,7 @@ import {
 } from '@joinery/sync'
 import { documentBytes } from '../common/stored-document.ts'
 import { DataError } from './errors.ts'
-import { Flow } from './flow.ts'
+import { runConcurrently } from './flow.ts'
 import { ContentHash, sameTotals, type Totals } from './hash.ts'
 import type { StoreItem } from './items.ts'
 import { type ArchiveLimits, archiveLimits } from './limits.ts'
@@ -49,14 +49,13 @@ export async function fillStore(
   { isResumed = false, onDocument, limits }: FillOptions = {},
 ): Promise<void> {
   const bounds = { ...archiveLimits, ...limits }
-  const flow = new Flow(bounds)
   let receipts: Receipt[] = []
   const storeReceipts = () => {
     const batch = receipts
     receipts = []
     return { bytes: 0, work: () => target.importReceipts(batch) }
   }
-  await flow.each(items, (item) => {
+  await runConcurrently(items, bounds, (item) => {
     switch (item.type) {
       case 'document': {
         const { document } = item

@@ -6,49 +6,38 @@ export interface Work {
   readonly work: () => Promise<void>
 }
 
-/** Runs tasks concurrently, limiting their number and memory use. Starts no new task after a failure. */
-export class Flow {
-  readonly #limits: Pick<ArchiveLimits, 'inFlightDocumentsMax' | 'inFlightBytesMax'>
-  readonly #running = new Set<Promise<void>>()
-  #bytes = 0
-  #failure: { readonly error: unknown } | undefined
-
-  constructor(limits: Pick<ArchiveLimits, 'inFlightDocumentsMax' | 'inFlightBytesMax'>) {
-    this.#limits = limits
-  }
-
-  /** Processes items concurrently. Waits for all started tasks before resolving or rejecting. */
-  async each<T>(items: AsyncIterable<T>, workOf: (item: T) => Work | undefined): Promise<void> {
-    try {
-      for await (const item of items) {
-        const work = workOf(item)
-        if (work) await this.#begin(work)
-      }
-    } finally {
-      await Promise.all(this.#running)
-    }
-    this.#throwFailure()
-  }
-
-  /** Starts a task as soon as the concurrency and memory limits allow. */
-  async #begin({ bytes, work }: Work): Promise<void> {
-    const { inFlightDocumentsMax, inFlightBytesMax } = this.#limits
-    const isFull = () => this.#running.size >= inFlightDocumentsMax || this.#bytes + bytes > inFlightBytesMax
-    while (this.#running.size > 0 && isFull()) await Promise.race(this.#running)
-    this.#throwFailure()
-    this.#bytes += bytes
+/**
+ * Runs the items' tasks concurrently, limiting their number and memory use. Starts no new task after a failure. Waits
+ * for all started tasks before resolving or rejecting.
+ */
+export async function runConcurrently<T>(
+  items: AsyncIterable<T>,
+  { inFlightDocumentsMax, inFlightBytesMax }: ArchiveLimits,
+  workOf: (item: T) => Work | undefined,
+): Promise<void> {
+  const running = new Set<Promise<unknown>>()
+  const failures: unknown[] = []
+  let usedBytes = 0
+  const isFull = (bytes: number) => running.size >= inFlightDocumentsMax || usedBytes + bytes > inFlightBytesMax
+  const begin = async ({ bytes, work }: Work): Promise<void> => {
+    while (running.size > 0 && isFull(bytes)) await Promise.race(running)
+    if (failures.length > 0) throw failures[0]
+    usedBytes += bytes
     const done = work()
-      .catch((error: unknown) => {
-        this.#failure ??= { error }
-      })
+      .catch((error: unknown) => failures.push(error))
       .finally(() => {
-        this.#bytes -= bytes
-        this.#running.delete(done)
+        usedBytes -= bytes
+        running.delete(done)
       })
-    this.#running.add(done)
+    running.add(done)
   }
-
-  #throwFailure(): void {
-    if (this.#failure) throw this.#failure.error
+  try {
+    for await (const item of items) {
+      const work = workOf(item)
+      if (work) await begin(work)
+    }
+  } finally {
+    await Promise.all(running)
   }
+  if (failures.length > 0) throw failures[0]
 }

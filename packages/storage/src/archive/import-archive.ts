@@ -6,7 +6,7 @@ import type { PieceListener } from './archived-files.ts'
 import { openArchive } from './decode-archive.ts'
 import { DataError } from './errors.ts'
 import type { HashListener } from './fill-store.ts'
-import { Flow } from './flow.ts'
+import { runConcurrently } from './flow.ts'
 import { documentHash, type Totals } from './hash.ts'
 import type { Scope, StoreItem } from './items.ts'
 import { type ArchiveLimits, archiveLimits } from './limits.ts'
@@ -92,7 +92,6 @@ export async function importArchive(options: ImportArchiveOptions): Promise<Impo
   if (found === 0) throw notFound()
   if (existing === 'refuse' && there.length > 0) throw exists(there)
   await options.onAccepted?.()
-  const flow = new Flow({ ...archiveLimits, ...limits })
   const counts = { imported: 0, skipped: 0 }
   const one = async (archived: StoredDocument): Promise<void> => {
     const document = guard?.prepare(archived) ?? archived
@@ -110,7 +109,7 @@ export async function importArchive(options: ImportArchiveOptions): Promise<Impo
     await importNew(to, document)
   }
   const archive = await openArchive(unpacked(open()), limits, onPiece)
-  await flow.each(stoppable(archive.items(), signal), (item) => {
+  await runConcurrently(stoppable(archive.items(), signal), { ...archiveLimits, ...limits }, (item) => {
     const document = documentIn(item, scope)
     return (
       document && { bytes: documentBytes(document), work: () => (isCompanion(document) ? companion : one)(document) }

@@ -82,10 +82,9 @@ const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 function objectOf(bytes: Uint8Array, number: number): Line {
   try {
-    const value: unknown = JSON.parse(utf8.decode(bytes))
-    if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Line
+    // A sealed line ends with a closing brace, so valid JSON can only be an object.
+    return JSON.parse(utf8.decode(bytes)) as Line
   } catch (cause) {
     throw new DataError('DATA_DAMAGED', 'the line is not valid JSON', { line: number, cause })
   }
-  throw new DataError('DATA_DAMAGED', 'the line is not a JSON object', { line: number })
 }

@@ -7,7 +7,7 @@ import { DataError } from './errors.ts'
 import { beginFilling, dropValues, fillStore, finishFilling, type HashListener, totalsOf } from './fill-store.ts'
 import type { Totals } from './hash.ts'
 import type { StoreItem } from './items.ts'
-import { type ArchiveLimits, archiveLimits } from './limits.ts'
+import type { ArchiveLimits } from './limits.ts'
 import { counter } from './progress.ts'
 import { interrupted, readStore } from './read-store.ts'
 import { unpacked } from './unpack.ts'
@@ -93,7 +93,7 @@ export async function checkArchive(
   open: OpenBytes,
   { onDocument, onItem, onPiece, signal, limits }: CheckOptions = {},
 ): Promise<{ readonly header: ArchiveHeader; readonly totals: Totals }> {
-  const archive = await openArchive(unpacked(open()), { ...archiveLimits, ...limits }, onPiece)
+  const archive = await openArchive(unpacked(open()), limits, onPiece)
   // Iterating to the end also verifies the items against the totals in the archive.
   const items = stoppable(archive.items(), signal)
   return { header: archive.header, totals: await totalsOf(onItem ? observed(items, onItem) : items, onDocument) }

@@ -73,7 +73,7 @@ export async function postgresFiles({ url, schema = 'joinery' }: PostgresFilesOp
   }
   let isPrepared = false
   const prepare = async (): Promise<void> => {
-    if (!isPrepared) await createSchema(run, schema)
+    if (!isPrepared) await createIfMissing(run, `CREATE SCHEMA "${schema}"`, () => hasSchema(run))
     isPrepared = true
   }
   let isCreated = false
@@ -82,7 +82,7 @@ export async function postgresFiles({ url, schema = 'joinery' }: PostgresFilesOp
     prepare,
     async write(name, bytes) {
       await prepare()
-      if (!isCreated) await createTable(run, schema)
+      if (!isCreated) await createIfMissing(run, CREATE, () => hasTable(run, schema))
       isCreated = true
       await run(
         `INSERT INTO file_pieces (name, bytes) VALUES ($1, $2)
@@ -122,23 +122,17 @@ async function hasTable(run: Query, schema: string): Promise<boolean> {
   throw new StoreError('STORE_IO', `the database has no schema "${schema}" that this user can access`)
 }
 
-async function createSchema(run: Query, schema: string): Promise<void> {
-  const exists = async (): Promise<boolean> => (await run<{ hasSchema: boolean }>(FIND, []))[0]?.hasSchema === true
-  if (await exists()) return
-  try {
-    await run(`CREATE SCHEMA "${schema}"`, [])
-  } catch (error) {
-    // Another server may have created the schema concurrently.
-    if (!(await exists())) throw error
-  }
+async function hasSchema(run: Query): Promise<boolean> {
+  const [found] = await run<{ hasSchema: boolean }>(FIND, [])
+  return found?.hasSchema === true
 }
 
-async function createTable(run: Query, schema: string): Promise<void> {
-  if (await hasTable(run, schema)) return
+async function createIfMissing(run: Query, statement: string, exists: () => Promise<boolean>): Promise<void> {
+  if (await exists()) return
   try {
-    await run(CREATE, [])
+    await run(statement, [])
   } catch (error) {
-    // Another server may have created the table concurrently.
-    if (!(await hasTable(run, schema))) throw error
+    // Another server may have created the schema or table concurrently.
+    if (!(await exists())) throw error
   }
 }

@@ -1,5 +1,6 @@
 import type { ClassicLevel } from 'classic-level'
 import { loadDriver } from '../common/driver.ts'
+import type { LevelLimits } from './limits.ts'
 
 /** A database with string keys, sorted by their UTF-8 bytes, and binary values. */
 export type Database = ClassicLevel<string, Uint8Array>
@@ -8,11 +9,7 @@ const driver = () => loadDriver('classic-level', () => import('classic-level'))
 
 export interface DatabaseOptions {
   readonly path: string
-  readonly limits: {
-    readonly writeBufferBytesMax: number
-    readonly cacheBytesMax: number
-    readonly openFilesMax: number
-  }
+  readonly limits: Pick<LevelLimits, 'writeBufferBytesMax' | 'cacheBytesMax' | 'openFilesMax'>
 }
 
 /** Throws LevelDB's lock error if any process has the directory open. Does not modify the data. */

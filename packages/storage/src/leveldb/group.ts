@@ -1,22 +1,16 @@
 import { StoreError } from '@joinery/sync'
 import type { Write } from '../common/adapter.ts'
 import type { DriveCache } from '../common/drive-cache.ts'
-import type { Established } from '../common/identity.ts'
 import { type Outcome, refused } from '../common/outcome.ts'
 import type { Presence } from '../common/presence.ts'
 import { Batch } from './batch.ts'
-import type { Database } from './database.ts'
 import { storeFailure } from './failure.ts'
 import { markKey } from './keys.ts'
+import type { OpenedStore } from './open.ts'
 import { encodeStore } from './records.ts'
-import type { TableGuard } from './table-guard.ts'
 import { LevelTransaction } from './transaction.ts'
 
-export interface GroupOptions {
-  readonly database: Database
-  readonly tables: TableGuard
-  readonly established: Established
-  readonly counters: { lastPosition: number }
+export interface GroupOptions extends Pick<OpenedStore, 'database' | 'tables' | 'established' | 'counters'> {
   readonly presence: Presence
   /** Set on macOS, where LevelDB's own flush does not empty the drive's cache. */
   readonly driveCache?: DriveCache | undefined

@@ -1,6 +1,7 @@
 /** Tracks which tables an open LevelDB database uses by reading its manifest as it grows. */
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { pushTo } from '@joinery/core/internal'
 import { BLOCK_BYTES, logRecords } from './files/log-file.ts'
 import { applyEdit, type TableFile } from './files/manifest.ts'
 import { readPart } from './files/read-part.ts'
@@ -65,9 +66,7 @@ function runsOf(tables: Iterable<TableFile>): Run[] {
   const runs = new Map<number, TableFile[]>()
   for (const table of tables) {
     const id = table.level === 0 ? -table.number : table.level
-    const run = runs.get(id) ?? []
-    runs.set(id, run)
-    run.push(table)
+    pushTo(runs, id, table)
   }
   return [...runs.values()].map((run) => run.sort((a, b) => (a.first < b.first || a.last < b.last ? -1 : 1)))
 }

@@ -4,7 +4,7 @@
  * another is released.
  */
 import type { Client, Pool } from 'pg'
-import { type Address, clientConfig, prepare } from './connect.ts'
+import { type Address, clientConfig, closeQuietly, prepare } from './connect.ts'
 import { stateOf } from './failure.ts'
 
 /** How long to wait for an additional connection when the pool already has one. */
@@ -40,9 +40,7 @@ export function connectionPool(address: Address, max: number): Pool {
 /** Abandons a connection and shrinks the pool. An exhausted pooler stalls queries instead of returning an error. */
 function giveUp(pool: Pool, client: Client): void {
   pool.options.max = Math.max(1, pool.totalCount - 1)
-  void client.end().catch(() => {
-    // Ignore errors while closing: the connection's pending query reports the failure.
-  })
+  void closeQuietly(client)
 }
 
 /** Whether a non-empty pool hit `too_many_connections`. If so, also caps the pool at its current size. */

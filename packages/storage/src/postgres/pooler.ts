@@ -1,6 +1,7 @@
 /** Detects connection poolers, such as PgBouncer, that run in a mode that the store cannot use. */
 import { StoreError } from '@joinery/sync'
 import type { Client } from 'pg'
+import { closeQuietly } from './connect.ts'
 import { stateOf } from './failure.ts'
 
 /** The number of probes. A single probe can miss connection sharing if the pooler is busy. */
@@ -24,9 +25,7 @@ export async function refuseTransactionPool(client: Client, another: () => Promi
     // In statement mode, the pooler rejects `BEGIN` with a SQL error.
     throw stateOf(error) === undefined ? error : refusal(error)
   } finally {
-    await second.end().catch(() => {
-      // The connection was only a probe.
-    })
+    await closeQuietly(second)
   }
 }
 

@@ -9,12 +9,7 @@ import { type EntryRow, entryOf, type HeadRow, headOf, type SnapshotRow } from '
 import { toBytes, toText } from '../common/text.ts'
 import { plainBytesSync } from '../common/zlib-codec.ts'
 
-interface Found {
-  readonly name: 'log' | 'snapshot'
-  readonly rows: readonly unknown[]
-}
-
-export function incarnationOf(tenant: Uint8Array, row: HeadRow, { name, rows }: Found): Uint8Array {
+export function incarnationOf(tenant: Uint8Array, row: HeadRow, name: 'log' | 'snapshot', rows: unknown[]): Uint8Array {
   const head = headOf(toText(tenant), row)
   if (head.checksum === undefined || head.checksum === headChecksum(head)) return row.incarnation
   for (const each of rows) {

@@ -270,21 +270,17 @@ function establishIdentity(
   if (row.fence_token.length === 0 && existsSync(options.fencePath)) {
     throw damaged(`all of its data was in ${file}-wal, which is missing or damaged`)
   }
-  const {
-    identity,
-    fence,
-    mark: current,
-  } = continueIdentity(options) ?? beginIdentity(options, remark(database, statements, options))
+  const established = continueIdentity(options) ?? beginIdentity(options, remark(database, statements, options))
   const { last_position: lastPosition, last_entry: lastEntry, last_document: lastDocument, indexed_to: indexedTo } = row
   const counters = {
-    transactions: current.transactions,
+    transactions: established.mark.transactions,
     lastPosition,
     lastEntry,
     lastDocument,
     indexedTo,
     unindexedBytes: 0,
   }
-  return { identity, fence, counters }
+  return { identity: established.identity, fence: established.fence, counters }
 }
 
 function remark(database: SqliteDatabase, { putValue }: Statements, options: IdentityOptions): StoreMark {

@@ -11,7 +11,7 @@ export function selectFrom({ statements, counters }: Pick<LogContext, 'statement
   const withIncarnation = (name: 'log' | 'snapshot', rows: unknown[], [tenant, id]: (Uint8Array | number)[]) => {
     if (rows.length === 0) return rows
     const head = statements.head.get(tenant!, id!) as HeadRow
-    const incarnation = incarnationOf(tenant as Uint8Array, head, { name, rows })
+    const incarnation = incarnationOf(tenant as Uint8Array, head, name, rows)
     Object.assign(rows[0] as object, { incarnation })
     return rows
   }
