@@ -15,7 +15,6 @@ export interface LoadGate {
 
 export function loadGate(limits: LoadLimits): LoadGate {
   let active = 0
-  let draining = false
   const leaving = new AbortController()
   // Disable the listener limit, because every stream and long poll listens to this signal.
   setMaxListeners(0, leaving.signal)
@@ -60,18 +59,15 @@ export function loadGate(limits: LoadLimits): LoadGate {
       return streams.used
     },
     get draining() {
-      return draining
+      return leaving.signal.aborted
     },
-    drain() {
-      draining = true
-      leaving.abort()
-    },
+    drain: () => leaving.abort(),
     leaving: leaving.signal,
     enter: visit,
     idle: () => (active === 0 ? Promise.resolve() : new Promise((resolve) => waiting.push(resolve))),
   }
   const middleware: MiddlewareHandler<HttpEnv> = async (_, next) => {
-    if (draining) throw new HttpError('SHUTTING_DOWN', 'the server is stopping and accepts no new requests')
+    if (load.draining) throw new HttpError('SHUTTING_DOWN', 'the server is stopping and accepts no new requests')
     if (active >= limits.requestsConcurrentMax) {
       throw new HttpError('OVERLOADED', `the server already has ${active} requests in progress`)
     }

@@ -82,8 +82,8 @@ export interface Bound {
 /** Starts listening and returns the bound address. Throws `START_ADDRESS_UNAVAILABLE`. */
 export async function listenOn(listener: Listener, address: ChosenAddress, tls: boolean): Promise<Bound> {
   const bound = await listen(listener, address)
-  const reachable = address.loopbackOnly || address.host !== undefined ? bound.address : '127.0.0.1'
-  const url = formatOrigin(tls ? 'https' : 'http', isWildcard(reachable) ? '127.0.0.1' : reachable, bound.port)
+  const reachable = isWildcard(bound.address) ? '127.0.0.1' : bound.address
+  const url = formatOrigin(tls ? 'https' : 'http', reachable, bound.port)
   return { host: bound.address, port: bound.port, url }
 }
 

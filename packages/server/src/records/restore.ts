@@ -30,6 +30,7 @@ import {
   markReinstated,
   placeOf,
   presentIndices,
+  pushTo,
   reassign,
   reinstate,
   reinstateList,
@@ -44,8 +45,7 @@ import { blocksOf, isRichText, mayBeRichText, richTextOf } from '../rich-text/st
 import { keepingSuggestionsWhole } from '../rich-text/whole-suggestions.ts'
 import { arrange } from './arrange.ts'
 import { contentKey } from './content-key.ts'
-import type { Origins } from './context.ts'
-import { refuse, type WriteContext } from './context.ts'
+import { type Origins, refuse, type WriteContext } from './context.ts'
 import { reinstateText, restoreText } from './restore-text.ts'
 import { specFor, typeOf } from './types.ts'
 import { clear, holds } from './write.ts'
@@ -243,9 +243,7 @@ function originsOf(target: Rga, source: Rga, origins: Origins): Origins {
   const taken = new Set(origins)
   const free = new Map<string, number[]>()
   for (let index = target.length - 1; index >= 0; index -= 1) {
-    if (taken.has(index)) continue
-    const key = keyOf(target, index)
-    if (!free.get(key)?.push(index)) free.set(key, [index])
+    if (!taken.has(index)) pushTo(free, keyOf(target, index), index)
   }
   return free.size === 0 ? origins : origins.map((from, wanted) => from ?? free.get(keyOf(source, wanted))?.pop())
 }

@@ -213,12 +213,9 @@ export class Shape {
     if (this.#declared !== undefined) return this.#declared === 'richtext'
     const structs = this.#sample.filter(({ type }) => type === 'record')
     if (structs.some((one) => one.isRichText)) return true
-    if (isContent(value) && structs.every((one) => one.mayBeRichText) && this.#migratedType === 'record') return true
-    return (
-      (isContent(value) || isStoredForm(value)) &&
-      structs.every((one) => one.mayBeRichText) &&
-      structs.some((one) => one.hasText)
-    )
+    if (!structs.every((one) => one.mayBeRichText)) return false
+    if (isContent(value) && this.#migratedType === 'record') return true
+    return (isContent(value) || isStoredForm(value)) && structs.some((one) => one.hasText)
   }
 }
 

@@ -3,7 +3,6 @@
  * copied into the documents' attributes, and every later commit keeps them up to date.
  */
 import { type DocumentKey, type Opened, type Principal, SessionRefusal } from '@joinery/sync'
-import type { ServiceLimits } from '../../documents/limits.ts'
 import { asSessionRefusal } from '../../documents/session-refusal.ts'
 import type { DocumentCollections, ListAnswer, ListRequest } from '../../session-documents.ts'
 import type { PolicyDoor } from '../../types.ts'
@@ -12,8 +11,7 @@ import { LiveList, type LiveListOptions } from './live-list.ts'
 
 export interface CollectionsOptions
   extends Omit<CollectionOptions, 'tenant' | 'prefix'>,
-    Pick<LiveListOptions, 'permissions' | 'gate' | 'scheduler' | 'sessionLimits' | 'presence'> {
-  readonly limits: ServiceLimits
+    Pick<LiveListOptions, 'permissions' | 'gate' | 'sessionLimits' | 'presence'> {
   /** Allocates the handle that identifies a list in protocol frames. */
   readonly newHandle: () => number
 }
