@@ -371,6 +371,13 @@ describe('a list of documents', () => {
     ])
   })
 
+  test('does not count the fields of an invalid query', async () => {
+    const at = await startPeople({ serviceLimits: { collectionFieldsMax: 2 } })
+    const list = async (query: string) => (await at.call('ben', 'GET', `lists?prefix=card/&${query}`)).json
+    expect(await list('fields=a,b&sort=a&locale=!')).toHaveProperty('code')
+    expect(await list('fields=c,d')).not.toHaveProperty('code')
+  })
+
   test.each([
     ['the tenant has more than 1 documents in card/', { directoryDocumentsMax: 1 }],
     ['the list has more than 1 documents', { listedDocumentsMax: 1 }],

@@ -84,10 +84,10 @@ export class Collection {
 
   /** Resolves to a query's complete result, which stays up to date until `leave`. Throws `SessionRefusal`. */
   async join(query: ListQuery): Promise<Joined> {
-    this.#include(Object.keys(query.fields))
     const { fields, where, sort, locale } = query
     const name = JSON.stringify([fields, where, sort, locale])
     const shared = this.#queries.get(name) ?? new SharedQuery(query)
+    this.#include(Object.keys(fields))
     this.#queries.set(name, shared)
     shared.holders += 1
     this.#cancelRest()
