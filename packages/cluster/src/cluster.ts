@@ -70,6 +70,7 @@ export class Cluster {
 
   /** Stops the node. With `leave`, throws `NODE_NOT_HANDED_OVER` and keeps running if no peer has all its data. */
   async stop({ leave = false, force = false }: StopOptions = {}): Promise<void> {
+    // biome-ignore lint/plugin: `start` reports a failure to its own caller.
     if (this.#starting !== undefined) await Promise.allSettled([this.#starting])
     const running = this.#running
     if (leave && !force) await running?.node.handOver()

@@ -227,8 +227,7 @@ describe('virtual machines', () => {
 
 describe('nodes', () => {
   test('start once for overlapping calls, and can be stopped while they start', async () => {
-    const a = await testNetwork().start({ nodeId: 'a' })
-    await a.stop()
+    const a = testNetwork().create({ nodeId: 'a' })
     await Promise.all([a.start(), a.start(), a.stop()])
     expect(await code(() => a.status())).toBe('CLUSTER_NOT_RUNNING')
   })

@@ -35,11 +35,11 @@ export function testNetwork() {
       const { digestKey } = clusterKeys('test')
       return await startNode({ node, region, store, transports, digestKey, wallMs: Date.now, scheduler, randomBytes })
     },
-    async start(options: TestClusterOptions): Promise<Cluster> {
+    create(options: TestClusterOptions): Cluster {
       const { nodeId, region = `region-${nodeId}` } = options
       const store = options.store ?? memoryStore()
       if (options.store === undefined) stores.push(store)
-      const cluster = createCluster({
+      return createCluster({
         region,
         digestKey: clusterKeys('test').digestKey,
         transports: [network.transport({ node: nodeId, region })],
@@ -49,6 +49,9 @@ export function testNetwork() {
         ...options,
         store,
       })
+    },
+    async start(options: TestClusterOptions): Promise<Cluster> {
+      const cluster = this.create(options)
       await cluster.start()
       running.push(cluster)
       return cluster

@@ -98,6 +98,7 @@ const EDIT_DESCRIPTION = `Applies operations to a document, all or none, and mer
 - Set a top-level register: {"path":["status"],"of":"lww","set":"done"}
 - Edit a top-level plain text: {"path":["title"],"of":"text","type":"insert","index":0,"text":"New "}, or "type":"delete"
   with "index" and "count"
+A register and a plain text both read as a string, and the wrong "of" creates a second field that can hide the first.
 Record fields take their types from other records. If none has the field, it becomes a plain value, unless you add
 "types", such as {"title":"text","notes":"richtext"}. The application ignores a field of the wrong type, so ask the user
 instead of guessing a type. The value of a rich text field is {"markdown":"..."}; prefer suggest_edits to change one.`
@@ -106,7 +107,7 @@ function addEditDocument(server: McpServer, api: HostApi): void {
   const inputSchema = z.strictObject({
     id,
     type: z.string().default('doc').describe('The type of the document'),
-    since: z.int().min(1).describe('The version that you last read'),
+    since: z.int().min(1).describe('The version that you read. Read again after each edit: never reuse it'),
     ops: z.array(z.looseObject({})).min(1),
   })
   const annotations = { destructiveHint: true, openWorldHint: false }
