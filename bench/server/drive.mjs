@@ -39,7 +39,7 @@ async function attempt(run, found, { progress, ...effort }) {
     progress('.')
   } catch (error) {
     run.failure = withoutPaths(error.message)
-    progress('!')
+    progress(`\n${run.subject.name} failed: ${run.failure}\n`)
   }
 }
 
