@@ -42,6 +42,8 @@ export async function startAt(place, node = 'node1', transports = [], early = fa
   return {
     catalog,
     async indexed() {
+      // Busy shards are not indexed, so silence during the fill does not mean that the indexes are complete.
+      writtenAtMs = performance.now()
       // The timers of a node do not keep the process running.
       while (performance.now() - writtenAtMs < INDEXED_MS) await delay(100)
     },
