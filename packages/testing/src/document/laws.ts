@@ -88,7 +88,7 @@ function closureOf(changes: readonly MadeChange[], some: readonly MadeChange[]):
   }
   for (const change of some) want(change.header.actor, lastOf(change))
   // One pass from newest to oldest suffices, because a change's dependencies are older than it.
-  for (const { header } of changes.toReversed()) {
+  for (const { header } of [...changes].reverse()) {
     if (header.first > (upTo.get(header.actor) ?? 0)) continue
     for (const dep of header.deps) want(dep.actor, dep.counter)
   }

@@ -74,9 +74,10 @@ function spliced(tree: Tree | undefined, index: number, count: number, value: Js
     if (index + count > text.length) throw new Error(`patch ${index}+${count} goes beyond text length ${text.length}`)
     return text.slice(0, index) + value + text.slice(index + count)
   }
-  const list = (tree ?? []) as Tree[]
+  const list = [...((tree ?? []) as Tree[])]
   if (index + count > list.length) throw new Error(`patch ${index}+${count} goes beyond list length ${list.length}`)
-  return list.toSpliced(index, count, ...(clone(value) as Tree[]))
+  list.splice(index, count, ...(clone(value) as Tree[]))
+  return list
 }
 
 function clone(json: JsonValue): Tree {

@@ -13,7 +13,6 @@ import {
   replicationLimits,
   type Signing,
 } from '@joinery/sync/replication'
-import { equalBytes } from '../assert.ts'
 import type { SimNode } from './sim-node.ts'
 import { brokenPromises, type SimOperation, type Workload } from './workload.ts'
 
@@ -110,7 +109,7 @@ export class Checkers {
       return kind === 'end' && state === 'acknowledged' && names.has(node) && !this.excused.has(node)
     })
     for (const node of nodes) {
-      if (isPromised && !node.disk.isEnded(shortLived))
+      if (isPromised && !node.hasEnded(shortLived))
         this.#fail(`deleted document ${shortLived.document} reappeared on ${node.name}`)
       if (!sameBytes(nodes[0]?.disk.parts(shortLived)[0], node.disk.parts(shortLived)[0]) && isPromised)
         this.#fail(`${node.name} and ${nodes[0]?.name} have different tombstones for ${shortLived.document}`)
@@ -203,7 +202,7 @@ function incarnationsOf(nodes: readonly SimNode[], document: string): Incarnatio
 
 /** Returns the forks known to a node. Skips deleted documents, because only their tombstones are kept. */
 function forksAt(node: SimNode): ReadonlySet<string> {
-  const forks = (node.engine?.forks() ?? []).filter(({ life: incarnation }) => !node.disk.isEnded(incarnation))
+  const forks = (node.engine?.forks() ?? []).filter(({ life: incarnation }) => !node.hasEnded(incarnation))
   return new Set(forks.map(forkName))
 }
 
@@ -219,7 +218,7 @@ function forkName({ life: incarnation, actor, from }: Fork): string {
 
 /** Whether a dot is on a node's disk. Falls back to loading the document, as the dot may be in a snapshot. */
 function hasStored(node: SimNode, incarnation: IncarnationKey, actor: ActorId, counter: number): boolean {
-  if (node.disk.isEnded(incarnation) || node.disk.reached(incarnation, actor) >= counter) return true
+  if (node.hasEnded(incarnation) || node.disk.reached(incarnation, actor) >= counter) return true
   // Also match renamed actors, because the dot may be on a branch that was renamed after a fork.
   const known = node.stored(incarnation)?.chain() ?? []
   return known.some((entry) => (entry.actor === actor || isRenamedFrom(entry.actor, actor)) && entry.counter >= counter)
@@ -227,5 +226,5 @@ function hasStored(node: SimNode, incarnation: IncarnationKey, actor: ActorId, c
 
 function sameBytes(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
   if (a === undefined || b === undefined) return a === b
-  return equalBytes(a, b)
+  return a.length === b.length && a.every((byte, i) => byte === b[i])
 }

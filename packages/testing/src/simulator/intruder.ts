@@ -92,7 +92,8 @@ export class Intruder {
 
   /** Sends a random harmful message. */
   act(): void {
-    this.#pick(this.#harms)(this.#pick(this.#options.victims))
+    const { random, victims } = this.#options
+    this.#pick(this.#harms)(victims[random.below(victims.length)] as string)
   }
 
   #pick<T>(items: readonly T[]): T {

@@ -104,10 +104,15 @@ export class SimNode {
     return actor === this.actorId || [...this.#actors.values()].includes(actor)
   }
 
+  /** Whether a document is deleted, according to the disk. */
+  hasEnded(incarnation: IncarnationKey): boolean {
+    return this.disk.isEnded(incarnation)
+  }
+
   /** Loads a document from the durable state on disk. Returns undefined if it does not exist or is unreadable. */
   stored(incarnation: IncarnationKey): Doc<SimFields> | undefined {
     const parts = documentParts(this.disk.parts(incarnation))
-    if (parts.length === 0 || this.disk.isEnded(incarnation)) return undefined
+    if (parts.length === 0 || this.hasEnded(incarnation)) return undefined
     const id = `reader~----------------` as ActorId
     try {
       return Doc.load(parts, { schema: simSchema, actor: this.#actor(id) })

@@ -6,7 +6,7 @@
  * - Liveness mode: only a majority recovers, and must still converge in bounded time.
  */
 import { type ActorId, actorId, replicaId } from '@joinery/core'
-import { MessageReader, type Output } from '@joinery/sync/replication'
+import { MessageReader } from '@joinery/sync/replication'
 import { type SeededRandom, seededRandom } from '../random.ts'
 import { Checkers, knowSameForks } from './checkers.ts'
 import { losses } from './faults.ts'
@@ -133,7 +133,7 @@ class Simulation {
     for (const number of numbers) this.#trace = (Math.imul(this.#trace ^ number, 0x0100_0193) + 0x9e37) >>> 0
   }
 
-  #observe(node: SimNode, output: Output): void {
+  #observe(node: SimNode, output: Parameters<SimNodeObserver>[1]): void {
     this.#checkers.observe(node, output, this.#byName)
     if (output.type === 'send' && this.#nodes.includes(node)) this.#sent += 1
     if (output.type === 'admitted') {
@@ -315,6 +315,8 @@ function knowEachOther(nodes: readonly SimNode[]): boolean {
     return nodes.every(({ name }) => up.has(name))
   })
 }
+
+type SimNodeObserver = ConstructorParameters<typeof SimNode>[0]['observe']
 
 /** Whether everything is durable and all nodes have the same digest. */
 function isQuiet(nodes: readonly SimNode[]): boolean {

@@ -28,7 +28,7 @@ const kinds: readonly OperationKind[] = ['add', 'add', 'add', 'remove', 'vote', 
 export class Workload {
   readonly operations: SimOperation[] = []
   readonly #random: SeededRandom
-  readonly incarnations: readonly IncarnationKey[]
+  readonly #incarnations: readonly IncarnationKey[]
   /** A document that is deleted during the run. */
   readonly shortLived: IncarnationKey = { document: 'short', incarnation: 'life-1' }
   /** The values in `shortLived` that a node had seen when it deleted the document. */
@@ -36,7 +36,7 @@ export class Workload {
 
   constructor(random: SeededRandom, documents: number) {
     this.#random = random
-    this.incarnations = Array.from({ length: documents }, (_, i) => ({ document: `doc-${i}`, incarnation: 'life-1' }))
+    this.#incarnations = Array.from({ length: documents }, (_, i) => ({ document: `doc-${i}`, incarnation: 'life-1' }))
   }
 
   /** Writes to the document that is going to be deleted. */
@@ -54,11 +54,15 @@ export class Workload {
     }
   }
 
+  get incarnations(): readonly IncarnationKey[] {
+    return this.#incarnations
+  }
+
   /** Performs a random operation at a node. */
   perform(node: SimNode): void {
     const random = this.#random
     const kind = kinds[random.below(kinds.length)] as OperationKind
-    this.#perform(node, kind, this.incarnations[random.below(this.incarnations.length)] as IncarnationKey)
+    this.#perform(node, kind, this.#incarnations[random.below(this.#incarnations.length)] as IncarnationKey)
   }
 
   #perform(node: SimNode, kind: OperationKind, incarnation: IncarnationKey): void {
