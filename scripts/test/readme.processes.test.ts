@@ -64,6 +64,13 @@ describe('the tour', () => {
 })
 
 describe('programs', () => {
+  const isSetup = (program: string) => program.startsWith('// connect.mjs\n')
+
+  beforeAll(() => {
+    const setup = codeBlocks('docs/guides/client.md', 'js').filter(isSetup).join('')
+    writeFileSync(join(directory, 'connect.mjs'), setup.replace('http://localhost:8080', url))
+  })
+
   test.each([
     'docs/guides/getting-started.md',
     'docs/guides/client.md',
@@ -72,14 +79,14 @@ describe('programs', () => {
     'docs/guides/modelling.md',
     'docs/guides/rich-text.md',
   ])('those of %s print what it says', async (page) => {
-    const programs = codeBlocks(page, 'js')
+    const programs = codeBlocks(page, 'js').filter((program) => !isSetup(program))
     const outputs = codeBlocks(page, 'text')
     expect(programs.length).toBeGreaterThan(0)
     expect(programs.length).toBe(outputs.length)
     for (const [i, program] of programs.entries()) {
       const file = join(directory, `program-${i}.mjs`)
       writeFileSync(file, program.replaceAll('http://localhost:8080', url))
-      const { stdout } = await run(process.execPath, [file], { cwd: root })
+      const { stdout } = await run(process.execPath, [file], { cwd: directory })
       expect(stdout.trim()).toBe((outputs[i] as string).trim())
     }
   })
