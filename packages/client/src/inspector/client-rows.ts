@@ -1,0 +1,54 @@
+/** The top-level rows: the client's connection and storage, and its documents. */
+import type { ClientError } from '@joinery/http-client/common'
+import type { ClientParts } from '../client/parts.ts'
+import type { Client } from '../client/types.ts'
+import type { OpenDoc } from '../document/types.ts'
+import { refusedRow, unsentRows } from './edit-rows.ts'
+import { type Row, type Rows, rowsOf } from './rows.ts'
+import { fieldRows, valueRow } from './value-rows.ts'
+
+export function clientRows({ status }: Client, { context, documents }: ClientParts): Rows {
+  const { tenant, nodeId, person } = context
+  const docs = [...documents.living].map(({ facade }) => facade)
+  // While a reopened document's previous handle is still closing, show only the new one.
+  const latest = [...new Map(docs.map((doc) => [doc.id, doc])).values()]
+  const children = (): Rows => rowsOf(latest, (doc) => ({ ...documentRow(doc), isOpen: latest.length === 1 }))
+  return [
+    {
+      name: 'Connection',
+      text: status.online ? 'online' : 'offline',
+      children: () => fieldRows({ tenant, nodeId, user: person }),
+    },
+    ...errorRows(status.lastError),
+    { name: 'Storage', text: status.storage.warning ?? (status.storage.durable ? 'durable' : 'in memory') },
+    { name: 'Documents', text: `${latest.length}`, isOpen: true, children },
+  ]
+}
+
+/** Returns a summary such as `offline, 2 unsent`. */
+export function statusText(connection: string, pending: number, refused: number): string {
+  return [connection, pending > 0 && `${pending} unsent`, refused > 0 && `${refused} refused`]
+    .filter(Boolean)
+    .join(', ')
+}
+
+function documentRow(doc: OpenDoc): Row {
+  const { connection, pending, refused, lastError } = doc.status
+  const { role, reason } = doc.access
+  const children = (): Rows => [
+    { name: 'Role', text: reason ? `${role} (${reason})` : role },
+    ...errorRows(lastError),
+    ...editRows('Refused edits', refused, () => rowsOf(doc.refused.list, refusedRow)),
+    doc.isReady ? { ...valueRow('Value', doc.root), isOpen: true } : { name: 'Value', text: 'not loaded' },
+    ...editRows('Unsent edits', pending, () => unsentRows(doc)),
+  ]
+  return { name: doc.id, text: statusText(connection, pending, refused), isError: lastError !== undefined, children }
+}
+
+function editRows(name: string, count: number, children: () => Rows): Row[] {
+  return count === 0 ? [] : [{ name, text: `${count}`, isOpen: true, children }]
+}
+
+function errorRows(error: ClientError | undefined): Row[] {
+  return error === undefined ? [] : [{ name: error.code, text: error.message, isError: true }]
+}
