@@ -20,9 +20,11 @@ import { type QueryItem, type QueryPage, type QueryRequest, runQuery } from './q
 import { type Entry, Table } from './query/table.ts'
 import { ShardDocuments } from './shard-documents.ts'
 
+/** Options of a catalog and of the node that replicates it. */
 export interface CatalogOptions extends NodeOptions {
   /** The metadata fields to index. Default: `indexedByDefault`. */
   readonly indexed?: readonly string[]
+  /** Overrides individual limits. The others keep their defaults. */
   readonly catalog?: Partial<CatalogLimits>
   /**
    * Resolve as soon as queries can be served, and load documents on demand. `explain`, `lastWrite`, `conflicts` and
@@ -31,6 +33,7 @@ export interface CatalogOptions extends NodeOptions {
   readonly early?: boolean
 }
 
+/** The metadata fields that are indexed unless `CatalogOptions.indexed` is set. */
 export const indexedByDefault: readonly string[] = ['status', 'name', 'size', 'created_at', 'updated_at', 'vm', 'pool']
 
 /** The result of a write. */
@@ -43,15 +46,21 @@ export interface Written extends EntryKey {
 
 /** Entries that have changed. */
 export interface CatalogNews {
+  /** The kind and id of each changed entry. */
   readonly entries: readonly EntryKey[]
+  /** `local` if this node made the change, `remote` if it was received. */
   readonly origin: 'local' | 'remote'
 }
 
+/** Counts and replication state, as returned by `Catalog.status`. */
 export interface CatalogStatus {
+  /** The number of entries of each kind. */
   readonly entries: Readonly<Record<Kind, number>>
+  /** The number of consumers whose position in the delta feed is tracked. */
   readonly consumers: number
   /** The number of deltas received since startup, by outcome. */
   readonly deltas: Readonly<Record<'applied' | 'stale' | 'waiting' | 'refused', number>>
+  /** The status of the underlying node. */
   readonly node: NodeStatus
 }
 
@@ -60,8 +69,11 @@ interface PageOptions {
   readonly cursor?: string | undefined
 }
 
+/** A searchable catalog of snapshots and images that is replicated, and writable, on every node. */
 export interface Catalog {
+  /** The node that replicates the catalog. Use it to join peers. */
   readonly node: JoineryNode
+  /** The limits in effect: the defaults, with any overrides applied. */
   readonly limits: CatalogLimits
   /**
    * Adds an entry, or updates the metadata of an existing one. Resolves when the change is durable. Throws
@@ -72,6 +84,7 @@ export interface Catalog {
   update(entry: EntryKey, metadata: unknown): Promise<Written>
   /** Removes an entry. Concurrent updates from other nodes survive. Throws `CATALOG_NOT_FOUND`. */
   remove(entry: EntryKey): Promise<Written>
+  /** Returns an entry with its metadata, or undefined if it does not exist. */
   get(entry: EntryKey): QueryItem | undefined
   /** Returns the winning and losing writes for each field. Throws `CATALOG_NOT_FOUND`. */
   explain(entry: EntryKey): Explanation
@@ -89,9 +102,11 @@ export interface Catalog {
   clear(consumer: string, clearing: Clearing): Promise<number>
   /** Calls the listener after each change. Returns an unsubscribe function. Listeners must not throw. */
   subscribe(listener: (news: CatalogNews) => void): () => void
+  /** Returns current counts and the node's replication state. */
   status(): CatalogStatus
   /** Returns the version hash of each non-empty shard. Equal hashes mean equal content. */
   versions(): Readonly<Record<string, string>>
+  /** Stops the catalog and its node. The store stays open. */
   stop(options?: StopOptions): Promise<void>
 }
 

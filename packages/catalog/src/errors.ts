@@ -56,9 +56,11 @@ const ownErrors = {
   },
 }
 
+/** The values of `CatalogError.code`. */
 export type CatalogErrorCode = HttpErrorCode | keyof typeof ownErrors
 
 export const catalogErrors: Readonly<Record<CatalogErrorCode, ErrorEntry>> = { ...httpErrors, ...ownErrors }
 
+/** The error that a catalog throws when it refuses a request. */
 export const CatalogError: RefusalClass<'CatalogError', CatalogErrorCode> = refusalClass('CatalogError', catalogErrors)
 export type CatalogError = InstanceType<typeof CatalogError>

@@ -38,6 +38,7 @@ const ownLimits = {
 /** The query limits combined with the catalog's own limits. */
 export const catalogLimits: typeof queryLimits & typeof ownLimits = { ...queryLimits, ...ownLimits }
 
+/** The catalog's limits. `catalogLimits` describes them and has the defaults. */
 export type CatalogLimits = { readonly [Name in keyof typeof catalogLimits]: number }
 
 /** Raised HTTP limits: a state delta is larger than any single value, and one request can carry many deltas. */

@@ -5,8 +5,11 @@ import type { HistoryEntry, HistoryPage, HistoryQuery } from '@joinery/http-clie
 
 /** A run of text written by one person within the same minute. */
 export interface AuthoredPart {
+  /** The position of the first character in the current text. */
   readonly from: number
+  /** The position after the last character. */
   readonly to: number
+  /** The characters between `from` and `to`. */
   readonly text: string
   /** The author as verified by the server: `user:ID` or `node:NAME`. Undefined if there is no verified author. */
   readonly who: string | undefined
@@ -18,6 +21,7 @@ export interface AuthoredPart {
 
 /** The part of a client document that `readAuthors` needs. */
 export interface DocumentWithHistory {
+  /** Fetches one page of the document's history from the server, newest first. */
   history(query: HistoryQuery): Promise<HistoryPage>
 }
 

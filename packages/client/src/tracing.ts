@@ -6,6 +6,7 @@ import type { EditObserver } from './client/context.ts'
 import { partsOf } from './client/parts.ts'
 import type { Client } from './client/types.ts'
 
+/** Options of `traceEdits`. */
 export interface TraceEditsOptions {
   /** The URL of an OpenTelemetry collector, such as `https://collector.example`. It must allow your origin. */
   readonly endpoint: string
@@ -21,6 +22,7 @@ export interface TraceEditsOptions {
   readonly onFailure?: (reason: unknown) => void
 }
 
+/** Controls the recording that `traceEdits` started. */
 export interface EditTraces {
   /** Sends the spans recorded so far. */
   flush(): Promise<void>

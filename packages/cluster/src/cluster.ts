@@ -32,11 +32,17 @@ import { resourceOf } from './view/resources.ts'
 import { deleteVm, writeVms } from './view/vm-writes.ts'
 import { listVms, vmOf } from './view/vms.ts'
 
+/** Creates this machine's member of a cluster. Call `start` before using it. */
 export function createCluster(options: ClusterOptions): Cluster {
   return new Cluster(options)
 }
 
+/**
+ * One node's replica of the cluster metadata: virtual machines, nodes, resources, counters and credits. It stays
+ * writable during a network partition.
+ */
 export class Cluster {
+  /** The limits in effect: the defaults, with any overrides applied. */
   readonly limits: ClusterLimits
   readonly #options: ClusterOptions
   #running: RunningCluster | undefined
@@ -130,6 +136,7 @@ export class Cluster {
     await writeVms(running, checked, this.#options.wallMs(), options)
   }
 
+  /** Returns a virtual machine, or undefined if this node knows of none with that id. */
   getVm(id: string): Vm | undefined {
     return vmOf(this.#usable, id)
   }
@@ -143,6 +150,7 @@ export class Cluster {
     return { vm, writes: Object.fromEntries([...writes].map(([field, all]) => [field, all.map(shown)])) }
   }
 
+  /** Returns one page of the virtual machines that match the filter, sorted by id. */
   listVms(filter: VmFilter = {}): VmPage {
     return listVms(this.#usable, filter, this.limits)
   }
@@ -184,6 +192,7 @@ export class Cluster {
     await this.#usable.nodeRecords.edit([id], () => checked, options)
   }
 
+  /** Returns a node with its liveness and load, or undefined if it is unknown. */
   getNode(id: string): ClusterNode | undefined {
     return this.#usable.nodes.get(id)
   }
@@ -206,6 +215,7 @@ export class Cluster {
     return await this.#usable.counters.add(name, by, options)
   }
 
+  /** Returns the value of every counter, by name. */
   async counters(): Promise<ReadonlyMap<string, number>> {
     return await this.#usable.counters.all()
   }
@@ -222,6 +232,7 @@ export class Cluster {
     return this.getResource(id) ?? { id, fields: {} }
   }
 
+  /** Returns a shared resource, or undefined if it does not exist. */
   getResource(id: string): Resource | undefined {
     return resourceOf(this.#usable.resources, id)
   }
@@ -278,6 +289,7 @@ export class Cluster {
     return await credits.all()
   }
 
+  /** Returns the available and locally held credits of every resource. */
   async credits(): Promise<readonly Credits[]> {
     return await this.#usable.credits.all()
   }
@@ -303,6 +315,7 @@ export class Cluster {
     return this.#started.node.status()
   }
 
+  /** Returns record counts and replication statistics, as seen by this node. */
   async stats(): Promise<ClusterStats> {
     const { gossipFanout, replication } = this.#options
     return await readStats(this.#usable, gossipFanout ?? replication?.fanout ?? replicationLimits.fanout)

@@ -54,9 +54,12 @@ const ownErrors = {
   },
 }
 
+/** The values of `ClusterError.code`. */
 export type ClusterErrorCode = HttpErrorCode | keyof typeof ownErrors
 
+/** The HTTP status and description of each error code. */
 export const clusterErrors: Readonly<Record<ClusterErrorCode, ErrorEntry>> = { ...httpErrors, ...ownErrors }
 
+/** The error that a cluster throws when it refuses a request. */
 export const ClusterError: RefusalClass<'ClusterError', ClusterErrorCode> = refusalClass('ClusterError', clusterErrors)
 export type ClusterError = InstanceType<typeof ClusterError>

@@ -1,6 +1,7 @@
 /** Default cluster limits, which apply in addition to those of the replication node. */
 import type { HttpLimits } from '@joinery/http'
 
+/** The default limits of a cluster. Override them with `ClusterOptions.limits`. */
 export const clusterLimits = {
   /** Maximum size of a virtual machine, node, counter or resource id. The id is repeated in each field's key. */
   idBytesMax: 128,
@@ -22,6 +23,7 @@ export const clusterLimits = {
   watchEventsMax: 10_000,
 } as const
 
+/** A cluster's limits. `clusterLimits` describes them and has the defaults. */
 export type ClusterLimits = { readonly [Name in keyof typeof clusterLimits]: number }
 
 /** Raised HTTP concurrency limits: there is only one tenant, and most requests just wait for the disk. */

@@ -3,6 +3,7 @@ import type { ReplicationLimits } from '@joinery/sync/replication'
 import type { ClusterLimits } from './limits.ts'
 import type { NodeUsage } from './model/types.ts'
 
+/** Options of `createCluster`. */
 export interface ClusterOptions extends Omit<NodeOptions, 'node' | 'limits'> {
   /** Name of this node, unique in its cluster. */
   readonly nodeId: string
@@ -12,9 +13,11 @@ export interface ClusterOptions extends Omit<NodeOptions, 'node' | 'limits'> {
   readonly gossipFanout?: number
   /** How often nodes that are considered dead are contacted again, in milliseconds. */
   readonly gossipInterval?: number
+  /** Bounds how often a change is forwarded: this number plus 2 × log2(members). Default: 10. */
   readonly maxGossipHops?: number
   /** The load of this node, read for each heartbeat. */
   readonly usage?: () => NodeUsage | undefined
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<ClusterLimits>
 }
 

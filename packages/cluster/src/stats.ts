@@ -2,12 +2,19 @@
 import { conflictsOf, type RunningCluster } from './running-cluster.ts'
 import { assignedNodes } from './view/vms.ts'
 
+/** How many records of each kind a node has. */
 export interface ClusterCounts {
+  /** The number of virtual machines. */
   readonly vms: number
+  /** The number of known nodes, whether alive or not. */
   readonly nodes: number
+  /** The number of nodes with a recent heartbeat. */
   readonly nodesAlive: number
+  /** The number of assignments of virtual machines to nodes. */
   readonly assignments: number
+  /** The number of shared resources. */
   readonly resources: number
+  /** The number of named counters. */
   readonly counters: number
   /** The number of fields with concurrent writes. */
   readonly conflicts: number
@@ -15,10 +22,15 @@ export interface ClusterCounts {
   readonly conflictsSeen: number
 }
 
+/** One node's record counts and replication statistics, as returned by `Cluster.stats`. */
 export interface ClusterStats {
+  /** The node's name, unique within its cluster. */
   readonly node: string
+  /** The region in which the node runs. */
   readonly region: string
+  /** The number of records of each kind. */
   readonly cluster: ClusterCounts
+  /** Statistics of the changes that nodes push to each other as they happen. */
   readonly gossip: {
     /** The number of changes received, including duplicates. */
     readonly seen: number
@@ -32,6 +44,7 @@ export interface ClusterStats {
     /** The fraction of sent changes that were retransmitted, from 0 to 1. Message loss and slow peers increase it. */
     readonly lossEstimate: number
   }
+  /** Statistics of the periodic comparisons that repair what gossip has missed. */
   readonly antiEntropy: {
     readonly total: number
     readonly succeeded: number
@@ -47,15 +60,18 @@ export interface ClusterStats {
   }
   /** The number of received changes that are waiting for a missing dependency. */
   readonly causal: { readonly pending: number }
+  /** The other nodes, each with its membership state and whether it is connected to this one. */
   readonly peers: readonly {
     readonly node: string
     readonly region: string
     readonly state: string
     readonly connected: boolean
   }[]
+  /** The number of replicated documents that hold the records. */
   readonly documents: number
   /** A hash of all the node's data. Equal on nodes with the same data. */
   readonly digest: string
+  /** The bytes exchanged with other nodes since startup. */
   readonly traffic: { readonly sentBytes: number; readonly receivedBytes: number }
 }
 

@@ -16,10 +16,15 @@ import { wholeLineEndings } from './line-endings.ts'
 
 /** The document interface that the extension requires. `R` is the type of the root. */
 export interface BoundDocument<R> {
+  /** The document's fields, from which the bound text is selected. */
   readonly root: R
+  /** Resolves when the local copy has loaded. Omit it for a document that is usable at once. */
   readonly ready?: Promise<void>
+  /** False until `ready` resolves. */
   readonly isReady?: boolean
+  /** Runs `mutate` as one atomic change. */
   change(mutate: (root: R) => void): unknown
+  /** Calls `listener` after each change to the document. Returns a function that unsubscribes. */
   subscribe(listener: (event: { readonly origin: string; readonly patches: readonly Patch[] }) => void): () => void
 }
 

@@ -4,7 +4,9 @@ import { EditorView, type KeyBinding, keymap } from '@codemirror/view'
 
 /** The undo interface that the key bindings require: the client's `doc.undo`, or an undo manager. */
 export interface UndoSteps {
+  /** Reverts the last local step. Returns whether anything changed. */
   undo(): boolean
+  /** Reapplies the last undone step. Returns whether anything changed. */
   redo(): boolean
 }
 
@@ -32,6 +34,7 @@ const binding = (step: () => boolean): KeyBinding => ({
   },
 })
 
+/** Binds the platform's undo and redo shortcuts to `steps`. Use it instead of CodeMirror's own history. */
 export function undoKeys(steps: UndoSteps): Extension {
   const [undo, redo] = [binding(() => steps.undo()), binding(() => steps.redo())]
   return Prec.high([

@@ -6,6 +6,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { Socket } from 'node:net'
 import { listenForOwner } from '@joinery/transport/owner-socket'
 
+/** A listening socket through which commands control the running process. */
 export interface ControlSocket {
   /** Stops listening and aborts requests in progress. */
   close(): Promise<void>

@@ -1,4 +1,5 @@
 // biome-ignore-all assist/source/organizeImports: bundlers keep this order, and adjacent similar code gzips better.
+/** The fixed limits of documents and their encoding. */
 export * as limits from './limits.ts'
 export { counterpart } from './document/address.ts'
 export { type JsonValue, normalizeJson, readJson, writeJson } from './codec/json.ts'

@@ -12,9 +12,13 @@ import type { Text } from './types/text.ts'
 
 /** A run of code units that one actor wrote consecutively. */
 export interface WrittenStretch {
+  /** The position of the first character in the current text. */
   readonly from: number
+  /** The position after the last character. */
   readonly to: number
+  /** The characters between `from` and `to`. */
   readonly text: string
+  /** The actor that inserted the text. */
   readonly actor: ActorId
   /** The counter of the first code unit. The remaining units have consecutive counters. */
   readonly first: number

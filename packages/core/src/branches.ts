@@ -22,9 +22,11 @@ import { copyBody } from './renaming/bodies.ts'
 
 /** Everything that an actor wrote after a given dot. */
 export interface Branch {
+  /** The actor whose history is split. */
   readonly actor: ActorId
   /** The last counter before the branch; `check` is that change's checksum. Set both to 0 to rename every dot. */
   readonly after: number
+  /** The checksum of the actor's last change before the branch. */
   readonly check: number
   /** The actor that takes over the branch, with the same counters. It must not have written anything yet. */
   readonly heir: ActorId

@@ -3,6 +3,7 @@ import type { JsonValue } from './codec/json.ts'
 
 /** How a user appears to other users. */
 export interface CaretUser {
+  /** The label shown at the caret. */
   readonly name: string
   /** The CSS colour of the caret, name label and selection. */
   readonly color: string
@@ -16,10 +17,13 @@ export interface CaretPlace {
 
 /** The part of `doc.presence` that editor bindings use. */
 export interface CaretPresence {
+  /** Replaces this client's presence state. */
   set(state: JsonValue | undefined): void
   /** This client's presence state. Properties unrelated to the caret are kept when the caret moves. */
   readonly state?: JsonValue | undefined
+  /** The presence states of the other clients, by session. */
   readonly others: ReadonlyMap<string, { readonly state: JsonValue }>
+  /** Calls `listener` when `others` changes. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void
 }
 

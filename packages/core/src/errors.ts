@@ -44,7 +44,9 @@ export type CoreErrorCode =
 
 /** The error class of this package. `code` is stable; the message is human-readable and may change. */
 export class CoreError extends Error {
+  /** The name of the error class, as shown in stack traces. */
   override readonly name = 'CoreError'
+  /** Identifies the cause. Test this rather than the message, whose wording may change. */
   declare readonly code: CoreErrorCode
 
   constructor(code: CoreErrorCode, message: string, options?: ErrorOptions) {

@@ -36,6 +36,7 @@ export async function migrateDocument(id: string, change: Uint8Array, options: D
   await send({ method: 'POST', path, body }, { ...options, requestTimeoutMs })
 }
 
+/** Selects a page of a document's history, and how much detail it has. */
 export interface HistoryQuery {
   /** Entries per page, from 1 to 1,000. Default: 100. */
   readonly limit?: number
@@ -68,6 +69,7 @@ export interface HistoryEntry {
   readonly madeAtMs: number
   /** When the server stored the change. Later than `madeAtMs` for offline edits. */
   readonly storedAtMs: number
+  /** The description that the author attached to the change, if any. */
   readonly message: string | undefined
   /** The modifications, in the same format as in document change events. */
   readonly patches: readonly Patch[]
@@ -77,6 +79,7 @@ export interface HistoryEntry {
   readonly ids?: readonly IdRange[]
 }
 
+/** One page of a document's history. */
 export interface HistoryPage {
   /** The entries, newest first. */
   readonly entries: readonly HistoryEntry[]

@@ -3,10 +3,15 @@ import type { JsonValue } from '@joinery/core'
 
 /** An RFC 9457 error response from the server. The `code` values are listed in `docs/guides/http-api.md`. */
 export interface Problem {
+  /** Identifies the cause. Test this rather than the message, whose wording may change. */
   readonly code: string
+  /** The HTTP status code of the response. */
   readonly status: number
+  /** A short summary of this kind of error. */
   readonly title?: string
+  /** What went wrong in this request. */
   readonly detail?: string
+  /** What to do about the error. */
   readonly advice?: string
   readonly [extra: string]: JsonValue | undefined
 }
@@ -49,8 +54,11 @@ export type ClientErrorCode = keyof typeof table
 
 /** An error thrown or reported by the client. `problem` is set if the server sent an error response. */
 export class ClientError extends Error {
+  /** The name of the error class, as shown in stack traces. */
   override readonly name = 'ClientError'
+  /** Identifies the cause. Test this rather than the message, whose wording may change. */
   readonly code: ClientErrorCode
+  /** The server's error response. */
   readonly problem: Problem | undefined
 
   constructor(

@@ -23,9 +23,11 @@ import { encodeLine, JOURNAL_HEADER, readJournal } from './queue/file/journal.ts
 import { type FileLock, lockDirectory, wasLocked } from './queue/file/lock.ts'
 import type { Queue, QueueChange } from './queue/port.ts'
 
+/** Options of `fileQueue`. */
 export interface FileQueueOptions {
   /** The queue's directory, created with owner-only access if missing. It must not be shared between hosts. */
   readonly directory: string
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<FileQueueLimits>
 }
 

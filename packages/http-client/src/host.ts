@@ -13,9 +13,13 @@ export type Fetch = (
   },
 ) => Promise<FetchAnswer>
 
+/** The part of a `fetch` response that the client uses. */
 export interface FetchAnswer {
+  /** The HTTP status code of the response. */
   readonly status: number
+  /** The response headers. `get` returns null for a missing one. */
   readonly headers: { get(name: string): string | null }
+  /** Reads the whole body as text. */
   text(): Promise<string>
 }
 

@@ -42,20 +42,25 @@ import type {
 } from './types.ts'
 import { viewJson } from './view/document-view.ts'
 
+/** Options of `createHttpClient`. */
 export interface HttpClientOptions {
   /** The server's base URL, without `/v1`. */
   readonly url: string
+  /** The tenant whose documents the client accesses. Tenants share no documents. */
   readonly tenant: string
   /** The name of this replica, 1 to 128 bytes in UTF-8. Each device and each queue needs its own name. */
   readonly nodeId: string
+  /** The API key to send with each request. Omit it if the server requires none. */
   readonly apiKey?: string
   /** Storage for pending requests; closed with the client. Default: an in-memory queue, lost on exit. */
   readonly queue?: Queue | Promise<Queue>
   /** Whether to send queued requests in the background. If false, only `flush` and `pull` send. Default: true. */
   readonly autoSend?: boolean
+  /** Makes the HTTP requests. Default: the platform's `fetch`. */
   readonly fetch?: Fetch
   /** Clock, timers and randomness. */
   readonly host?: Host
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<ClientLimits>
 }
 

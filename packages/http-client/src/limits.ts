@@ -32,6 +32,7 @@ export const defaultClientLimits = {
   reissuesMax: 5,
 } as const
 
+/** The HTTP client's limits. `defaultClientLimits` describes them and has the defaults. */
 export type ClientLimits = { readonly [Name in keyof typeof defaultClientLimits]: number }
 
 /** Limits of the file queue. */

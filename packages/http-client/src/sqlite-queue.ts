@@ -5,6 +5,7 @@ import { type ClientError, type ClientErrorCode, queueError, refuse } from './er
 import type { Queue, QueueChange } from './queue/port.ts'
 import { loadSqlite, type SqliteDatabase } from './queue/sqlite-driver.ts'
 
+/** Options of `sqliteQueue`. */
 export interface SqliteQueueOptions {
   /** The path of the database file. A missing file or directory is created with owner-only access. */
   readonly path: string

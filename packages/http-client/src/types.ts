@@ -7,33 +7,47 @@ export type { DocumentType, Operation }
 
 /** The document metadata that the server includes in every response. */
 export interface DocumentState {
+  /** The document's id, unique within its tenant. */
   readonly id: string
+  /** The document's type: `doc` for one with fields, or the name of a single replicated type. */
   readonly type: DocumentType
+  /** The document's version on the server, which increases with each stored change. */
   readonly version: number
+  /** Identifies one lifetime of the document. A document that is deleted and created again has a new incarnation. */
   readonly incarnation: string
+  /** Identifies the server's store. Versions from different stores cannot be compared. */
   readonly storeId: string
 }
 
 export interface DocumentValue extends DocumentState {
+  /** The document's content as JSON. */
   readonly value: JsonValue
   /** Ids of the elements of an `rga` or `text`. */
   readonly ids?: readonly string[]
 }
 
+/** One page of a tenant's documents. */
 export interface DocumentPage {
+  /** The metadata of the documents on this page, without their content. */
   readonly documents: readonly DocumentState[]
   /** Pass this to `list` to get the next page. Absent on the last page. */
   readonly cursor?: string
 }
 
+/** An operation from a document's log, with its author and time. */
 export interface LoggedOperation {
+  /** The document's version after this change. */
   readonly version: number
+  /** The name of the node that sent the operation. */
   readonly node: string
+  /** When the server stored the operation, as an RFC 3339 timestamp. */
   readonly time: string
+  /** The operation, in the format of the HTTP API. */
   readonly op: Operation
 }
 
 export interface LogPage extends DocumentState {
+  /** The operations on this page, oldest first. */
   readonly ops: readonly LoggedOperation[]
   /** Pass this as `since` to get the next page. Absent on the last page. */
   readonly next?: number
@@ -41,8 +55,11 @@ export interface LogPage extends DocumentState {
 
 /** The optimistic view of a document: the last known server value with all queued requests applied. */
 export interface View {
+  /** The document's id, unique within its tenant. */
   readonly id: string
+  /** The document's type: `doc` for one with fields, or the name of a single replicated type. */
   readonly type: DocumentType
+  /** The document's content, including the effects of queued requests. */
   readonly value: JsonValue
   /** The version of the last known server value, or 0 if none has been received. */
   readonly version: number
@@ -75,19 +92,27 @@ export interface Mutation {
 
 /** A request that the server has permanently refused. */
 export interface RefusedRequest {
+  /** Identifies the request for `retry` and `discard`. */
   readonly handle: number
+  /** The id of the document that the request was for. */
   readonly id: string
+  /** Whether the request wrote a whole value, applied operations, or deleted the document. */
   readonly kind: 'put' | 'ops' | 'remove'
+  /** The document type that the request named. */
   readonly type?: DocumentType
+  /** The value of a `put` request. */
   readonly value?: JsonValue
+  /** The operations of an `ops` request. */
   readonly ops?: readonly Operation[]
   /** When the request was refused, in milliseconds since 1970. */
   readonly atMs: number
+  /** The server's error response. */
   readonly problem: Problem
 }
 
 /** Refused requests are kept until they are retried or discarded, and count against the queue limits. */
 export interface RefusedRequests {
+  /** Returns the refused requests that are still kept. */
   list(): readonly RefusedRequest[]
   /**
    * Requeues a refused request against the current document state. Resolves once the request is stored locally. Throws
@@ -100,6 +125,7 @@ export interface RefusedRequests {
   export(): string
 }
 
+/** The state of an HTTP client's queue and connection. */
 export interface ClientStatus {
   /** The number of queued operations. */
   readonly pending: number
@@ -111,12 +137,16 @@ export interface ClientStatus {
   readonly lastError: ClientError | undefined
 }
 
+/** A format in which the server reads and writes rich text. */
 export type RichTextFormat = 'markdown' | 'html' | 'prosemirror'
 
 /** A rich text at one version of its document. */
 export interface RichTextValue<F extends RichTextFormat = RichTextFormat> extends DocumentState {
+  /** The location of the rich text in its document. */
   readonly path: Path
+  /** The format of `value`. */
   readonly format: F
+  /** The content: a JSON tree for `prosemirror`, and otherwise a string. */
   readonly value: F extends 'prosemirror' ? RichDocument : string
 }
 
@@ -138,6 +168,7 @@ export interface ContentRequests {
   restore(id: string, version: number): Promise<DocumentValue>
 }
 
+/** A client of the HTTP API that queues writes locally and sends them when the server is reachable. */
 export interface HttpClient {
   /** Queues a full value that creates or overwrites the document. Resolves once the request is stored locally. */
   put(id: string, type: DocumentType | LaterType, value: JsonValue): Promise<Mutation>
@@ -162,7 +193,9 @@ export interface HttpClient {
   saved(id?: string): Promise<void>
   /** Sends queued requests now. Resolves with the status once the queue is empty or an attempt has failed. */
   flush(): Promise<ClientStatus>
+  /** The current state of the queue and the connection. */
   readonly status: ClientStatus
+  /** The requests that the server has permanently refused. */
   readonly refused: RefusedRequests
   /** Calls the listener whenever a view or the status changes. Returns an unsubscribe function. */
   subscribe(listener: () => void): () => void

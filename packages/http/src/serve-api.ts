@@ -18,22 +18,29 @@ import { checkOrigin, chooseAddress } from './start.ts'
 export interface ServeApiOptions {
   /** `HOST:PORT` or `:PORT`. Port 0 selects a free port. */
   readonly address: string
+  /** Validates the API keys of requests. */
   readonly keys: KeyCheck
+  /** Receives the log entries. */
   readonly logger: Logger
+  /** Supplies the metrics, in the Prometheus text format. */
   readonly metrics: { text(): Promise<string> }
   /** Returns cryptographically secure random bytes, used for request ids. */
   readonly random: (bytes: number) => Uint8Array
   /** Returns the current time in milliseconds, for measuring durations. */
   readonly now: () => number
+  /** Supplies the clock and timers. */
   readonly scheduler: Scheduler
   /** Shown in `/openapi.json`. */
   readonly version: string
+  /** The certificate and private key for HTTPS. Without them, plain HTTP is served. */
   readonly tls?: TlsIdentity | undefined
+  /** The origins of other sites whose pages may call the API (CORS). */
   readonly allowOrigins?: readonly string[]
   /** Allows listening on a non-loopback address without API keys. */
   readonly insecure?: boolean
   /** An application's static files, served at `/`. */
   readonly site?: SiteOptions | undefined
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<HttpLimits>
 }
 

@@ -33,6 +33,7 @@ import type { AgentStatus } from './status.ts'
 const FINISH_MS_MAX = 5_000
 
 export interface Agent {
+  /** Returns the agent's backlog, operation counts and peers. */
   status(): Promise<AgentStatus>
   /** Returns the reason that replication is blocked, such as rejected credentials, or undefined if it is healthy. */
   trouble(): string | undefined

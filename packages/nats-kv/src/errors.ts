@@ -50,8 +50,11 @@ export const natsKvAdvice: Readonly<Record<NatsKvErrorCode, string>> = {
   NATS_KV_AGENT_MISSING: 'Start an agent with joinery nats-kv sync.',
 }
 
+/** An error of the NATS KV agent or its tools, with a stable code and advice for the operator. */
 export class NatsKvError extends Error {
+  /** The name of the error class, as shown in stack traces. */
   override readonly name = 'NatsKvError'
+  /** Identifies the cause. Test this rather than the message, whose wording may change. */
   readonly code: NatsKvErrorCode
 
   constructor(code: NatsKvErrorCode, message: string, options?: ErrorOptions) {
@@ -59,6 +62,7 @@ export class NatsKvError extends Error {
     this.code = code
   }
 
+  /** What to do about the error. */
   get advice(): string {
     return natsKvAdvice[this.code]
   }

@@ -35,4 +35,5 @@ export const natsKvLimits = {
   logDays: 7,
 } as const
 
+/** The agent's limits. `natsKvLimits` describes them and has the defaults. */
 export type NatsKvLimits = { readonly [Name in keyof typeof natsKvLimits]: number }

@@ -3,6 +3,7 @@ import type { Logger } from 'pino'
 import type { NatsKvLimits } from './limits.ts'
 import type { OperationStreamOptions } from './nats/operation-stream.ts'
 
+/** The configuration of the agent that replicates one bucket at one site. */
 export interface AgentOptions {
   /** Options for connecting to this site's NATS server. */
   readonly connection: NodeConnectionOptions
@@ -10,9 +11,11 @@ export interface AgentOptions {
   readonly bucket: string
   /** The unique name of this site. It identifies the site's writes and breaks ties between equal times. */
   readonly node: string
+  /** Configures the JetStream stream that carries operations between sites. */
   readonly operations: OperationStreamOptions
   /** JetStream domains whose operations are fetched. The domains of running agents are found automatically. */
   readonly peerDomains: readonly string[]
+  /** When to compare the bucket with those of other sites. */
   readonly reconcile: ReconcileOptions
   /** What to do with keys that were purged while no agent was running. */
   readonly missing: 'restore' | 'delete'
@@ -20,7 +23,9 @@ export interface AgentOptions {
   readonly fetchBatch: number
   /** How long a request waits for new operations. */
   readonly fetchWaitMs: number
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<NatsKvLimits>
+  /** Receives the log entries. */
   readonly logger: Logger
 }
 

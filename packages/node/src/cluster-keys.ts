@@ -4,6 +4,7 @@ import { createHmac } from 'node:crypto'
 const DIGEST_KEY_BYTES = 16
 const FINGERPRINT_BYTES = 4
 
+/** The values that `clusterKeys` derives for a node and its transports. */
 export interface ClusterKeys {
   /** The value to pass as `NodeOptions.digestKey`. */
   readonly digestKey: Uint8Array
@@ -12,6 +13,7 @@ export interface ClusterKeys {
 }
 
 /**
+ * Derives the digest key and cluster identifier that all nodes of a cluster must share.
  * @param isSigned whether the cluster signs changes. Signing and non-signing nodes refuse each other.
  * @param secret shared by all nodes and nobody else. Without it, digests are keyed by the name alone, so crafted
  *   document names could slow down digest comparison. Nothing else depends on the secret.

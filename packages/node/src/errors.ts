@@ -23,8 +23,11 @@ export type NodeErrorCode =
   /** A key, secret or allow-list file is unreadable or invalid, or a key or secret is accessible to other users. */
   | 'NODE_KEY_FILE'
 
+/** An error of a node, with a stable code. */
 export class NodeError extends Error {
+  /** The name of the error class, as shown in stack traces. */
   override readonly name = 'NodeError'
+  /** Identifies the cause. Test this rather than the message, whose wording may change. */
   readonly code: NodeErrorCode
 
   constructor(code: NodeErrorCode, message: string, options?: ErrorOptions) {
@@ -35,7 +38,9 @@ export class NodeError extends Error {
 
 /** An error received from a node's control socket, with a node, engine, transport or operation error code. */
 export class NodeRefusal extends Error {
+  /** The name of the error class, as shown in stack traces. */
   override readonly name = 'NodeRefusal'
+  /** Identifies the cause. Test this rather than the message, whose wording may change. */
   readonly code: string
 
   constructor(code: string, message: string) {

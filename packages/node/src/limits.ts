@@ -20,6 +20,7 @@ export const nodeLimits = {
   handOverMsMax: 30_000,
 } as const
 
+/** A node's limits. `nodeLimits` describes them and has the defaults. */
 export type NodeLimits = { readonly [Name in keyof typeof nodeLimits]: number }
 
 /** Maximum size of a key, secret or allow-list file. */

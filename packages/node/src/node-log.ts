@@ -5,9 +5,13 @@ import type { Logger } from 'pino'
 import { type NodeLimits, nodeLimits } from './limits.ts'
 import type { NodeObserver } from './observer.ts'
 
+/** Options of the observer that logs a node's activity. */
 export interface NodeLogOptions {
+  /** Receives the log entries. */
   readonly logger: Logger
+  /** Supplies the clock for limiting repeated log entries. */
   readonly scheduler: Pick<Scheduler, 'nowMs'>
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<NodeLimits>
 }
 

@@ -2,9 +2,11 @@
 import type { Output } from '@joinery/sync/replication'
 import type { RefusedEnd, TransportPeer, TransportRefusal } from '@joinery/transport/nodes'
 
+/** Callbacks for logging and measuring a node's activity. */
 export interface NodeObserver {
   /** A connection to a peer was established. */
   connected?(peer: TransportPeer): void
+  /** The connection to a peer has ended. */
   disconnected?(node: string): void
   /** A transport refused a connection, or could not make one. */
   refused?(code: TransportRefusal, who: RefusedEnd): void

@@ -5,7 +5,9 @@ import { isSignedSummary, type Signing, type StoredIncarnation } from '@joinery/
 import type { AllowList, NodeIdentity, NodePublicKey } from '@joinery/transport/nodes'
 import { NodeError } from './errors.ts'
 
+/** The keys with which a node signs its changes and verifies those of others. */
 export interface NodeSigning {
+  /** This node's key pair. */
   readonly identity: NodeIdentity
   /**
    * Returns the keys whose signatures are valid; called for every signature. Keep the keys of removed nodes in the
@@ -14,6 +16,7 @@ export interface NodeSigning {
   readonly signers: () => AllowList
 }
 
+/** Creates the hashing, signing and verification functions that the replication engine uses. */
 export function signingWith({ identity, signers }: NodeSigning): Signing {
   const keys = new SignerKeys(signers)
   return {

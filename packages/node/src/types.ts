@@ -8,6 +8,7 @@ import type { NodeObserver } from './observer.ts'
 import type { NodeSigning } from './signing.ts'
 import type { DocumentListener } from './watched-documents.ts'
 
+/** The identity, storage and network of a node. */
 export interface NodeOptions {
   /** Name of the node, unique in its cluster: 1 to 128 bytes. */
   readonly node: string
@@ -23,14 +24,19 @@ export interface NodeOptions {
   readonly wallMs: () => number
   /** Must use a monotonic clock. */
   readonly scheduler: Scheduler
+  /** Returns cryptographically secure random bytes. */
   readonly randomBytes: (count: number) => Uint8Array
   /** Enables signed changes. All nodes of the cluster must then sign: see docs/guides/nodes.md. */
   readonly signing?: NodeSigning
+  /** Receives events for logs and metrics. */
   readonly observer?: NodeObserver
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<NodeLimits>
+  /** Overrides individual limits and intervals of the replication protocol. */
   readonly replication?: Partial<ReplicationLimits>
 }
 
+/** Determines when a write on a node counts as done. */
 export interface EditOptions {
   /**
    * - `stored` (default): resolves when the change is durable on this node.
@@ -40,32 +46,44 @@ export interface EditOptions {
   readonly acknowledge?: 'stored' | 'replicated'
 }
 
+/** Receives the presence state of a node whenever it changes. */
 export type PresenceListener = (node: string, state: Uint8Array | undefined) => void
 
 /** Which document changed, and whether this node or another one changed it. */
 export interface DocumentNews {
+  /** The name of the changed document. */
   readonly document: string
+  /** `local` if this node made the change, `remote` if it was received. */
   readonly origin: 'local' | 'remote'
 }
 
+/** A node's identity, peers and replication state at one moment. */
 export interface NodeStatus {
+  /** The node's name, unique within its cluster. */
   readonly node: string
+  /** The region in which the node runs. */
   readonly region: string
   /** The addresses advertised to other nodes, separated by spaces. */
   readonly address: string
   /** The node's latest actor id. Changes whenever the node has lost data. */
   readonly actor: string
+  /** Identifies the node's store. */
   readonly storeId: string
+  /** The nodes that are currently connected. */
   readonly peers: readonly TransportPeer[]
   /** All known nodes, including those that are gone. */
   readonly members: readonly MemberNews[]
+  /** The counters and state of the replication engine. */
   readonly replication: EngineStatus
+  /** Whether the node signs and verifies changes. */
   readonly isSigned: boolean
   /** The most recently detected forks: actors that wrote two different histories. */
   readonly forks: readonly Fork[]
+  /** Traffic statistics of the node's transports. */
   readonly transport: NodeTransportFigures
 }
 
+/** A running peer that stores documents and replicates them with other nodes, without a central server. */
 export interface JoineryNode {
   /**
    * Stays connected to the node at this address and discovers other nodes through it. Returns a function that stops
@@ -125,6 +143,7 @@ export interface JoineryNode {
   watchPresence(listener: PresenceListener): () => void
   /** Calls a listener, which must not throw, for every change of any document. Returns an unsubscribe function. */
   subscribe(listener: (news: DocumentNews) => void): () => void
+  /** Returns the node's identity, peers and replication state. */
   status(): NodeStatus
   /**
    * Stops accepting writes in preparation for `stop`, and resolves when another node has all of this node's data. On
@@ -138,6 +157,7 @@ export interface JoineryNode {
   stop(options?: StopOptions): Promise<void>
 }
 
+/** Determines whether a stopping node also leaves its cluster. */
 export interface StopOptions {
   /** Leave the cluster permanently: hand over all data first, and notify the other nodes. */
   readonly leave?: boolean

@@ -1,6 +1,7 @@
 /** Notifies listeners of each applied change, and sends `reset` when a document is loaded, recreated or deleted. */
 import type { Patch, SchemaDoc } from '@joinery/core'
 
+/** A notification about a watched document. */
 export type DocumentEvent =
   /** Anything may have changed. Read the document again. */
   | { readonly type: 'reset' }

@@ -5,6 +5,7 @@ import { documentFor, mixesTasks } from './markdown/dialects.ts'
 import { readHtml } from './markdown/html.ts'
 import { resolveTaskItems, withTaskItems, withTasks } from './markdown/tasks.ts'
 
+/** Options of `fromHtml`. */
 export interface FromHtmlOptions {
   /** The editor whose node and mark names the result uses. The default is `prosemirror-schema-basic`. */
   readonly names?: 'basic' | 'tiptap' | 'milkdown' | 'blocknote'

@@ -8,6 +8,7 @@ import { linkingTokenizer, tokenize, tokenizer } from './markdown/tokenizer.ts'
 import { documentMarkdown } from './markdown/write-blocks.ts'
 import { documentHtml } from './markdown/write-html.ts'
 
+/** Options of `fromMarkdown`. */
 export interface FromMarkdownOptions {
   /** The editor whose node and mark names the result uses. The default is `prosemirror-schema-basic`. */
   readonly names?: 'basic' | 'tiptap' | 'milkdown' | 'blocknote'

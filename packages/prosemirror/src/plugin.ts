@@ -9,17 +9,25 @@ import { keepsText } from './write/reaction.ts'
 
 /** The document interface that the plugin requires. `R` is the type of its root. */
 export interface BoundDocument<R> {
+  /** The document's fields, from which the bound text is selected. */
   readonly root: R
+  /** Resolves when the local copy has loaded. Omit it for a document that is usable at once. */
   readonly ready?: Promise<void>
+  /** False until `ready` resolves. */
   readonly isReady?: boolean
+  /** Resolves once the server's copy has arrived or is known not to exist. */
   readonly loaded?: Promise<void>
   /** An undo manager. If it implements `UndoSteps`, it handles the browser's Undo and Redo menu commands. */
   readonly undo?: unknown
+  /** The user's permissions, which the option `checkAccess` consults. */
   readonly access?: { mayWrite(path?: Path): boolean }
+  /** Runs `mutate` as one atomic change. */
   change(mutate: (root: R) => void, options?: { readonly undo?: boolean }): unknown
+  /** Calls `listener` after each change to the document. Returns a function that unsubscribes. */
   subscribe(listener: (event: { readonly origin: string }) => void): () => void
 }
 
+/** Options of `richTextPlugin`. */
 export interface RichTextPluginOptions {
   /** Called when an edit cannot be stored, for example without write access. The editor then reverts it. */
   readonly onError?: (error: unknown) => void

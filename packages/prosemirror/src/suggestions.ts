@@ -15,6 +15,7 @@ import { suggestEdit } from './suggestions/write.ts'
 export type { SuggestionView } from './suggestions/decorations.ts'
 export type { ShownSuggestion } from './suggestions/drawing.ts'
 
+/** Options of `suggestionsPlugin`. */
 export interface SuggestionsOptions {
   /** The author of suggestions: a name, or an application user id that is the same on all devices. */
   readonly by: string

@@ -3,16 +3,22 @@ import type { Command } from 'prosemirror-state'
 
 /** The undo interface that the commands require: the client's `doc.undo`, or an undo manager. */
 export interface UndoSteps {
+  /** Whether there is a step to undo. */
   readonly canUndo: boolean
+  /** Whether there is an undone step to redo. */
   readonly canRedo: boolean
+  /** Reverts the last local step. Returns whether anything changed. */
   undo(): boolean
+  /** Reapplies the last undone step. Returns whether anything changed. */
   redo(): boolean
 }
 
+/** Returns a ProseMirror command that undoes the last local step. Use it instead of `prosemirror-history`. */
 export function undoCommand(steps: UndoSteps): Command {
   return (_state, dispatch) => steps.canUndo && (dispatch === undefined || steps.undo())
 }
 
+/** Returns a ProseMirror command that reapplies the last undone step. */
 export function redoCommand(steps: UndoSteps): Command {
   return (_state, dispatch) => steps.canRedo && (dispatch === undefined || steps.redo())
 }

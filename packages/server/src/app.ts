@@ -5,12 +5,15 @@ import { builtInFeatures, type DocumentService } from './document-service.ts'
 import { type App, createAppWith } from './http/app.ts'
 import type { HttpOptions } from './http/context.ts'
 
+/** Options of `createApp`. */
 export interface AppOptions extends HttpOptions {
+  /** Reads and writes the documents. */
   readonly service: DocumentService
   /** Enables the web console. */
   readonly console?: ServerConsole | undefined
 }
 
+/** Creates the HTTP application with all built-in features. It does not listen on a port. */
 export function createApp(options: AppOptions, { version }: { readonly version: string }): App {
   const { service, console } = options
   const hooks = builtInFeatures.flatMap((feature) => feature.http?.(service) ?? [])

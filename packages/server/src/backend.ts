@@ -32,20 +32,27 @@ import type { PreviewingPolicy } from './policy/policy.ts'
 import { Resources } from './resources.ts'
 import { onAnnounced } from './values/announce.ts'
 
+/** The store, dependencies and limits of a `Backend`. */
 export interface BackendOptions {
+  /** The open store that holds the documents. */
   readonly store: Store
+  /** Receives the log entries. */
   readonly logger: Logger
+  /** Records the service's measurements. */
   readonly metrics: ServerMetrics
   /** Returns cryptographically secure random bytes. */
   readonly random: (bytes: number) => Uint8Array
   /** The wall clock in milliseconds. */
   readonly nowMs: () => number
+  /** The application's own authorization check for reads and writes. */
   readonly policy?: PreviewingPolicy | undefined
   /** Records permission changes. */
   readonly audit?: AuditLog | undefined
   /** Storage for files attached to documents. If omitted, files are disabled. The caller closes it. */
   readonly files?: FileStore | undefined
+  /** Overrides individual limits for attached files. */
   readonly fileLimits?: Partial<FileLimits> | undefined
+  /** Overrides individual limits for named versions and checkpoints. */
   readonly historyLimits?: Partial<HistoryLimits> | undefined
   /** Sends traces of edits to an OpenTelemetry collector. */
   readonly traces?: TraceOptions | undefined
@@ -53,16 +60,23 @@ export interface BackendOptions {
   readonly tracer?: ApplicationTracer | undefined
   /** Allows webhooks to call this machine and private networks. */
   readonly privateWebhooks?: boolean | undefined
+  /** Overrides individual limits for webhook deliveries. */
   readonly webhookLimits?: Partial<WebhookLimits> | undefined
+  /** Overrides individual limits of the document service. */
   readonly limits?: Partial<ServiceLimits> | undefined
+  /** Overrides individual limits of sync connections. */
   readonly sessionLimits?: Partial<SessionLimits> | undefined
   /** Connections to other servers that share the store. The backend opens them; the caller closes them. */
   readonly network?: PeerNetwork | undefined
 }
 
+/** The parts of a sync server that do not depend on the network: keys, documents and background maintenance. */
 export interface Backend {
+  /** The API keys that clients authenticate with. */
   readonly keys: KeyRing
+  /** Reads and writes the documents. */
   readonly service: DocumentService
+  /** Reads and changes the quotas of tenants. */
   readonly tenantLimits: LimitAdmin
   /** Stops the maintenance. The store stays open. */
   close(): void

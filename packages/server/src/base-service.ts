@@ -28,6 +28,7 @@ import type {
   WatchOptions,
 } from './types.ts'
 
+/** Selects the documents to compact, and how much of their logs to keep. */
 export interface FoldOptions {
   /** The documents to compact. An empty scope selects all. */
   readonly scope: Scope
@@ -39,6 +40,7 @@ export interface FoldOptions {
   readonly signal?: AbortSignal
 }
 
+/** The progress or result of a compaction. */
 export interface Folded {
   /** The number of documents examined. */
   readonly documents: number
@@ -73,10 +75,13 @@ export interface BaseService {
   readonly lists?: DocumentLists
   /** Live document lists that include field values. Absent if the host does not support them. */
   readonly collections?: DocumentCollections
+  /** The number and total size of the documents in memory. */
   readonly resident: Resident
+  /** The work that is still pending, for monitoring. */
   readonly backlog: Backlog
   /** Identifies the store. Version numbers are valid only within it. */
   readonly storeId: string
+  /** Repair methods for the control socket. Not for applications: they check no permissions. */
   readonly [DAMAGE]?: DamageControl
   /** The error that blocks writes until the store is reopened, or undefined if the store is healthy. */
   readonly storeLost: StoreError | undefined
@@ -84,9 +89,11 @@ export interface BaseService {
   readonly storeFull?: StoreError | undefined
   /** The error that prevents writing the audit log, or undefined if the log is healthy. */
   readonly auditFailure?: Error | undefined
+  /** Opens documents for sync sessions. */
   readonly live: SessionDocuments
   /** Creates or overwrites a document. The result's `created` is true if the document is new. */
   put(caller: Caller, id: string, request: PutRequest): Promise<PutAnswer>
+  /** Reads a document's value, currently or at the version that `options` names. */
   get(caller: Caller, id: string, options?: GetOptions): Promise<DocumentValue>
   /** Deletes a document, which ends its current incarnation. */
   remove(
@@ -95,7 +102,9 @@ export interface BaseService {
     idempotency?: Idempotency,
     options?: { readonly precondition?: Precondition | undefined },
   ): Promise<DocumentState>
+  /** Returns one page of the documents that the caller may read. */
   list(caller: Caller, options: DocumentListOptions): Promise<DocumentListAnswer>
+  /** Applies operations to a document, and returns the result with other nodes' operations after `request.since`. */
   ops(caller: Caller, id: string, request: OpsRequest): Promise<OpsAnswer>
   /** Reads a document's operations. If there are none yet, waits up to `waitMs` for new ones. */
   log(caller: Caller, id: string, options: LogOptions): Promise<LogAnswer>
@@ -104,6 +113,7 @@ export interface BaseService {
    * unsubscribes. The document must exist.
    */
   watch(caller: Caller, id: string, options: WatchOptions): Promise<() => void>
+  /** Returns one page of the operations on the tenant's documents, in order of arrival. */
   tenantLog(caller: Caller, options: TenantLogOptions): Promise<TenantLogAnswer>
   /** Compacts history on demand, in addition to automatic compaction. Store errors are propagated. */
   compact(options: FoldOptions): Promise<Folded>

@@ -29,6 +29,7 @@ import type { Webhooks } from './features/webhooks/open-webhooks.ts'
 import type { TenantWebhooks } from './features/webhooks/types.ts'
 import type { KeyRing } from './keys.ts'
 
+/** Options of `createDocumentService`. */
 export interface DocumentServiceOptions extends BaseServiceOptions {
   /** The tenants' API keys, used to find and erase references to a person. */
   readonly keys?: KeyRing
@@ -48,11 +49,15 @@ export interface DocumentServiceOptions extends BaseServiceOptions {
 
 /** Reads, writes and subscribes to documents. Refusals are thrown as `ServerError`. */
 export interface DocumentService extends BaseService {
+  /** Reads and changes the roles in a document. */
   readonly access?: DocumentAccess
+  /** Manages invitations, which grant a role to whoever accepts them. */
   readonly invitations?: DocumentInvitations
   /** Absent if the host does not store access rules. */
   readonly rules?: TenantAccess | undefined
+  /** Looks up, signs out and erases people, devices and keys. */
   readonly people?: People
+  /** Reads who changed a document, when and why. */
   readonly history?: DocumentHistory
   /** Absent if no versions are kept after log compaction. */
   readonly versions?: DocumentVersions | undefined
@@ -76,6 +81,7 @@ export const builtInFeatures: readonly Feature<DocumentServiceOptions, Partial<D
   applicationSpansFeature,
 ]
 
+/** Creates the document service, with all built-in features, on top of a store. */
 export function createDocumentService(
   options: DocumentServiceOptions,
 ): DocumentService & { readonly live: ReleasedLiveDocuments } {

@@ -118,6 +118,7 @@ const ownErrors = {
   },
 }
 
+/** The values of `ServerError.code`. */
 export type ServerErrorCode = HttpErrorCode | keyof typeof ownErrors
 
 const table: Readonly<Record<ServerErrorCode, ErrorEntry>> = { ...httpErrors, ...ownErrors }

@@ -15,7 +15,9 @@ import { sha256 } from './sha256.ts'
 export interface KeyOptions extends KeyScope {
   /** Empty for operator keys. */
   readonly tenant: string
+  /** A label that tells operators what the key is for. */
   readonly name: string
+  /** Creates an operator key, which opens the console for all tenants but gives no other access to documents. */
   readonly isOperator?: boolean | undefined
 }
 
@@ -47,9 +49,11 @@ export type KeyVerdict =
   /** The key belongs to another tenant. */
   | { readonly verdict: 'foreign' }
 
+/** Creates, validates and revokes the API keys of a store. */
 export interface KeyRing {
   /** Returns true once any key has been created. From then on, every `/v1` request needs one. */
   required(): boolean
+  /** Checks whether a presented key gives access to a tenant. */
   check(key: string | undefined, tenant: string): KeyVerdict
   /** Returns whether the key with this id is valid. If `id` is undefined, returns whether keyless access is allowed. */
   admits(id: string | undefined): boolean
@@ -60,6 +64,7 @@ export interface KeyRing {
    * @param by the caller to record in the audit log. Absent for CLI commands.
    */
   create(options: KeyOptions, by?: AuditedCaller): Promise<NewKey>
+  /** Lists the keys of one tenant, or of all tenants, without their secrets. */
   list(tenant?: string): readonly KeyRecord[]
   /** Revokes a key. Resolves to undefined for an unknown id. Idempotent; `isErased` also clears its name and node. */
   revoke(id: string, options?: RevokeOptions): Promise<KeyRecord | undefined>
@@ -71,9 +76,13 @@ export interface KeyRing {
   watch(onChange: () => void): () => void
 }
 
+/** Options of `openKeyRing`. */
 export interface KeyRingOptions {
+  /** The store that holds the key records. */
   readonly store: Pick<Store, 'value' | 'values' | 'setValue' | 'watch'>
+  /** Returns cryptographically secure random bytes. */
   readonly random: (bytes: number) => Uint8Array
+  /** Returns the wall clock time in milliseconds. */
   readonly now: () => number
   /** The audit log. An entry is written before each key is created or revoked. */
   readonly audit?: AuditLog | undefined
@@ -233,6 +242,7 @@ class Ring implements KeyRing {
   }
 }
 
+/** Loads the API keys from a store. */
 export async function openKeyRing(options: KeyRingOptions): Promise<KeyRing> {
   const ring = new Ring(options)
   await ring.refresh()

@@ -37,10 +37,12 @@ const laterServerLimits = {
   tokenGraceMs: 30_000,
 } as const
 
+/** The HTTP server's limits. `defaultServerLimits` has the defaults. */
 export type ServerLimits = HttpLimits & { readonly [Name in keyof typeof ownServerLimits]: number } & {
   readonly [Name in keyof typeof laterServerLimits]?: number
 }
 
+/** The limits that the HTTP server uses unless they are overridden. */
 export const defaultServerLimits: ServerLimits & { readonly [Name in keyof typeof laterServerLimits]: number } = {
   ...defaultHttpLimits,
   ...ownServerLimits,

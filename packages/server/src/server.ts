@@ -15,11 +15,15 @@ import { defaultServerLimits, type ServerLimits } from './limits.ts'
 import type { ServerMetrics } from './metrics/metrics.ts'
 import { createSyncApp } from './sync-app.ts'
 
+/** Options of a sync server that listens on its own port. */
 export interface ServerOptions extends Omit<ServeApiOptions, 'keys' | 'limits' | 'metrics' | 'scheduler'> {
+  /** Reads and writes the documents. */
   readonly service: DocumentService
+  /** The API keys that clients authenticate with. */
   readonly keys: KeyRing
   /** Accepts user tokens in addition to API keys. With neither configured, clients need no credentials. */
   readonly tokens?: TokenOptions | undefined
+  /** Overrides individual limits of the HTTP server. */
   readonly limits?: Partial<ServerLimits>
   /** The service's metrics registry. If omitted, `/metrics` is not served. */
   readonly metrics?: ServerMetrics
@@ -27,13 +31,17 @@ export interface ServerOptions extends Omit<ServeApiOptions, 'keys' | 'limits' |
   readonly console?: ServerConsole | undefined
 }
 
+/** A sync server that is listening for connections. */
 export interface JoineryServer {
   /** The URL at which the server is reachable from this machine. */
   readonly url: string
+  /** The host name or IP address that the server listens on. */
   readonly host: string
+  /** The port that the server listens on. Useful if port 0 was requested. */
   readonly port: number
   /** Whether the server is reachable only from this machine. */
   readonly loopbackOnly: boolean
+  /** Returns whether clients currently need an API key. */
   keysRequired(): boolean
   /**
    * Re-evaluates the policy for all subscriptions and event streams, and ends denied ones with `permission_denied`.

@@ -5,9 +5,13 @@ export type ServerStartErrorCode =
   /** The token key set file cannot be read, or is not a JSON Web Key Set. */
   | 'START_KEY_SET_INVALID'
 
+/** Thrown when a server cannot start, with advice for the operator. */
 export class ServerStartError extends Error {
+  /** The name of the error class, as shown in stack traces. */
   override readonly name = 'ServerStartError'
+  /** Identifies the cause. Test this rather than the message, whose wording may change. */
   readonly code: ServerStartErrorCode
+  /** What to do about the error. */
   readonly advice: string
 
   constructor(code: ServerStartErrorCode, message: string, advice: string) {

@@ -12,7 +12,9 @@ export type PolicyDoor = 'http' | 'stream' | 'session'
 
 /** A request's idempotency key and a hash of its body, which make retries safe. */
 export interface Idempotency {
+  /** The idempotency key, which the caller repeats in each retry. */
   readonly key: string
+  /** A hash of the request, which detects the reuse of a key for a different request. */
   readonly bodyHash: string
   /** How long to keep the response. Set only for keys that a server generated. */
   readonly keptMs?: number
@@ -20,11 +22,15 @@ export interface Idempotency {
 
 /** The metadata included in every response about a document. */
 export interface DocumentState {
+  /** The document's id, unique within its tenant. */
   readonly id: string
+  /** The document's type: `doc` for one with fields, or the name of a single replicated type. */
   readonly type: DocumentType
   /** Increases by one per stored change, and keeps counting if the document is deleted and recreated. */
   readonly version: number
+  /** Identifies one lifetime of the document. A document that is deleted and created again has a new incarnation. */
   readonly incarnation: string
+  /** Identifies the server's store. Versions from different stores cannot be compared. */
   readonly storeId: string
 }
 
@@ -32,6 +38,7 @@ export interface DocumentState {
 export type IdRun = readonly [first: string, count: number]
 
 export interface DocumentValue extends DocumentState {
+  /** The document's content as JSON. */
   readonly value: JsonValue
   /** The element ids of an `rga` or `text` document, if requested. */
   readonly idRuns?: readonly IdRun[]
@@ -58,16 +65,23 @@ export type ValueChange =
       readonly idRuns?: readonly IdRun[]
     }
 
+/** An operation from a document's log, with its author and time. */
 export interface LoggedOperation {
+  /** The document's version after this change. */
   readonly version: number
+  /** The name of the node that sent the operation. */
   readonly node: string
   /** An RFC 3339 timestamp with millisecond precision. */
   readonly time: string
+  /** The operation, in the format of the HTTP API. */
   readonly op: Operation
 }
 
+/** An operation in the log of a whole tenant. */
 export interface TenantOperation extends LoggedOperation {
+  /** The id of the document that the operation changed. */
   readonly id: string
+  /** Identifies one lifetime of the document. A document that is deleted and created again has a new incarnation. */
   readonly incarnation: string
   /** The position in the tenant's log. Pass it as `since` to read the operations after this one. */
   readonly position: number
@@ -75,26 +89,38 @@ export interface TenantOperation extends LoggedOperation {
 
 /** The version that a caller has, with the store and incarnation that it belongs to. */
 export interface Since {
+  /** The last version that the caller has seen, or 0 for none. */
   readonly version: number
+  /** The `storeId` that came with the version. Lets the server detect a restored or replaced store. */
   readonly storeId?: string | undefined
+  /** The `incarnation` that came with the version. Lets the server detect a recreated document. */
   readonly incarnation?: string | undefined
 }
 
 /** Checks a document before a write, and throws to reject it. `current` is undefined if there is no document. */
 export type Precondition = (current: DocumentState | undefined) => void
 
+/** A request to create a document or replace its whole value. */
 export interface PutRequest {
+  /** The document's type. A document that does not exist yet is created with it. */
   readonly type: DocumentType
+  /** The new content as JSON. */
   readonly value: JsonValue
   /** A description of the change, shown in the document's history. */
   readonly message?: string | undefined
+  /** Makes a retry return the first response instead of writing again. */
   readonly idempotency?: Idempotency | undefined
+  /** A condition that the document must meet, or the write is refused. */
   readonly precondition?: Precondition | undefined
 }
 
+/** A request to apply operations to a document. */
 export interface OpsRequest {
+  /** The document's type. A document that does not exist yet is created with it. */
   readonly type: DocumentType
+  /** The version that the caller had seen when it made the operations. */
   readonly since: Since
+  /** The operations to apply, in order. May be empty, to fetch only what is new. */
   readonly ops: readonly Operation[]
   /** A description of the change, shown in the document's history. */
   readonly message?: string | undefined
@@ -104,12 +130,16 @@ export interface OpsRequest {
   readonly withIds?: boolean | undefined
   /** The version that the caller has. If it is still current, the response has `changes` instead of `snapshot`. */
   readonly changesFrom?: number | undefined
+  /** Makes a retry return the first response instead of writing again. */
   readonly idempotency?: Idempotency | undefined
+  /** A condition that the document must meet, or the write is refused. */
   readonly precondition?: Precondition | undefined
 }
 
 export interface OpsAnswer extends DocumentState {
+  /** The document's value after the operations. Absent with `withoutSnapshot`, or if `changes` is set. */
   readonly snapshot?: JsonValue
+  /** The element ids of an `rga` or `text` document, if `withIds` was set. */
   readonly idRuns?: readonly IdRun[]
   /** `idRuns` expanded into individual ids. Slow for large documents. */
   readonly ids?: readonly string[]
@@ -124,6 +154,7 @@ export interface OpsAnswer extends DocumentState {
 }
 
 export interface LogAnswer extends DocumentState {
+  /** The operations on this page, oldest first. */
   readonly ops: readonly LoggedOperation[]
   /** Pass this as `since` to get the next page. Absent on the last page. */
   readonly next?: number

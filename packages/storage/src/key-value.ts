@@ -17,9 +17,11 @@ import { memoryReads } from './memory/reads.ts'
 
 export type { KeyValueLimits, KeyValues }
 
+/** Options for opening a store on top of a key-value storage. */
 export interface KeyValueStoreOptions {
   /** The prefix of all keys. Default `joinery`. */
   readonly name?: string
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<KeyValueLimits>
   /** A secure source of random bytes. Required on platforms without `crypto.getRandomValues`, like React Native. */
   readonly randomBytes?: RandomBytes

@@ -17,10 +17,14 @@ import { memoryReads } from './memory/reads.ts'
 export type { RandomBytes }
 
 /** An opaque handle to in-memory data that outlives a store. */
-export type MemoryMedium = { readonly brand: 'MemoryMedium' }
+export type MemoryMedium = {
+  /** Keeps other objects from being passed as a medium. */
+  readonly brand: 'MemoryMedium'
+}
 
 const media = new WeakMap<MemoryMedium, Medium>()
 
+/** Options for opening a store in memory. */
 export interface MemoryStoreOptions {
   /** Pass the same medium again to reopen its data. Default: a new medium that is discarded with the store. */
   readonly medium?: MemoryMedium

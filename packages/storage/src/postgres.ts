@@ -29,6 +29,7 @@ import { openWriter } from './postgres/writer.ts'
 
 export type { PostgresLimits, RandomBytes }
 
+/** Options for opening a store in a PostgreSQL database. */
 export interface PostgresStoreOptions {
   /**
    * `postgres://user@host:port/database`. Omitted parts come from the libpq environment variables (`PGHOST`,
@@ -44,6 +45,7 @@ export interface PostgresStoreOptions {
    * `STORE_LOCKED` while such a release has the store open. Default false.
    */
   readonly compress?: boolean
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<PostgresLimits>
   /** The source of randomness for the store id. Default: `crypto.getRandomValues`. */
   readonly random?: RandomBytes

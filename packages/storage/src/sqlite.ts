@@ -31,9 +31,11 @@ import { readUsage } from './sqlite/usage.ts'
 
 export type { DiskSpace, LogFile, RandomBytes, SqliteDriver, SqliteLimits }
 
+/** Options for opening a store in a SQLite file. */
 export interface SqliteStoreOptions {
   /** The database file; it and its directory are created when missing. `PATH-wal` and `PATH.fence` appear beside it. */
   readonly path: string
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<SqliteLimits>
   /** The source of randomness for the store id and fencing token. Default: `crypto.getRandomValues`. */
   readonly random?: RandomBytes

@@ -33,21 +33,27 @@ export type { StoreCapabilities }
 
 /** The part of a test framework that the suite calls. */
 export interface TestRunner {
+  /** Defines a group of tests, like `describe` of Vitest or `node:test`. */
   readonly describe: (name: string, define: () => void) => unknown
+  /** Defines a test. `skip` is used for capabilities that the store lacks. */
   readonly test: {
     (name: string, run: () => Promise<void>): unknown
     skip(name: string, run: () => Promise<void>): unknown
   }
 }
 
+/** Options of `testStore`. */
 export interface TestStoreOptions {
+  /** The adapter's name, used in test titles. */
   readonly name: string
+  /** The `describe` and `test` functions of your test framework. */
   readonly runner: TestRunner
   /**
    * Opens the store named `place` (letters, digits and hyphens). A new name must give an empty store. A known name is
    * reopened either after its store was closed, or while it is still open to test locking.
    */
   readonly open: (place: string) => Promise<Store>
+  /** The optional guarantees that the store gives, which decide the tests that apply. */
   readonly supports: StoreCapabilities
   /** Randomized tests that compare the store with a reference model. Default: 40 runs of 150 steps from seed 1. */
   readonly random?: { readonly seed: number; readonly runs: number; readonly steps: number }

@@ -28,7 +28,9 @@ export type StoreErrorCode =
 
 /** Thrown when a storage adapter rejects an operation or fails to complete it. */
 export class StoreError extends Error {
+  /** The name of the error class, as shown in stack traces. */
   override readonly name = 'StoreError'
+  /** Identifies the cause. Test this rather than the message, whose wording may change. */
   readonly code: StoreErrorCode
 
   constructor(code: StoreErrorCode, message: string, options?: ErrorOptions) {
@@ -42,10 +44,12 @@ export class StoreError extends Error {
  * a node fetch all data from its peers.
  */
 export class DamagedStoreError extends StoreError {
+  /** Distinguishes this error from other store errors without `instanceof`. */
   readonly isDamaged = true
 }
 
 /** The driver package for this store is not installed. The message names it and says how to install it. */
 export class MissingDriverError extends StoreError {
+  /** Distinguishes this error from other store errors without `instanceof`. */
   readonly isDriverMissing = true
 }

@@ -3,6 +3,7 @@ import { type Actor, actorId, HybridClock, replicaId } from '@joinery/core'
 
 /** A wall clock that tests advance manually. */
 export class TestWall {
+  /** The current time, in milliseconds since 1970. Assign to it to move the clock. */
   millis: number
 
   constructor(millis = 1000) {

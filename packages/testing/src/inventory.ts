@@ -7,10 +7,12 @@ export class Inventory {
     this.#name = name
   }
 
+  /** Adds `count` to the number of cases named `what`. */
   add(what: string, count = 1): void {
     this.#counts.set(what, (this.#counts.get(what) ?? 0) + count)
   }
 
+  /** Returns the suite's name and all counts as one line. */
   line(): string {
     const counts = [...this.#counts].map(([what, count]) => `${count} ${what}`)
     return `inventory ${this.#name}: ${counts.join(', ')}`

@@ -4,11 +4,15 @@ import { historyPath, historyRuns, historySeed } from './runs.ts'
 
 /** The part of a test framework that the suites call. */
 export interface TestRunner {
+  /** Defines a group of tests, like `describe` of Vitest or `node:test`. */
   readonly describe: (name: string, define: () => void) => unknown
+  /** Defines a test, which fails by throwing. */
   readonly test: (name: string, run: () => void) => unknown
 }
 
+/** The options that `testLattice` and `testDocument` share. */
 export interface SuiteOptions {
+  /** The `describe` and `test` functions of your test framework. */
   readonly runner: TestRunner
   /** The number of histories to run. Default: `historyRuns`. */
   readonly runs?: number
@@ -19,6 +23,7 @@ export interface SuiteOptions {
 /** Shrinking stops after this many failures. */
 const FAILURES_MAX = 60
 
+/** Calls `play` with `runs` random scenarios. If one fails, shrinks it and throws. */
 export function checkHistories<Scenario>(
   name: string,
   scenarios: fc.Arbitrary<Scenario>,

@@ -8,6 +8,7 @@ export interface SeededRandom {
   some<T>(items: readonly T[], numerator: number, denominator: number): T[]
 }
 
+/** Creates a random number generator whose output depends only on `seed`. It is not cryptographically secure. */
 export function seededRandom(seed: number): SeededRandom {
   let state = seed >>> 0
   const next = (): number => {

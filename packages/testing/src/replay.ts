@@ -12,12 +12,15 @@ import { checkLattice } from './lattice/test-lattice.ts'
 import { simulate } from './simulator/simulation.ts'
 import type { SimulationOptions } from './simulator/simulation-types.ts'
 
+/** A recorded test history that can be replayed as a regression test. */
 export interface KeptHistory {
   /** `lattice TYPE`, `document TYPE` or `simulator`. For `simulator`, `scenario` holds the options of `simulate`. */
   readonly suite: string
+  /** The generated input of the run, as JSON. */
   readonly scenario: unknown
 }
 
+/** Plays a recorded history again, and throws if a check fails. */
 export function replayHistory({ suite, scenario }: KeptHistory): void {
   if (suite === 'simulator') {
     replaySimulation(scenario as SimulationOptions)

@@ -10,21 +10,29 @@ import { ANONYMOUS, type CollaborationOptions, documentOf, textOf, threadsOf } f
 import { suggestionCommands } from './suggestions.ts'
 import { undoCommands, undoKeys } from './undo.ts'
 
+/** The commands that the extension adds to `editor.commands`. */
 export interface CollaborationCommands<Result> {
   /** Reverts the last step made on this device. Other people's edits are kept. */
   undo: () => Result
+  /** Reapplies the last undone step. */
   redo: () => Result
   /** Changes the name or colour that others see. Requires the `user` option. */
   updateUser: (user: Partial<CaretUser>) => Result
   /** Sets whether edits are stored as suggestions. */
   setSuggesting: (isOn: boolean) => Result
+  /** Switches between suggesting and editing directly. */
   toggleSuggesting: () => Result
+  /** Makes a suggested edit part of the text. */
   acceptSuggestion: (id: string) => Result
+  /** Discards a suggested edit. */
   rejectSuggestion: (id: string) => Result
+  /** Accepts every suggestion in the text, whoever made it. */
   acceptAllSuggestions: () => Result
+  /** Rejects every suggestion in the text, whoever made it. */
   rejectAllSuggestions: () => Result
   /** Starts a comment thread on the selected text. Also works in a read-only editor. */
   addComment: (text: string) => Result
+  /** Adds a reply to the thread with this id. */
   replyToComment: (id: string, text: string) => Result
   /** Deletes a thread and its highlight. Undo restores both. */
   resolveComment: (id: string) => Result

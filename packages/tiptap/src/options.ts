@@ -8,9 +8,11 @@ import type { CommentThreads } from './comments/threads.ts'
 /** The part of a `client.open()` document that the extension uses. */
 export interface CollaborationDocument extends BoundDocument<object> {
   readonly undo: UndoSteps & { stopGrouping(): void }
+  /** Carries the carets and selections of the users. */
   readonly presence: CaretPresence
 }
 
+/** The options to pass to the extension's `configure`. */
 export interface CollaborationOptions {
   /** The open document. Required. */
   readonly document: CollaborationDocument | undefined

@@ -1,6 +1,7 @@
 /** Creates a scheduler backed by Node.js timers. Its timeouts do not keep the process alive. */
 import type { Scheduler } from '@joinery/sync'
 
+/** Creates a scheduler from a clock and Node's timers. Its timeouts do not keep the process alive. */
 export function nodeScheduler(nowMs: () => number): Scheduler {
   return {
     nowMs,

@@ -9,6 +9,7 @@ import { documentOf } from '../model/shards.ts'
 import type { ShardDocuments } from '../shard-documents.ts'
 import { type AdmissionOptions, type AdmittedDelta, admitDelta, timeMaxMicros } from './admit.ts'
 
+/** The outcome of applying a batch of deltas. */
 export interface Applied {
   /** The number of deltas that changed the catalog and are durable. */
   readonly applied: number

@@ -12,6 +12,10 @@ import type { Kind } from '../model/kinds.ts'
 interface Common {
   /** The name of the change, `shard.actor.counter`: the same for all its deltas. */
   readonly change: string
+  /**
+   * What changed: `snapshots:ID` or `images:ID` for an entry, `snapshot_metadata:ID` or `image_metadata:ID` for its
+   * fields.
+   */
   readonly key: string
   /** Microseconds since 1970, according to the author's clock. */
   readonly timestamp: number
@@ -25,7 +29,9 @@ interface Common {
 
 /** Additions and removals of an entry. */
 export interface OrSetDelta extends Common {
+  /** Distinguishes the cases of `Delta`. */
   readonly type: 'orset'
+  /** The OR-Set tags that the change added and removed. Each tag stands for one addition of the entry. */
   readonly tags: { readonly added: readonly string[]; readonly removed: readonly string[] }
 }
 
@@ -38,7 +44,9 @@ export interface FieldWrite {
 
 /** Writes and removals of fields of an entry. */
 export interface LwwDelta extends Common {
+  /** Distinguishes the cases of `Delta`. */
   readonly type: 'lww'
+  /** The new writes, by field name. */
   readonly fields: Readonly<Record<string, FieldWrite>>
   /** For each field, the tags of the writes that this change replaced or removed. */
   readonly removed: Readonly<Record<string, readonly string[]>>
@@ -46,12 +54,19 @@ export interface LwwDelta extends Common {
 
 /** The full state of a shard, sent to consumers whose pending changes have already been compacted. */
 export interface StateDelta {
+  /** Identifies this state in the feed. */
   readonly change: string
+  /** The shard, as `catalog:XX`. */
   readonly key: string
+  /** Distinguishes the cases of `Delta`. */
   readonly type: 'state'
+  /** The highest counter of each author that the state includes. */
   readonly clock: Readonly<Record<string, number>>
+  /** The metadata of the shard's entries, by kind and id. */
   readonly entries: Readonly<Record<Kind, Readonly<Record<string, Metadata>>>>
+  /** The encoded state, in base64. */
   readonly bytes: string
 }
 
+/** An item of the delta feed: a change in readable form, with the bytes that another catalog needs to apply it. */
 export type Delta = OrSetDelta | LwwDelta | StateDelta

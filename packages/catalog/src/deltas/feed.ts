@@ -15,7 +15,9 @@ export interface ShardDocument {
   changesSince(version: VersionVector): readonly Uint8Array[] | undefined
 }
 
+/** One page of the delta feed. */
 export interface DeltaPage {
+  /** Deltas that the consumer has not acknowledged yet. */
   readonly deltas: readonly Delta[]
   /** The version to send back to acknowledge this page and the previous ones. */
   readonly version: number

@@ -8,6 +8,7 @@ import { addEntryRoutes } from './entry-routes.ts'
 import { addQueryRoutes } from './query-routes.ts'
 
 export interface ServeCatalogOptions extends ServeApiOptions {
+  /** The open catalog to serve. */
   readonly catalog: Catalog
 }
 

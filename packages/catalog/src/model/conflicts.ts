@@ -8,12 +8,15 @@ import { parseRow } from './rows.ts'
 import { type Shard, shardOf, shards } from './shards.ts'
 import { entriesOf } from './writes.ts'
 
+/** An entry that has fields with concurrent writes. */
 export interface Conflict extends EntryKey {
   /** Only the fields with concurrent writes. */
   readonly fields: Readonly<Record<string, ExplainedField>>
 }
 
+/** One page of the result of `Catalog.conflicts`. */
 export interface ConflictPage {
+  /** The entries with conflicts on this page. */
   readonly items: readonly Conflict[]
   /** Absent on the last page. */
   readonly cursor?: string

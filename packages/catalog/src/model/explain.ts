@@ -6,11 +6,15 @@ import { compareTags, tagOf } from './tags.ts'
 import { entriesOf } from './writes.ts'
 
 export interface ExplainedWrite {
+  /** The value that was written. */
   readonly value: JsonValue
   /** Microseconds since 1970. */
   readonly timestamp: number
+  /** `timestamp` in RFC 3339 format. */
   readonly time: string
+  /** The node that made the write. */
   readonly node: string
+  /** Identifies the write. Deltas that replace it list this tag in `removed`. */
   readonly tag: string
 }
 
@@ -20,20 +24,27 @@ export interface OverriddenWrite extends ExplainedWrite {
   readonly because: 'older' | 'node' | 'epoch'
 }
 
+/** The winning write of a field, with the writes that it beat. */
 export interface ExplainedField extends ExplainedWrite {
+  /** The concurrent writes that lost. */
   readonly overrode: readonly OverriddenWrite[]
 }
 
+/** Why an entry exists and has its current values, as returned by `Catalog.explain`. */
 export interface Explanation {
   /** The entry's live OR-Set tags. Empty if the entry exists only because of concurrent updates. */
   readonly tags: readonly string[]
   /** The highest counter of each author among the entry's current writes. */
   readonly clock: Readonly<Record<string, number>>
+  /** The winning and losing writes, by field name. */
   readonly fields: Readonly<Record<string, ExplainedField>>
 }
 
+/** When and where an entry was last written. */
 export interface LastWrite {
+  /** The time of the write in RFC 3339 format. */
   readonly time: string
+  /** The node that made the write. */
   readonly node: string
 }
 

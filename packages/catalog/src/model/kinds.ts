@@ -1,10 +1,14 @@
 /** The two kinds of entries, and their names in deltas. */
 
 export const kinds = ['snapshots', 'images'] as const
+/** The kind of an entry: `snapshots` or `images`. */
 export type Kind = (typeof kinds)[number]
 
+/** Identifies a catalog entry. */
 export interface EntryKey {
+  /** Whether the entry is a snapshot or an image. */
   readonly kind: Kind
+  /** The entry's id, unique within its kind. */
   readonly id: string
 }
 
@@ -14,6 +18,7 @@ export function compareNames(a: EntryKey, b: EntryKey): number {
   return a.kind === b.kind ? 0 : a.kind < b.kind ? -1 : 1
 }
 
+/** Returns whether `text` is `snapshots` or `images`. */
 export function isKind(text: string): text is Kind {
   return (kinds as readonly string[]).includes(text)
 }

@@ -7,25 +7,33 @@ import { type Place, readCursor, writeCursor } from './cursor.ts'
 import { parseQuery, refusing } from './parse.ts'
 import type { Table } from './table.ts'
 
+/** The filter, order and page of a catalog search. */
 export interface QueryRequest {
   /** Default: both kinds. */
   readonly kind?: Kind | undefined
+  /** A filter in the catalog's query language. Default: all entries. */
   readonly q?: string | undefined
   /** The field to sort by, or `id`. Prefix with `-` for descending order. Entries without the field come last. */
   readonly sort?: string | undefined
   /** Sort ids in natural order (`snap2` before `snap10`) instead of code unit order. */
   readonly natural?: boolean | undefined
+  /** The maximum number of entries on the page. */
   readonly limit?: number | undefined
+  /** The `cursor` of the previous page. */
   readonly cursor?: string | undefined
   /** The metadata fields to return. Default: all. */
   readonly fields?: readonly string[] | undefined
 }
 
+/** A catalog entry with its metadata. */
 export interface QueryItem extends EntryKey {
+  /** The winning value of each field. */
   readonly metadata: Readonly<Record<string, JsonValue>>
 }
 
+/** One page of search results. */
 export interface QueryPage {
+  /** The matching entries, in the requested order. */
   readonly items: readonly QueryItem[]
   /** Absent on the last page. */
   readonly cursor?: string

@@ -4,6 +4,7 @@ import type { Client } from '../client/types.ts'
 import { collection } from '../lists/collection.ts'
 import type { CollectionOptions, DocumentList, ListOptions, PlainField } from '../lists/collection-types.ts'
 
+/** The state of a document list that a component renders. */
 export type ShownList<S extends FieldSpecs, K extends PlainField<S>> = Pick<
   DocumentList<S, K>,
   'items' | 'isLive' | 'refusal'

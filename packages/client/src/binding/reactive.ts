@@ -18,7 +18,9 @@ import { share } from './share.ts'
 
 /** A client, or a function that creates it. The function is called once, and never during server rendering. */
 export type ClientSource = Client | (() => Client)
+/** Selects a collection of documents, and filters and sorts its list. */
 export type Query<S extends FieldSpecs, K extends PlainField<S>> = CollectionOptions<S, K> & ListOptions<S, K>
+/** The undo state of a document, with the functions that undo, redo and group edits. */
 export type UndoControls = Readonly<Undo & UndoGestures>
 export type WithStatus = Pick<OpenDoc, 'status' | 'onStatus'>
 

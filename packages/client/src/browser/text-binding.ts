@@ -13,10 +13,13 @@ export type BoundText = Pick<Text, 'cursorAt' | 'delete' | 'insert' | 'resolveCu
 
 /** A selection as stable cursors, for sharing with peers. `text.resolveCursor` converts them to offsets. */
 export interface TextSelection {
+  /** The end of the selection that stays in place when it is extended. */
   readonly anchor: string
+  /** The end of the selection that has the caret. Equal to `anchor` if nothing is selected. */
   readonly head: string
 }
 
+/** Options for binding a text to an input or textarea. */
 export interface TextOptions {
   /**
    * Called when the caret or selection moves, with stable cursors that can be sent as presence. Called with undefined

@@ -2,6 +2,7 @@
 import { lineBreaks } from './line-breaks.ts'
 import { applied, type Edit } from './text-edit.ts'
 
+/** A form control that can be bound to a collaborative text. */
 export type TextElement = HTMLInputElement | HTMLTextAreaElement
 
 export interface Field {

@@ -42,4 +42,5 @@ export const defaultLiveLimits = {
   idleDocumentMsMax: 7_776_000_000,
 } as const
 
+/** The client's limits. `defaultLiveLimits` describes them and has the defaults. */
 export type LiveLimits = { readonly [Name in keyof typeof defaultLiveLimits]: number }

@@ -13,12 +13,15 @@ import type { StorageProvider } from './storage-provider.ts'
  */
 export type AskKey = () => string | Promise<string>
 
+/** Options of `createClient`. */
 export interface ClientOptions {
   /** The server's address: `http:` or `https:`, without `/v1`. */
   readonly url: string
+  /** The tenant whose documents the client accesses. Tenants share no documents. */
   readonly tenant: string
   /** This device's id, unique within the tenant: 1 to 128 bytes of text. Use one id per storage. */
   readonly nodeId: string
+  /** An API key or token, or a function that returns a current one. Omit it if the server requires no credentials. */
   readonly auth?: string | AskKey
   /**
    * Restricts the client to one user id, such as the `sub` claim of their tokens. With another user's credentials, the
@@ -44,6 +47,7 @@ export interface ClientOptions {
   readonly randomBytes?: ((count: number) => Uint8Array) | undefined
   /** Clock, timers and randomness. */
   readonly host?: Host
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<LiveLimits>
   /**
    * How changes are grouped into undo steps. `action` (default) groups typing in one text and keeps all other changes
@@ -97,11 +101,13 @@ export interface Client {
   close(): Promise<void>
 }
 
+/** Options for removing the local copy of a document with `client.forget`. */
 export interface ForgetOptions {
   /** `drop` removes the document even if it has unsent edits or is damaged. By default both cases are errors. */
   readonly unsent?: 'drop'
 }
 
+/** The state of the client's connection and storage, across all documents. */
 export interface ClientStatus {
   /** Whether the current connection has completed its handshake. */
   readonly online: boolean
@@ -112,10 +118,13 @@ export interface ClientStatus {
   readonly pending: number
   /** The last failure of the connection or the storage; undefined once it works again. */
   readonly lastError: ClientError | undefined
+  /** Whether edits are safe on this device. */
   readonly storage: StorageStatus
 }
 
+/** Describes whether the local storage keeps edits. */
 export interface StorageStatus {
+  /** Whether stored edits outlive this page or process. */
   readonly durable: boolean
   /** A user-facing explanation of why edits may be lost when this page or process ends. */
   readonly warning: string | undefined

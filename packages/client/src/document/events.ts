@@ -16,6 +16,7 @@ import { type DocumentParts, partsOfDocument } from './parts.ts'
 import type { Sendable } from './presence-types.ts'
 import type { LiveDoc } from './types.ts'
 
+/** A one-off event from another client, with its sender. */
 export interface ReceivedEvent<E = JsonValue> {
   /** The value that the sender passed to `send`. Its type is not checked at runtime. */
   readonly data: E
@@ -27,6 +28,7 @@ export interface ReceivedEvent<E = JsonValue> {
   readonly session: string
 }
 
+/** Sends and receives one-off events among the clients that have a document open. Events are not stored. */
 export interface DocumentEvents<E = JsonValue> {
   /**
    * Sends an event to all other clients and tabs that have the document open. Resolves to `true` once the server has

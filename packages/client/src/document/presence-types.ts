@@ -31,9 +31,13 @@ export interface Presence<P = JsonValue> {
   subscribe(listener: () => void): () => void
 }
 
+/** Another client that has the document open and has shared a presence state. */
 export interface PresencePeer<P = JsonValue> {
+  /** Identifies the peer's connection. This is its key in `presence.others`. */
   readonly session: string
+  /** The name of the peer's device. */
   readonly node: string
+  /** The state that the peer last set. Its type is not checked at runtime. */
   readonly state: P
 }
 

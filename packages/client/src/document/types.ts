@@ -17,6 +17,7 @@ import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-re
 import type { RefusalCode, Role } from '@joinery/sync'
 import type { DocPresence, Presence } from './presence-types.ts'
 
+/** Options of `client.open`. */
 export interface OpenOptions {
   /** The document's type on the server. Defaults to `doc`, which allows any fields. */
   readonly type?: string
@@ -38,6 +39,7 @@ export interface OpenOptions {
   readonly migrations?: readonly Migration[]
 }
 
+/** The state of a document's subscription to the server. */
 export type DocConnection =
   /** Online, and catching up. */
   | 'connecting'
@@ -48,7 +50,9 @@ export type DocConnection =
   /** The server has refused the document or one of its edits. See `refused` and `status.lastError`. */
   | 'refused'
 
+/** How far a document and its local edits have been stored and synchronized. */
 export interface DocStatus {
+  /** Whether the document is currently being kept in sync with the server. */
   readonly connection: DocConnection
   /**
    * False if there is no local copy and the server has not yet reported whether the document exists, as when a link is
@@ -80,6 +84,7 @@ export interface ChangeInfo {
   readonly node: string
   /** Milliseconds since 1970, according to the device's clock. */
   readonly madeAtMs: number
+  /** The description that the author attached to the change, if any. */
   readonly message: string | undefined
   /** Set if the change is marked as restoring an earlier version. */
   readonly isRestore?: true
@@ -98,11 +103,16 @@ export interface LiveDocEvent {
   readonly change?: ChangeInfo
 }
 
-/** @typeParam J the return type of `toJSON`, derived from the schema. */
+/**
+ * A document that is edited locally and synchronized with the server in the background.
+ * @typeParam J the return type of `toJSON`, derived from the schema.
+ */
 export interface LiveDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = JsonOf<S>> {
+  /** The document's id, unique within its tenant. */
   readonly id: string
   /** Resolves when the local copy is loaded, even offline. Rejects with a `CLIENT_STORAGE…` code. */
   readonly ready: Promise<void>
+  /** Whether `ready` has resolved. */
   readonly isReady: boolean
   /**
    * The document's fields, readable at any time and writable inside `change`. Empty before `ready`. Do not cache this
@@ -142,7 +152,9 @@ export interface LiveDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue 
    * client is closed while the storage is failing.
    */
   durable(): Promise<void>
+  /** The edits that the server has refused. They stay on this device until they are retried or discarded. */
   readonly refused: RefusedEdits
+  /** Shares temporary state, such as a cursor, with the other clients that have the document open. */
   readonly presence: Presence
   /**
    * Undo and redo for local changes made since this property was first read. The latest 100 undo and redo steps are
@@ -164,7 +176,9 @@ export interface OpenDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue 
   readonly undo: DocUndo
   select(path: Path, listener: (value: JsonValue | undefined) => void): () => void
   select<T>(selector: (root: RootFields<S>) => T, listener: (value: T) => void): () => void
+  /** The user's role, and which fields they may write. */
   readonly access: DocAccess
+  /** Shares temporary state, such as a cursor, with the other clients that have the document open. */
   readonly presence: DocPresence
   /**
    * Resolves once this device has received the server's copy or learned that there is none, now or in an earlier
@@ -179,6 +193,7 @@ export interface OpenDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue 
   history(query?: HistoryQuery): Promise<HistoryPage>
 }
 
+/** Options of `doc.change`. */
 export interface EditOptions {
   /** A description of the change, shown in the history. At most 4,096 bytes. */
   readonly message?: string
@@ -191,6 +206,7 @@ export type DocOf<S extends Schema> = OpenDoc<S['fields']>
 
 /** The permissions last reported by the server, also available offline. Unrestricted until the first report. */
 export interface DocAccess {
+  /** The user's effective role in the document. */
   readonly role: Role
   /** Where the role comes from, or why there is none. */
   readonly reason: string
@@ -219,11 +235,13 @@ export interface RefusedEdits {
   export(): RefusedExport
 }
 
+/** A local edit that the server did not accept, with the reason. */
 export interface RefusedEdit {
   /** Identifies the edit. Stable across restarts. */
   readonly id: string
   /** Why the edit was refused; `behind` for an edit that was made on top of a refused one. */
   readonly code: RefusalCode | 'behind'
+  /** A human-readable explanation of the refusal. */
   readonly message: string
   /** When the edit was made, in milliseconds since 1970, according to this device's clock. */
   readonly madeAtMs: number
@@ -236,23 +254,31 @@ export interface RefusedEdit {
   readonly value?: JsonValue
 }
 
+/** The refused edits of a document in a form that can be saved to a file. */
 export interface RefusedExport {
+  /** The document's id, unique within its tenant. */
   readonly id: string
+  /** The refused edits, each with its encoded change. */
   readonly edits: readonly (RefusedEdit & { /** The encoded change, in base64. */ readonly change: string })[]
   /** The local value of the document, including these edits. */
   readonly value: JsonValue
 }
 
+/** Undoes and redoes this client's edits. Other people's edits are kept. */
 export interface Undo {
+  /** Whether there is a step to undo. */
   readonly canUndo: boolean
+  /** Whether there is an undone step to redo. */
   readonly canRedo: boolean
   /** Undoes the last step. Returns whether anything changed. */
   undo(): boolean
+  /** Reapplies the last undone step. Returns whether anything changed. */
   redo(): boolean
   /** Makes the next change start a new undo step. */
   stopGrouping(): void
 }
 
+/** Groups the changes of a gesture into one undo step. */
 export interface UndoGestures {
   /**
    * Groups all changes until `endStep` into one undo step, for example during a drag. The step also ends on `undo`,

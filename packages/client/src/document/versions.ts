@@ -29,6 +29,7 @@ export async function readVersion<S extends FieldSpecs, J extends JsonValue>(
   return SchemaDoc.load(bytes, { schema, actor, ...(types && { types }) }).toJSON() as J
 }
 
+/** A person or device that edited or named a version. */
 export interface VersionAuthor {
   /** The verified author: `user:ID`, or `node:NAME` for a device with its own key. Otherwise absent. */
   readonly who?: string
@@ -38,6 +39,7 @@ export interface VersionAuthor {
 
 /** A version that a user has named, or a checkpoint: a snapshot that the server takes and thins out automatically. */
 export interface KeptVersion {
+  /** The version number, which `readVersion` accepts. */
   readonly version: number
   /** When the server stored the version, in milliseconds since 1970. */
   readonly storedAtMs: number
@@ -45,6 +47,7 @@ export interface KeptVersion {
   readonly authors: readonly VersionAuthor[]
   /** The version's name. Absent for an unnamed checkpoint. */
   readonly name?: string
+  /** When the version was named, in milliseconds since 1970. */
   readonly namedAtMs?: number
   /** The user who named the version. Absent once that user's data has been erased. */
   readonly namedBy?: VersionAuthor

@@ -18,4 +18,5 @@ export const defaultFileLimits = {
   retryMsMax: 30_000,
 } as const
 
+/** The client's limits for files. `defaultFileLimits` describes them and has the defaults. */
 export type FileLimits = { readonly [Name in keyof typeof defaultFileLimits]: number }

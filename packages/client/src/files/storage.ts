@@ -39,17 +39,21 @@ export interface PendingUpload {
   readonly refusal?: { readonly message: string; readonly problem?: unknown }
 }
 
+/** Keeps downloaded files and pending uploads on this device. */
 export interface FileStorage {
   /** All files, without their content. */
   list(): Promise<readonly KeptFile[]>
+  /** Reads the content of a file. Resolves to undefined if it is not stored. */
   content(key: FileKey): Promise<Blob | undefined>
   /** Stores a record and resolves once it is durable. If `content` is omitted, the existing content is kept. */
   put(file: KeptFile, content?: Blob): Promise<void>
+  /** Removes a file's record and content. */
   remove(key: FileKey): Promise<void>
   /** Cross-tab coordination. Set if several tabs share the storage. */
   readonly tabs?: FileTabs
   /** Called by `openFiles`, before anything is read. @internal */
   openedBy?(nodeId: string): void
+  /** Releases the storage without deleting its files. */
   close(): void
 }
 
@@ -85,6 +89,7 @@ const names = new WeakMap<FileKey, string>()
 export type FileValue = {
   /** SHA-256 of the content, hexadecimal. */
   readonly hash: string
+  /** The size of the whole file in bytes. */
   readonly size: number
   /** Media type, such as `image/png`. */
   readonly type: string

@@ -8,15 +8,18 @@ export type FileContent = Blob | ArrayBuffer | ArrayBufferView
 /** A document, or just its id. */
 export type DocumentOfFile = string | { readonly id: string }
 
+/** Options of `openFiles`. */
 export interface FilesOptions {
   /**
    * Stores files on this device. Defaults to IndexedDB in browsers and to memory elsewhere. For persistence in Node.js,
    * pass `fileFolder` from `@joinery/client/node`.
    */
   readonly storage?: FileStorage
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<FileLimits>
 }
 
+/** The name and type to record for a file that is added. */
 export interface FileDetails {
   /** The file name. If the content is a `File`, defaults to its `name`. */
   readonly name?: string
@@ -24,6 +27,7 @@ export interface FileDetails {
   readonly type?: string
 }
 
+/** Progress reporting and cancellation for reading a file. */
 export interface ReadOptions {
   /** Called with the number of bytes that have arrived. */
   readonly onProgress?: (received: number) => void
@@ -31,6 +35,7 @@ export interface ReadOptions {
   readonly signal?: AbortSignal
 }
 
+/** Adds files to documents and reads them, with a local cache for offline use. Returned by `openFiles`. */
 export interface Files {
   /**
    * Adds a file to a document and uploads it in the background. Resolves to the reference to store in the document, as
@@ -47,6 +52,7 @@ export interface Files {
   read(document: DocumentOfFile, file: FileValue, options?: ReadOptions): Promise<Blob>
   /** Like `read`, but returns an object URL for images and links. Retains the file until `close` or page unload. */
   url(document: DocumentOfFile, file: FileValue, options?: ReadOptions): Promise<string>
+  /** The files that have not fully reached the server yet. */
   readonly uploads: Uploads
   /**
    * Resolves when all files added so far are uploaded. Rejects with `CLIENT_REFUSED` if the server refuses one, and
@@ -78,11 +84,15 @@ export interface Uploads {
   discard(hash?: string, document?: DocumentOfFile): Promise<void>
 }
 
+/** The progress of a file on its way to the server. */
 export interface Upload {
+  /** The id of the document that the file belongs to. */
   readonly document: string
+  /** The reference that `files.add` returned. */
   readonly file: FileValue
   /** The number of bytes that the server has received. */
   readonly sent: number
+  /** Whether the upload is queued, in progress, or refused by the server. */
   readonly state: 'waiting' | 'sending' | 'refused'
   /** Why the upload was refused, why it is waiting for its document, or why the last attempt failed. */
   readonly error: ClientError | undefined

@@ -6,10 +6,13 @@ import { LoadingBackend } from './loading-backend.ts'
 
 /** The storage configuration returned by `browserStorage` from `@joinery/client/lazy`. */
 export interface LazyStorage {
+  /** The options with which the storage is opened once its code has loaded. */
   readonly options: BrowserStorageOptions
 }
 
+/** Options of the lazy `createClient`. Only `storage` differs from those of the regular client. */
 export interface LazyClientOptions extends Omit<ClientOptions, 'storage'> {
+  /** The result of `browserStorage` from `@joinery/client/lazy`. */
   readonly storage: LazyStorage
 }
 

@@ -30,6 +30,7 @@ export type ListWhere<S extends FieldSpecs, K extends string> =
   | ConditionsOn<S, K>
   | readonly (string | ConditionsOn<S, K>)[]
 
+/** The filter, order and length of a document list. */
 export interface ListOptions<S extends FieldSpecs, K extends string> {
   /** Filters the documents. Defaults to all that the user may read. */
   readonly where?: ListWhere<S, K>
@@ -68,11 +69,15 @@ export interface Collection<S extends FieldSpecs, K extends PlainField<S>> {
   open(name: string, options?: OpenOptions): OpenDoc<S>
 }
 
+/** A document in a list, which can be shown without opening it. */
 export interface ListItem<S extends FieldSpecs, K extends PlainField<S>> {
+  /** The document's id, unique within its tenant. */
   readonly id: string
+  /** The values of the fields that the list selects. */
   readonly fields: ShownFields<S, K>
 }
 
+/** A filtered, sorted list of documents that the server keeps up to date. */
 export interface DocumentList<S extends FieldSpecs = FieldSpecs, K extends PlainField<S> = PlainField<S>> {
   /** The current items. The array's identity changes only when its content does. */
   readonly items: readonly ListItem<S, K>[]
@@ -84,5 +89,6 @@ export interface DocumentList<S extends FieldSpecs = FieldSpecs, K extends Plain
   readonly loaded: Promise<void>
   /** Calls `listener` when `items`, `isLive` or `refusal` changes. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void
+  /** Ends the subscription. Call it when the list is no longer shown. */
   close(): void
 }

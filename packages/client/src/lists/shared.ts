@@ -10,7 +10,9 @@ import type { Turn } from '../connection/device-user.ts'
 import { sharedName } from '../local/records.ts'
 import { usableStorage } from '../local/usable-storage.ts'
 
+/** A document that the user may open. */
 export interface SharedDocument {
+  /** The document's id, unique within its tenant. */
   readonly id: string
   /** The document type: `doc` for documents that the client opens with a schema. */
   readonly type: string
@@ -18,6 +20,7 @@ export interface SharedDocument {
   readonly role: Role
 }
 
+/** The live list of all documents that the user may open. */
 export interface SharedDocuments {
   /** The documents, sorted by id and cached for offline use. Each update produces a new array. */
   readonly list: readonly SharedDocument[]

@@ -23,6 +23,7 @@ export interface JoineryProviderProps {
    * so server-side rendering opens no connection. Unmounting the provider does not close the client.
    */
   readonly client: AnyClient | (() => AnyClient)
+  /** The components whose hooks use this client. */
   readonly children?: ReactNode
 }
 

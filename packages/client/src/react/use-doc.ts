@@ -7,6 +7,7 @@ import { nothing } from '../binding/no-ops.ts'
 import type { OpenDoc, OpenOptions } from '../document/types.ts'
 import { useClient } from './provider.ts'
 
+/** Options of `useDoc`. */
 export interface UseDocOptions extends OpenOptions {
   /** Suspends until the document is ready. Storage errors are thrown to the nearest error boundary. */
   readonly suspense?: boolean

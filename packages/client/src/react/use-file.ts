@@ -14,6 +14,7 @@ import type { DocumentOfFile } from '../files/types.ts'
 import { type Files, type FileValue, openFiles, type Upload } from '../files.ts'
 import { useClient } from './provider.ts'
 
+/** The download state of a file, as returned by `useFile`. */
 export interface ShownFile {
   /** An object URL, or undefined until the file is on this device. Revoked when no component shows the file. */
   readonly url: string | undefined

@@ -7,12 +7,16 @@ import type { LiveDoc } from '../document/types.ts'
 
 export type { TextSelection }
 
+/** Options of `useText`. */
 export type UseTextOptions = TextOptions
 
 /** For `<input {...props} />` or `<textarea {...props} />`. */
 export interface TextProps {
+  /** Binds the element to the text while it is mounted. */
   readonly ref: (element: TextElement | null) => void
+  /** The text at the first render. Later changes are written to the element directly. */
   readonly defaultValue: string
+  /** True until the document is ready. */
   readonly readOnly: boolean
 }
 

@@ -5,6 +5,7 @@ import { gesturesOf } from '../binding/gestures.ts'
 import type { LiveDoc, Undo, UndoGestures } from '../document/types.ts'
 import { no } from './provider.ts'
 
+/** The result of `useUndo`: whether undo and redo are possible, and the functions that perform them. */
 export type UndoState = Readonly<Undo>
 
 /** Returns controls to undo and redo local changes made since first use. Re-renders if `canUndo`/`canRedo` change. */

@@ -3,7 +3,9 @@ import { randomName } from '../client/host.ts'
 import { TabLocks } from './tab-locks.ts'
 
 export interface TabsPlatform {
+  /** The Web Locks API, used to elect the tab that owns the storage. */
   readonly locks: LockManager
+  /** The constructor of the channel over which tabs exchange messages. */
   readonly BroadcastChannel: typeof BroadcastChannel
 }
 

@@ -9,6 +9,7 @@ import { addResourceRoutes } from './resource-routes.ts'
 import { addVmRoutes } from './vm-routes.ts'
 
 export interface ServeClusterOptions extends ServeApiOptions {
+  /** The started cluster member to serve. */
   readonly cluster: Cluster
 }
 

@@ -5,17 +5,23 @@ import type { Cluster } from '../cluster.ts'
 import type { Vm } from '../model/types.ts'
 import type { InventoryRecord } from './records.ts'
 
+/** A mismatch between an external inventory and the cluster. */
 export interface Difference {
+  /** The virtual machine's id, unique within the cluster. */
   readonly id: string
   /** The field that differs. Absent if the virtual machine is missing from the cluster. */
   readonly field?: string
+  /** The value in the external inventory. Absent if the field is not set there. */
   readonly theirs?: JsonValue
+  /** The value in the cluster. Absent if the field is not set there. */
   readonly ours?: JsonValue
 }
 
+/** The result of comparing an external inventory with the cluster. */
 export interface Comparison {
   /** The number of records that match the cluster. */
   readonly same: number
+  /** One item for each missing virtual machine and each field that differs. */
   readonly differences: readonly Difference[]
 }
 

@@ -6,10 +6,12 @@ import { type ClusterLimits, clusterLimits } from '../limits.ts'
 import { checkId, vmFields } from '../model/checks.ts'
 import type { VmFields } from '../model/types.ts'
 
+/** A virtual machine as an external inventory describes it. */
 export type InventoryRecord = { readonly id: string } & VmFields
 
 /** The string and numeric fields of a record, other than `id` and `metadata`. */
 export const vmTexts = ['status', 'ipAddress'] as const
+/** The names of the numeric fields of a virtual machine. */
 export const vmNumbers = ['cpuCores', 'memoryMb', 'diskGb'] as const
 
 const names: ReadonlySet<string> = new Set(['id', 'metadata', ...vmTexts, ...vmNumbers])

@@ -6,6 +6,7 @@ import { fnv1a } from '@joinery/core/internal'
  */
 export const SHARDS = 32
 
+/** Returns the number of the shard that stores a record. It is a hash of the id, and the same on all nodes. */
 export function shardOf(id: string): number {
   return fnv1a(id) % SHARDS
 }

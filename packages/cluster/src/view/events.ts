@@ -1,6 +1,7 @@
 /** Batches watcher events: one event per changed record per tick, however many of its fields changed. */
 import type { ClusterEvent } from '../model/types.ts'
 
+/** Receives the events of a cluster. */
 export type ClusterListener = (event: ClusterEvent) => void
 
 export class ClusterEvents {

@@ -9,6 +9,7 @@ import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
 import type { HybridClock } from './hybrid-clock.ts'
 
+/** The name of a device or node. Unlike an actor id, it has no epoch, so it is the same across restarts. */
 export type ReplicaId = string & { readonly brand: 'ReplicaId' }
 
 /** `replica~epoch`, where the epoch is 16 characters of six bits each. */
@@ -16,7 +17,9 @@ export type ActorId = string & { readonly brand: 'ActorId' }
 
 /** The identity and clock that a document or standalone type writes with. */
 export interface Actor {
+  /** Identifies the writer. Two copies of a document must never write with the same id. */
   readonly id: ActorId
+  /** Supplies the timestamps that decide between concurrent writes. */
   readonly clock: HybridClock
 }
 
@@ -47,6 +50,7 @@ export function parseActorId(text: string): ActorId {
   return text as ActorId
 }
 
+/** Returns the replica's name: the actor id without its epoch. */
 export function replicaOf(actor: ActorId): ReplicaId {
   return actor.slice(0, -EPOCH_LENGTH - 1) as ReplicaId
 }

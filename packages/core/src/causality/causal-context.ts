@@ -8,6 +8,7 @@
 import { firstWhere } from '../search.ts'
 import { dotActor, dotCounter } from './dot.ts'
 
+/** A set of known dots, stored for each actor as a gapless prefix and the runs beyond it. */
 export class CausalContext {
   readonly #prefix: number[] = []
   /** Each actor's known counters beyond its first gap, as sorted, disjoint, non-adjacent ranges: `[first, last, …]`. */
@@ -23,10 +24,12 @@ export class CausalContext {
     return Math.max(this.#prefix.length, this.#cloud.length)
   }
 
+  /** Returns whether no dot of the actor is known. */
   isEmpty(actor: number): boolean {
     return this.prefix(actor) === 0 && this.#cloud[actor] === undefined
   }
 
+  /** Returns whether a packed dot is known. */
   has(dot: number): boolean {
     return this.covers(dot, 1)
   }
@@ -77,6 +80,7 @@ export class CausalContext {
     else runs.splice(0, taken)
   }
 
+  /** Adds all dots of `other`, which must number its actors in the same way. */
   join(other: CausalContext): void {
     for (let actor = 0; actor < other.actorCount; actor += 1) {
       if (other.prefix(actor) > 0) this.advance(actor, other.prefix(actor))
@@ -95,6 +99,7 @@ export class CausalContext {
     return prefix === 0 ? cloud : [1, prefix, ...cloud]
   }
 
+  /** Forgets all dots. */
   clear(): void {
     this.#prefix.length = 0
     this.#cloud = []

@@ -7,7 +7,9 @@ import type { ActorId } from './actor.ts'
 
 /** An unpacked dot, as used outside a document. */
 export interface Dot {
+  /** The actor that made the operation. */
   readonly actor: ActorId
+  /** The operation's number among those of its actor, starting at 1. */
   readonly counter: number
 }
 

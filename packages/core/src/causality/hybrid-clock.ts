@@ -8,6 +8,7 @@
  */
 import * as limits from '../limits.ts'
 
+/** The starting point and drift tolerance of a `HybridClock`. */
 export interface HybridClockOptions {
   /** The last timestamp before a restart, in microseconds. Keeps the clock monotonic across restarts. */
   readonly lastMicros?: number
@@ -15,6 +16,10 @@ export interface HybridClockOptions {
   readonly driftMsMax?: number
 }
 
+/**
+ * A hybrid logical clock in microseconds. Its timestamps stay close to real time, never repeat, and follow causality:
+ * after `observe(t)`, every `now()` is greater than `t`.
+ */
 export class HybridClock {
   readonly #wallMs: () => number
   readonly #driftMicrosMax: number

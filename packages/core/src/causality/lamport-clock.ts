@@ -6,6 +6,7 @@ export class LamportClock {
     this.#time = time
   }
 
+  /** The current counter. Reading it does not advance the clock. */
   get time(): number {
     return this.#time
   }

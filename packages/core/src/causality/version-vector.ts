@@ -8,6 +8,7 @@ import type { Dot } from './dot.ts'
 /** The causal relation between two versions. */
 export type CausalOrder = 'equal' | 'before' | 'after' | 'concurrent'
 
+/** The version of a document: the highest counter that it includes from each actor. Immutable. */
 export class VersionVector {
   readonly #counters: ReadonlyMap<ActorId, number>
 
@@ -23,6 +24,7 @@ export class VersionVector {
     return this.#counters.get(actor) ?? 0
   }
 
+  /** Returns whether this version includes the operation that `dot` identifies. */
   contains(dot: Dot): boolean {
     return dot.counter <= this.get(dot.actor)
   }
@@ -32,6 +34,7 @@ export class VersionVector {
     return this.#counters.entries()
   }
 
+  /** The number of actors with a counter above 0. */
   get size(): number {
     return this.#counters.size
   }
@@ -53,6 +56,7 @@ export class VersionVector {
     return more ? 'after' : 'equal'
   }
 
+  /** Returns the counters as an object keyed by actor id. */
   toJSON(): Record<string, number> {
     return Object.fromEntries(this.entries())
   }

@@ -10,6 +10,7 @@ import type { Reader } from './reader.ts'
 import { isWellFormed, takesMore } from './utf8.ts'
 import { Writer } from './writer.ts'
 
+/** Any value that JSON can represent. */
 export type JsonValue = null | boolean | number | string | readonly JsonValue[] | { readonly [key: string]: JsonValue }
 
 /** Integers below this magnitude are encoded as varints. Larger ones are not safe integers after zigzag encoding. */

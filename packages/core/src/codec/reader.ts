@@ -10,9 +10,13 @@ export function plainBytes(bytes: Uint8Array): Uint8Array {
   return bytes.constructor === Uint8Array ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)
 }
 
+/** Decodes the binary format from a byte array. Reading past the end throws a `CoreError`. */
 export class Reader {
+  /** The whole input, including any bytes outside the range being read. */
   declare bytes: Uint8Array
+  /** The offset of the next byte to read. */
   declare at: number
+  /** The offset at which the input ends, exclusive. */
   declare end: number
   /** Offsets in error messages are relative to this position. */
   #origin = 0
@@ -31,6 +35,7 @@ export class Reader {
     this.end = to
   }
 
+  /** The number of unread bytes. */
   get remaining(): number {
     return this.end - this.at
   }
@@ -46,6 +51,7 @@ export class Reader {
     }
   }
 
+  /** Reads one unsigned byte. */
   byte(): number {
     if (this.at === this.end) this.#need(1)
     return this.bytes[this.at++] as number
@@ -87,6 +93,7 @@ export class Reader {
     return count
   }
 
+  /** Advances by `count` bytes. Throws if fewer remain. */
   skip(count: number): void {
     this.#need(count)
     this.at += count

@@ -34,8 +34,11 @@ export function putVarint(bytes: Uint8Array, from: number, value: number): numbe
   return at + 1
 }
 
+/** Encodes the binary format into a buffer that grows as needed. */
 export class Writer {
+  /** The buffer, of which the first `length` bytes are valid. It is replaced when it grows. */
   declare bytes: Uint8Array
+  /** The number of bytes written. */
   length = 0
   #viewed: Uint8Array | undefined
   #view!: DataView
@@ -65,6 +68,7 @@ export class Writer {
     return this.#view
   }
 
+  /** Makes room for `count` more bytes. */
   reserve(count: number): void {
     if (this.length + count > this.bytes.length) this.#grow(count)
   }
@@ -76,6 +80,7 @@ export class Writer {
     this.bytes = grown
   }
 
+  /** Appends one unsigned byte. */
   byte(value: number): void {
     if (this.length === this.bytes.length) this.#grow(1)
     this.bytes[this.length++] = value

@@ -9,7 +9,9 @@ import * as tags from '../types/tag-numbers.ts'
 
 /** An undo record: a container's address, and the inverse of an edit to that container. */
 export interface AddressedEffect {
+  /** Locates the edited container in its document. */
   readonly address: Address
+  /** Describes how to revert the edit. */
   readonly inverse: Inverse
 }
 

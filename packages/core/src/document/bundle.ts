@@ -10,6 +10,7 @@ import type { ApplyResult } from './doc-types.ts'
 /** The minimum size of a change with its length prefix, assuming one-byte names and numbers. */
 const CHANGE_BYTES_MIN = 32
 
+/** Combines encoded changes into one message that `doc.apply` accepts. */
 export function encodeBundle(changes: readonly Uint8Array[]): Uint8Array {
   const writer = Writer.take()
   writer.reserve(changes.reduce((sum, bytes) => sum + bytes.length + 5, 16))

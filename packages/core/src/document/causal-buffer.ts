@@ -14,8 +14,11 @@ import { type ChangeRecord, lastOf } from './change.ts'
 
 /** A range of an actor's counters, `from..to`, that this replica is missing. */
 export interface MissingRange {
+  /** The actor whose changes are missing. */
   readonly actor: ActorId
+  /** The first missing counter. */
   readonly from: number
+  /** The last missing counter, inclusive. */
   readonly to: number
 }
 

@@ -6,7 +6,9 @@ import { retirementBy } from './retired-fields.ts'
 
 /** A root field by name and type number. */
 export interface FieldName {
+  /** The field's key in the schema. */
   readonly name: string
+  /** The number that identifies the type in the encoding. See `tags`. */
   readonly tag: number
 }
 

@@ -21,7 +21,9 @@ import { AUTHOR, MESSAGE, SCHEMA_VERSION, SIGNATURE } from './change-layout.ts'
 
 /** A point in the history of one actor. */
 export interface Head {
+  /** The actor whose history is meant. */
   readonly actor: ActorId
+  /** The last of the actor's counters that is included. */
   readonly counter: number
 }
 
@@ -29,6 +31,7 @@ export interface Head {
 export interface ChangeNote {
   /** An application-defined author name or id. */
   readonly author?: string
+  /** The description that the author attached to the change, if any. */
   readonly message?: string
   /** The version of the application's schema when the change was made. */
   readonly schemaVersion?: number
@@ -39,9 +42,11 @@ export interface ChangeNote {
 export interface ChangeHeader extends ChangeNote {
   /** The document incarnation that the change belongs to. */
   readonly incarnation: string
+  /** The actor that made the change. */
   readonly actor: ActorId
   /** The change owns its actor's dots `first .. first + length - 1`. */
   readonly first: number
+  /** The number of counters that the change uses. */
   readonly length: number
   /** The checksum of the actor's previous change; 0 for its first change. */
   readonly previous: number
@@ -53,10 +58,13 @@ export interface ChangeHeader extends ChangeNote {
 
 /** A change whose header is decoded and whose payload is not. */
 export interface Change {
+  /** The encoded change. */
   readonly bytes: Uint8Array
+  /** The change's author, time and dependencies. */
   readonly header: ChangeHeader
   /** The actors that the payload refers to, indexed by reference number. */
   readonly actors: readonly ActorId[]
+  /** The offset of the payload in `bytes`. */
   readonly payloadAt: number
   /** The length of the header prefix that the author's next change can share; 0 if the change has metadata. */
   readonly beginning: number
@@ -106,6 +114,7 @@ export function writeNote(writer: Writer, { author, message, schemaVersion, sign
 
 /** A change with its checksum. The same actor's next change carries this checksum as `previous`. */
 export interface CheckedChange extends Change {
+  /** The checksum of the encoded change. */
   readonly check: number
 }
 
@@ -118,6 +127,7 @@ export interface ChangeRecord extends CheckedChange {
   readonly prefix: Beginning
   /** The byte offsets of the dependencies and of the optional metadata. */
   readonly depsAt: number
+  /** The byte offset of the optional metadata. */
   readonly noteAt: number
 }
 

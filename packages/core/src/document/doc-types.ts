@@ -6,9 +6,11 @@ import type { Patch } from '../kernel/patch.ts'
 import type { ChangeHeader, ChangeNote, ChangeRecord } from './change.ts'
 import type { FieldSpecs, Schema } from './schema.ts'
 
+/** Options for creating or loading a document. */
 export interface DocOptions<S extends FieldSpecs> {
   /** The root fields. Generic tools can open a document without a schema. */
   readonly schema?: Schema<S>
+  /** The identity and clock with which local changes are made. */
   readonly actor: Actor
   /**
    * The container types that can be decoded. Defaults to the schema's types, or to all types in a `Doc`. A document
@@ -28,6 +30,7 @@ export interface DocOptions<S extends FieldSpecs> {
   readonly history?: boolean
 }
 
+/** Options for creating an empty document. */
 export interface NewDocOptions<S extends FieldSpecs> extends DocOptions<S> {
   /**
    * The incarnation id: at least 96 random bits, as a string. A document that is deleted and recreated gets a new one.
@@ -38,6 +41,7 @@ export interface NewDocOptions<S extends FieldSpecs> extends DocOptions<S> {
 
 /** The version of a document that an author had observed. */
 export interface Observed {
+  /** Returns whether this version includes the operation that `dot` identifies. */
   sees(dot: Dot): boolean
   /** Returns the container's `counterpart` at the observed version. Needed for counters, which have no dots. */
   find?(container: Container): Container | undefined
@@ -67,6 +71,7 @@ export interface ChangeSeal {
   readonly trusts?: (header: ChangeHeader) => boolean
 }
 
+/** Options of `doc.apply`. */
 export interface ApplyOptions {
   /**
    * The latest allowed time of a write or move, in microseconds since 1970. Set it only on the host that first admits a
@@ -75,6 +80,7 @@ export interface ApplyOptions {
   readonly timeMaxMicros?: number
 }
 
+/** What `doc.apply` did with the changes that it was given. */
 export interface ApplyResult {
   /** The headers of the applied changes, in order. A snapshot adds none. */
   readonly applied: readonly ChangeHeader[]
@@ -90,11 +96,13 @@ export interface ApplyResult {
 
 /** The event that subscribers get, once per change. */
 export interface DocEvent {
+  /** `local` for a change made on this document object, `remote` for one that was applied to it. */
   readonly origin: 'local' | 'remote'
   /** The header of the change. Undefined if a snapshot was applied. */
   readonly header: ChangeHeader | undefined
   /** The encoded change, ready to store or send. Undefined if a snapshot was applied. */
   readonly bytes: Uint8Array | undefined
+  /** The resulting modifications of the document's JSON value. */
   readonly patches: readonly Patch[]
   /** The decoded change, for `applyRecords` or `ShortBundleWriter`; absent for a snapshot. */
   readonly record?: ChangeRecord

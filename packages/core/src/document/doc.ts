@@ -93,10 +93,12 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     return this
   }
 
+  /** Identifies one lifetime of the document. A document that is deleted and created again has a new incarnation. */
   get incarnation(): string {
     return this.#replica.incarnation
   }
 
+  /** The identity and clock with which local changes are made. */
   get actor(): Actor {
     return this.#actor
   }

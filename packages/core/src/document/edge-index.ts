@@ -12,7 +12,9 @@ import { isOthersEdge, revertPin } from './graph-undo.ts'
 
 /** The nodes that an edge connects. */
 export interface Ends {
+  /** The id of the node at which the edge starts. */
   readonly from: string
+  /** The id of the node that the edge points to. */
   readonly to: string
 }
 

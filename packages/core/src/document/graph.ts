@@ -14,6 +14,7 @@ import { EdgeIndex, type Ends, edgeId, endsOf, isGraphId } from './edge-index.ts
 import { pin } from './graph-undo.ts'
 import { type FieldSpecs, orMap, type StructFields, type StructSpec, struct } from './schema.ts'
 
+/** The schemas of a graph's nodes and edges. */
 export interface GraphTypes<N extends FieldSpecs, E extends FieldSpecs> {
   /** The schema of each node's content. */
   readonly node: StructSpec<N>
@@ -21,6 +22,7 @@ export interface GraphTypes<N extends FieldSpecs, E extends FieldSpecs> {
   readonly edge?: StructSpec<E>
 }
 
+/** The constraints that a graph maintains, even under concurrent edits. */
 export interface GraphOptions {
   /** Allows at most one edge from one node to another. Concurrently added duplicates merge into one edge. */
   readonly simple?: boolean
@@ -35,6 +37,7 @@ export interface GraphOptions {
 
 /** A directed edge. */
 export interface Edge<E> extends Ends {
+  /** The edge's id, which starts with its endpoints: `from/to`. */
   readonly id: string
   /** The handle of the edge's content. */
   readonly value: E
@@ -42,7 +45,9 @@ export interface Edge<E> extends Ends {
 
 /** A graph as plain data: nodes and edges by id. An edge id starts with its endpoints: `from/to`. */
 export type GraphJson<N, E> = {
+  /** The content of each node, by id. */
   readonly nodes: { readonly [id: string]: ElementJson<N> }
+  /** The content of each visible edge, by id. */
   readonly edges: { readonly [id: string]: ElementJson<E> }
 }
 
@@ -76,6 +81,7 @@ interface Parts {
 }
 
 /**
+ * A directed graph whose nodes and edges have content. It never shows an edge without both of its nodes.
  * @typeParam N the handle of a node's content.
  * @typeParam E the handle of an edge's content.
  */
@@ -162,6 +168,7 @@ export class Graph<N, E> extends Handle {
     return this.#edges.remove(edge)
   }
 
+  /** Returns whether a node with this id exists. */
   has(id: string): boolean {
     return this.#nodes.has(id)
   }
@@ -215,6 +222,7 @@ export class Graph<N, E> extends Handle {
     for (const id of this.#nodes.keys()) yield this.byId(id) as N
   }
 
+  /** Returns the nodes and visible edges as plain data. */
   toJSON(): GraphJson<N, E> {
     const shown = Object.entries(this.#edges.toJSON()).filter(([id]) => this.#index.shows(id))
     return { nodes: this.#nodes.toJSON(), edges: Object.fromEntries(shown) } as unknown as GraphJson<N, E>

@@ -50,6 +50,7 @@ export class Json<T extends object = JsonObject> extends Handle {
     this.#root = root
   }
 
+  /** Returns the whole object as plain data. */
   toJSON(): T {
     return this.#root.toJSON() as T
   }

@@ -16,10 +16,16 @@ import { DEPS, LENGTH } from './short-bundle-layout.ts'
 
 /** A cached change. `place` is a caller-defined value that identifies where the change belongs. */
 export interface KnownChange<Place> {
+  /** The parts of the change that are needed to encode or decode its successor. */
   readonly change: RecentChange
+  /** The value that the caller supplied with the change. */
   place: Place
 }
 
+/**
+ * A cache of recent changes, for compressing changes on channels that lose or reorder messages. A change refers to its
+ * predecessor by checksum, so any node that recently saw the predecessor can decode it.
+ */
 export class KnownChanges<Place> {
   /** A ring buffer that reuses its oldest entry first. */
   readonly #all: RecentChange[] = []

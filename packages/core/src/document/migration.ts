@@ -22,7 +22,9 @@ import { type NoPromise, refusePromise } from './no-promise.ts'
 import { hideRetiredFields, retirementAuthors } from './retired-fields.ts'
 import { type FieldSpecs, type Fields, type RootFields, type Schema, typesIn } from './schema.ts'
 
+/** A conversion of documents from one schema to the next. Create one with `defineMigration`. */
 export interface Migration<S extends FieldSpecs = FieldSpecs> {
+  /** Identifies the migration. Do not change it once documents have been migrated. */
   readonly name: string
   /** The schema after the migration. */
   readonly to: Schema<S>
@@ -46,6 +48,7 @@ export interface MigrationSchemas<From extends FieldSpecs, To extends FieldSpecs
 }
 
 /**
+ * Fills the fields of the new schema from the old ones. It must be synchronous and deterministic.
  * @param root the document to write to. Existing values in fields that only the new schema has are not overwritten.
  * @param before the document before the migration, for reading. Writes to `root` do not affect it.
  */

@@ -9,6 +9,7 @@ import { refuse } from '../errors.ts'
 import { KIND_CHANGE } from '../kernel/frame.ts'
 import { type Change, checkIncarnation, flagsOf, openChange, writeNote } from './change.ts'
 
+/** What to replace when unsent changes are rewritten. */
 export interface Restamp {
   /** The new incarnation. Unchanged by default. */
   readonly incarnation?: string

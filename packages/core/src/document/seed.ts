@@ -15,6 +15,7 @@ import { separateSeed } from './separate-seed.ts'
 
 /** Initial content of documents. */
 export interface Seed<S extends FieldSpecs = FieldSpecs> {
+  /** The schema that the content was written for. */
   readonly schema: Schema<S>
   /** The actor of the seed's change, derived from a hash of its content. */
   readonly actor: ActorId

@@ -30,7 +30,9 @@ import {
   WHOLE,
 } from './short-bundle-layout.ts'
 
+/** Changes that are compressed against earlier changes on the same channel. */
 export interface ShortBundle {
+  /** The encoded bundle, for `ShortBundleReader`. */
   readonly bytes: Uint8Array
   /** The lowest sequence number that the bundle refers to. In a self-contained bundle, that of its first change. */
   readonly needs: number
@@ -46,6 +48,7 @@ export function isShortBundle(bytes: Uint8Array): boolean {
 /** A scratch buffer shared by all writers. Each writer copies its output before returning it. */
 const shortBundles = /* @__PURE__ */ new Writer(0)
 
+/** Compresses changes for an ordered channel by omitting what the receiver can derive from earlier ones. */
 export class ShortBundleWriter {
   readonly #recent = new RecentChanges()
   #next = 0
@@ -114,6 +117,7 @@ function insertSize(writer: Writer, from: number): void {
 /** All readers share this output buffer. One per bundle would be slow, and one per reader would waste memory. */
 const restoredBundles = /* @__PURE__ */ new Slab(0)
 
+/** Restores, byte for byte, the changes that a `ShortBundleWriter` has compressed. */
 export class ShortBundleReader {
   readonly #recent = new RecentChanges()
   #next = 0

@@ -134,7 +134,9 @@ export function readSnapshot(bytes: Uint8Array, site: Site): Snapshot {
 
 /** Snapshot metadata that can be read without decoding the content. */
 export interface SnapshotHead {
+  /** Identifies one lifetime of the document. A document that is deleted and created again has a new incarnation. */
   readonly incarnation: string
+  /** The changes that the snapshot includes. */
   readonly version: VersionVector
   /** The root fields that are not empty. */
   readonly fields: readonly FieldName[]

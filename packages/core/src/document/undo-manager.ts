@@ -22,6 +22,7 @@ import { readSteps, type Step, writeSteps } from './undo-steps.ts'
  */
 export type UndoManner = 'joined' | 'never' | ((effects: readonly AddressedEffect[]) => string | undefined)
 
+/** Options of `doc.undoManager`. */
 export interface UndoOptions {
   /** Changes less than this many milliseconds apart are undone together. Default 500; 0 disables grouping. */
   readonly groupMs?: number
@@ -51,6 +52,10 @@ export interface GestureUndoManager extends UndoManager {
   repair(): void
 }
 
+/**
+ * Undoes and redoes the local actor's changes. An undo is an ordinary change: it reverts only effects that are still
+ * visible, and keeps later remote edits. Create one with `doc.undoManager()`.
+ */
 export class UndoManager {
   readonly #change: Change
   readonly #root: Container
@@ -99,10 +104,12 @@ export class UndoManager {
     this.#undone = undone
   }
 
+  /** Whether there is a step to undo. */
   get canUndo(): boolean {
     return this.#done.length > 0
   }
 
+  /** Whether there is an undone step to redo. */
   get canRedo(): boolean {
     return this.#undone.length > 0
   }

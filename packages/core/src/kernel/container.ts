@@ -41,11 +41,15 @@ export interface Parent extends Container {
 
 /** A container's location in its document. */
 export interface Place {
+  /** The state that all containers of the document share. */
   readonly site: ContainerSite
+  /** The owner that is notified of the container's edits. */
   readonly parent: Parent | undefined
+  /** The key or element id under which the parent holds the container. */
   readonly step: string | number
   /** Whether the container is nested under a removable key. If so, all its content must be removable too. */
   readonly removable: boolean
+  /** How deeply the container is nested. */
   readonly depth: number
   // Every edit uses these two fields. They are faster here than on the container, as `Place` has one hidden class.
   /** The change in which the container was last touched. @internal */

@@ -4,6 +4,7 @@ import type { JsonValue } from '../codec/json.ts'
 /** A path from the root: field names, map keys, and list indices as of the time of the patch. */
 export type Path = readonly (string | number)[]
 
+/** One modification of a document's JSON value, as reported to subscribers. `path` locates the modified value. */
 export type Patch =
   /** The value of a register, flag or counter changed. */
   | { readonly type: 'set'; readonly path: Path; readonly value: JsonValue }

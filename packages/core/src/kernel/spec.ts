@@ -4,8 +4,12 @@ import { refuse } from '../errors.ts'
 import type { Anchoring, Container, Place, TypeTable } from './container.ts'
 import * as $ from './members.ts'
 
-/** @typeParam H the handle that the application gets: the container itself, or the fields of a struct. */
+/**
+ * Describes the type of a field in a schema. Functions such as `text()` return one.
+ * @typeParam H the handle that the application gets: the container itself, or the fields of a struct.
+ */
 export interface Spec<H = unknown> {
+  /** The number that identifies the type in the encoding. See `tags`. */
   readonly tag: number
   /** False for types that cannot be nested under a removable key. */
   readonly resettable: boolean
@@ -13,6 +17,7 @@ export interface Spec<H = unknown> {
   readonly inner?: readonly Spec[]
   /** The fields, if this is a struct. */
   readonly fields?: Readonly<Record<string, Spec>>
+  /** Creates an empty container of this type at a place in a document. */
   create(place: Place): Container
   /** Returns the handle for a container of this type, whether created locally or received. */
   handle(container: Container): H

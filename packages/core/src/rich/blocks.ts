@@ -2,6 +2,7 @@
 import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 
+/** The named properties of a rich text node or mark, such as a heading's `level`. */
 export type Attributes = Readonly<Record<string, JsonValue>>
 
 /** Inline formatting by mark name. A value is `true` or the mark's data, such as the URL of a link. */
@@ -9,7 +10,9 @@ export type Marks = Readonly<Record<string, JsonValue>>
 
 /** The type and attributes of a block, container or embed, such as a heading and its level. */
 export interface NodeHead {
+  /** The node type in the editor's schema, such as `paragraph` or `image`. */
   readonly type: string
+  /** The node's attributes, such as a heading's `level`. */
   readonly attrs?: Attributes
 }
 
@@ -17,6 +20,7 @@ export interface NodeHead {
 export interface Run {
   /** The text of the run; a single U+FFFC for an embed. */
   readonly text: string
+  /** The formatting of the run, by mark name. */
   readonly marks: Marks
   /** An object within the text, such as an image. */
   readonly embed?: NodeHead
@@ -31,6 +35,7 @@ export interface Wrapper extends NodeHead {
 export interface Block extends NodeHead {
   /** The enclosing containers, outermost first. */
   readonly inside: readonly Wrapper[]
+  /** The block's content, split wherever the formatting changes. */
   readonly runs: readonly Run[]
 }
 
@@ -59,7 +64,9 @@ export const areBreaks = (a: string, b: string): boolean => (a === BREAK && b ==
 
 /** A block with the positions at which its text begins and ends. */
 export interface PlacedBlock extends Block {
+  /** The position of the block's first character. */
   readonly from: number
+  /** The position after the block's last character. */
   readonly to: number
 }
 

@@ -44,6 +44,7 @@ import { isReproducible } from './units.ts'
 /** How a mark behaves when text is typed at its end, or when it overlaps another mark of the same type. */
 export type MarkKind = 'grows' | 'ends' | 'overlaps'
 
+/** Options of `richText`. */
 export interface RichTextOptions {
   /**
    * The behaviour of each mark type. `grows` (the default) extends over text typed at its end, like bold. `ends` does
@@ -59,7 +60,15 @@ interface StoredParts extends RichParts {
   storedView(): RichText
 }
 
-export type RichDocument = { readonly type: 'doc'; readonly attrs?: Attributes; readonly content: readonly RichNode[] }
+/** A whole rich text, in the JSON format of ProseMirror. */
+export type RichDocument = {
+  /** The node type of the root. */
+  readonly type: 'doc'
+  /** Attributes of the text as a whole. */
+  readonly attrs?: Attributes
+  /** The top-level blocks, in order. */
+  readonly content: readonly RichNode[]
+}
 
 const MARKS: Readonly<Record<string, MarkKind>> = { link: 'ends', code: 'ends', comment: 'overlaps' }
 const INLINE: readonly string[] = ['hard_break', 'hardBreak', 'image', 'mention', 'emoji']

@@ -14,14 +14,26 @@ import {
 } from './blocks.ts'
 import { MARKS } from './names.ts'
 
+/** A node of a rich text, in the JSON format of ProseMirror. */
 export type RichNode = {
+  /** The node type in the editor's schema, such as `paragraph` or `image`. */
   readonly type: string
+  /** The node's attributes, such as a heading's `level`. */
   readonly attrs?: Attributes
+  /** The characters of a `text` node. */
   readonly text?: string
+  /** The formatting of an inline node. */
   readonly marks?: readonly RichMark[]
+  /** The child nodes, in order. */
   readonly content?: readonly RichNode[]
 }
-export type RichMark = { readonly type: string; readonly attrs?: Attributes }
+/** Inline formatting, in the JSON format of ProseMirror. */
+export type RichMark = {
+  /** The mark type in the editor's schema, such as `strong` or `link`. */
+  readonly type: string
+  /** The mark's attributes, such as a link's `href`. */
+  readonly attrs?: Attributes
+}
 
 interface Open extends RichNode {
   readonly content: RichNode[]

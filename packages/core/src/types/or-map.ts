@@ -32,14 +32,19 @@ import * as tags from './tag-numbers.ts'
 
 /** A write of a plain value under a key. The write with the largest (time, replica, actor, counter) wins. */
 export interface KeyWrite {
+  /** The value that was written. */
   readonly value: JsonValue
   /** Microseconds since 1970, by the clock of the author. */
   readonly timeMicros: number
+  /** The name of the device or node that made the write. */
   readonly replica: string
+  /** Uniquely identifies the write. */
   readonly dot: Dot
 }
 
 /**
+ * A map with unordered string keys, whose values merge individually by their own type. Removing a key removes only the
+ * content that the author had seen, so a concurrent update wins over the removal.
  * @typeParam H the handle type that `open` returns.
  * @typeParam V the type that `setLww` accepts.
  * @typeParam G the type that `get` returns.
@@ -210,6 +215,7 @@ export class OrMap<
     this.#asMap().forEach(visit)
   }
 
+  /** Iterates over the key-value pairs, like `entries()`. */
   [Symbol.iterator](): IterableIterator<[string, G]> {
     return this.entries()
   }
@@ -218,6 +224,7 @@ export class OrMap<
     return new Map(this.keys().map((key) => [key, this.get(key) as G]))
   }
 
+  /** The number of keys in the map. */
   get size(): number {
     return this.slots.isEmpty ? this.plain.size : this.keys().length
   }

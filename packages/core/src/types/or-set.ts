@@ -165,10 +165,12 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     for (const elem of copied as unknown as CopiedElem<T>[]) this.#addCopy(elem)
   }
 
+  /** Returns whether the set contains `elem`. Elements are compared by value. */
   has(elem: T): boolean {
     return this.#table.rowOf(valueKey(elem)) !== NONE
   }
 
+  /** The number of elements in the set. */
   get size(): number {
     return this.#table.size
   }
@@ -188,6 +190,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     new Set(this).forEach(visit)
   }
 
+  /** Iterates over the elements, like `values()`. */
   [Symbol.iterator](): IterableIterator<T> {
     return this.values()
   }

@@ -27,6 +27,9 @@ import type { Struct } from './struct.ts'
 import * as tags from './tag-numbers.ts'
 
 /**
+ * An ordered list of JSON values, or of records, maps or texts whose content merges. Concurrent insertions at one
+ * position never interleave. Deleting an element wins over concurrent edits inside it. The latest concurrent move wins,
+ * and edits follow the moved element.
  * @typeParam E the type that `get` returns: a JSON value, or a container's handle.
  * @typeParam V the type of a value to insert: a JSON value, or a container's plain data.
  */
@@ -217,6 +220,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
     }
   }
 
+  /** Iterates over the elements, like `values()`. */
   [Symbol.iterator](): IterableIterator<E> {
     return this.values()
   }

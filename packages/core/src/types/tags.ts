@@ -1,6 +1,7 @@
 /** Type tags by name, for tools that work without a schema. */
 import * as numbers from './tag-numbers.ts'
 
+/** The short name of a built-in replicated type. */
 export type TypeName =
   | 'gcounter'
   | 'pncounter'
@@ -18,6 +19,7 @@ export type TypeName =
   | 'struct'
   | 'tree'
 
+/** The number that identifies each type in the binary encoding. */
 export const tags: Readonly<Record<TypeName, number>> = {
   gcounter: numbers.gcounter,
   pncounter: numbers.pncounter,

@@ -36,7 +36,9 @@ const LOW = 0xdc00 >>> 10
 
 /** Observes changes to the visible text. */
 export interface TextObserver {
+  /** Called when `text` was inserted at `position`. */
   inserted(position: number, text: string): void
+  /** Called when `count` UTF-16 code units were deleted at `position`. */
   deleted(position: number, count: number): void
   /** Called when undo has replaced deleted characters with copies. */
   copied(): void

@@ -65,7 +65,12 @@ function rootOf(container: Container): Container {
   return parent === undefined ? container : rootOf(parent)
 }
 
-/** @typeParam N the handle of a node's content. */
+/**
+ * A tree of ordered nodes that have their own content and move with their subtrees. A node's latest move decides its
+ * parent; if concurrent moves form a cycle, the oldest is ignored. Deleted nodes keep their content for `restore` until
+ * `purge`.
+ * @typeParam N the handle of a node's content.
+ */
 export class Tree<N = Struct> extends TreeState {
   #nodes: Spec<N>
   /** Writes initial values. Supplied by the schema. */
@@ -242,6 +247,7 @@ export class Tree<N = Struct> extends TreeState {
     return this.#nodes.handle(this[$.nodes].recordFor(id))
   }
 
+  /** Returns whether the node exists and is not deleted. */
   has(id: string): boolean {
     return this[$.nodes].shown(id) !== undefined
   }

@@ -4,11 +4,13 @@ import type { Queue } from './port.ts'
 
 /** The backing storage of a memory queue. Pass it to a new queue to resume where the previous one stopped. */
 export interface MemoryQueueMedium {
+  /** The queue's stored records, by key. */
   readonly records: Map<string, string>
   /** Whether a queue is currently using this storage. */
   open: boolean
 }
 
+/** Creates empty backing storage for `memoryQueue`. */
 export function memoryQueueMedium(): MemoryQueueMedium {
   return { records: new Map(), open: false }
 }

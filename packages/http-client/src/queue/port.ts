@@ -15,7 +15,10 @@ export type QueueChange = readonly [key: string, value: string | undefined]
  * - It throws only `ClientError` with a `CLIENT_QUEUE_*` code. After a failed `write`, it fails until reopened.
  */
 export interface Queue {
+  /** Reads all stored records, by key. */
   read(): Promise<ReadonlyMap<string, string>>
+  /** Applies the changes atomically, and resolves once they are durable. */
   write(changes: readonly QueueChange[]): Promise<void>
+  /** Releases the queue, so that another client can open it. */
   close(): Promise<void>
 }

@@ -7,6 +7,7 @@ import { isUnanswered, orMissing } from '../nats/nats-errors.ts'
 import { requestStatus } from '../peers/exchange.ts'
 import type { AgentStatus } from '../status.ts'
 
+/** The replication backlog of a site, which is available even if its agent is not running. */
 export interface SiteStatus {
   /** The node name of the running agent, or of the agent that ran most recently. */
   readonly node: string

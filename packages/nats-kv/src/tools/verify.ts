@@ -4,23 +4,30 @@ import type { NatsConnection } from '@nats-io/transport-node'
 import { metaBucket } from '../nats/names.ts'
 import { entriesOf, openBucket } from './bucket-access.ts'
 
+/** A key on which two sites disagree. */
 export interface Difference {
+  /** The key in the bucket. */
   readonly key: string
+  /** Whether the values differ, or the timestamps that decide conflicts. */
   readonly kind: 'value' | 'stamp'
   /** The value at each site; undefined if the site does not have the key. */
   readonly a: string | undefined
+  /** The value at the second site; undefined if that site does not have the key. */
   readonly b: string | undefined
 }
 
+/** The result of `verifySites`. */
 export interface Verified {
   /** The number of keys that have a value at either site. */
   readonly keys: number
+  /** The mismatches. Empty if the sites have converged. */
   readonly differences: readonly Difference[]
 }
 
 /** Longer values are truncated in the result. */
 const SHOWN = 60
 
+/** Compares the values and timestamps of a bucket at two sites, without changing either. */
 export async function verifySites(a: NatsConnection, b: NatsConnection, bucket: string): Promise<Verified> {
   const [values, stamps] = [await compare(a, b, bucket, contentOf), await compare(a, b, metaBucket(bucket), stampOf)]
   return {

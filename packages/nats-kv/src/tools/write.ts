@@ -5,7 +5,9 @@ import { InvalidArgumentError, type NatsConnection } from '@nats-io/transport-no
 import { NatsKvError } from '../errors.ts'
 import { TOO_LARGE } from '../nats/publisher.ts'
 
+/** A put or delete of one key. */
 export interface BucketWrite {
+  /** The key in the bucket. */
   readonly key: string
   /** Null to delete the key. */
   readonly value: string | Uint8Array | null

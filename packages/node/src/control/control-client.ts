@@ -8,10 +8,13 @@ import { controlLimits } from './limits.ts'
 
 /** Methods reject with `NodeRefusal` if the node refuses, or `NODE_NOT_RUNNING` if it does not respond. */
 export interface NodeControlClient {
+  /** Returns the node's identity, peers and replication state. */
   status(): Promise<NodeStatus>
   /** Returns the metrics in the Prometheus text format. */
   metrics(): Promise<string>
+  /** Returns the names of the node's documents. */
   documents(): Promise<readonly string[]>
+  /** Returns the content of a document as JSON. */
   get(document: string): Promise<JsonValue>
   /** Applies operations and returns the number of changes: 1, or 0 if the operations had no effect. */
   set(
@@ -19,7 +22,9 @@ export interface NodeControlClient {
     operations: readonly Operation[],
     options?: { readonly replicated?: boolean },
   ): Promise<{ readonly changes: number }>
+  /** Deletes a document. The deletion is replicated to the other nodes. */
   delete(document: string): Promise<void>
+  /** Makes the node connect to the peer at `address`. */
   join(address: string): Promise<void>
   /** Makes the node hand over its data (unless forced), announce that it is leaving permanently, and stop. */
   leave(options?: { readonly force?: boolean }): Promise<void>

@@ -14,9 +14,13 @@ import type { NodeMetrics } from '../metrics/metrics.ts'
 import type { JoineryNode } from '../types.ts'
 import { controlLimits } from './limits.ts'
 
+/** The dependencies of a node's control socket. */
 export interface NodeControlOptions {
+  /** The running node that commands act on. */
   readonly node: JoineryNode
+  /** Supplies the metrics, in the Prometheus text format. */
   readonly metrics: Pick<NodeMetrics, 'text'>
+  /** Receives the log entries. */
   readonly logger: Logger
   /** Returns Unix time in milliseconds. Used to validate operations that carry their own timestamp. */
   readonly wallMs: () => number
@@ -24,6 +28,7 @@ export interface NodeControlOptions {
   readonly onLeave: () => void
 }
 
+/** A listening socket through which commands control the running process. */
 export type NodeControl = ControlSocket
 
 /** Listens on the socket. The caller has exclusive use of the store, so any existing socket file must be stale. */

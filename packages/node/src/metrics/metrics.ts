@@ -4,15 +4,18 @@ import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom
 import type { NodeObserver } from '../observer.ts'
 import type { NodeStatus } from '../types.ts'
 
+/** An observer that records a node's activity as Prometheus metrics. */
 export interface NodeMetrics extends NodeObserver {
   /** Registers the gauges, which call `status` on every scrape. */
   watch(status: () => NodeStatus): void
+  /** Returns the metrics in the Prometheus text format. */
   text(): Promise<string>
 }
 
 /** Histogram buckets in seconds. They cover latencies from an in-memory commit to a stalled disk. */
 const SECONDS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10]
 
+/** Creates a registry of node and process metrics. Pass it as `NodeOptions.observer`. */
 export function nodeMetrics(): NodeMetrics {
   const registry = new Registry()
   collectDefaultMetrics({ register: registry })

@@ -11,6 +11,7 @@ const comment: MarkSpec = {
   toDOM: () => ['span', { class: 'commented' }, 0],
 }
 
+/** The default editor schema: that of `prosemirror-schema-basic`, with lists and a `comment` mark. */
 export const richTextSchema: Schema = new Schema({
   nodes: addListNodes(new Schema({ nodes }).spec.nodes, 'paragraph block*', 'block'),
   marks: { ...marks, comment },

@@ -21,7 +21,9 @@ interface EditedDocument<R> extends PastDocument {
   change(mutate: (root: R) => void, options: { readonly message: string }): unknown
 }
 
+/** Props of `RichTextHistory`. */
 export interface RichTextHistoryProps<R, V extends EarlierVersion> {
+  /** The open document that contains the rich text. */
   readonly doc: Omit<BoundDocument<R>, 'subscribe'> & EditedDocument<R>
   /** Selects the rich text field from the document's root. */
   readonly select: (root: R) => RichText
@@ -37,6 +39,7 @@ export interface RichTextHistoryProps<R, V extends EarlierVersion> {
   readonly schema?: Schema
   /** Plugins for the preview, to render content that the schema alone cannot, such as images. */
   readonly plugins?: readonly Plugin[]
+  /** Hides the controls that restore and delete versions. */
   readonly readOnly?: boolean
   /** Overrides the default restore, which only sets the text. `message` is meant for the history entry. */
   readonly onRestore?: (then: V, message: string) => void
@@ -46,6 +49,7 @@ export interface RichTextHistoryProps<R, V extends EarlierVersion> {
   readonly children?: ReactNode | ((reload: () => void) => ReactNode)
 }
 
+/** Lists the earlier versions of a rich text, shows the selected one, and lets the user restore it. */
 export function RichTextHistory<R, V extends EarlierVersion>(props: RichTextHistoryProps<R, V>): ReactElement {
   // Remount when the document changes, so that the previous document's history is never shown.
   return <History key={props.doc.id} {...props} />

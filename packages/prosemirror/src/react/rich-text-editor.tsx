@@ -3,7 +3,9 @@ import type { ReactElement } from 'react'
 import { RichTextToolbar } from './toolbar.tsx'
 import { type RichTextDocument, type UseRichTextOptions, useRichText } from './use-rich-text.ts'
 
+/** Props of `RichTextEditor`. */
 export interface RichTextEditorProps<R> extends UseRichTextOptions {
+  /** The open document that contains the rich text. */
   readonly doc: RichTextDocument<R>
   /** Selects the rich text field from the document's root. */
   readonly select: (root: R) => RichText

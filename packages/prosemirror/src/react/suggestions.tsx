@@ -40,9 +40,11 @@ export function SuggestButton({ editor: { view, state } }: { readonly editor: Ri
   )
 }
 
+/** Props of `SuggestionList`. */
 export interface SuggestionListProps<R> {
   /** The result of `useRichText`, or a TipTap editor if the parent renders after each transaction. */
   readonly editor: RichTextEditing | Pick<RichTextEditing, 'view' | 'state'>
+  /** The open document that contains the rich text. */
   readonly doc: BoundDocument<R> & { readonly undo?: { stopGrouping?(): void } }
   /** Selects the rich text field from the document's root. */
   readonly select: (root: R) => RichText

@@ -87,7 +87,9 @@ function toolsFor({ marks, nodes }: Schema, askAddress: AskAddress): Tool[] {
   return tools
 }
 
+/** Props of `RichTextToolbar`. */
 export interface RichTextToolbarProps {
+  /** The result of `useRichText`. */
   readonly editor: RichTextEditing
   /** Prompts for a link's URL, by default with `window.prompt`. */
   readonly askAddress?: () => Promise<string | null | undefined>
@@ -97,6 +99,7 @@ export interface RichTextToolbarProps {
 
 const prompt: AskAddress = async () => window.prompt('Address of the link')
 
+/** Renders formatting buttons for what the editor's schema supports. Renders nothing until the editor is mounted. */
 export function RichTextToolbar(props: RichTextToolbarProps): ReactElement | null {
   const { editor, askAddress = prompt, children } = props
   const { view, state } = editor

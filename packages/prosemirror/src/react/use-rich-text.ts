@@ -14,9 +14,11 @@ import type { UndoSteps } from '../undo.ts'
 /** The document interface that the hook requires. */
 export interface RichTextDocument<R> extends BoundDocument<R> {
   readonly undo: UndoSteps
+  /** Carries the carets and selections of the users. */
   readonly presence: CaretPresence
 }
 
+/** Options of `useRichText`. */
 export interface UseRichTextOptions {
   /** The editor schema. Defaults to `richTextSchema`. Must be the same object on every render. */
   readonly schema?: Schema
@@ -26,9 +28,11 @@ export interface UseRichTextOptions {
   readonly plugins?: readonly Plugin[]
   /** The editor's `aria-label`. */
   readonly label?: string
+  /** Prevents the user from editing. Remote changes still appear. */
   readonly readOnly?: boolean
 }
 
+/** The editor that `useRichText` manages. */
 export interface RichTextEditing {
   /** Attach this ref to the element that should contain the editor. */
   readonly ref: RefObject<HTMLDivElement | null>
@@ -38,7 +42,10 @@ export interface RichTextEditing {
   readonly state: EditorState | undefined
 }
 
-/** @param select selects the rich text field from the document's root. */
+/**
+ * Creates a ProseMirror editor that is bound to a rich text, with undo and shared carets.
+ * @param select selects the rich text field from the document's root.
+ */
 export function useRichText<R>(
   doc: RichTextDocument<R>,
   select: (root: R) => RichText,

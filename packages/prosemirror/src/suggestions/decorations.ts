@@ -6,6 +6,7 @@ import { widgetSide } from '../editor/widgets.ts'
 import { isTable } from '../render/tables.ts'
 import { describe, formattingName } from './names.ts'
 
+/** How suggestions are displayed: highlighted, or as if all of them had been accepted or rejected. */
 export type SuggestionView = 'marked' | 'accepted' | 'rejected'
 
 /** Converts a text offset to an editor position. */

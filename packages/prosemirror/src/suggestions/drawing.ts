@@ -6,6 +6,7 @@ import { decorationsOf, type PositionOf, type SuggestionLook } from './decoratio
 
 /** A suggestion without its positions, which are available from `suggestions(text).all`. */
 export interface ShownSuggestion extends Omit<Suggestion, 'parts'> {
+  /** The insertions, deletions and formatting changes that the suggestion consists of. */
   readonly parts: readonly Omit<SuggestedPart, 'from' | 'to'>[]
 }
 

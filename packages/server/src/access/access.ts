@@ -4,7 +4,9 @@ import type { Caller } from '../types.ts'
 
 /** The identity and the key that a client presents. */
 export interface Claim {
+  /** The tenant whose documents the client accesses. Tenants share no documents. */
   readonly tenant: string | undefined
+  /** The name of the client's device. */
   readonly node: string | undefined
   /** The `auth` option of the client SDK, or the `X-API-Key` header. */
   readonly key: string | undefined
@@ -22,6 +24,7 @@ export interface Sender {
 /** A verified identity. If `node` is absent, the client may choose its own node id. */
 export type Admitted = Omit<Caller, 'node'> & Partial<Pick<Caller, 'node'>>
 
+/** Authenticates the clients of a server. */
 export interface Access {
   /** Whether the server accepts unauthenticated clients. */
   isOpen(): boolean

@@ -13,11 +13,15 @@ export interface KeyScope {
 
 /** An API key's metadata, without its secret. */
 export interface KeyRecord extends KeyScope {
+  /** Identifies the key, for example to revoke it. It is not secret. */
   readonly id: string
   /** Empty for operator keys. */
   readonly tenant: string
+  /** A label that tells operators what the key is for. */
   readonly name: string
+  /** When the key was created, as an RFC 3339 timestamp. */
   readonly createdAt: string
+  /** When the key was revoked, as an RFC 3339 timestamp. Absent if it has not been. */
   readonly revokedAt?: string
   /** Operator keys can use the console for all tenants, but cannot access documents in any other way. */
   readonly isOperator?: boolean | undefined

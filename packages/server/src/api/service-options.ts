@@ -11,6 +11,7 @@ import type { RuleBook } from '../permissions/rule-book.ts'
 import type { PreviewingPolicy } from '../policy/policy.ts'
 
 export interface BaseServiceOptions {
+  /** The open store that holds the documents. */
   readonly store: Store
   /** Author of the changes that HTTP requests make; see `serverActor`. */
   readonly actor: Actor
@@ -20,9 +21,11 @@ export interface BaseServiceOptions {
   readonly newIncarnation: () => string
   /** The wall clock in milliseconds. */
   readonly nowMs: () => number
+  /** Overrides individual limits of the document service. */
   readonly limits?: Partial<ServiceLimits>
   /** Timers for presence and updates. Defaults to Node.js timers. */
   readonly scheduler?: Scheduler
+  /** Overrides individual limits of sync connections. */
   readonly sessionLimits?: Partial<SessionLimits>
   /** Decides what a caller may do. By default, everything within its tenant. */
   readonly policy?: PreviewingPolicy

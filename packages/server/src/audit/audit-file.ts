@@ -7,11 +7,15 @@ import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import type { AuditLog } from './audit.ts'
 import { BEGINNING, checkChain, hashOf } from './audit-chain.ts'
 
+/** An audit log that appends to a file. */
 export interface AuditFile extends AuditLog {
+  /** Closes the file. Record no entries afterwards. */
   close(): Promise<void>
 }
 
+/** The location and clock of an audit file. */
 export interface AuditFileOptions {
+  /** The file to append entries to. */
   readonly path: string
   /** The wall clock in milliseconds. */
   readonly nowMs: () => number

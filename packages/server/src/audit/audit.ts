@@ -14,6 +14,7 @@ interface Shared {
   readonly owner?: string
 }
 
+/** An action that affects who may access documents. `event` names the action. */
 export type PermissionEvent =
   | (Shared & { readonly event: 'grant'; readonly who: string; readonly role: Role })
   | (Shared & {
@@ -47,6 +48,7 @@ export type PermissionEvent =
 /** The user, key or device that performed an action. Absent for commands run on the server's machine. */
 export type AuditedCaller = Pick<Caller, 'node' | 'subject' | 'key'>
 
+/** An entry of the audit log: an action, its tenant, and who performed it. */
 export type AuditEntry = PermissionEvent & {
   readonly tenant: string
   readonly by?: AuditedCaller
@@ -54,6 +56,7 @@ export type AuditEntry = PermissionEvent & {
   readonly occurredAt?: string
 }
 
+/** A durable record of changes to keys and permissions. */
 export interface AuditLog {
   /** Resolves when the entry is durable. The result is the entry's hash, if the log computes hashes. */
   record(entry: AuditEntry): Promise<string | undefined>

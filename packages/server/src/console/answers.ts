@@ -5,8 +5,11 @@ import type { RefusedDelivery, Webhook } from '../features/webhooks/types.ts'
 
 /** Duration quantiles in seconds. */
 export interface Quantiles {
+  /** The median. */
   readonly p50: number
+  /** The 95th percentile. */
   readonly p95: number
+  /** The 99th percentile. */
   readonly p99: number
 }
 
@@ -14,25 +17,33 @@ export interface Quantiles {
 export interface LoadPoint {
   /** The start of the sampling interval, in milliseconds since the Unix epoch. */
   readonly timeMs: number
+  /** Read operations per second. */
   readonly reads: number
+  /** Write operations per second. */
   readonly writes: number
+  /** Operations per second that failed, not counting refusals. */
   readonly failed: number
   /** Operation latency, or null if there were no operations. */
   readonly latency: Quantiles | null
   /** The time taken for commits to become durable. */
   readonly commits: Quantiles | null
+  /** Changes stored per second. */
   readonly changes: number
   /** The time from receiving a change to having stored and broadcast it. */
   readonly convergence: Quantiles | null
   /** The fraction of changes that were merged with concurrent changes, or null if there were no changes. */
   readonly conflicts: number | null
+  /** The JavaScript heap in use at the end of the interval. */
   readonly heapBytes: number
+  /** The size to which the JavaScript heap may grow. */
   readonly heapLimitBytes: number
   /** The size of the documents in memory. */
   readonly documentBytes: number
 }
 
+/** The recent load, as charted by the console. */
 export interface LoadAnswer {
+  /** The server's current time, in milliseconds since the Unix epoch. */
   readonly nowMs: number
   /** The length of each sampling interval. */
   readonly stepMs: number
@@ -50,9 +61,11 @@ export interface LoadAnswer {
 export interface ServerRow {
   /** The server's `--peer-addr`, as `HOST:PORT`. */
   readonly name: string
+  /** Whether the responding server can currently reach this one. */
   readonly isReachable: boolean
 }
 
+/** The console's list of the servers that share the store. */
 export interface ServersAnswer {
   /** All servers, starting with this one. Empty for a standalone server. */
   readonly servers: readonly ServerRow[]
@@ -60,6 +73,7 @@ export interface ServersAnswer {
 
 /** Describes the current console user. */
 export interface ViewerAnswer {
+  /** The version of the server software. */
   readonly version: string
   /** The only tenant that the viewer sees; absent for operators, who see all. */
   readonly tenant?: string
@@ -78,9 +92,13 @@ export interface LastChange {
   readonly who?: string
 }
 
+/** A document in the console's list. */
 export interface DocumentRow {
+  /** The document's id, unique within its tenant. */
   readonly id: string
+  /** The document's type: `doc` for one with fields, or the name of a single replicated type. */
   readonly type: DocumentType
+  /** The document's version on the server, which increases with each stored change. */
   readonly version: number
   /** The size of the snapshot plus later changes. Absent if measuring it would have taken too long. */
   readonly bytes?: number
@@ -90,7 +108,9 @@ export interface DocumentRow {
   readonly connections: number
 }
 
+/** One page of the console's document search. */
 export interface DocumentPage {
+  /** The metadata of the documents on this page, without their content. */
   readonly documents: readonly DocumentRow[]
   /** The number of documents that the search scanned. */
   readonly examined: number
@@ -98,21 +118,27 @@ export interface DocumentPage {
   readonly cursor?: string
 }
 
+/** An open sync connection in the console's list. */
 export interface ConnectionRow {
+  /** Identifies the connection. */
   readonly id: string
+  /** The tenant that the client was admitted to. */
   readonly tenant: string
   /** The device name. */
   readonly node: string
   /** The authenticated identity: `user:ID` or `node:NAME`. */
   readonly who?: string
+  /** The API key that authenticated the connection, if one did. */
   readonly key?: { readonly id: string; readonly name: string }
   /** When the connection opened, as an RFC 3339 timestamp. */
   readonly since: string
   /** The first few documents that the connection is subscribed to. */
   readonly documents: readonly string[]
+  /** The total number of documents that the connection is subscribed to. */
   readonly documentCount: number
 }
 
+/** One page of the console's list of connections. */
 export interface ConnectionPage {
   /** Newest first. */
   readonly connections: readonly ConnectionRow[]
@@ -122,13 +148,17 @@ export interface ConnectionPage {
   readonly silent?: readonly string[]
 }
 
+/** One page of the console's list of API keys. */
 export interface KeyPage {
   /** The keys on this page: valid keys first, then revoked or expired keys. Each group is sorted newest first. */
   readonly keys: readonly KeyRecord[]
+  /** The number of keys, including those not on this page. */
   readonly total: number
 }
 
+/** A tenant in the console's list. */
 export interface TenantRow {
+  /** The tenant's name, as clients send it. */
   readonly name: string
   /** The number of connections that the tenant has open to this server. */
   readonly connections: number
@@ -138,16 +168,22 @@ export interface TenantRow {
   readonly hasFailingWebhook: boolean
 }
 
+/** A webhook in the console's list, with its delivery problems. */
 export interface WebhookRow extends Webhook {
+  /** The events that the receiver has refused. */
   readonly refused: readonly RefusedDelivery[]
 }
 
+/** The console's list of a tenant's webhooks. */
 export interface WebhooksAnswer {
+  /** Each webhook with its refused deliveries. */
   readonly webhooks: readonly WebhookRow[]
 }
 
+/** The console's list of tenants. */
 export interface TenantsAnswer {
   /** Sorted by name. */
   readonly tenants: readonly TenantRow[]
+  /** Whether there are more tenants than are listed. */
   readonly hasMore: boolean
 }

@@ -18,6 +18,7 @@ export interface ServerConsole {
   readonly folder: string
   /** The store that the document service uses. */
   readonly store: Store
+  /** Supplies the data of the load charts. */
   readonly load: LoadRecorder
   /** Requires an API key even before one exists. For servers that do not control their listening address. */
   readonly requiresKey?: boolean

@@ -9,10 +9,13 @@ import { joinedLoad, type ServerLoad } from './joined-load.ts'
 import { type ConsoleLimits, consoleLimits } from './limits.ts'
 import { LoadStep } from './load-step.ts'
 
+/** The dependencies of a `LoadRecorder`. */
 export interface LoadRecorderOptions {
+  /** The metrics to which each measurement is passed on. */
   readonly metrics: ServerMetrics
   /** The wall clock in milliseconds. */
   readonly nowMs: () => number
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<ConsoleLimits> | undefined
 }
 
@@ -24,6 +27,7 @@ export interface LoadQuery {
 
 const writes: ReadonlySet<OperationName> = new Set(['put', 'apply', 'delete', 'change'])
 
+/** Keeps samples of the server's recent load in memory, for the console's charts. */
 export class LoadRecorder {
   /** A wrapper around the given metrics that also records each measurement here. */
   readonly metrics: ServerMetrics
@@ -75,6 +79,7 @@ export class LoadRecorder {
     return () => clearInterval(timer)
   }
 
+  /** Ends the current sampling interval, records the memory in use, and starts the next interval. */
   endStep({ resident }: Pick<DocumentService, 'resident'>): void {
     const step = this.#step
     const nowMs = this.#options.nowMs()
@@ -92,6 +97,7 @@ export class LoadRecorder {
     this.#step = new LoadStep(nowMs)
   }
 
+  /** Returns this server's recorded load as chart points. */
   read(query: LoadQuery): LoadAnswer {
     return joinedLoad(this.load(query))
   }

@@ -18,8 +18,11 @@ import type { KeyAdmin } from './key-admin.ts'
 import { controlLimits } from './limits.ts'
 import { type ControlAnswer, type ControlRequest, END_OF_ARCHIVE, type ReadRequest } from './requests.ts'
 
+/** Administers a running server through its control socket. */
 export interface ControlClient {
+  /** Creates, lists and revokes the server's API keys. */
   readonly keys: KeyAdmin
+  /** Reads and changes the quotas of tenants. */
   readonly limits: LimitAdmin
   /** Runs `countWebhooks` on the server's store. Returns undefined if the server does not support it. */
   countWebhooks?(): Promise<ReadonlyMap<string, number> | undefined>

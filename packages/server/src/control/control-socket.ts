@@ -35,15 +35,21 @@ import {
   type VerifyRequest,
 } from './requests.ts'
 
+/** The dependencies of a server's control socket. */
 export interface ControlOptions {
+  /** The API keys that clients authenticate with. */
   readonly keys: KeyRing
+  /** The open store that holds the documents. */
   readonly store: Store
+  /** Compacts and repairs documents on request. */
   readonly service: Pick<DocumentService, 'compact' | typeof DAMAGE>
   /** Absent if the host does not enforce tenant limits. */
   readonly tenantLimits?: LimitAdmin | undefined
+  /** Receives the log entries. */
   readonly logger: Logger
   /** Returns the current time in milliseconds. */
   readonly now: () => number
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<ControlLimits>
 }
 

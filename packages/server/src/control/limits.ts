@@ -18,4 +18,5 @@ export const controlLimits = {
   readAheadBytesMax: 1_048_576,
 } as const
 
+/** The control socket's limits. `controlLimits` describes them and has the defaults. */
 export type ControlLimits = { readonly [Name in keyof typeof controlLimits]: number }

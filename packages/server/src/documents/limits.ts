@@ -49,6 +49,7 @@ export const serviceLimits = {
   clockDriftMsMax: 60_000,
 } as const
 
+/** The document service's limits. `serviceLimits` describes them and has the defaults. */
 export type ServiceLimits = { readonly [Name in keyof typeof serviceLimits]: number }
 
 /** Interval between rounds of commits while several clients write at once. A single writer never waits. */

@@ -19,8 +19,11 @@ function valueName({ seat }: StoreIdentity): string {
   return seat === undefined ? VALUE : `${VALUE}/${seat}`
 }
 
+/** Options for obtaining the actor with which the server writes changes. */
 export interface ServerActorOptions {
+  /** The store in which the actor's id is kept across restarts. */
   readonly store: Store
+  /** Timestamps the server's changes. */
   readonly clock: HybridClock
   /** Returns 12 random bytes. */
   readonly epoch: () => Uint8Array

@@ -15,8 +15,10 @@ import { ServerError } from '../errors.ts'
 import { SYNC_PATH } from '../http/sync-endpoint.ts'
 import type { SyncApp } from '../sync-app.ts'
 
+/** A request listener for `node:http` that also works as Express middleware. */
 export type NodeHandler = (request: IncomingMessage, response: ServerResponse, next?: (error?: unknown) => void) => void
 
+/** A listener for the `upgrade` event of a Node HTTP server, which accepts WebSockets. */
 export type UpgradeHandler = (request: IncomingMessage, socket: Duplex, head: Buffer) => void
 
 /** Handles a web request. `env` (Hono's `c.env` on Node) gives the client address, needed without `authenticate`. */

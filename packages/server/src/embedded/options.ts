@@ -18,6 +18,7 @@ import type { PreviewingPolicy } from '../policy/policy.ts'
 import type { FastifyPlugin } from './fastify.ts'
 import type { FetchHandler, NodeHandler, UpgradeHandler } from './handlers.ts'
 
+/** Options of `createSyncServer`. */
 export interface SyncServerOptions {
   /**
    * The document store: `sqlite:PATH` or a plain path, `leveldb:DIR`, `postgres://…`, `memory:`, or an open store,
@@ -29,6 +30,7 @@ export interface SyncServerOptions {
    * location next to the documents. If `store` is an open store, files are disabled unless this is set.
    */
   readonly files?: string | FileStore
+  /** Overrides individual limits for attached files. */
   readonly fileLimits?: Partial<FileLimits>
   /** How long checkpoints are kept, and how many named versions a document may have. */
   readonly historyLimits?: Partial<HistoryLimits>
@@ -38,6 +40,7 @@ export interface SyncServerOptions {
   readonly tracer?: ApplicationTracer | undefined
   /** Allows webhooks to call this machine and private networks. By default, only public addresses are allowed. */
   readonly privateWebhooks?: boolean
+  /** Overrides individual limits for webhook deliveries. */
   readonly webhookLimits?: Partial<WebhookLimits>
   /**
    * Connects to other servers on the same PostgreSQL store. `listen` is the `tcp://HOST:PORT` address at which they can
@@ -65,8 +68,11 @@ export interface SyncServerOptions {
   readonly console?: boolean
   /** By default, warnings and errors go to standard error. */
   readonly logger?: Logger
+  /** Overrides individual limits of the HTTP server. */
   readonly limits?: Partial<ServerLimits>
+  /** Overrides individual limits of the document service. */
   readonly serviceLimits?: Partial<ServiceLimits>
+  /** Overrides individual limits of sync connections. */
   readonly sessionLimits?: Partial<SessionLimits>
 }
 

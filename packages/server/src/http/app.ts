@@ -28,11 +28,16 @@ import { routeNames } from './routes/route-of.ts'
 import { liveSessions, type SessionEvents, type Sessions } from './sessions.ts'
 import { Streams } from './streams.ts'
 
+/** The sync server's HTTP application, and the state of its open connections. */
 export interface App {
   readonly fetch: OpenAPIHono<HttpEnv>['fetch']
+  /** The requests in progress, and whether the server is stopping. */
   readonly load: Load
+  /** Notifies open streams and sessions when their credentials no longer grant access. */
   readonly grants: CredentialWatch
+  /** The open event streams, tracked so that the policy can be re-evaluated for them. */
   readonly streams: Streams
+  /** The open sync sessions. */
   readonly sessions: Sessions
   /** Sync sessions carried over plain HTTP requests instead of WebSockets. */
   readonly links: HttpLinks<SessionEvents>

@@ -8,9 +8,13 @@ import type { ServerMetrics } from '../metrics/metrics.ts'
 
 export interface HttpOptions {
   readonly service: BaseService
+  /** The API keys that clients authenticate with. */
   readonly keys: KeyRing
+  /** The limits in effect: the defaults, with any overrides applied. */
   readonly limits: ServerLimits
+  /** The log, which is rate-limited so that clients cannot flood it. */
   readonly log: BoundedLog
+  /** Returns cryptographically secure random bytes. */
   readonly random: (bytes: number) => Uint8Array
   /** A clock in milliseconds, used only to measure durations. */
   readonly now: () => number
@@ -18,7 +22,9 @@ export interface HttpOptions {
   readonly allowOrigins: readonly string[]
   /** Whether the server listens on loopback only. If so, requests must also use a loopback host name. */
   readonly loopbackOnly: boolean
+  /** Whether the server is listening with TLS. */
   readonly tls: boolean
+  /** Records request metrics. If omitted, `/metrics` is not served. */
   readonly metrics?: ServerMetrics | undefined
   /** An application's static pages, served alongside the API. */
   readonly site?: Site | undefined

@@ -9,10 +9,15 @@ import { webhookGauges, webhookMetrics } from '../features/webhooks/metrics.ts'
 import { type Instruments, instrumentsIn } from './instruments.ts'
 import type { ServiceObserver } from './observer.ts'
 
+/** The labels and duration of one HTTP request. */
 export interface RequestMeasure {
+  /** The HTTP method, such as `GET`. */
   readonly method: string
+  /** The pattern of the matched route, rather than the actual path. */
   readonly route: string
+  /** The HTTP status code of the response. */
   readonly status: number
+  /** The time taken to respond. */
   readonly seconds: number
 }
 
@@ -21,16 +26,21 @@ type CurrentName = keyof typeof gauges | keyof typeof webhookGauges
 /** Reads the current value of each gauge. */
 export type CurrentFigures = Readonly<Record<CurrentName, () => number>>
 
+/** Records a server's activity as Prometheus metrics. */
 export interface ServerMetrics extends ServiceObserver {
+  /** Records a finished HTTP request. */
   request(measure: RequestMeasure): void
+  /** Counts a refusal, by protocol and error code. */
   refused(door: 'http' | 'session', code: string): void
   /** Counts a log line that was dropped by rate limiting. */
   logLineLeftOut(): void
   /** Registers the gauges, which read `figures` on each scrape. */
   watch(figures: CurrentFigures): void
+  /** Returns the metrics in the Prometheus text format. */
   text(): Promise<string>
 }
 
+/** Creates a registry of server and process metrics. */
 export function serverMetrics(): ServerMetrics {
   const registry = new Registry()
   collectDefaultMetrics({ register: registry })

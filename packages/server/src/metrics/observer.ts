@@ -1,6 +1,7 @@
 /** The interface through which the document service reports metrics. */
 import type { DamagedRecord, DocumentType } from '@joinery/sync'
 
+/** The operations of the document service, as labelled in metrics. */
 export type OperationName =
   | 'put'
   | 'apply'
@@ -17,13 +18,16 @@ export type OperationName =
 /** `refused` means a client error, and `failed` a server or store error. */
 export type OperationOutcome = 'done' | 'refused' | 'failed'
 
+/** The kinds of store reads, as labelled in metrics. */
 export type StoreRead = 'head' | 'log' | 'snapshot' | 'documents' | 'tenant_log' | 'receipt'
 
+/** Receives the measurements of the document service. */
 export interface ServiceObserver {
   /** An operation ended. */
   operation(operation: OperationName, outcome: OperationOutcome, seconds: number): void
   /** Reports a commit that stored one or more changes to a single document. */
   stored(door: 'http' | 'session', changes: number, seconds: number, type?: DocumentType): void
+  /** Reports the duration of a read from the store. */
   storeRead(read: StoreRead, seconds: number): void
   /** Time from the arrival of a session's changes until they were stored and published. */
   sent(seconds: number, type?: DocumentType): void
@@ -31,7 +35,9 @@ export interface ServiceObserver {
   merged(changes: number, type?: DocumentType): void
   /** Reports that a write is being retried because another server committed first. */
   conflict(): void
+  /** A document's log was compacted. */
   compacted(): void
+  /** An attempt to compact a document's log failed. */
   compactionFailed(): void
   /** Reports that a read encountered a damaged record of the given type. */
   damaged?(record: DamagedRecord['type']): void

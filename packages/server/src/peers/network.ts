@@ -10,14 +10,17 @@ import { type PeerLimits, peerLimits } from './limits.ts'
 import { type Call, type ConsoleCall, decodeMessage, encodeMessage, type Head, type Note } from './message.ts'
 import { ServerList } from './server-list.ts'
 
+/** The address and shared secret of a `PeerNetwork`. */
 export interface PeerNetworkOptions {
   /** The address, `tcp://HOST:PORT`, on which this server listens and to which its peers connect. */
   readonly listen: string
   /** The secret shared by all servers; at least 32 bytes. */
   readonly secret: Uint8Array
+  /** Returns cryptographically secure random bytes. */
   readonly random: (bytes: number) => Uint8Array
   /** Must have a monotonic clock. */
   readonly scheduler: Scheduler
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<PeerLimits>
 }
 
@@ -43,9 +46,13 @@ const TOLD_MS = 60_000
 /** Servers trust each other, so their messages are not rate-limited. */
 const UNLIMITED = Number.MAX_SAFE_INTEGER
 
+/** Maintains one TLS connection to each other server on the same store, authenticated by a shared secret. */
 export class PeerNetwork {
+  /** This server's name among its peers, chosen at random on each start. */
   readonly self: string
+  /** The limits in effect: the defaults, with any overrides applied. */
   readonly limits: PeerLimits
+  /** Supplies the clock and timers. */
   readonly scheduler: Scheduler
   readonly #transport: NodeTransport
   readonly #calls: Calls
@@ -245,6 +252,7 @@ export class PeerNetwork {
     this.#events?.disconnected(server)
   }
 
+  /** Stops looking for other servers, and closes the connections to them. */
   async close(): Promise<void> {
     await this.#list?.close()
     await this.#transport.close()

@@ -5,10 +5,12 @@ import type { Role } from '@joinery/sync'
 export interface RuleKey {
   /** A document id pattern, in which `*` matches any text. */
   readonly documents: string
+  /** The principals that the rule applies to, such as `user:ID` or `group:NAME`. */
   readonly who: string
 }
 
 export interface TenantRule extends RuleKey {
+  /** The role that the rule grants in matching documents. */
   readonly role: Role
   /** The role required to change each root field. Applies to the principals that match `who`. */
   readonly fields?: Readonly<Record<string, Role>> | undefined

@@ -24,6 +24,7 @@ interface OfDocument {
   readonly door: PolicyDoor
 }
 
+/** An action that the application's policy is asked to allow or deny. */
 export type PolicyRequest =
   /** Reading a document's value, log and live updates. In a session, this includes other users' presence. */
   | (OfDocument & { readonly action: 'read' })

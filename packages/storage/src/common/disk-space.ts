@@ -7,8 +7,11 @@ import { StoreError } from '@joinery/sync'
 import type { Answer, Transaction, Write } from './adapter.ts'
 import type { Outcome } from './outcome.ts'
 
+/** The capacity of the file system that holds a store. */
 export interface DiskSpace {
+  /** The space that is still available. */
   readonly freeBytes: number
+  /** The total size of the file system. */
   readonly sizeBytes: number
 }
 

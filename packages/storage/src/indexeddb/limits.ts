@@ -20,6 +20,8 @@ const ownIndexedDbLimits = {
   answerMsMax: 10_000,
 } as const
 
+/** The limits of an IndexedDB store and its write queue. */
 export type IndexedDbLimits = QueueLimits & { readonly [Name in keyof typeof ownIndexedDbLimits]: number }
 
+/** The limits that an IndexedDB store uses unless they are overridden. */
 export const defaultIndexedDbLimits: IndexedDbLimits = { ...defaultQueueLimits, ...ownIndexedDbLimits }

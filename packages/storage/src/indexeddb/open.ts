@@ -17,9 +17,11 @@ import { withTimeout } from './timeout.ts'
 import type { IndexedDbTransaction } from './transaction.ts'
 import { type Hold, holdLock } from './web-lock.ts'
 
+/** Options for opening a store in IndexedDB. */
 export interface IndexedDbStoreOptions {
   /** The database name within the origin. It is created if missing; an existing database must be a Joinery store. */
   readonly name: string
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<IndexedDbLimits>
   /**
    * What to do if another page has the store open: `refuse` (the default) rejects with `STORE_LOCKED`, and `wait` waits
@@ -44,6 +46,7 @@ export interface IndexedDbStoreOptions {
   readonly platform?: Partial<IndexedDbPlatform>
 }
 
+/** A store in the browser, which also reports whether its data is safe from eviction. */
 export interface IndexedDbStore extends Store {
   /**
    * Whether the browser granted persistent storage. If not, it may evict all data when space is low, and the next open

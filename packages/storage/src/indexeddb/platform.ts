@@ -1,5 +1,6 @@
 /** The browser APIs that the store uses. Tests and unusual environments can replace them. */
 export interface IndexedDbPlatform {
+  /** Opens the database. */
   readonly indexedDB: IDBFactory | undefined
   /** Web Locks. Unavailable in insecure contexts, where a lease in the database is used instead. */
   readonly locks: LockManager | undefined

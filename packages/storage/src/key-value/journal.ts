@@ -44,6 +44,7 @@ export interface KeyValues {
   put(key: string, value: string): Answer<unknown>
   /** Lists the keys. May omit those that do not start with the store's name. */
   list(): Answer<Iterable<string>>
+  /** Deletes a key and its value. */
   remove(key: string): Answer<unknown>
 }
 

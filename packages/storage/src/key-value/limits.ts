@@ -13,6 +13,7 @@ const ownKeyValueLimits = {
   journalLengthMin: 65_536,
 } as const
 
+/** The limits of a key-value store and its write queue. */
 export type KeyValueLimits = QueueLimits & { readonly [Name in keyof typeof ownKeyValueLimits]: number }
 
 export const defaultKeyValueLimits: KeyValueLimits = { ...defaultQueueLimits, ...ownKeyValueLimits }

@@ -19,6 +19,7 @@ const ownLevelLimits = {
   scanBytesMax: 1_048_576,
 } as const
 
+/** The limits of a LevelDB store. */
 export type LevelLimits = FileLimits & { readonly [Name in keyof typeof ownLevelLimits]: number }
 
 export const defaultLevelLimits: LevelLimits = { ...defaultQueueLimits, ...ownFileLimits, ...ownLevelLimits }

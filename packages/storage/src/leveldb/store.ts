@@ -19,9 +19,11 @@ import { scrub } from './scrub.ts'
 import { levelStructure } from './structure.ts'
 import type { LevelTransaction } from './transaction.ts'
 
+/** Options for opening a store in a LevelDB directory. */
 export interface LevelStoreOptions {
   /** The directory; it is created when missing, and must be empty or a store. */
   readonly path: string
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<LevelLimits>
   /** The source of randomness for the store id and fencing token. Default: `crypto.getRandomValues`. */
   readonly random?: RandomBytes

@@ -40,6 +40,7 @@ const ownPostgresLimits = {
   newsBytesMax: 7_900,
 } as const
 
+/** The limits of a PostgreSQL store and its write queue. */
 export type PostgresLimits = QueueLimits & { readonly [Name in keyof typeof ownPostgresLimits]: number }
 
 export const defaultPostgresLimits: PostgresLimits = { ...defaultQueueLimits, ...ownPostgresLimits }

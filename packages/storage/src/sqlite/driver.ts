@@ -21,6 +21,7 @@ export interface SqliteDatabase {
   close(): void
 }
 
+/** Adapts a SQLite library whose interface matches that of `node:sqlite`. */
 export interface SqliteDriver {
   /** Opens an existing database file. */
   open(path: string): SqliteDatabase

@@ -32,6 +32,7 @@ const ownSqliteLimits = {
   upgradedBytesMax: 134_217_728,
 } as const
 
+/** The limits of a SQLite store. */
 export type SqliteLimits = FileLimits & { readonly [Name in keyof typeof ownSqliteLimits]: number }
 
 export const defaultSqliteLimits: SqliteLimits = { ...defaultQueueLimits, ...ownFileLimits, ...ownSqliteLimits }

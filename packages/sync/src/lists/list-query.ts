@@ -14,6 +14,7 @@ const LOCALE_UNITS_MAX = 128
 /** The value of a field in a document list. */
 export type PlainValue = string | number | boolean | null
 
+/** The fields, filter and order of a document list that a client subscribes to. */
 export interface ListQuery {
   /** Root fields to select, each with the default value for an unset field, such as 0 for a counter. */
   readonly fields: Readonly<Record<string, PlainValue>>

@@ -3,6 +3,7 @@ import { decodeUtf8, encodeUtf8 } from '@joinery/core'
 import { SessionRefusal } from '../session/wire/refusal.ts'
 import type { ListValues } from './list-query.ts'
 
+/** The content of a document list, or what has changed in it. */
 export interface ListUpdate {
   /** Whether this update replaces the whole list. */
   readonly isWhole: boolean
@@ -12,6 +13,7 @@ export interface ListUpdate {
   readonly gone: readonly string[]
 }
 
+/** Encodes a list update as JSON in UTF-8. */
 export function encodeListUpdate(update: ListUpdate): Uint8Array {
   return encodeUtf8(JSON.stringify(update))
 }

@@ -45,6 +45,7 @@ export class RemoteList implements Followed {
     return this.#state
   }
 
+  /** Why the server refused the list, if it did. */
   get refusal(): SessionRefusal | undefined {
     return this.#refusal
   }
@@ -79,10 +80,12 @@ export class RemoteList implements Followed {
     if (this.#state !== 'connecting') this.#become('connecting')
   }
 
+  /** Called by the session with an update from the server. */
   update({ payload }: Pick<Update, 'payload'>): void {
     this.#events.onUpdate(decodeListUpdate(this.#session?.packer?.unpack(payload, TRANSFER_BYTES_MAX) ?? payload))
   }
 
+  /** Called by the session with part of a large update, which is applied once it is complete. */
   chunk(frame: Chunk): void {
     const whole = this.#receiver.join(frame)
     if (whole !== undefined) this.update(whole)
@@ -93,10 +96,12 @@ export class RemoteList implements Followed {
     if (bytes !== undefined) this.#session?.send({ kind: 'credit', handle: this.#handle, bytes })
   }
 
+  /** Called by the session when the subscription has caught up with the server. */
   synced(): void {
     this.#become('live')
   }
 
+  /** Marks the list as refused, for the given reason. */
   fail(code: RefusalCode, message: string): void {
     this.#refusal = new SessionRefusal(code, message)
     this.#become('refused')
@@ -115,9 +120,14 @@ export class RemoteList implements Followed {
   }
 
   // These callbacks do nothing: lists are read-only and have no presence, authors or roles.
+  /** Does nothing, because a list sends no changes. */
   acknowledged(): void {}
+  /** Does nothing, because a list sends no changes. */
   refused(): void {}
+  /** Does nothing, because a list has no presence. */
   peers(): void {}
+  /** Does nothing, because a list has no role of its own. */
   permitted(): void {}
+  /** Does nothing, because a list has no authors. */
   named(): void {}
 }

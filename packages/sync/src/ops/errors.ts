@@ -1,6 +1,7 @@
 /** Why an operation was refused. The HTTP API uses the same codes and maps them to statuses. */
 import type { JsonValue } from '@joinery/core'
 
+/** The values of `OperationError.code`. */
 export type OperationErrorCode =
   /** The type name is not recognized. */
   | 'TYPE_UNKNOWN'
@@ -21,8 +22,11 @@ export type OperationErrorCode =
   /** A limit of `@joinery/core` was exceeded. */
   | 'LIMIT_EXCEEDED'
 
+/** Thrown when an operation of the HTTP API is invalid or cannot be applied. */
 export class OperationError extends Error {
+  /** The name of the error class, as shown in stack traces. */
   override readonly name = 'OperationError'
+  /** Identifies the cause. Test this rather than the message, whose wording may change. */
   readonly code: OperationErrorCode
   /** Additional error details, such as the server time. */
   readonly extra: Readonly<Record<string, JsonValue>>

@@ -6,8 +6,11 @@ import { CoreError } from '@joinery/core'
 
 /** A list or text at a past version, which no longer changes. */
 export interface IdSource {
+  /** The number of visible elements. */
   readonly length: number
+  /** Returns the id of the element at a position. */
   idAt(position: number): string
+  /** Returns the position that a stable cursor refers to. */
   resolveCursor(cursor: string): number
 }
 
@@ -24,6 +27,7 @@ const PART = 1024
 
 const isRead = (part: Part | undefined): part is string[] => Array.isArray(part)
 
+/** The ordered element ids that a client saw, for lookups by index or id. Ids are read from their source lazily. */
 export class IdList {
   readonly #source: IdSource | undefined
   #parts: Part[] = []
@@ -39,10 +43,12 @@ export class IdList {
     } else this.insert(0, ids)
   }
 
+  /** The number of ids, including those not read yet. */
   get length(): number {
     return this.#length
   }
 
+  /** Returns the id at an index, or undefined if the index is past the end. */
   at(index: number): string | undefined {
     const { part, from } = this.#find(index)
     const found = this.#parts[part]
@@ -79,6 +85,7 @@ export class IdList {
     }
   }
 
+  /** Inserts ids before the element at `index`. */
   insert(index: number, ids: readonly string[]): void {
     const { part, from } = this.#behindRead(this.#split(index))
     const before = this.#parts.slice(0, part)
@@ -119,6 +126,7 @@ export class IdList {
     if (place !== undefined) this.remove(place, 1)
   }
 
+  /** Returns all ids in order. This reads the whole source, which is slow for long texts. */
   toArray(): string[] {
     return this.#parts.flatMap((part) =>
       isRead(part) ? part : Array.from({ length: part.length }, (_, i) => this.#source?.idAt(part.from + i) as string),

@@ -11,6 +11,7 @@ export type LaterType = 'tree'
 /** Container types that an operation can name. Excludes structs; `DocumentType` adds `doc`. */
 export type OperationType = Exclude<TypeName, 'struct' | LaterType>
 
+/** The type of a document on the server: `doc` for one with fields, or the name of a single replicated type. */
 export type DocumentType = OperationType | 'doc'
 
 /** See `docs/guides/http-api.md` for the operations of each type. */
@@ -98,8 +99,11 @@ export function array(op: Operation, name: string): readonly JsonValue[] {
 
 /** Inputs for timestamping operations: the node's name, its current time, and the maximum clock drift allowed. */
 export interface StampContext {
+  /** The name of the node that sent the operations. */
   readonly node: string
+  /** The current time, in microseconds since 1970. */
   readonly nowMicros: number
+  /** How far an operation's own timestamp may be ahead of `nowMicros`. */
   readonly driftMsMax: number
 }
 

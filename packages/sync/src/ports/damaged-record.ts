@@ -11,6 +11,7 @@ export type DamagedRecord =
  * `StoreErrorCode`, so that existing exhaustive switches still compile.
  */
 export class DamagedRecordError extends DamagedStoreError {
+  /** Identifies the record that cannot be read. */
   readonly record: DamagedRecord
 
   constructor(record: DamagedRecord) {

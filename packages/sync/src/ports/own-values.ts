@@ -34,6 +34,7 @@ export async function boundValue(store: Omit<Values, 'setValue'>, name: string):
   return kept?.endsWith(end) ? kept.slice(0, -end.length) : undefined
 }
 
+/** Stores a value with the store's id, so that `boundValue` ignores it in a copy or restored backup. */
 export async function setBoundValue(store: Values, name: string, value: string): Promise<void> {
   await store.setValue(name, `${value}\n${store.identity.storeId}`)
 }

@@ -7,7 +7,9 @@ import type { DocumentHead, DocumentKey, LogEntry, Store, StoredSnapshot } from 
 
 /** The content of a document: its snapshot, if there is one, and the log after it. */
 export interface StoredContent {
+  /** The latest snapshot, if the document has one. */
   readonly snapshot: StoredSnapshot | undefined
+  /** The changes after the snapshot, oldest first. */
   readonly log: readonly LogEntry[]
 }
 

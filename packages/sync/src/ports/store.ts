@@ -21,17 +21,21 @@ import type { DamagedRecordError } from './damaged-record.ts'
 
 /** Identifies a document. Both parts are well-formed strings whose length the host has checked. */
 export interface DocumentKey {
+  /** The tenant that owns the document. */
   readonly tenant: string
+  /** The document's id, unique within its tenant. */
   readonly id: string
 }
 
 /** Metadata of a document, available without reading its content. */
 export interface DocumentHead {
+  /** The tenant and id of the document. */
   readonly key: DocumentKey
   /** Version of the last stored change. Never 0, because a document is created by a commit. */
   readonly version: number
   /** The current incarnation, or the last one when `deleted`. */
   readonly incarnation: string
+  /** Whether the document is deleted. Its head remains, so that versions keep counting if it is created again. */
   readonly deleted: boolean
   /** Host metadata of the current incarnation, such as its type, from the last commit that set it. */
   readonly attributes: string
@@ -46,16 +50,21 @@ export interface DocumentHead {
 
 /** A change to be stored: opaque bytes plus host metadata, such as the author, time and API operation. */
 export interface NewEntry {
+  /** The encoded change. */
   readonly change: Uint8Array
+  /** The host's metadata, which the store returns unchanged. */
   readonly attributes: string
 }
 
 /** A stored change. */
 export interface LogEntry extends NewEntry {
+  /** The tenant and id of the document. */
   readonly key: DocumentKey
+  /** The document's version after this change. */
   readonly version: number
   /** Position in the tenant's order of arrival: strictly increasing, gaps allowed. */
   readonly position: number
+  /** Identifies one lifetime of the document. A document that is deleted and created again has a new incarnation. */
   readonly incarnation: string
 }
 
@@ -63,9 +72,13 @@ export interface LogEntry extends NewEntry {
 export interface Receipt {
   /** Receipts are looked up by (tenant, scope, key), where tenant and scope identify the caller. */
   readonly tenant: string
+  /** Separates the keys of different callers within a tenant. */
   readonly scope: string
+  /** The idempotency key, which the caller repeats in each retry. */
   readonly key: string
+  /** A hash of the request, which detects the reuse of a key for a different request. */
   readonly requestHash: string
+  /** The serialized response. */
   readonly answer: string
   /** Unix time in milliseconds after which the receipt may be deleted. If absent, the receipt never expires. */
   readonly expiresAtMs?: number
@@ -73,6 +86,7 @@ export interface Receipt {
 
 /** An atomic write to one document. */
 export interface Commit {
+  /** The tenant and id of the document. */
   readonly key: DocumentKey
   /** The version this commit is based on, or 0 for a document that has never existed. */
   readonly expectedVersion: number
@@ -83,6 +97,7 @@ export interface Commit {
    *   The tombstone is kept until the next one replaces it.
    */
   readonly kind: 'append' | 'begin' | 'end'
+  /** The incarnation of the document that the commit belongs to. */
   readonly incarnation: string
   /** New host metadata for the document. If absent, `append` keeps the existing value. Ignored by `end`. */
   readonly attributes?: string
@@ -97,8 +112,11 @@ export interface Commit {
 
 /** The state of a document at a version, with its metadata. */
 export interface StoredSnapshot {
+  /** The last version that the snapshot includes. */
   readonly version: number
+  /** Identifies one lifetime of the document. A document that is deleted and created again has a new incarnation. */
   readonly incarnation: string
+  /** The encoded document. */
   readonly bytes: Uint8Array
   /** Host metadata for the snapshot, such as the version at which each of a set's live tags was added. */
   readonly attributes: string
@@ -106,14 +124,17 @@ export interface StoredSnapshot {
 
 /** A complete stored document, with everything needed to import it into another store. */
 export interface StoredDocument {
+  /** The document's key, versions and attributes. */
   readonly head: DocumentHead
   /** The log entry that records the document's most recent deletion. */
   readonly tombstone?: LogEntry
+  /** The latest snapshot, if the document has one. */
   readonly snapshot?: StoredSnapshot
   /** Changes after the head's `compactedVersion`, ascending and without gaps. Empty for a deleted document. */
   readonly log: readonly LogEntry[]
 }
 
+/** Determines how a document from another store is added. */
 export interface ImportOptions {
   /**
    * - `kept`: entries keep their positions in the tenant log. Use only while filling a new store, because a reader
@@ -130,7 +151,9 @@ export interface ImportOptions {
 
 /** A page of a listing. `cursor` is absent on the last page. */
 export interface Page<T> {
+  /** The results on this page. */
   readonly items: readonly T[]
+  /** Pass this as `cursor` to get the next page. */
   readonly cursor?: string
 }
 
@@ -140,7 +163,9 @@ export interface Page<T> {
  */
 export type OnDamaged = (error: DamagedRecordError) => void
 
+/** Selects one page of a listing. */
 export interface PageOptions {
+  /** Reports damaged records, which are then skipped instead of failing the listing. */
   readonly onDamaged?: OnDamaged | undefined
   /** The previous page's cursor. For documents and tenants, `cursorAfter` creates a cursor for any name. */
   readonly cursor?: string
@@ -148,6 +173,7 @@ export interface PageOptions {
   readonly limit: number
 }
 
+/** Selects one page of a tenant's documents. */
 export interface ListOptions extends PageOptions {
   /** Only ids that start with this. */
   readonly prefix?: string
@@ -155,6 +181,7 @@ export interface ListOptions extends PageOptions {
   readonly deleted?: boolean
 }
 
+/** Selects a range of log entries. */
 export interface LogOptions {
   /** Return only entries after this version (document log) or position (tenant log). */
   readonly after: number
@@ -187,6 +214,7 @@ export interface StoreIdentity {
 
 /** Storage used by a tenant's non-deleted documents. */
 export interface StoredUse {
+  /** The number of documents. */
   readonly documents: number
   /** Total size of snapshots and logs, excluding attributes. */
   readonly bytes: number
@@ -199,7 +227,12 @@ export type StoreEvent =
   /** Notifications for any document may have been lost. Reload all cached documents. */
   | { readonly type: 'gap' }
 
+/**
+ * The interface of storage adapters. For each document, a store keeps a log of changes and a snapshot, both as opaque
+ * bytes. Check your own adapter with `testStore` from `@joinery/storage/testing`.
+ */
 export interface Store {
+  /** The store's id, and whether its history is continuous or was restored or copied. */
   readonly identity: StoreIdentity
 
   /**
@@ -209,6 +242,7 @@ export interface Store {
    */
   commit(commit: Commit): Promise<readonly LogEntry[]>
 
+  /** Reads a document's metadata, even if it is deleted. Resolves to undefined if it never existed. */
   head(key: DocumentKey): Promise<DocumentHead | undefined>
 
   /** Changes of the current incarnation after a version, ascending. An `end` entry is not part of any log. */
@@ -217,6 +251,7 @@ export interface Store {
   /** Returns a tenant's changes by ascending position, including `end` entries but not compacted changes. */
   tenantLog(tenant: string, options: LogOptions): Promise<readonly LogEntry[]>
 
+  /** Reads a document's latest snapshot. Resolves to undefined if it has none. */
   snapshot(key: DocumentKey): Promise<StoredSnapshot | undefined>
 
   /** Returns the entry that last deleted the document. It is kept even after the document is recreated. */
@@ -238,6 +273,7 @@ export interface Store {
    */
   tenants(options: PageOptions): Promise<Page<string>>
 
+  /** Looks up the stored response to a request. Resolves to undefined if there is none. */
   receipt(tenant: string, scope: string, key: string): Promise<Receipt | undefined>
 
   /** Receipts of a tenant, ascending by the bytes of scope and key. */

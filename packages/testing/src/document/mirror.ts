@@ -4,6 +4,7 @@ import type { JsonValue, Patch } from '@joinery/core'
 type Node = { [key: string]: Tree } | Tree[]
 type Tree = Node | JsonValue
 
+/** Maintains a JSON copy of a document from its patches alone, to check that they reproduce its value. */
 export class Mirror {
   #root: Tree
 
@@ -11,10 +12,12 @@ export class Mirror {
     this.#root = clone(json)
   }
 
+  /** Returns the value after all patches so far. */
   toJSON(): JsonValue {
     return this.#root as JsonValue
   }
 
+  /** Applies the patches of one event, in order. */
   apply(patches: readonly Patch[]): void {
     for (const patch of patches) {
       this.#root = patched(this.#root, patch, 0)

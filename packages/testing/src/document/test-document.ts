@@ -16,8 +16,13 @@ import { type DocumentScenario, documentScenarios, undoScenarios } from './scena
 /** The ratio of regular test histories to histories with undo. */
 const UNDO_SHARE = 3
 
+/** Options of `testDocument`. */
 export type TestDocumentOptions = SuiteOptions & { readonly model: AnyModel }
 
+/**
+ * Defines tests of a type as a document field. They play random histories of 3 to 5 replicas, with reordered and
+ * duplicated changes, snapshots and restarts, and check that the replicas converge.
+ */
 export function testDocument(name: string, options: TestDocumentOptions): void {
   const { runner, model, runs, report } = options
   const suite = `document ${name}`
@@ -36,6 +41,7 @@ export function testDocument(name: string, options: TestDocumentOptions): void {
   })
 }
 
+/** Plays one history of `testDocument`, and throws if a check fails. */
 export function checkDocument(model: AnyModel, scenario: DocumentScenario<unknown>, inventory: Inventory): void {
   const play = playDocument(model, scenario)
   const random = seededRandom(scenario.order)

@@ -12,8 +12,13 @@ import { playLattice } from './run.ts'
 import { type LatticeScenario, latticeScenarios } from './scenario.ts'
 import type { AnySubject } from './subject.ts'
 
+/** Options of `testLattice`. */
 export type TestLatticeOptions = SuiteOptions & { readonly subject: AnySubject }
 
+/**
+ * Defines tests of a standalone type. They play random histories, and check that merging is commutative, associative
+ * and idempotent, that encoding round-trips, and that the value matches the model.
+ */
 export function testLattice(name: string, options: TestLatticeOptions): void {
   const { runner, subject, runs, report } = options
   const suite = `lattice ${name}`
@@ -28,6 +33,7 @@ export function testLattice(name: string, options: TestLatticeOptions): void {
   })
 }
 
+/** Plays one history of `testLattice`, and throws if a law is violated. */
 export function checkLattice(subject: AnySubject, scenario: LatticeScenario<unknown>, inventory: Inventory): void {
   const run = playLattice(subject, scenario)
   checkLaws(subject, run, scenario.order)

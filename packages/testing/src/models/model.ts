@@ -6,9 +6,13 @@ import type { JsonValue, Spec } from '@joinery/core'
 import type { Arbitrary } from 'fast-check'
 import type { View } from '../oracle/tagged.ts'
 
+/** The reference model of a type: its operations, and the value that any set of them must produce. */
 export interface Model<H, Op> {
+  /** The type's name in test output. */
   readonly name: string
+  /** Declares a field of the type under test. */
   readonly spec: Spec<H>
+  /** The fast-check generator of random operations. */
   readonly ops: Arbitrary<Op>
   /**
    * Performs an operation and returns it with its positions adjusted to be in range. Returns undefined if it was

@@ -5,6 +5,7 @@
  */
 import { compareActors, compareTimed, type Stamped, type Tagged, type Timed, type View } from './tagged.ts'
 
+/** An operation on a list or text, with positions as its author saw them. */
 export type SequenceOp =
   | { readonly type: 'insert'; readonly at: number; readonly count: number }
   | { readonly type: 'delete'; readonly at: number; readonly count: number }
@@ -36,6 +37,7 @@ interface Place {
 
 const ROOT = 'root'
 
+/** Computes the expected order of a list or text from its operations, independently of the engine. */
 export class FugueOracle {
   readonly #view: View<SequenceOp>
   readonly #places = new Map<number, Place>()

@@ -7,20 +7,24 @@
 export interface Stamped {
   /** Identifies the operation within its test history. */
   readonly id: number
+  /** The id of the author. */
   readonly actor: string
   /** The author's clock time, in microseconds. */
   readonly time: number
   /** The actor's change number, shared by all operations in the same change or delta. */
   readonly change: number
+  /** The ids of the operations that the author had seen. */
   readonly seen: ReadonlySet<number>
 }
 
 export interface Tagged<Op> extends Stamped {
+  /** The operation, as `Model.perform` returned it. */
   readonly op: Op
 }
 
 /** The operations on one value that a replica has received. */
 export interface View<Op> {
+  /** The received operations, each with its causal history. */
   readonly ops: readonly Tagged<Op>[]
   /** Removals of an enclosing key. */
   readonly resets: readonly Stamped[]

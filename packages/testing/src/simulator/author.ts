@@ -2,8 +2,11 @@
 import { type Actor, Doc, openChange } from '@joinery/core'
 import { changeDigest, type IncarnationKey, type Signing, sealOf } from '@joinery/sync/replication'
 
+/** The identity and starting point of an `Author`. */
 export interface AuthorOptions {
+  /** The identity and clock with which local changes are made. */
   readonly actor: Actor
+  /** The document, and its incarnation, to write to. */
   readonly incarnation: IncarnationKey
   /** Absent for unsigned changes. */
   readonly signing?: Signing
@@ -16,6 +19,7 @@ interface EarlierAuthorOptions extends Omit<AuthorOptions, 'incarnation'> {
   readonly life: IncarnationKey
 }
 
+/** Writes changes as one actor, without a node. Copy an `Author` to fork its history, as a malicious node would. */
 export class Author {
   /** The initial and newly written changes, in causal order. */
   readonly changes: Uint8Array[]
@@ -48,12 +52,14 @@ export class Author {
     return new Author({ ...this.#options, changes: this.changes })
   }
 
+  /** Makes one change, and appends it to `changes` unless it had no effect. */
   write(mutate: (doc: Doc) => void): this {
     const bytes = this.#doc.change(() => mutate(this.#doc))
     if (bytes !== undefined) this.changes.push(bytes.slice())
     return this
   }
 
+  /** Encodes the author's whole document. */
   snapshot(): Uint8Array {
     return this.#doc.snapshot()
   }

@@ -19,17 +19,25 @@ import { Author } from './author.ts'
 const OVERHEARD_MAX = 64
 const FLOOD = 100
 
+/** The identity, targets and network of an `Intruder`. */
 export interface IntruderOptions {
+  /** The intruder's node name in the cluster. */
   readonly name: string
   /** Forwards a message to the normal node that produces the intruder's honest responses. */
   readonly answer: (from: string, bytes: Uint8Array) => void
+  /** Chooses the attacks reproducibly. */
   readonly random: SeededRandom
+  /** Signs with the intruder's own key. */
   readonly signing: Signing
+  /** The compression that the cluster's messages use. */
   readonly compression: Compression | undefined
   /** The cluster's digest key. Needed to replay changes that were received delta-encoded. */
   readonly digestKey?: Uint8Array
+  /** The names of the simulated nodes to attack. */
   readonly victims: readonly string[]
+  /** The documents that the attacks refer to. */
   readonly incarnations: readonly IncarnationKey[]
+  /** Sends a message over the simulated network. */
   readonly send: (to: string, bytes: Uint8Array) => void
   /** Creates a new actor for this member. */
   readonly newActor: () => Actor
@@ -43,7 +51,12 @@ interface EarlierIntruderOptions extends Omit<IntruderOptions, 'incarnations'> {
 type Compression = NonNullable<NodeOptions['compression']>
 type Harm = (to: string) => void
 
+/**
+ * A simulated malicious member. It responds like an honest node, but also sends harmful messages. It can sign only as
+ * itself.
+ */
 export class Intruder {
+  /** The intruder's node name in the cluster. */
   readonly name: string
   readonly #options: IntruderOptions
   readonly #codec: MessageCodec
@@ -81,6 +94,7 @@ export class Intruder {
     })
   }
 
+  /** Receives a message and remembers it for replays. Lies in response to checksums, and is otherwise honest. */
   handle(from: string, bytes: Uint8Array): void {
     // No error handling is needed: honest nodes send only well-formed messages.
     const message = this.#heard.read(bytes)

@@ -2,6 +2,7 @@
 import type { SeededRandom } from '../random.ts'
 import type { Schedule } from './schedule.ts'
 
+/** How unreliable a simulated network is. */
 export interface NetworkFaults {
   /** Fraction of messages lost independently. */
   loss: number
@@ -11,6 +12,7 @@ export interface NetworkFaults {
   duplication: number
   /** Fraction of messages delayed by up to five seconds. */
   lateness: number
+  /** The range of a message's normal delay. */
   readonly delayMs: { readonly min: number; readonly max: number }
 }
 
@@ -20,7 +22,9 @@ const BURST_LOSS = 0.95
 const BURST_LENGTH = 8
 const LATE_MS = 5000
 
+/** A seeded, simulated network that delays, loses, repeats and reorders messages. */
 export class Network {
+  /** The current fault rates, which may be changed during a run. */
   readonly faults: NetworkFaults
   readonly #schedule: Schedule
   readonly #random: SeededRandom
@@ -28,6 +32,7 @@ export class Network {
   /** The links that are cut, each written as `from>to`. */
   readonly #cuts = new Set<string>()
   readonly #bad = new Set<string>()
+  /** Totals of the traffic so far. */
   readonly counted: { messages: number; bytes: number; lost: number; delivered: number } = {
     messages: 0,
     bytes: 0,
@@ -54,6 +59,7 @@ export class Network {
     this.#cuts.add(`${from}>${to}`)
   }
 
+  /** Restores a link that was cut, in one direction. */
   mend(from: string, to: string): void {
     this.#cuts.delete(`${from}>${to}`)
   }
@@ -65,6 +71,7 @@ export class Network {
     Object.assign(this.faults, { loss: 0, bursts: 0, duplication: 0, lateness: 0 })
   }
 
+  /** Schedules the delivery of a message, subject to the current faults. */
   send(from: string, to: string, bytes: Uint8Array): void {
     this.counted.messages += 1
     this.counted.bytes += bytes.length

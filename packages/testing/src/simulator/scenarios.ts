@@ -25,6 +25,7 @@ export interface Scenario {
   readonly intruders?: number
 }
 
+/** The sets of faults that `simulate` can inject, by name. */
 export const scenarios: Readonly<Record<string, Scenario>> = {
   calm: { about: 'nothing goes wrong', faults: [] },
   loss: { about: 'messages are lost independently', faults: [losses(0.3)] },

@@ -5,19 +5,23 @@ const AT_ONCE_MAX = 100_000
 
 /** A virtual-time scheduler. Tasks run in time order, with ties in the order in which they were scheduled. */
 export class Schedule {
+  /** The current virtual time, which starts at 0. */
   nowMs = 0
   readonly #timers = new Timers<() => void>()
   /** The number of tasks run since virtual time last advanced. */
   #standing = 0
 
+  /** Whether no task is waiting. */
   get isEmpty(): boolean {
     return this.#timers.size === 0
   }
 
+  /** Schedules a task `ms` of virtual time from now. */
   after(ms: number, run: () => void): void {
     this.at(this.nowMs + ms, run)
   }
 
+  /** Schedules a task at a virtual time. A time in the past counts as now. */
   at(atMs: number, run: () => void): void {
     this.#timers.add(Math.max(atMs, this.nowMs), run)
   }

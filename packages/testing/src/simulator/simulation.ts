@@ -28,6 +28,7 @@ const STEP_MS = 100
 
 const digestKey = new Uint8Array(16).fill(7)
 
+/** Runs a cluster with simulated time, network and disks, injects faults, and reports any violated guarantee. */
 export function simulate(options: SimulationOptions): SimulationReport {
   return new Simulation(options).run()
 }

@@ -9,15 +9,21 @@ import type { Transform } from '@tiptap/pm/transform'
 import type { EditorView } from '@tiptap/pm/view'
 import type { CommentThreads } from './threads.ts'
 
+/** A comment or reply, as plain data for rendering. */
 export interface ShownComment {
+  /** Identifies the comment. A thread's id is passed to `replyToComment` and `resolveComment`. */
   readonly id: string
+  /** What the author wrote, as plain text. */
   readonly text: string
   /** The name supplied by the author's editor. The server does not verify it. */
   readonly author: string
+  /** When the comment was written, in milliseconds since 1970. */
   readonly atMs: number
 }
 
+/** The first comment of a thread, with its replies and the text that it refers to. */
 export interface ShownThread extends ShownComment {
+  /** The later comments of the thread, in order. */
   readonly replies: readonly ShownComment[]
   /** The editor positions of the commented text; undefined if the text was deleted. */
   readonly range: Range | undefined

@@ -10,6 +10,7 @@ type CommentFields = {
   end: Spec<LwwRegister<string>>
 }
 
+/** The handle of a `commentThreads()` field: a tree of threads, with replies as their children. */
 export type CommentThreads = Tree<StructFields<CommentFields>>
 
 /** Declares a field for the comments on a rich-text field. Root nodes start threads; their children are replies. */

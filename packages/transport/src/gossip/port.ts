@@ -22,11 +22,13 @@ export interface GossipBridge {
 
 /** Options common to all gossip bridges. */
 export interface GossipBridgeOptions {
+  /** The node's name, unique within its cluster. */
   readonly node: string
   /** The address advertised to other nodes. Empty if this node only makes outgoing connections. */
   readonly address: string
   /** The local node, which receives discovered addresses and change notifications. */
   readonly peers: GossipedNode
+  /** Supplies the clock and timers. */
   readonly scheduler: Scheduler
   /** Returns a random integer from 0 up to, but not including, `bound`. */
   readonly random: (bound: number) => number

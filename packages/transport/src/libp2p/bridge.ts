@@ -11,16 +11,23 @@ import { type Libp2pLimits, libp2pLimits } from './limits.ts'
 
 /** The subset of the libp2p gossipsub API that the bridge uses. */
 export interface Pubsub {
+  /** Starts receiving the messages of a topic. */
   subscribe(topic: string): void
+  /** Stops receiving the messages of a topic. */
   unsubscribe(topic: string): void
+  /** Sends a message to the subscribers of a topic. */
   publish(topic: string, data: Uint8Array): Promise<unknown>
+  /** Listens for messages, or for peers that join or leave a topic. */
   addEventListener(type: 'message', listener: (event: PubsubMessage) => void): void
   addEventListener(type: 'subscription-change', listener: () => void): void
+  /** Removes a listener that `addEventListener` added. */
   removeEventListener(type: 'message', listener: (event: PubsubMessage) => void): void
   removeEventListener(type: 'subscription-change', listener: () => void): void
 }
 
+/** The event that gossipsub dispatches for a received message. */
 export interface PubsubMessage {
+  /** The message's topic, content and sender. */
   readonly detail: {
     readonly topic: string
     readonly data: Uint8Array
@@ -30,12 +37,15 @@ export interface PubsubMessage {
 }
 
 export interface GossipsubBridgeOptions extends GossipBridgeOptions {
+  /** The gossipsub service of your libp2p peer. */
   readonly pubsub: Pubsub
   /** The gossipsub topic. Must be the same on all nodes of a cluster. */
   readonly topic: string
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<Libp2pLimits>
 }
 
+/** Creates a bridge over which nodes discover each other and announce changes through libp2p gossipsub. */
 export function gossipsubBridge(options: GossipsubBridgeOptions): GossipBridge {
   return new Bridge(options)
 }

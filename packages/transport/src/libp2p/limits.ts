@@ -22,4 +22,5 @@ export const libp2pLimits = {
   frameBytesMax: 1_048_576,
 } as const
 
+/** The limits of the libp2p peer and bridge. `libp2pLimits` describes them and has the defaults. */
 export type Libp2pLimits = { readonly [Name in keyof typeof libp2pLimits]: number }

@@ -4,6 +4,7 @@ import { TransportError } from '../nodes/errors.ts'
 import type { Pubsub } from './bridge.ts'
 import { type Libp2pLimits, libp2pLimits } from './limits.ts'
 
+/** The addresses and topic of a libp2p peer. */
 export interface Libp2pPeerOptions {
   /** The listen address, such as `/ip4/0.0.0.0/tcp/4001`. Without it the peer only dials. */
   readonly listen?: string
@@ -11,16 +12,21 @@ export interface Libp2pPeerOptions {
   readonly peers: readonly string[]
   /** The only gossipsub topic that the peer accepts. */
   readonly topic: string
+  /** Supplies the clock and timers. */
   readonly scheduler: Scheduler
   /** Called once per outage when one of `peers` cannot be reached. */
   readonly failed: (address: string, error: Error) => void
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<Libp2pLimits>
 }
 
+/** A running libp2p peer with gossipsub. */
 export interface Libp2pPeer {
+  /** The service to pass to `gossipsubBridge`. */
   readonly pubsub: Pubsub
   /** The multiaddrs on which this peer can be reached. */
   readonly addresses: readonly string[]
+  /** Stops dialing, and closes the peer's connections. */
   stop(): Promise<void>
 }
 

@@ -13,10 +13,12 @@ export abstract class Flag extends Register {
 
   abstract get value(): boolean
 
+  /** Sets the flag to true. */
   enable(): void {
     this[$.write](true)
   }
 
+  /** Sets the flag to false. */
   disable(): void {
     this[$.write](false)
   }

@@ -7,7 +7,9 @@ import { readOwnDot, writeDot } from '../dots.ts'
 
 /** Parallel arrays of elements and their dots. */
 export interface Additions<T> {
+  /** The added elements. */
   readonly elems: readonly T[]
+  /** The packed dot of each addition, at the index of its element. */
   readonly dots: readonly number[]
 }
 

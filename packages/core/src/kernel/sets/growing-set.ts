@@ -34,10 +34,12 @@ export abstract class GrowingSet<T extends JsonValue> extends Container {
     emit(this, (path) => ({ type: 'add', path, elem }))
   }
 
+  /** Returns whether the set contains `elem`. Elements are compared by value. */
   has(elem: T): boolean {
     return this[$.elems].has(valueKey(elem))
   }
 
+  /** The number of elements in the set. */
   get size(): number {
     return this[$.elems].size
   }
@@ -57,6 +59,7 @@ export abstract class GrowingSet<T extends JsonValue> extends Container {
     new Set(this).forEach(visit)
   }
 
+  /** Iterates over the elements, like `values()`. */
   [Symbol.iterator](): IterableIterator<T> {
     return this.values()
   }

@@ -31,6 +31,7 @@ export interface Suggester {
   readonly atMs: number
 }
 
+/** Records one user's edits to a rich text as suggestions, which others can accept or reject. */
 export class Suggesting {
   readonly #stored: StoredSuggestions
   readonly #author: SuggestionValue

@@ -23,13 +23,17 @@ import { type StoredPart, StoredSuggestions } from './stored.ts'
 
 /** The effect of a suggestion on one range of the text. */
 export interface SuggestedPart {
+  /** What accepting the suggestion does to the range. */
   readonly kind: 'insertion' | 'deletion' | 'formatting'
+  /** The position at which the range starts. */
   readonly from: number
+  /** The position at which the range ends, exclusive. */
   readonly to: number
   /** The text in the range, with a line break for each block boundary. */
   readonly text: string
   /** For a mark suggestion: the mark's name and new value. A null value removes the mark. */
   readonly mark?: string
+  /** The suggested value of `mark`, or null to remove the mark. */
   readonly value?: JsonValue
   /** The suggested block type and attributes. */
   readonly block?: NodeHead
@@ -39,15 +43,19 @@ export interface SuggestedPart {
 
 /** One user's suggested edit, which is accepted or rejected as a whole. */
 export interface Suggestion {
+  /** Identifies the suggestion when accepting or rejecting it. */
   readonly id: string
+  /** The author's name or user id, as supplied by their editor. */
   readonly by: string
   /** Milliseconds since 1970. */
   readonly atMs: number
+  /** The ranges that the suggestion affects. */
   readonly parts: readonly SuggestedPart[]
 }
 
 const KINDS = { [INSERTED]: 'insertion', [STRUCK]: 'deletion', [FORMATTED]: 'formatting' } as const
 
+/** Lists, accepts and rejects the suggestions in a rich text. Returned by `suggestions(text)`. */
 export class Suggestions {
   readonly #stored: StoredSuggestions
   readonly #positions: Positions

@@ -17,6 +17,7 @@ export interface Place {
   readonly offset: number
 }
 
+/** How an editor's edit was recorded as a suggestion, so that the editor can adjust its view. */
 export interface Replaced {
   /** The new caret position; undefined if only formatting changed. */
   readonly caret: number | undefined
@@ -30,6 +31,7 @@ export interface Replaced {
   readonly refused?: string
 }
 
+/** What an editor knows about an edit that is to be recorded as a suggestion. */
 export interface ReplaceOptions {
   /** The first changed position, if known. */
   readonly at?: number | undefined

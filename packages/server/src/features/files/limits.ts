@@ -19,4 +19,5 @@ export const fileLimits = {
   filesSearchMs: 21_600_000,
 } as const
 
+/** The server's limits for files. `fileLimits` describes them and has the defaults. */
 export type FileLimits = { readonly [Name in keyof typeof fileLimits]: number }

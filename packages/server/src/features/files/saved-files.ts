@@ -18,15 +18,21 @@ import {
 import { type StoredFile, storedFiles } from './stored-files.ts'
 import type { FileScope } from './types.ts'
 
+/** One blob of a file store, as it is copied or backed up. */
 export interface FilePiece {
+  /** The piece's path in the file store. */
   readonly name: string
+  /** The piece's content. */
   readonly bytes: Uint8Array
 }
 
 /** Identifies a file. If its record is damaged, `tenant` and `document` hold the hashed folder names. */
 export interface DamagedFile {
+  /** The tenant that owns the document. */
   readonly tenant: string
+  /** The id of the document that the file belongs to. */
   readonly document: string
+  /** The SHA-256 of the whole file, in hexadecimal. */
   readonly hash: string
 }
 
@@ -47,6 +53,7 @@ export function folderOfScope({ tenant, id }: FileScope): string {
 /** Whether a piece is a file's record. It is copied last, so an interrupted copy exposes no partial file. */
 export const isEndOfFile = ({ name }: Pick<FilePiece, 'name'>): boolean => name.endsWith(`/${RECORD}`)
 
+/** Returns whether the scope contains at least one complete file. */
 export async function hasFiles(store: FileStore, scope: FileScope): Promise<boolean> {
   for await (const { record } of storedFiles(store, folderOfScope(scope))) if (record) return true
   return false
@@ -88,6 +95,7 @@ async function* piecesIn(store: FileStore, folder: string, record: FileRecord): 
   yield { name: folder + RECORD, bytes: encodeRecord(record) }
 }
 
+/** The result of copying files from one file store to another. */
 export interface CopiedFiles {
   /** The number of files that were copied or already present. */
   readonly files: number

@@ -21,4 +21,5 @@ export const historyLimits = {
   versionSweepMs: 3_600_000,
 } as const
 
+/** The limits for named versions and checkpoints. `historyLimits` describes them. */
 export type HistoryLimits = { readonly [Name in keyof typeof historyLimits]: number }

@@ -36,7 +36,9 @@ export interface HistoryEntry {
   readonly madeAt: string
   /** When the server stored the entry. */
   readonly time: string
+  /** The description that the author attached to the change, if any. */
   readonly message?: string
+  /** The resulting modifications of the document's JSON value. */
   readonly patches: readonly Patch[]
   /** The ids allocated by this entry's changes. They show who inserted a character or list element, and when. */
   readonly ids?: readonly IdRange[]

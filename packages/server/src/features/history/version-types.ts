@@ -8,7 +8,9 @@ export interface VersionAuthor {
   readonly node: string
 }
 
+/** A named version or automatic checkpoint, which stays readable after the log is compacted. */
 export interface KeptVersion {
+  /** The version number, which `service.get` accepts. */
   readonly version: number
   /** When the version was stored, as an RFC 3339 timestamp. */
   readonly time: string
@@ -16,6 +18,7 @@ export interface KeptVersion {
   readonly authors: readonly VersionAuthor[]
   /** Absent for a checkpoint that nobody has named. */
   readonly name?: string
+  /** When the version was named, as an RFC 3339 timestamp. */
   readonly namedAt?: string
   /** The person who named the version. Absent if they have been erased. */
   readonly namedBy?: VersionAuthor
@@ -41,6 +44,7 @@ export interface NameRequest extends Pick<VersionRequest, 'precondition'> {
 
 /** Lists, names and deletes kept versions. To read one, use `service.get(caller, id, { version })`. */
 export interface DocumentVersions {
+  /** Lists the named versions and checkpoints of a document. */
   list(caller: Caller, id: string): Promise<VersionsAnswer>
   /**
    * Keeps a version until it is deleted. A version has one name, so naming it again renames it. Throws

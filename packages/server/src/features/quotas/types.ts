@@ -1,8 +1,10 @@
 /** Types for tenant limits and usage. */
 import type { Caller } from '../../types.ts'
 
+/** The quotas that can be set for a tenant. */
 export const limitNames = ['documents', 'bytes', 'connections', 'operationsPerSecond'] as const
 
+/** The name of a tenant quota. */
 export type LimitName = (typeof limitNames)[number]
 
 /** A tenant's effective limits. An absent limit means unlimited. */
@@ -17,21 +19,29 @@ export type LimitChange = { readonly [Name in LimitName]?: number | null | 'defa
 /** A tenant's current usage. Connections and operations are absent if no server is counting them. */
 export type TenantUse = { readonly [Name in LimitName]?: number }
 
+/** A tenant's quotas and how much of them it uses. */
 export interface TenantQuota {
+  /** The tenant's name, as clients send it. */
   readonly tenant: string
+  /** The quotas in effect, including those taken from the defaults. */
   readonly limits: TenantLimits
+  /** The tenant's current usage. */
   readonly used: TenantUse
 }
 
+/** The quotas that an operator has set for one tenant, or as defaults. */
 export interface TenantSettings {
   /** Absent for the defaults, which apply to tenants without their own settings. */
   readonly tenant?: string | undefined
+  /** The quotas that were set explicitly. */
   readonly settings: LimitSettings
 }
 
+/** A request to change the quotas of one tenant, or the defaults. */
 export interface TenantChange {
   /** Omit to change the defaults, which apply to tenants without their own settings. */
   readonly tenant?: string | undefined
+  /** The quotas to change. Those that are omitted stay as they are. */
   readonly settings: LimitChange
 }
 
@@ -41,6 +51,7 @@ export interface LimitAdmin {
   list(): Promise<readonly TenantSettings[]>
   /** Changes limits immediately on all servers that share the store. Throws `RangeError` for an invalid limit. */
   set(change: TenantChange): Promise<TenantSettings>
+  /** Returns a tenant's effective quotas and current usage. */
   show(tenant: string): Promise<TenantQuota>
 }
 

@@ -8,6 +8,7 @@ import { type CollectorOptions, spanSender } from './send-spans.ts'
 
 type ExportSetting = 'appendPath' | 'resourceAttributes' | 'timeoutMs' | 'delayMs' | 'batchSpansMax' | 'queueSpansMax'
 
+/** Configures the export of edit traces to OpenTelemetry. */
 export interface TraceOptions extends CollectorOptions, Pick<SpanExporterOptions, ExportSetting> {
   /** The URL of an OpenTelemetry collector, such as `http://localhost:4318`. */
   readonly endpoint: string

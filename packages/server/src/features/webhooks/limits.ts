@@ -28,4 +28,5 @@ export const webhookLimits = {
   webhookPlaceMs: 1_000,
 } as const
 
+/** The limits for webhooks. `webhookLimits` describes them and has the defaults. */
 export type WebhookLimits = { readonly [Name in keyof typeof webhookLimits]: number }

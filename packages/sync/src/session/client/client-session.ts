@@ -16,6 +16,7 @@ export class ClientSession extends SyncSession {
     super.retry(document)
   }
 
+  /** Unsubscribes from a document and closes it. */
   override unfollow<S extends FieldSpecs>(document: FollowedDocument<S>): void {
     super.unfollow(document)
     document.close()

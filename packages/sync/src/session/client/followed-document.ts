@@ -13,9 +13,12 @@ interface Waiter {
   readonly reject: (error: SessionRefusal) => void
 }
 
+/** Options for following a document with a `ClientSession`. */
 export interface FollowedOptions<S extends FieldSpecs>
   extends Pick<RemoteOptions, 'id' | 'type' | 'position' | 'stored' | 'windowBytes'> {
+  /** The identity and clock with which local changes are made. */
   readonly actor: Actor
+  /** The document's root fields. */
   readonly schema?: Schema<S>
   /** Container types to accept beyond those in the schema. If omitted, documents with other types are refused. */
   readonly types?: TypeTable
@@ -31,7 +34,9 @@ export interface FollowedOptions<S extends FieldSpecs>
   readonly through?: number
 }
 
+/** An in-memory document that sends its local changes automatically, for clients without local storage. */
 export class FollowedDocument<S extends FieldSpecs = FieldSpecs> extends RemoteDocument {
+  /** The options that the document was created with. */
   declare readonly options: FollowedOptions<S> & RemoteOptions
   #waiters: Waiter[] = []
   #pending: PendingChange[] = []
@@ -154,6 +159,7 @@ export class FollowedDocument<S extends FieldSpecs = FieldSpecs> extends RemoteD
     this.#giveUp(new SessionRefusal(code, message))
   }
 
+  /** Stops watching for local changes, and rejects the promises that are still waiting for the server. */
   close(): void {
     this.#unsubscribe?.()
     this.#giveUp(new SessionRefusal('timeout', 'the document was closed'))

@@ -30,7 +30,12 @@ import { Sender } from './sender.ts'
 /** Default flow-control window, large enough for a 1 MB document without waiting for credit. */
 const WINDOW_BYTES = 2_097_152
 
+/**
+ * Syncs one client document with the server across connections: applies remote changes and sends local ones. The caller
+ * stores its changes first, and owns the list of unacknowledged changes.
+ */
 export class RemoteDocument {
+  /** The options that the document was created with. */
   readonly options: RemoteOptions
   readonly #events: FollowedEvents
   readonly #sender: Sender
@@ -66,6 +71,7 @@ export class RemoteDocument {
     })
   }
 
+  /** Whether the document is currently being kept in sync with the server. */
   get state(): FollowState {
     return this.#state
   }
@@ -80,6 +86,7 @@ export class RemoteDocument {
     return this.#refusal === undefined || this.#sendsOnly
   }
 
+  /** Whether local changes are waiting for the server to store them. False while the document is refused. */
   get hasUnsent(): boolean {
     return this.#refusal === undefined && this.options.pending().length > 0
   }
@@ -124,6 +131,7 @@ export class RemoteDocument {
     return this.#doc
   }
 
+  /** The number by which frames refer to the document. */
   get handle(): number {
     return this.#handle
   }
@@ -251,6 +259,7 @@ export class RemoteDocument {
     if (this.#state === 'live') this.#become('connecting')
   }
 
+  /** Called by the session with an update from the server. */
   update(frame: Pick<Update, 'version' | 'payload'>): void {
     const { version } = frame
     const restored = this.#receiver.restore(frame, this.#session?.packer)
@@ -304,6 +313,7 @@ export class RemoteDocument {
     }
   }
 
+  /** Called by the session with part of a large update, which is applied once it is complete. */
   chunk(frame: Chunk): void {
     const whole = this.#receiver.join(frame)
     if (whole === undefined) this.#events.onStatus?.()
@@ -321,6 +331,7 @@ export class RemoteDocument {
     if (bytes !== undefined) this.#session?.send({ kind: 'credit', handle: this.#handle, bytes })
   }
 
+  /** Called by the session when the subscription has caught up with the server. */
   synced(version: number): void {
     if (!this.#partial.isEmpty) this.#attempt(() => this.#load())
     this.#advance(version)
@@ -336,10 +347,12 @@ export class RemoteDocument {
     this.#events.onAccess?.({ role, fields, reason, lacking })
   }
 
+  /** Called by the session with presence updates, which are passed to `onPeers`. */
   peers(peers: Peers['peers']): void {
     this.#events.onPeers?.(peers)
   }
 
+  /** Called by the session with a one-off event, which is passed to `onEvent`. */
   event(frame: EventFrame): void {
     this.#events.onEvent?.(frame)
   }
@@ -349,6 +362,7 @@ export class RemoteDocument {
     this.#events.onAuthors?.(authors)
   }
 
+  /** Called by the session when the server has stored a batch. Sends further pending changes. */
   acknowledged(batch: number): void {
     this.#tellStored(this.#sender.acknowledged(batch))
     if (this.#log.isLacking && !this.#sender.isRecovering) this.#recovered()
@@ -356,6 +370,7 @@ export class RemoteDocument {
     this.#events.onStatus?.()
   }
 
+  /** Called by the session when the server has refused a batch, or part of one. */
   refused(frame: Refused): void {
     const { code, message, retryAfterMs } = frame
     this.#events.onServerTime?.(frame.serverMicros)

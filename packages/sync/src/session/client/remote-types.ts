@@ -36,6 +36,7 @@ export interface DocumentSession {
   after(ms: number, task: () => void): () => void
 }
 
+/** The state of a document's subscription to the server. */
 export type FollowState =
   /** Disconnected, or still catching up. */
   | 'connecting'
@@ -47,10 +48,13 @@ export type FollowState =
 /** The document on this device, of any schema. */
 export type LocalDocument = Pick<SchemaDoc, 'apply' | 'changesSince' | 'checkOf' | 'incarnation' | 'known' | 'version'>
 
+/** Connects a `RemoteDocument` to the caller's local copy and pending changes. */
 export interface RemoteOptions {
+  /** The document's id, unique within its tenant. */
   readonly id: string
   /** The name of the document's type on the server. */
   readonly type: string
+  /** The local actor, whose changes the server does not echo back. */
   readonly actor: Pick<Actor, 'id'>
   /** An existing local copy of the document. */
   readonly doc?: LocalDocument
@@ -66,6 +70,7 @@ export interface RemoteOptions {
   readonly windowBytes?: number
 }
 
+/** The client's copy of what the server has stored, from which a server that lost data can recover. */
 export interface StoredThere {
   /** Returns the version vector of the changes that the server is known to have stored. */
   version(): VersionVector
@@ -77,11 +82,13 @@ export interface StoredThere {
   owns?(): boolean
 }
 
+/** Callbacks through which a followed document reports what the server sends. */
 export interface FollowedEvents {
   /** Called when the state or the number of pending changes has changed. */
   onStatus?: () => void
   /** Called with the client's permissions. Until the first call, no restrictions are known. */
   onAccess?: (access: AccessState) => void
+  /** Called with other clients' presence updates. An empty state means that the client has left. */
   onPeers?: (peers: Peers['peers']) => void
   /** Called with another client's one-off event, or with the response to an event from this client. */
   onEvent?: ((frame: EventFrame) => void) | undefined

@@ -4,7 +4,9 @@
  */
 import { type ActorId, type ChangeRecord, encodeBundle, type ShortBundleWriter } from '@joinery/core'
 
+/** A local change that is waiting to be sent or acknowledged. */
 export interface Outgoing {
+  /** The encoded change. */
   readonly bytes: Uint8Array
   /** The author: this replica's current actor, or an earlier one that still has unsent changes. */
   readonly actor: ActorId

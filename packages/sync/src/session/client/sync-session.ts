@@ -41,17 +41,23 @@ import { protocolVersions, supports } from '../wire/versions.ts'
 import { LinkWatch } from './link-watch.ts'
 import type { DocumentSession, Followed } from './remote-types.ts'
 
+/** The identity, credentials and timing of a client's sync session. */
 export interface SyncSessionOptions {
+  /** The tenant whose documents the client accesses. Tenants share no documents. */
   readonly tenant: string
+  /** The name of the client's device. */
   readonly node: string
   /** An API key or token, or a function that returns one for each new connection. */
   readonly credential?: string | (() => string)
+  /** The name and version of the client software, for the server's log. */
   readonly agent: string
+  /** Supplies the clock and timers. */
   readonly scheduler: Scheduler
   /** Returns a number in [0, 1), used as jitter so that clients do not all reconnect at once. */
   readonly random: () => number
   /** Enables payload compression. */
   readonly packer?: Packer
+  /** The range of the exponential backoff between attempts. Default: 250 ms to 30 seconds. */
   readonly retry?: { readonly minMs: number; readonly maxMs: number }
   /** Called when the connection is established, lost or refused. */
   readonly onStatus?: () => void
@@ -111,6 +117,7 @@ export class SyncSession implements DocumentSession {
     this.#packer = options.packer
   }
 
+  /** Whether the current connection has completed its handshake. */
   get online(): boolean {
     return this.#welcome !== undefined
   }
@@ -131,6 +138,7 @@ export class SyncSession implements DocumentSession {
     return this.#welcome
   }
 
+  /** The id of the server's store; empty while offline. */
   get storeId(): string {
     return this.#welcome?.storeId ?? ''
   }
@@ -145,6 +153,7 @@ export class SyncSession implements DocumentSession {
     return supports(this.#welcome, 'shortening')
   }
 
+  /** The size of the largest frame that the server accepts; 0 while offline. */
   get frameBytesMax(): number {
     return this.#welcome?.frameBytesMax ?? 0
   }
@@ -172,6 +181,7 @@ export class SyncSession implements DocumentSession {
     if (this.online) this.#subscribe(document)
   }
 
+  /** Unsubscribes from a document, also for later connections. */
   unfollow(document: Followed): void {
     this.#documents.delete(document)
     this.#leave(document)
@@ -234,6 +244,7 @@ export class SyncSession implements DocumentSession {
     this.#options.onStatus?.()
   }
 
+  /** Handles a frame from the server. If that fails, reports to `onFault` and closes the connection. */
   receive(bytes: Uint8Array): void {
     if (this.#link === undefined) return
     this.#watch?.heard()
@@ -416,6 +427,7 @@ export class SyncSession implements DocumentSession {
     })
   }
 
+  /** Encodes and sends a frame. Without a connection, the frame is dropped. */
   send(frame: Frame): void {
     const bytes = encodeFrame(frame)
     this.#watch?.sent(bytes.length)
@@ -442,14 +454,17 @@ export class SyncSession implements DocumentSession {
     } else this.after(PART_WAIT_MS, () => this.#sendParts())
   }
 
+  /** Returns the scheduler's time in milliseconds. */
   nowMs(): number {
     return this.#options.scheduler.nowMs()
   }
 
+  /** Runs a task at the end of the event loop turn. */
   soon(task: () => void): void {
     this.#options.scheduler.soon(task)
   }
 
+  /** Runs a task once after `ms`. Returns a function that cancels it. */
   after(ms: number, task: () => void): () => void {
     return this.#options.scheduler.after(ms, task)
   }

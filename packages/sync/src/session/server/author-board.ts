@@ -9,6 +9,7 @@ const NAMES_MAX = 1_000
 /** Maximum names per frame. */
 const FRAME_NAMES_MAX = 100
 
+/** Maps a document's actors to the authors that the host has verified, so that each is announced only once. */
 export class AuthorBoard {
   #names: AuthorName[] = []
   #dropped = 0

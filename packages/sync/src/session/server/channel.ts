@@ -32,8 +32,14 @@ interface Transfer extends CatchUp {
   offset: number
 }
 
+/**
+ * The server's state of one document on one connection: the version sent and the flow-control window. It holds at most
+ * one payload, so memory stays bounded even if the client stops reading.
+ */
 export class Channel implements Follower {
+  /** The document, which all of its subscribers share. */
   readonly document: HostedDocument
+  /** The frame with which the client subscribed. */
   readonly request: Subscribe
   readonly #owner: ChannelOwner
   readonly #unfollow: () => void
@@ -71,6 +77,7 @@ export class Channel implements Follower {
     this.#unfollow = document.feed.follow(this)
   }
 
+  /** The number by which frames refer to the document. */
   get handle(): number {
     return this.document.handle
   }
@@ -84,6 +91,7 @@ export class Channel implements Follower {
     return source === this
   }
 
+  /** Starts sending what the client lacks, from the position in its request. */
   start(): void {
     if (this.document.incarnation === '') {
       this.#reach(this.document.feed.version)
@@ -94,6 +102,7 @@ export class Channel implements Follower {
     this.#catchUp(this.request.from, this.request.resume?.transfer)
   }
 
+  /** Stops following the feed, and releases the document. */
   stop(): void {
     this.#unfollow()
     this.document.release()

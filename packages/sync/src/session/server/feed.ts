@@ -8,7 +8,9 @@ import type { RefusalCode } from '../wire/refusal.ts'
 
 /** All changes between two log versions. */
 export interface FeedUpdate {
+  /** The log version before the first change. */
   readonly from: number
+  /** The log version after the last change. */
   readonly to: number
   /** A bundle of changes, or a recovery snapshot uploaded by a client. */
   readonly payload: Uint8Array
@@ -16,11 +18,15 @@ export interface FeedUpdate {
   readonly source: object | undefined
 }
 
+/** A stored change that is to be published to a document's followers. */
 export interface FeedEntry {
+  /** The encoded change. */
   readonly change: Uint8Array
+  /** The follower that sent the change, which does not need to receive it. */
   readonly source: object | undefined
 }
 
+/** A subscriber of a `Feed`. */
 export interface Follower {
   /** The follower still needs the updates after this version. If absent, updates are cached up to the size limits. */
   readonly needsAfter?: number
@@ -32,6 +38,7 @@ export interface Follower {
 
 /** Total memory used by the feeds of all documents. */
 export interface FeedsKept {
+  /** The size of all cached updates. */
   bytes: number
 }
 
@@ -40,6 +47,10 @@ const UPDATE_BYTES = 800
 
 const costOf = ({ payload }: FeedUpdate): number => UPDATE_BYTES + payload.length
 
+/**
+ * The recent updates of one document, encoded once for all followers. A follower that falls behind the oldest cached
+ * update catches up from the log.
+ */
 export class Feed {
   readonly #limits: SessionLimits
   readonly #soon: (task: () => void) => void
@@ -75,6 +86,7 @@ export class Feed {
     return this.#version + this.#pending.length
   }
 
+  /** The number of current followers. */
   get followers(): number {
     return this.#followers.size
   }
@@ -84,6 +96,7 @@ export class Feed {
     return this.#bytes + this.#pendingBytes
   }
 
+  /** Adds a follower. Returns a function that removes it. */
   follow(follower: Follower): () => void {
     this.#followers.add(follower)
     return () => this.#followers.delete(follower)
@@ -189,6 +202,7 @@ export class Feed {
     this.flush()
   }
 
+  /** Tells all followers why the document is no longer available, then drops them and the cached updates. */
   end(code: RefusalCode, message: string): void {
     for (const follower of [...this.#followers]) follower.ended(code, message)
     this.#followers.clear()

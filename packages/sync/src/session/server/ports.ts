@@ -9,7 +9,9 @@ import type { PresenceBoard } from './presence-board.ts'
 
 /** The identity of a client, as established by the host. */
 export interface Principal {
+  /** The tenant that the client was admitted to. */
   readonly tenant: string
+  /** The name of the client's device. */
   readonly node: string
   /** Id of the key that authenticated the client, if the host uses keys. */
   readonly key?: string
@@ -41,12 +43,15 @@ export interface CatchUp {
   readonly after?: number
 }
 
+/** A batch of changes that a client asks the host to store. */
 export interface Submission {
+  /** The authenticated sender. */
   readonly principal: Principal
   /** Whether the client was notified that the host has lost changes, and may therefore restore them. */
   readonly mayRecover: boolean
   /** Identifies the sender, so that its changes are not echoed back. */
   readonly source: object
+  /** The document's type: `doc` for one with fields, or the name of a single replicated type. */
   readonly type: string
   /** A bundle of changes, or a snapshot that restores changes the host has lost. */
   readonly payload: Uint8Array
@@ -74,7 +79,9 @@ export interface HostedAccess {
 export interface HostedDocument {
   /** Identifies the document in frames. Equal on all connections, so that encoded frames can be shared. */
   readonly handle: number
+  /** Publishes stored changes to the subscribers. */
   readonly feed: Feed
+  /** Holds the presence states of the subscribers. */
   readonly presence: PresenceBoard
   /** The author of each actor's changes. Absent if the host does not track authors. */
   readonly authors?: AuthorBoard
@@ -97,6 +104,7 @@ export interface HostedDocument {
 
 /** The result of opening a document for one session. */
 export interface Opened extends Known {
+  /** The document, which all of its subscribers share. */
   readonly document: HostedDocument
   /** Whether the server lacks changes that it had sent to this client, because it was restored from a backup. */
   readonly isLacking: boolean
@@ -124,10 +132,13 @@ export type TellDocuments = (listed: Omit<Listed, 'kind' | 'isLast'>) => void
 export interface HostedList {
   /** Called after a credential renewal, which may have changed the client's groups. */
   review(): void
+  /** Ends the subscription. */
   stop(): void
 }
 
+/** What a `ServerSession` needs from its server: authentication and access to documents. */
 export interface SessionHost {
+  /** Identifies the server's store. Versions from different stores cannot be compared. */
   readonly storeId: string
   /** Checks the credential and returns the client's identity. Throws `SessionRefusal`. */
   admit(hello: Hello): Promise<Principal>

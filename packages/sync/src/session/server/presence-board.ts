@@ -38,6 +38,7 @@ export interface PresenceWatcher {
 
 const GONE = new Uint8Array(0)
 
+/** Holds the presence states of one document in memory, and sends updates to its watchers at a limited rate. */
 export class PresenceBoard {
   readonly #options: PresenceBoardOptions
   readonly #present = new Map<string, Present>()
@@ -54,6 +55,7 @@ export class PresenceBoard {
     this.#options = options
   }
 
+  /** The number of sessions that have a presence state. */
   get size(): number {
     return this.#present.size
   }

@@ -20,12 +20,17 @@ import { type SessionBudgets, sessionBudgets } from './session-budgets.ts'
 import { Subscriptions, type SubscriptionsOwner } from './subscriptions.ts'
 import { TokenBucket } from './token-bucket.ts'
 
+/** The connection and dependencies of a `ServerSession`. */
 export interface ServerSessionOptions {
+  /** The connection to the client. */
   readonly link: Link
+  /** Authenticates the client and opens its documents. */
   readonly host: SessionHost
+  /** Supplies the clock and timers. */
   readonly scheduler: Scheduler
   /** Identifies the session in logs and in presence. */
   readonly name: string
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<SessionLimits>
   /** Budgets shared by all connections of a host. By default, the session gets its own. */
   readonly budgets?: SessionBudgets
@@ -35,6 +40,7 @@ export interface ServerSessionOptions {
   readonly observer?: SessionObserver
 }
 
+/** Callbacks for logging the course of a server session. */
 export interface SessionObserver {
   /** The client was admitted. */
   admitted?(principal: Principal, hello: Hello): void
@@ -46,9 +52,11 @@ export interface SessionObserver {
   fault?(error: unknown): void
 }
 
+/** A refusal of a subscription or batch, as reported to a `SessionObserver`. */
 export interface RefusedDocument {
   /** Id of the document, as the client sent it. */
   readonly document: string
+  /** The reason that was sent to the client. */
   readonly code: RefusalCode
 }
 
@@ -65,8 +73,11 @@ const closeCodes: Readonly<Partial<Record<RefusalCode, LinkClose>>> = {
 const UNREAD_SOCKETS_MAX = 4
 
 export class ServerSession implements SubscriptionsOwner, BatchOwner {
+  /** The limits in effect: the defaults, with any overrides applied. */
   readonly limits: SessionLimits
+  /** Supplies the clock and timers. */
   readonly scheduler: Scheduler
+  /** Authenticates the client and opens its documents. */
   readonly host: SessionHost
   readonly pending: Budget
   readonly following: Budget
@@ -133,6 +144,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     return supports(this.#greeting, 'events')
   }
 
+  /** Whether the session is over, whichever side ended it. */
   get hasEnded(): boolean {
     return this.#hasEnded
   }
@@ -329,10 +341,12 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     this.#subscriptions.sendReady()
   }
 
+  /** Tells the client that its subscription was refused because of `error`. */
   refuseRequest({ id, request }: Subscribe, error: unknown): void {
     this.#refuse({ handle: request, batch: 0, accepted: 0 }, id, error)
   }
 
+  /** Tells the client that a batch of changes was refused because of `error`. */
   refuse(refused: RefusedBatch, error: unknown): void {
     this.#refuse(refused, this.#subscriptions.channel(refused.handle)?.request.id ?? '', error)
   }
@@ -365,6 +379,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     this.#close('timeout')
   }
 
+  /** Sends a frame that is already encoded, so that many sessions can share its bytes. */
   sendEncoded(frame: Uint8Array): void {
     this.#link.send(frame)
   }

@@ -3,6 +3,7 @@
 import type { SessionLimits } from '../wire/limits.ts'
 import { Budget } from './budget.ts'
 
+/** Resources that are limited across all connections, in total and per tenant. */
 export interface SessionBudgets {
   /** Bytes of batches that are being received or waiting to be stored. */
   readonly pending: Budget
@@ -10,6 +11,7 @@ export interface SessionBudgets {
   readonly subscriptions: Budget
 }
 
+/** Creates the budgets that all sessions of a host should share. */
 export function sessionBudgets(limits: SessionLimits): SessionBudgets {
   return {
     pending: new Budget(limits.pendingBytesMax, limits.pendingTenantBytesMax),

@@ -8,6 +8,7 @@ import { SessionRefusal } from './refusal.ts'
 
 /** Deflate (RFC 1951, no header), from the platform or a library. */
 export interface Compression {
+  /** Returns the compressed form of `bytes`. */
   deflate(bytes: Uint8Array): Uint8Array
   /** Throws if the input is invalid or inflates to more than `length` bytes. Must not allocate more than that. */
   inflate(bytes: Uint8Array, length: number): Uint8Array
@@ -20,6 +21,7 @@ const GAIN_MIN = 0.9
 /** Space reserved for the marker byte and the length. */
 const HEAD_BYTES = 10
 
+/** Compresses and decompresses payloads. A payload that goes to many clients is compressed only once. */
 export class Packer {
   readonly #compression: Compression
   readonly #packed = new WeakMap<Uint8Array, Uint8Array>()

@@ -13,6 +13,7 @@ export const features = {
   auth: 1,
 } as const
 
+/** The byte that identifies each kind of frame on the wire. */
 export const kinds = {
   hello: 0x01,
   subscribe: 0x02,
@@ -45,10 +46,13 @@ export const kinds = {
 
 /** Identifies the client. Must be the first frame of a connection, and arrive within `helloMsMax`. */
 export interface Hello {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'hello'
   /** Versions of the protocol that the client speaks. */
   readonly versions: readonly [min: number, max: number]
+  /** A bit set of the protocol features that the client requires. The server refuses unknown ones. */
   readonly features: number
+  /** The tenant whose documents the client accesses. Tenants share no documents. */
   readonly tenant: string
   /** The replica that writes through this connection. */
   readonly node: string
@@ -64,9 +68,13 @@ export interface Auth {
   readonly credential: string
 }
 
+/** The server's response to an accepted `Hello`, which completes the handshake. */
 export interface Welcome {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'welcome'
+  /** The protocol version that the server has chosen. */
   readonly version: number
+  /** A bit set of optional protocol features. */
   readonly features: number
   /** Identifies the server's store. Log positions are valid only within it. */
   readonly storeId: string
@@ -74,6 +82,7 @@ export interface Welcome {
   readonly session: string
   /** The server's clock, microseconds since 1970. */
   readonly serverMicros: number
+  /** The size of the largest frame that the server accepts. */
   readonly frameBytesMax: number
   /** The client must send a frame at least this often. */
   readonly heartbeatMs: number
@@ -103,14 +112,19 @@ export type From =
 
 /** Where to resume a transfer that was interrupted by a lost connection. */
 export interface Resume {
+  /** The id of the transfer, as given in its chunks. */
   readonly transfer: string
+  /** The number of bytes that the client has already received. */
   readonly offset: number
 }
 
+/** Asks the server for a document's missing changes, and then for its live updates. */
 export interface Subscribe {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'subscribe'
   /** A number that identifies the request, chosen by the client. */
   readonly request: number
+  /** The document's id, unique within its tenant. */
   readonly id: string
   /** The document type. If the document does not exist, the first change creates it with this type. */
   readonly type: string
@@ -118,7 +132,9 @@ export interface Subscribe {
   readonly actor: string
   /** Number of bytes that the server may send before it must wait for `credit`. */
   readonly window: number
+  /** What the client already has, so that the server can send only the rest. */
   readonly from: From
+  /** The interrupted transfer to continue, if there is one. */
   readonly resume: Resume | undefined
   /** Whether the server may deflate payloads. Absent in versions 1 (never deflates) and 2 (may always deflate). */
   readonly deflates?: boolean
@@ -221,6 +237,7 @@ export interface Synced {
   readonly version: number
 }
 
+/** What an acknowledgement confirms: that a batch has arrived, or that it is durable. */
 export type AckLevel = 'received' | 'stored'
 
 /** Cumulative acknowledgement: all batches up to `batch`, except refused ones, have reached `level`. */
@@ -249,8 +266,11 @@ export interface Refused {
 
 /** Presence updates from other clients. An empty state means that the client has left. */
 export interface Peers {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'peers'
+  /** The number by which frames refer to the document. */
   readonly handle: number
+  /** The session, device name and encoded state of each client whose presence has changed. */
   readonly peers: readonly { readonly session: string; readonly node: string; readonly state: Uint8Array }[]
 }
 
@@ -275,18 +295,23 @@ export interface List {
 
 /** A document that the client may open. The role is `none` if access was revoked or the document was deleted. */
 export interface ListedDocument {
+  /** The document's id, unique within its tenant. */
   readonly id: string
+  /** The document's type: `doc` for one with fields, or the name of a single replicated type. */
   readonly type: string
+  /** The user's effective role in the document. */
   readonly role: Role
 }
 
 /** The document list or an update to it. May span several frames. */
 export interface Listed {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'listed'
   /** Whether this frame starts a complete list, which replaces the previous one. */
   readonly isFirst: boolean
   /** Whether this is the last frame of the list or update. */
   readonly isLast: boolean
+  /** The entries of the list that this frame carries. */
   readonly documents: readonly ListedDocument[]
   /** The reason why the list was refused; empty otherwise. */
   readonly refusal: string
@@ -301,7 +326,9 @@ export interface Goodbye {
   readonly windowMs: number
 }
 
+/** The frames that a client sends, except for one-off events. */
 export type ClientFrame = Hello | Auth | Subscribe | Changes | Upload | Presence | Unsubscribe | Credit | Ping | List
+/** The basic frames that a server sends. `Frame` also includes those of later protocol versions. */
 export type ServerFrame =
   | Welcome
   | Subscribed
@@ -316,7 +343,9 @@ export type ServerFrame =
   | Ping
 /** Attributes an actor's changes, starting at counter `first`, to an author. */
 export interface AuthorName {
+  /** The actor id that the changes carry. */
   readonly actor: string
+  /** The first of the actor's counters that the attribution covers. */
   readonly first: number
   /** `user:ID` or `node:NAME`; empty if the server does not know the author. */
   readonly who: string
@@ -331,4 +360,5 @@ export interface Authors {
 
 /** Server frames added after version 3. Kept out of `ServerFrame` so that existing code still compiles. */
 export type LaterServerFrame = Access | Listed | Authors
+/** Any decoded message of the sync protocol, in either direction. */
 export type Frame = ClientFrame | ServerFrame | LaterServerFrame | Broadcast | EventFrame

@@ -113,6 +113,7 @@ export interface SessionLimits {
   readonly transferIdleMsMax: number
 }
 
+/** The limits that sync connections use unless they are overridden. */
 export const sessionLimits: SessionLimits = {
   frameBytesMax: 262_144,
   helloMsMax: 5_000,

@@ -2,6 +2,7 @@
 
 /** A connection over any transport. Frames arrive complete and in order, or the connection closes. */
 export interface Link {
+  /** Queues one frame for sending, without waiting. */
   send(frame: Uint8Array): void
   /** Bytes passed to `send` that are still buffered. */
   readonly waitingBytes: number
@@ -14,6 +15,7 @@ export interface Link {
 /** WebSocket close codes (RFC 6455, section 7.4). */
 export type LinkClose = 1000 | 1001 | 1002 | 1008 | 1009 | 1011 | 1013
 
+/** The clock and timers, which tests and simulations can replace. */
 export interface Scheduler {
   /** Milliseconds since 1970. */
   nowMs(): number

@@ -1,6 +1,7 @@
 /** Why a session refuses something. Codes are lower case on the wire, and stable. */
 import type { CoreError } from '@joinery/core'
 
+/** Why the server refused a connection, a subscription or a change. */
 export type RefusalCode =
   /** The credential is missing or not valid. */
   | 'unauthenticated'
@@ -41,6 +42,7 @@ export type RefusalCode =
  */
 export const quotaExceeded: RefusalCode = 'quota_exceeded' as string as RefusalCode
 
+/** The known refusal codes, for checking a string at runtime. */
 export const refusalCodes: ReadonlySet<string> = new Set<RefusalCode>([
   quotaExceeded,
   'unauthenticated',
@@ -64,8 +66,11 @@ export const refusalCodes: ReadonlySet<string> = new Set<RefusalCode>([
 /** Messages are truncated to this many UTF-16 code units, so that they fit in a frame. */
 const messageUnitsMax = 160
 
+/** A refusal in the sync protocol. A host throws it to send the code and message to the client. */
 export class SessionRefusal extends Error {
+  /** The name of the error class, as shown in stack traces. */
   override readonly name = 'SessionRefusal'
+  /** Identifies the cause. Test this rather than the message, whose wording may change. */
   readonly code: RefusalCode
   /** Milliseconds to wait before retrying; 0 if retrying will not help. */
   readonly retryAfterMs: number
