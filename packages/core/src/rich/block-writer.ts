@@ -19,7 +19,7 @@ import { deletesFirst, type StoredBlock } from './stored-blocks.ts'
 import type { JoinedBlock } from './tables/place-cells.ts'
 import { insertUnits, typeAt } from './type-at.ts'
 import { deleteBlocksOnUndo } from './undone-blocks.ts'
-import { isReproducible } from './units.ts'
+import { isReproducible, isSeeding } from './units.ts'
 import { type TextChange, wordChanges } from './word-changes.ts'
 
 export interface WriteOptions {
@@ -124,27 +124,38 @@ export class BlockWriter {
     }
   }
 
-  /** Runs a text edit and preserves the display order. New lines follow the line that they were split from. */
-  keepOrder(edit: () => void): void {
+  /**
+   * Runs a text edit and preserves the display order. New lines follow the line that they were split from.
+   * @param keepsContainers whether they also stay in its container, for edits that do not write containers themselves.
+   */
+  keepOrder(edit: () => void, keepsContainers?: boolean): void {
     const index = this.#index
-    const [{ order }, markers] = [index, index.markers()]
+    const { order } = index
+    const markers = index.markers()
     edit()
-    const [ranks, origins] = [ranksOf(order), originsOf(markers, index.markers())]
-    this.#placeSplits(origins)
+    const ranks = ranksOf(order)
+    const origins = originsOf(markers, index.markers())
+    this.#placeSplits(origins, keepsContainers)
     const rankOf = (line: number): number => ranks[origins[line] as number] ?? 0
     this.#restore([...index.order].sort((a, b) => rankOf(a) - rankOf(b) || a - b))
   }
 
-  /** Copies the `PLACE` format to each new line from the line that it was split from. */
-  #placeSplits(origins: readonly number[]): void {
-    const places: Wanted[] = []
+  /**
+   * Copies the place, and optionally the container, to each new line from the line that it was split from. Their
+   * formats do not grow, so they miss a marker that is inserted after the text that they were written over.
+   */
+  #placeSplits(origins: readonly number[], keepsContainers?: boolean): void {
+    const changes: Wanted[] = []
     for (let line = 1, source = 0; line < origins.length; line += 1) {
       if (origins[line] !== origins[source]) source = line
       if (source === line) continue
-      const [{ from, to, place = null }, { place: value = null }] = [this.#head(line), this.#head(source)]
-      if (place !== value) places.push({ name: PLACE, value, from: from - 1, to })
+      const { from, to, place, inside } = this.#head(line)
+      const origin = this.#head(source)
+      if (place !== origin.place) changes.push({ name: PLACE, value: origin.place ?? null, from: from - 1, to })
+      if (keepsContainers && inside !== origin.inside && !isSeeding(this.#text))
+        changes.push({ name: INSIDE, value: origin.inside ?? null, from: from - 1, to })
     }
-    this.#formats.writeAll(places)
+    this.#formats.writeAll(changes)
   }
 
   /**
@@ -221,7 +232,8 @@ export class BlockWriter {
     const lineOf = ({ from }: StoredBlock): number => this.#index.lines.at(from).index
     let wanted = this.#hasMoves ? this.#index.order : undefined
     for (const { first, blocks } of moves) {
-      const [moved, before] = [blocks.map((i) => present[i] as StoredBlock), present[first - 1] ?? former]
+      const moved = blocks.map((i) => present[i] as StoredBlock)
+      const before = present[first - 1] ?? former
       this.#move(moved, before)
       wanted &&= movedBehind(wanted, new Set(moved.map(lineOf)), before && lineOf(before))
     }

@@ -118,7 +118,7 @@ export class Positions {
     const last = from === to ? first : this.blockAt(to)
     // Include the next block, because a block without a start marker depends on its predecessor.
     writer.revive(first, last + 2)
-    if (first < last || inserted.includes(MARKER)) writer.keepOrder(run)
+    if (first < last || inserted.includes(MARKER)) writer.keepOrder(run, true)
     else run()
   }
 }

@@ -20,6 +20,7 @@ import {
   type Block,
   EMBED,
   headOf,
+  MARKER,
   type Marks,
   type NodeHead,
   type PlacedBlock,
@@ -39,7 +40,7 @@ import { settleTables } from './tables/settle.ts'
 import { arrangedWithout } from './tables/suggested-lines.ts'
 import { fromTree, type RichNode, toTree } from './tree.ts'
 import { typeAt } from './type-at.ts'
-import { isReproducible } from './units.ts'
+import { isReproducible, isSeeding } from './units.ts'
 
 /** How a mark behaves when text is typed at its end, or when it overlaps another mark of the same type. */
 export type MarkKind = 'grows' | 'ends' | 'overlaps'
@@ -168,7 +169,8 @@ export class RichText extends Handle {
 
   /** Deletes text. Deleting a block boundary joins the two blocks. Throws `CORE_POSITION_INVALID`. */
   delete(position: number, count: number): void {
-    const [positions, to] = [this.#positions, position + count]
+    const positions = this.#positions
+    const to = position + count
     positions.check(position, to)
     let ranges: Range[] = []
     positions.edit(position, to, '', () => {
@@ -330,7 +332,9 @@ export class RichText extends Handle {
 
   /** Deletes characters by id, and inserts text after the id `before` or at the start. Safe across remote edits. */
   replaceIds(before: string | undefined, ids: readonly string[], text: string): void {
-    if (text !== '') this.#text.insertAfter((before ?? this.idsAt(-1, 0)[0]) || undefined, text)
+    const insert = () => this.#text.insertAfter((before ?? this.idsAt(-1, 0)[0]) || undefined, text)
+    if (text.includes(MARKER) && !isSeeding(this.#text)) this.#blocks.keepOrder(insert, true)
+    else if (text !== '') insert()
     for (const id of ids) if (id !== '') this.#text.deleteById(id)
   }
 
