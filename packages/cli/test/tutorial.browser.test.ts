@@ -1,0 +1,166 @@
+// Release test: installs and builds an application, and needs Caddy.
+/** Follows docs/guides/tutorial.md as two users: first in development, then behind Caddy with an OpenID provider. */
+import { writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { freePort, selfSigned } from '@joinery/test-servers'
+import type { Page } from 'playwright-core'
+import { expect, onTestFinished, test } from 'vitest'
+import { startBrowser, type TestBrowser } from '../../../scripts/browser/chromium.ts'
+import type { Program } from '../../../scripts/browser/programs.ts'
+import { readGuide } from '../../../scripts/vitest/guides.ts'
+import { startProvider } from '../../server/test/access/provider.ts'
+import { installed } from '../../test-servers/src/programs.ts'
+import { type Application, interrupt, newApplication, printed } from './application.ts'
+
+const timeout = 60_000
+
+/** Steps through the tutorial's code blocks in order. */
+class Tutorial {
+  readonly application: Application
+  readonly remaining: RegExpExecArray[]
+
+  constructor(application: Application, replacements: Readonly<Record<string, string>>) {
+    let text = readGuide('docs/guides/tutorial.md')
+    for (const [from, to] of Object.entries(replacements)) {
+      expect(text).toContain(from)
+      text = text.replaceAll(from, to)
+    }
+    this.application = application
+    this.remaining = [...text.matchAll(/^```(\w+)\n(.*?)^```/gms)]
+  }
+
+  /** Writes the files that precede the next shell block. Each has its path in the first line. */
+  writeFiles(): void {
+    const count = this.remaining.findIndex(([, language]) => language === 'sh')
+    for (const [, , code = ''] of this.remaining.splice(0, count)) {
+      const [, path = ''] = code.split(/\s/)
+      writeFileSync(join(this.application.folder, path), code)
+    }
+  }
+
+  nextScript(): string {
+    const [, language, script = ''] = this.remaining.shift() ?? []
+    expect(language).toBe('sh')
+    return script
+  }
+}
+
+const shell = (script: string) => [
+  'env',
+  'npm_config_audit=false',
+  'npm_config_prefer_offline=true',
+  'sh',
+  '-ec',
+  script,
+]
+const shows = (page: Page, text: string) => page.getByText(text, { exact: true }).waitFor()
+const notesOf = (page: Page) => page.getByRole('textbox', { name: 'Notes' })
+const hasNotes = (page: Page, text: string) => expect.poll(() => notesOf(page).inputValue(), { timeout }).toBe(text)
+
+async function open({ browser }: TestBrowser, url: string): Promise<Page> {
+  const page = await browser.newPage({ ignoreHTTPSErrors: true })
+  page.setDefaultTimeout(timeout)
+  await page.goto(url)
+  return page
+}
+
+async function signIn(page: Page, name: string): Promise<void> {
+  await page.fill('input[name=login]', name)
+  await page.fill('input[name=password]', 'any')
+  await page.click('button[type=submit]')
+  await page.waitForSelector('input[name=prompt][value=consent]', { state: 'attached' })
+  await page.click('button[type=submit]')
+  await shows(page, 'Saved')
+}
+
+async function addTopic(page: Page, name: string): Promise<void> {
+  await page.getByLabel('New topic').fill(name)
+  await page.getByRole('button', { name: 'Add' }).click()
+}
+
+async function editTogether(ann: Page, ben: Page): Promise<void> {
+  await addTopic(ann, 'Budget')
+  await ben.getByLabel('Budget').click()
+  await ann.getByRole('checkbox', { name: 'Budget', checked: true }).waitFor()
+  await notesOf(ann).fill('Monday')
+  await hasNotes(ben, 'Monday')
+  await notesOf(ben).fill('Monday at ten')
+  await hasNotes(ann, 'Monday at ten')
+  await ann.getByRole('button', { name: 'Undo' }).click()
+  await hasNotes(ben, ' at ten')
+  await shows(ben, 'Saved')
+}
+
+async function develop(tutorial: Tutorial, browser: TestBrowser): Promise<void> {
+  // `newApplication` has run the first three commands.
+  expect(tutorial.nextScript()).toBe('joinery init my-app\ncd my-app\nnpm install\nnpm run dev\n')
+  tutorial.writeFiles()
+  await tutorial.application.run('npx', 'tsc')
+  const dev = tutorial.application.start('npm', 'run', 'dev', '--', '--port', `${await freePort()}`)
+  const url = await printed(dev, /Local:\s+(http:\S+)/)
+  const [ann, ben] = [await open(browser, url), await open(browser, url)]
+  await editTogether(ann, ben)
+  for (const page of [ann, ben]) await page.close()
+  await interrupt(dev)
+}
+
+/** Adds sign-in and builds the page. Returns a function that starts the sync server. */
+async function build(tutorial: Tutorial): Promise<() => Promise<Program>> {
+  const { application } = tutorial
+  await application.run(...shell(tutorial.nextScript()))
+  tutorial.writeFiles()
+  const [prepare = '', serve = ''] = tutorial.nextScript().split(/(?=npx joinery serve)/)
+  await application.run(...shell(prepare))
+  return async () => {
+    const server = application.start(...shell(serve))
+    await printed(server, /(listening on)/)
+    return server
+  }
+}
+
+async function startCaddy(tutorial: Tutorial): Promise<void> {
+  const { folder, start } = tutorial.application
+  const { cert, key } = selfSigned()
+  writeFileSync(join(folder, 'cert.pem'), cert)
+  writeFileSync(join(folder, 'key.pem'), key)
+  tutorial.writeFiles()
+  const path = `PATH=${dirname(installed('caddy', 'JOINERY_CADDY'))}:${process.env.PATH}`
+  const homes = [`XDG_DATA_HOME=${folder}`, `XDG_CONFIG_HOME=${folder}`]
+  await printed(start('env', path, ...homes, ...shell(tutorial.nextScript())), /(serving initial configuration)/)
+}
+
+test('the tutorial leads from init to a deployed application with sign-in and roles', async () => {
+  const application = await newApplication('react')
+  const url = `https://127.0.0.1:${await freePort()}`
+  const tutorial = new Tutorial(application, {
+    '127.0.0.1:8080': `127.0.0.1:${await freePort()}`,
+    'https://login.example': await startProvider(`${url}/`),
+    'app.example {': `{\nadmin off\nauto_https disable_redirects\n}\n${url} {\nbind 127.0.0.1\ntls cert.pem key.pem`,
+  })
+  const browser = await startBrowser()
+  onTestFinished(() => browser.remove())
+  await develop(tutorial, browser)
+
+  const serve = await build(tutorial)
+  const server = await serve()
+  await startCaddy(tutorial)
+  const [ann, ben] = [await open(browser, url), await open(browser, url)]
+  await signIn(ann, 'ann')
+  await signIn(ben, 'ben')
+  await shows(ann, 'Here: you, ben')
+  await editTogether(ann, ben)
+
+  await interrupt(server)
+  await addTopic(ben, 'Hiring')
+  await shows(ben, 'Offline, 1 unsent')
+  await ben.reload()
+  await shows(ben, 'Hiring')
+  await serve()
+  await shows(ann, 'Hiring')
+
+  await application.run(...shell(tutorial.nextScript()))
+  await expect.poll(() => notesOf(ben).isDisabled(), { timeout }).toBe(true)
+  await addTopic(ann, 'Holidays')
+  await shows(ben, 'Holidays')
+  expect(tutorial.remaining).toEqual([])
+}, 600_000)
