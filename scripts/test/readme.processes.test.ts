@@ -51,10 +51,11 @@ afterAll(async () => {
 describe('the tour', () => {
   test('by curl prints what it says', async () => {
     const lines = codeBlocks('docs/guides/getting-started.md', 'console').join('\n').split('\n')
+    const setup = codeBlocks('docs/guides/getting-started.md', 'bash').join('')
     let commands = 0
     for (const [i, line] of lines.entries()) {
       if (!line.startsWith('$ ')) continue
-      const command = line.slice(2).replaceAll('localhost:8080', url.replace('http://', ''))
+      const command = (setup + line.slice(2)).replaceAll('localhost:8080', url.replace('http://', ''))
       const { stdout } = await run('bash', ['-c', command])
       expect(mask(stdout), line).toBe(lines[i + 1])
       commands += 1
