@@ -10,11 +10,13 @@ import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { startPageHost } from '../../packages/client/test/support/page-host.ts'
 import { root } from '../package/packages.mjs'
+import { codeBlocks } from '../vitest/guides.ts'
 
 const run = promisify(execFile)
 const INSTALL_MS = 600_000
+const [tiptapInstall = ''] = codeBlocks('docs/guides/tiptap.md', 'sh')
 const EDITORS = [
-  ...['core', 'pm', 'starter-kit'].map((name) => `@tiptap/${name}@3.35.3`),
+  ...Array.from(tiptapInstall.matchAll(/@tiptap\/\S+/g), ([name]) => `${name}@3.35.3`),
   '@blocknote/core@0.57.0',
   '@milkdown/kit@7.23.0',
 ]

@@ -3,7 +3,7 @@
  * says to print is printed.
  */
 import { execFile } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -88,6 +88,13 @@ test('examples import what applications install', () => {
   const programs = pages.flatMap((page) => ['js', 'ts', 'tsx'].flatMap((language) => codeBlocks(page, language)))
   expect(programs.filter((program) => program.includes("from 'joinery")).length).toBeGreaterThan(15)
   expect(programs.filter((program) => program.includes('@joinery/'))).toEqual([])
+})
+
+test('the rich text guide installs the ProseMirror peers, except the one for history', () => {
+  const { peerDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+  const peers = Object.keys(peerDependencies).filter((name) => /^prosemirror-(?!changeset)/.test(name))
+  const [install = ''] = codeBlocks('docs/guides/rich-text.md', 'sh')
+  expect(install.match(/prosemirror-\S+/g)?.toSorted()).toEqual(peers.toSorted())
 })
 
 test('every program prints what the page says', async () => {

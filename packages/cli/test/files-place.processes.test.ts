@@ -17,6 +17,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { codeBlocks } from '../../../scripts/vitest/guides.ts'
 import { joineryHere, serve, temporaryDirectory } from './joinery.ts'
 
 const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'phone' }
@@ -63,6 +64,16 @@ test('files that are not found are not taken for none', async () => {
 
 const pieceIn = (folder: string): string =>
   join(folder, readdirSync(folder, { recursive: true, encoding: 'utf8' }).find((name) => name.endsWith('0-6'))!)
+
+test('the commands of the guide back up a running server and its files', async () => {
+  const { at } = await start()
+  const inDirectory = (word: string) => word.replace(/app\.sqlite|monday\S+|\/backup\/files/, at)
+  for (const line of codeBlocks('docs/guides/files.md', 'sh').join('').trim().split('\n')) {
+    expect(await joineryHere(line.split(/ +/).slice(1).map(inDirectory)), line).toMatchObject({ code: 0 })
+  }
+  expect(existsSync(at('monday.jsonl.gz'))).toBe(true)
+  expect(readFileSync(pieceIn(at('backup/files')), 'utf8')).toBe('signed')
+})
 
 test('copy-files uses the place of the server, and repairs damage of the same size in both directions', async () => {
   const { at, store } = await start()
