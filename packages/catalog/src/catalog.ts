@@ -64,8 +64,11 @@ export interface CatalogStatus {
   readonly node: NodeStatus
 }
 
+/** Selects one page of a listing. */
 interface PageOptions {
+  /** The maximum number of results on the page. */
   readonly limit?: number
+  /** The `cursor` of the previous page. */
   readonly cursor?: string | undefined
 }
 

@@ -1,6 +1,7 @@
 /** The errors of the catalog: stable code, HTTP status, and what the caller should do. */
 import { type ErrorEntry, type HttpErrorCode, httpErrors, type RefusalClass, refusalClass } from '@joinery/http'
 
+/** The errors that the catalog adds to the generic HTTP errors. */
 const ownErrors = {
   CATALOG_METADATA_INVALID: {
     status: 400,

@@ -2,6 +2,7 @@
 import type { HttpLimits } from '@joinery/http'
 import { queryLimits } from '@joinery/query'
 
+/** The default limits of the catalog, apart from those of the query language. */
 const ownLimits = {
   /** Maximum size of an entry id. The id and a field name together form a key, which is limited to 1,024 bytes. */
   idBytesMax: 512,

@@ -43,6 +43,7 @@ import type { PlainField } from './lists/collection-types.ts'
 
 export type { ClientSource, Query, ShownList, UndoControls }
 
+/** A Vue ref whose `value` cannot be assigned. */
 type ReadonlyRef<T> = Readonly<Ref<T>>
 
 const CLIENT: InjectionKey<ClientSource> = Symbol('joinery')

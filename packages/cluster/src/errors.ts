@@ -1,6 +1,7 @@
 /** The errors of a cluster: stable code, HTTP status, and what the caller should do. */
 import { type ErrorEntry, type HttpErrorCode, httpErrors, type RefusalClass, refusalClass } from '@joinery/http'
 
+/** The errors that the cluster adds to the generic HTTP errors. */
 const ownErrors = {
   CLUSTER_VM_UNKNOWN: {
     status: 404,

@@ -50,8 +50,11 @@ export interface HistoryQuery {
 
 /** A run of consecutive ids, such as those of typed characters. */
 export interface IdRange {
+  /** The actor that the ids belong to. */
   readonly actor: string
+  /** The counter of the first id. */
   readonly first: number
+  /** The counter of the last id, inclusive. */
   readonly last: number
 }
 

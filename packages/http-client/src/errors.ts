@@ -16,6 +16,7 @@ export interface Problem {
   readonly [extra: string]: JsonValue | undefined
 }
 
+/** The client's error codes, each with its advice. */
 const table = {
   CLIENT_ARGUMENT: 'An argument or option is malformed; nothing was queued.',
   CLIENT_OP_INVALID: 'An operation is invalid for its type; nothing was queued.',

@@ -45,4 +45,5 @@ export const defaultFileQueueLimits = {
   journalBytesMax: 1_073_741_824,
 } as const
 
+/** The limits of a file queue. `defaultFileQueueLimits` describes them and has the defaults. */
 export type FileQueueLimits = { readonly [Name in keyof typeof defaultFileQueueLimits]: number }

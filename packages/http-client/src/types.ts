@@ -19,6 +19,7 @@ export interface DocumentState {
   readonly storeId: string
 }
 
+/** A document's content at one version. */
 export interface DocumentValue extends DocumentState {
   /** The document's content as JSON. */
   readonly value: JsonValue
@@ -46,6 +47,7 @@ export interface LoggedOperation {
   readonly op: Operation
 }
 
+/** One page of a document's operation log. */
 export interface LogPage extends DocumentState {
   /** The operations on this page, oldest first. */
   readonly ops: readonly LoggedOperation[]

@@ -11,7 +11,9 @@ type Tags = '*' | readonly string[]
 
 /** The parsed `If-Match` and `If-None-Match` headers of a request. */
 export interface Conditions {
+  /** The entity tags of which one must match, if the header was sent. */
   readonly ifMatch: Tags | undefined
+  /** The entity tags of which none may match, if the header was sent. */
   readonly ifNoneMatch: Tags | undefined
 }
 

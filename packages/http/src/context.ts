@@ -20,8 +20,11 @@ export interface HttpEnv {
 
 /** The requests in progress, and whether the server is stopping. */
 export interface Load {
+  /** The number of requests in progress. */
   readonly active: number
+  /** Whether `drain` has been called. */
   readonly draining: boolean
+  /** Marks the server as stopping, and aborts `leaving`. */
   drain(): void
   /** Aborted when the server is stopping: long polls return, and streams end. */
   readonly leaving: AbortSignal
@@ -49,5 +52,6 @@ export interface Visit {
 export interface KeyCheck {
   /** Whether API requests need a key. True as soon as any key exists. */
   required(): boolean
+  /** Returns whether a presented key grants access. */
   isValid(key: string | undefined): boolean
 }

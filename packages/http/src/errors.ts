@@ -1,8 +1,11 @@
 /** HTTP errors, each with a stable code, a status and advice for the caller. Each server adds its own table. */
 import type { JsonValue } from '@joinery/core'
 
+/** How an error code is reported over HTTP. */
 export interface ErrorEntry {
+  /** The HTTP status code of the response. */
   readonly status: number
+  /** A short summary of this kind of error. */
   readonly title: string
   /** One sentence that tells the caller how to resolve the error. */
   readonly advice: string
@@ -79,6 +82,7 @@ export const httpErrors = {
   INTERNAL: { status: 500, title: 'Internal server error', advice: 'Try again; search the server log for requestId.' },
 }
 
+/** The error codes that all HTTP APIs share. */
 export type HttpErrorCode = keyof typeof httpErrors
 
 /** Errors for conditional requests. This table is separate because not every server supports such requests. */

@@ -22,10 +22,13 @@ export interface HostOptions extends Omit<ShutDownOptions, 'sockets' | 'graceMs'
   readonly prepare?: (listener: Listener, connections: Connections) => void
 }
 
+/** An HTTP API that is listening for requests. */
 export interface RunningHost {
   /** The URL at which clients on this machine can reach the server. */
   readonly url: string
+  /** The host name or IP address that the server listens on. */
   readonly host: string
+  /** The port that the server listens on. Useful if port 0 was requested. */
   readonly port: number
   /** Rejects new requests, finishes active ones and closes. Resolves to `true` if none was aborted. Idempotent. */
   close(): Promise<boolean>

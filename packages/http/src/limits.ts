@@ -49,4 +49,5 @@ export const defaultHttpLimits = {
   retryAfterSeconds: 1,
 } as const
 
+/** The limits of an HTTP API. `defaultHttpLimits` describes them and has the defaults. */
 export type HttpLimits = { readonly [Name in keyof typeof defaultHttpLimits]: number }

@@ -11,7 +11,9 @@ import { StartError } from './start-error.ts'
 
 /** A certificate chain and its private key, in PEM format. */
 export interface TlsIdentity {
+  /** The server's certificate, followed by any intermediate certificates. */
   readonly cert: string | Uint8Array
+  /** The private key of the server's certificate. */
   readonly key: string | Uint8Array
 }
 

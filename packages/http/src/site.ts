@@ -11,6 +11,7 @@ import { getMimeType } from 'hono/utils/mime'
 import type { HttpEnv } from './context.ts'
 import { StartError } from './start-error.ts'
 
+/** A built web application to serve beside the API. */
 export interface SiteOptions {
   /** The folder with the build output. File names in its `assets` subfolder must contain a content hash. */
   readonly folder: string
@@ -24,7 +25,9 @@ export interface SiteOptions {
   readonly below?: Readonly<Record<string, string>>
 }
 
+/** A web application whose files have been read and are ready to serve. */
 export interface Site extends Pick<SiteOptions, 'pages' | 'made'> {
+  /** The static files, by URL path. */
   readonly files: ReadonlyMap<string, SiteFile>
   /** Path prefixes of additional applications. Each index page is served at its prefix. */
   readonly others?: readonly string[]

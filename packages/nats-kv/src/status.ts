@@ -1,6 +1,7 @@
 import type { Taken } from './nats/operation-reader.ts'
 import type { Backlog, Route } from './nats/operation-stream.ts'
 
+/** What a running agent reports about itself and the other sites. */
 export interface AgentStatus extends Backlog {
   /** The unique name of the site. */
   readonly node: string
@@ -58,6 +59,7 @@ export interface Reconciled {
   readonly tookMs: number
 }
 
+/** The result of an agent's last comparison of buckets, with its age. */
 export interface ReconciledStatus extends Reconciled {
   /** The time since the comparison. */
   readonly agoMs: number

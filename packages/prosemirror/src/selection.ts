@@ -4,6 +4,7 @@ import type { Selection } from 'prosemirror-state'
 import type { EditorView } from 'prosemirror-view'
 import { attached } from './editor/attachment.ts'
 
+/** A ProseMirror selection, or just a range of editor positions. */
 type Selected = Pick<Selection, 'from' | 'to'> & Partial<Pick<Selection, 'ranges'>>
 
 /** Returns the selection's start and end positions within each text block, in ascending order. */

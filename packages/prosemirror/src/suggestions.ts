@@ -27,9 +27,13 @@ export interface SuggestionsOptions {
   readonly nameOf?: (by: string) => string
 }
 
+/** The state of the suggestions plugin. */
 interface State {
+  /** Whether edits are recorded as suggestions. */
   readonly isOn: boolean
+  /** The suggestions and their decorations. */
   readonly drawing: Drawing
+  /** Why the last edit could not be recorded as a suggestion, if so. */
   readonly refused: string | undefined
 }
 

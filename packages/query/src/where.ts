@@ -21,6 +21,7 @@ export interface Comparison {
   readonly from?: string | number
   /** Like `before`, but inclusive. A date without a time includes the whole day. */
   readonly to?: string | number
+  /** The field is a string with this prefix. */
   readonly startsWith?: string
   /** Whether the entry has the field. */
   readonly exists?: boolean

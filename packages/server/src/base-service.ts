@@ -50,7 +50,9 @@ export interface Folded {
 
 /** The number and total size of the documents in memory. */
 export interface Resident {
+  /** The number of loaded documents. */
   readonly documents: number
+  /** Their estimated total size. */
   readonly bytes: number
   /** Returns `bytes` broken down by document type. */
   readonly bytesByType?: () => ReadonlyMap<DocumentType, number>

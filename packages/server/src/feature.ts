@@ -3,6 +3,7 @@ import type { ServiceParts } from './api/assemble.ts'
 import type { DocumentHooks } from './documents/hooks.ts'
 import type { HttpHooks } from './http/endpoint.ts'
 
+/** What a feature contributes to the document service: hooks, and members of its own. */
 export interface Attached<Api> extends DocumentHooks {
   /** Members that the feature adds to the service. */
   readonly api?: Api

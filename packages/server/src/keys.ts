@@ -12,6 +12,7 @@ import { type AuditedCaller, type AuditLog, audited, auditedRevocation } from '.
 import { unlessDamaged } from './damage/watched-store.ts'
 import { sha256 } from './sha256.ts'
 
+/** The tenant, label and restrictions of an API key to create. */
 export interface KeyOptions extends KeyScope {
   /** Empty for operator keys. */
   readonly tenant: string
@@ -21,7 +22,9 @@ export interface KeyOptions extends KeyScope {
   readonly isOperator?: boolean | undefined
 }
 
+/** The circumstances in which a key is revoked. */
 export interface RevokeOptions {
+  /** Also clears the key's name and node, which may identify a person. */
   readonly isErased?: boolean
   /** The caller to record in the audit log. Absent for CLI commands. */
   readonly by?: AuditedCaller
@@ -34,6 +37,7 @@ interface StoredKey extends KeyRecord {
   readonly limitedHash?: string | undefined
 }
 
+/** An API key that was just created. This is the only time that its secret is available. */
 export interface NewKey extends KeyRecord {
   /** The key itself, which is not stored. Show it once. */
   readonly key: string

@@ -1,6 +1,7 @@
 /** The server's limits, in addition to the generic HTTP ones. They are also listed in `docs/reference/limits.md`. */
 import { defaultHttpLimits, type HttpLimits } from '@joinery/http'
 
+/** The default limits that the sync server adds to those of every HTTP API. */
 const ownServerLimits = {
   /** Length of a tenant id, which names a customer or application and is part of every storage key. */
   tenantIdBytesMax: 128,

@@ -13,8 +13,11 @@ import type {
 } from '@joinery/sync'
 import type { Caller, PolicyDoor } from './types.ts'
 
+/** Serves documents to sync sessions. */
 export interface SessionDocuments {
+  /** The limits in effect for sync connections. */
   readonly limits: SessionLimits
+  /** Supplies the clock and timers. */
   readonly scheduler: Scheduler
   /** The number of documents with subscribers. */
   readonly size: number
@@ -32,6 +35,7 @@ export interface SessionDocuments {
 
 /** Sends clients a live list of the documents that they may open. */
 export interface DocumentLists {
+  /** Sends the list through `tell`, and then its updates until the result is stopped. */
   list(tenant: string, principal: () => Principal | undefined, tell: TellDocuments): HostedList
   /** Re-evaluates the policy for all open lists. */
   review(): void
@@ -51,6 +55,7 @@ export interface ListAnswer {
   readonly cursor?: string
 }
 
+/** Serves filtered and sorted lists of documents, with the values of selected fields. */
 export interface DocumentCollections {
   /** Reads a page of the current list. Throws `SessionRefusal`. */
   read(caller: Caller, request: ListRequest): Promise<ListAnswer>

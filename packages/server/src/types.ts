@@ -37,6 +37,7 @@ export interface DocumentState {
 /** A run of element ids with consecutive counters: the first id and the run's length. */
 export type IdRun = readonly [first: string, count: number]
 
+/** A document's content at one version. */
 export interface DocumentValue extends DocumentState {
   /** The document's content as JSON. */
   readonly value: JsonValue
@@ -48,6 +49,7 @@ export interface DocumentValue extends DocumentState {
   readonly bytes?: string
 }
 
+/** The operations of JSON Patch (RFC 6902) that the server generates. */
 export type JsonPatchOperation =
   | { readonly op: 'add' | 'replace'; readonly path: string; readonly value: JsonValue }
   | { readonly op: 'remove'; readonly path: string }
@@ -136,6 +138,7 @@ export interface OpsRequest {
   readonly precondition?: Precondition | undefined
 }
 
+/** The state of a document after a request's operations, with what other nodes have done meanwhile. */
 export interface OpsAnswer extends DocumentState {
   /** The document's value after the operations. Absent with `withoutSnapshot`, or if `changes` is set. */
   readonly snapshot?: JsonValue
@@ -153,6 +156,7 @@ export interface OpsAnswer extends DocumentState {
   readonly truncated: boolean
 }
 
+/** One page of a document's operation log. */
 export interface LogAnswer extends DocumentState {
   /** The operations on this page, oldest first. */
   readonly ops: readonly LoggedOperation[]
@@ -160,14 +164,19 @@ export interface LogAnswer extends DocumentState {
   readonly next?: number
 }
 
+/** Selects a page of a document's log. */
 export interface LogOptions {
+  /** Only operations after this version are returned. */
   readonly since: Since
+  /** The maximum number of results on the page. */
   readonly limit: number
+  /** How long to wait for new operations if there are none yet. */
   readonly waitMs?: number | undefined
   /** Cancels the wait for new operations. */
   readonly signal?: AbortSignal | undefined
 }
 
+/** Selects the version and form in which a document is read. */
 export interface GetOptions {
   /** Includes element ids in the response. */
   readonly ids?: boolean | undefined
@@ -183,25 +192,37 @@ export interface GetOptions {
   readonly version?: number | undefined
 }
 
+/** Selects a page of a tenant's documents. */
 export interface DocumentListOptions {
+  /** Lists only ids that start with this. */
   readonly prefix?: string | undefined
+  /** The `cursor` of the previous page. */
   readonly cursor?: string | undefined
+  /** The maximum number of results on the page. */
   readonly limit: number
 }
 
+/** One page of a tenant's documents. */
 export interface DocumentListAnswer {
+  /** The metadata of the documents, without their content. */
   readonly documents: readonly DocumentState[]
   /** Absent on the last page. */
   readonly cursor?: string
 }
 
+/** Selects a page of a tenant's log. */
 export interface TenantLogOptions {
+  /** Only operations after this position are returned. */
   readonly since: number
+  /** The maximum number of results on the page. */
   readonly limit: number
 }
 
+/** One page of the operations on all documents of a tenant. */
 export interface TenantLogAnswer {
+  /** Identifies the server's store. */
   readonly storeId: string
+  /** The operations in order of arrival. */
   readonly ops: readonly TenantOperation[]
   /** Pass this as `since` to get the next page. Absent on the last page. */
   readonly next?: number
@@ -218,13 +239,16 @@ export type ValueEvent =
   /** The document was deleted, or can no longer be watched. */
   | { readonly kind: 'end'; readonly code: RefusalCode }
 
+/** The starting point and listener for watching a document's value. */
 export interface WatchOptions {
   /** The version that the caller already has. */
   readonly since?: Since | undefined
+  /** Called with each event of the watched document. */
   readonly onEvent: (event: ValueEvent) => void
 }
 
 /** The value as the caller wrote it, and whether the write created the document. */
 export interface PutAnswer extends DocumentValue {
+  /** True if the document did not exist before. */
   readonly created: boolean
 }

@@ -44,6 +44,7 @@ declare module '@tiptap/core' {
   }
 }
 
+/** The state that the extension keeps in `editor.storage`. */
 interface CollaborationStorage {
   /** This editor's copy of the `user` option, which `updateUser` changes. */
   readonly user: CaretUser | undefined

@@ -13,11 +13,13 @@ import { type ServerOptions, type WebSocket, WebSocketServer } from './ws.ts'
 
 /** Events of a connection. */
 export interface LinkEvents {
+  /** Called with each complete frame, in order. */
   receive(frame: Uint8Array): void
   /** Called for a WebSocket-level ping or pong, as opposed to a session frame. */
   pinged(): void
   /** Called when the send buffer is empty or nearly empty. */
   drained(): void
+  /** Called when the connection has ended. */
   closed(): void
 }
 

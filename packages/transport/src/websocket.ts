@@ -3,15 +3,22 @@ import type { ClientSession, Link, LinkClose, Scheduler } from '@joinery/sync'
 
 /** The subset of the `WebSocket` API that is used. The `ws` package also satisfies it. */
 export interface WebSocketLike {
+  /** The form in which binary messages are delivered. The client sets it to `arraybuffer`. */
   binaryType: string
+  /** The state of the connection, which is 1 while it is open. */
   readonly readyState: number
+  /** The bytes that are queued but not yet sent. */
   readonly bufferedAmount: number
+  /** Sends one binary message. */
   send(data: Uint8Array): void
+  /** Starts the closing handshake, with an optional WebSocket status code. */
   close(code?: number): void
+  /** Listens for messages, or for changes of the connection's state. */
   addEventListener(type: 'open' | 'close' | 'error', listener: () => void): void
   addEventListener(type: 'message', listener: (event: { readonly data: unknown }) => void): void
 }
 
+/** Starts connecting to a URL, like `new WebSocket(url)`. */
 export type OpenWebSocket = (url: string) => WebSocketLike
 
 /** The part of `ClientSession` that a connection uses. */

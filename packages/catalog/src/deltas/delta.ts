@@ -35,10 +35,15 @@ export interface OrSetDelta extends Common {
   readonly tags: { readonly added: readonly string[]; readonly removed: readonly string[] }
 }
 
+/** A write to one metadata field, as a delta reports it. */
 export interface FieldWrite {
+  /** The value that was written. */
   readonly value: JsonValue
+  /** The time of the write, in microseconds since 1970. */
   readonly timestamp: number
+  /** The node that made the write. */
   readonly node: string
+  /** Identifies the write. Deltas that replace it list this tag in `removed`. */
   readonly tag: string
 }
 

@@ -7,6 +7,7 @@ import { addDeltaRoutes } from './delta-routes.ts'
 import { addEntryRoutes } from './entry-routes.ts'
 import { addQueryRoutes } from './query-routes.ts'
 
+/** Options for serving a catalog's HTTP API. */
 export interface ServeCatalogOptions extends ServeApiOptions {
   /** The open catalog to serve. */
   readonly catalog: Catalog

@@ -5,8 +5,10 @@ import { CatalogError } from '../errors.ts'
 import type { CatalogLimits } from '../limits.ts'
 import type { EntryKey } from './kinds.ts'
 
+/** The limits on the size of one entry. */
 type ModelLimits = Pick<CatalogLimits, 'idBytesMax' | 'fieldNameBytesMax' | 'fieldsMax' | 'metadataBytesMax'>
 
+/** The fields of a catalog entry, by name. */
 export type Metadata = Readonly<Record<string, JsonValue>>
 
 /** Throws `ID_INVALID`. */

@@ -22,6 +22,7 @@ export type ClientSource = Client | (() => Client)
 export type Query<S extends FieldSpecs, K extends PlainField<S>> = CollectionOptions<S, K> & ListOptions<S, K>
 /** The undo state of a document, with the functions that undo, redo and group edits. */
 export type UndoControls = Readonly<Undo & UndoGestures>
+/** Any open document, whatever its schema. */
 export type WithStatus = Pick<OpenDoc, 'status' | 'onStatus'>
 
 const clients = new WeakMap<() => Client, Client>()

@@ -16,6 +16,7 @@ import { pageWriteAhead } from './page-write-ahead.ts'
 
 export type { TabsPlatform }
 
+/** Options of `browserStorage`. */
 export interface BrowserStorageOptions extends Pick<IndexedDbStoreOptions, 'limits' | 'persist' | 'compress'> {
   /** Name of the database within the origin; it is created when missing. */
   readonly name: string

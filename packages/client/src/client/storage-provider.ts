@@ -35,6 +35,7 @@ export interface OpenStorage {
 
 /** String storage private to one tab or process. */
 export interface Shelf {
+  /** Returns the text stored under `name`, or undefined if there is none. */
   read(name: string): Promise<string | undefined> | string | undefined
   /** Stores `text` under `name`, or removes the entry if `text` is undefined. */
   write(name: string, text: string | undefined): Promise<void> | void

@@ -56,6 +56,7 @@ export interface ClientOptions {
   readonly undoGrouping?: 'action' | 'time'
 }
 
+/** Opens the client's connection to the server: a WebSocket, or something that behaves like one. */
 export interface OpenConnection extends OpenWebSocket {
   /** For connections over HTTP: returns a version of this function that sends its requests with the given `fetch`. */
   readonly withFetch?: (fetch: Fetch) => OpenWebSocket

@@ -44,6 +44,7 @@ export interface DocumentEvents<E = JsonValue> {
 /** Lets untyped channels accept interface types, which are not assignable to `JsonValue`. */
 type Untyped<E> = JsonValue extends E ? object : never
 
+/** Any open document, whatever its schema. */
 type EventDocument = Pick<LiveDoc, 'status' | 'onStatus'>
 
 /** An event counts as lost after this time, for example if the relaying tab has closed. */

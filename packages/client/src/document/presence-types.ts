@@ -10,6 +10,7 @@ export type Sendable<T> = T extends JsonValue | undefined
       ? { readonly [K in keyof T]: Sendable<T[K]> }
       : never
 
+/** Objects that do not survive conversion to JSON, and so cannot be sent to other clients. */
 type NotJson =
   | Date
   | RegExp

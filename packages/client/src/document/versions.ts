@@ -54,6 +54,7 @@ export interface KeptVersion {
 }
 
 type WireVersion = Omit<KeptVersion, 'storedAtMs' | 'namedAtMs'> & { readonly time: string; readonly namedAt?: string }
+/** The part of an open document that the functions for versions need. */
 type Document = Pick<OpenDoc<FieldSpecs>, 'id' | 'status' | 'onStatus' | 'saved'>
 
 /** Returns the named versions and checkpoints of a document, newest first. Rejects as `doc.history()` does. */

@@ -4,11 +4,15 @@
 export interface FileKey {
   /** Identifies the client, tenant and user. */
   readonly scope: string
+  /** The id of the document that the file belongs to. */
   readonly document: string
+  /** The hash of the file's content. */
   readonly hash: string
 }
 
+/** The record of a file on this device, without its content. */
 export interface KeptFile extends FileKey {
+  /** The reference that documents store for the file. */
   readonly file: FileValue
   /** When the file was added or last read, in milliseconds since 1970. */
   readonly usedMs: number
@@ -78,7 +82,9 @@ export type TabNote =
 export interface FileTabs {
   /** Acquires the lock for uploading a user's files. Resolves to a function that releases it. */
   turn(scope: string): Promise<() => void>
+  /** Sends a note to the other tabs. */
   tell(note: TabNote): void
+  /** Calls `listener` with each note from another tab. */
   listen(listener: (note: TabNote) => void): void
 }
 

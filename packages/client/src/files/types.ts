@@ -3,6 +3,7 @@ import type { ClientError } from '@joinery/http-client/common'
 import type { FileLimits } from './limits.ts'
 import type { FileStorage, FileValue } from './storage.ts'
 
+/** The forms in which the content of a file can be added. */
 export type FileContent = Blob | ArrayBuffer | ArrayBufferView
 
 /** A document, or just its id. */

@@ -9,6 +9,7 @@ export type PlainField<S extends FieldSpecs> = {
   [K in keyof S & string]: NonNullable<JsonOf<S>[K & keyof JsonOf<S>]> extends PlainValue ? K : never
 }[keyof S & string]
 
+/** The JSON type of the field `F` when it is set. */
 type ValueOf<S extends FieldSpecs, F> = NonNullable<JsonOf<S>[F & keyof JsonOf<S>]>
 
 /** The field values that a list shows for one document. Unset and null values are omitted. */
@@ -20,6 +21,7 @@ type ConditionOn<V> =
   | readonly V[]
   | (Omit<Comparison, 'not'> & { /** The field has none of these values. */ readonly not?: V | readonly V[] })
 
+/** Conditions on the listed fields and the id, all of which must hold. */
 type ConditionsOn<S extends FieldSpecs, K extends string> = {
   readonly [F in K]?: ConditionOn<ValueOf<S, F>>
 } & { readonly id?: ConditionOn<string> }

@@ -14,6 +14,7 @@ import type { LiveDoc, OpenOptions } from '../document/types.ts'
 
 /** A client whose documents may return any JSON, such as an application's test double. */
 export interface AnyClient extends Omit<Client, 'open'> {
+  /** Like `Client.open`, but the document's JSON type is not derived from the schema. */
   open<S extends FieldSpecs>(id: string, schema: Schema<S>, options?: OpenOptions): LiveDoc<S, JsonValue>
 }
 

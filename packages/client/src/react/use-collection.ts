@@ -13,6 +13,7 @@ import { useClient } from './provider.ts'
 
 export type { ShownList }
 
+/** Options of `useCollection`: the documents to list, their fields, filter and order. */
 export interface UseCollectionOptions<S extends FieldSpecs, K extends PlainField<S>>
   extends CollectionOptions<S, K>,
     ListOptions<S, K> {}

@@ -8,6 +8,7 @@ import { asClusterRefusal } from './refusals.ts'
 import { addResourceRoutes } from './resource-routes.ts'
 import { addVmRoutes } from './vm-routes.ts'
 
+/** Options for serving a cluster node's HTTP API. */
 export interface ServeClusterOptions extends ServeApiOptions {
   /** The started cluster member to serve. */
   readonly cluster: Cluster

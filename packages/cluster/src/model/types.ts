@@ -87,6 +87,7 @@ export interface NodeUsage {
   readonly disk: number
 }
 
+/** A member of the cluster: its stored fields, and what its heartbeats report. */
 export interface ClusterNode extends NodeFields {
   /** The node's name, unique within its cluster. */
   readonly id: string

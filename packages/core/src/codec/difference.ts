@@ -16,7 +16,9 @@ export function isSameJson(a: JsonValue | undefined, b: JsonValue): boolean {
 
 /** The lengths of the common prefix and common suffix of two sequences. */
 export interface Difference {
+  /** The length of the common prefix. */
   readonly start: number
+  /** The length of the common suffix. */
   readonly end: number
 }
 

@@ -70,6 +70,7 @@ function isInDeletedNode(container: Container): boolean {
 
 /** The part of a document that `counterpart` needs. */
 interface Findable {
+  /** Returns the container at a path, or undefined if there is none. */
   find(path: Path): Container | undefined
 }
 

@@ -11,13 +11,19 @@ import { ACTOR_BYTES_MAX, KIND_CHANGE, readActors, readKind } from '../kernel/fr
 import * as limits from '../limits.ts'
 import { BEGINNING_BYTES_MAX, BEGINNINGS_MAX, REQUIRED_FEATURES } from './change-layout.ts'
 
+/** The leading part of a change's header, which consecutive changes of one author usually share. */
 export interface Beginning {
+  /** The encoded prefix. */
   readonly bytes: Uint8Array
   /** The bytes read as float64 values, starting from the end, for fast comparison. The last two may overlap. */
   readonly groups: readonly number[]
+  /** The checksum state after the prefix, so that it need not be hashed again. */
   readonly start: HashedStart
+  /** The header's flag bits. */
   readonly flags: number
+  /** Identifies one lifetime of the document, from its creation to its deletion. */
   readonly incarnation: string
+  /** The actor that made the change. */
   readonly author: ActorId
   /** The actors that the change refers to, starting with its author. */
   readonly actors: readonly ActorId[]

@@ -39,6 +39,7 @@ export interface ChangeNote {
   readonly signature?: Uint8Array
 }
 
+/** The part of a change that says who made it, when, and after which other changes. */
 export interface ChangeHeader extends ChangeNote {
   /** The document incarnation that the change belongs to. */
   readonly incarnation: string

@@ -47,6 +47,7 @@ export interface Observed {
   find?(container: Container): Container | undefined
 }
 
+/** Options of `doc.change`, including the metadata to attach to the change. */
 export interface ChangeOptions extends ChangeNote {
   /** Creates a change, using one dot, even if `mutate` changes nothing. */
   readonly evenIfEmpty?: boolean

@@ -39,6 +39,10 @@ import { Replica } from './replica.ts'
 import { type FieldSpecs, type Fields, type JsonOf, type Schema, struct, typesIn } from './schema.ts'
 import { UndoManager, type UndoOptions } from './undo-manager.ts'
 
+/**
+ * A document without storage or network. Edit it with `change`, and pass the resulting bytes to `apply` of other
+ * replicas, in any order. It supports only the types of its schema; `Doc` supports all.
+ */
 export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = JsonOf<S>> extends Handle {
   // Copied from the options object, whose hidden class can vary between documents and would deoptimize `change`.
   readonly #actor: Actor

@@ -11,6 +11,10 @@ import type { FieldSpecs, JsonOf } from './schema.ts'
 
 let isFirst = true
 
+/**
+ * A document that supports all types, so it keeps and forwards fields that newer schemas have added. Its methods are
+ * those of `SchemaDoc`.
+ */
 export class Doc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = JsonOf<S>> extends SchemaDoc<S, J> {
   constructor(options: NewDocOptions<S>) {
     super(Object.assign({}, options, { types: options.types ?? allTypes }))

@@ -14,7 +14,9 @@ import { SchemaDoc } from './doc.ts'
 
 /** The part of a document that shows which migrations have run. */
 export interface Versioned {
+  /** Identifies one lifetime of the document, from its creation to its deletion. */
   readonly incarnation?: string
+  /** Returns the changes that the document includes. */
   version(): VersionVector
 }
 

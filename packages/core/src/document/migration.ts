@@ -40,10 +40,13 @@ export interface Migration<S extends FieldSpecs = FieldSpecs> {
   change(snapshot: Uint8Array, types?: TypeTable, onUnconverted?: (error: unknown) => void): Uint8Array
 }
 
+/** The name of a migration and the schemas that it converts between. */
 export interface MigrationSchemas<From extends FieldSpecs, To extends FieldSpecs> {
   /** The permanent identifier of the migration, at most 110 bytes. */
   readonly name: string
+  /** The schema before the migration. */
   readonly from: Schema<From>
+  /** The schema after the migration. */
   readonly to: Schema<To>
 }
 

@@ -2,6 +2,7 @@
 import { refuse } from '../errors.ts'
 import type { Unless } from '../mistakes.ts'
 
+/** The message for an async callback where a synchronous one is required. */
 const ADVICE = 'the callback cannot be async: await first, then edit'
 
 /** The allowed return type of a seed, migration or undo group callback: anything except a promise. */

@@ -150,6 +150,7 @@ export const dwFlag = (): Spec<DisableWinsFlag> => specBy(tags.dwflag, DisableWi
 /** A plain-text field for collaborative editing. */
 export const text = (): Spec<Text> => specBy(tags.text, Text)
 
+/** The types whose content cannot be reset, and which therefore cannot be nested under a removable key. */
 type Lasting = GSet | TwoPhaseSet | BoundedCounter
 
 /** Finds the types that cannot be reset when a map key is removed. Searches the value and its struct fields. */
@@ -219,6 +220,7 @@ export function tree<S extends FieldSpecs>(nodes: StructSpec<S>): Spec<Tree<Stru
   return spec
 }
 
+/** Options of `struct`. */
 export interface StructOptions<S extends FieldSpecs> {
   /**
    * Fields (`lww` or `mvRegister`) that must have a value for the record to be visible. Without this, a record in a map

@@ -24,17 +24,29 @@ export type TypedField = keyof Named<unknown> | 'tree'
 
 /** The handle type for each `x-joinery` value. `V` is the element type. */
 interface Named<V> {
+  /** A text that merges character by character. */
   readonly text: Text
+  /** A counter that can increase and decrease. */
   readonly pncounter: PnCounter
+  /** A counter that only increases. */
   readonly gcounter: GCounter
+  /** A counter that never falls below zero. */
   readonly bcounter: BoundedCounter
+  /** A flag for which enabling wins over concurrent disabling. */
   readonly ewflag: EnableWinsFlag
+  /** A flag for which disabling wins over concurrent enabling. */
   readonly dwflag: DisableWinsFlag
+  /** A register that keeps all concurrent writes. */
   readonly mvreg: MvRegister<AsJson<V>>
+  /** A set in which adding wins over concurrent removal. */
   readonly orset: OrSet<AsJson<V>>
+  /** A set that only grows. */
   readonly gset: GSet<AsJson<V>>
+  /** A set to which a removed element cannot be added again. */
   readonly '2pset': TwoPhaseSet<AsJson<V>>
+  /** A value that is replaced as a whole; the latest write wins. */
   readonly lww: LwwRegister<AsJson<V>>
+  /** An arbitrary object that merges by key. */
   readonly json: Json
 }
 
@@ -55,6 +67,7 @@ type Target<Root, R> = R extends '#'
       : unknown
     : unknown
 
+/** The `$ref` values within a JSON Schema. */
 type ReferencesIn<J> = J extends { readonly $ref: infer R }
   ? R
   : J extends { readonly properties: infer P }
@@ -77,10 +90,12 @@ type ReferencedSpec<R extends string, S extends Scope, J = Target<S[0], R>> =
 /** A register declared through `$ref` accepts any JSON, for compatibility with existing programs. */
 type Widened<T> = T extends Spec<LwwRegister<infer _>> ? Spec<LwwRegister> : T
 
+/** The fields that correspond to the `properties` of a JSON Schema. */
 type FieldsFor<P, S extends Scope> = { readonly [K in keyof P]: SpecFor<P[K], S> } extends infer F extends FieldSpecs
   ? F
   : FieldSpecs
 
+/** The field type that corresponds to a JSON Schema. */
 type SpecFor<J, S extends Scope> = J extends { readonly 'x-joinery': infer N }
   ? NamedSpec<J extends { readonly $ref: infer R } ? Target<S[0], R> : J, N, S>
   : J extends { readonly $ref: infer R extends string }
@@ -95,6 +110,7 @@ type SpecFor<J, S extends Scope> = J extends { readonly 'x-joinery': infer N }
             ? ListFor<J, S>
             : Spec<LwwRegister<ValueOf<J>>>
 
+/** The field type that an `x-joinery` keyword selects. */
 type NamedSpec<J, N, S extends Scope> = N extends keyof Named<unknown>
   ? Spec<Named<N extends 'lww' ? ValueOf<J> : ItemOf<J>>[N]>
   : (J extends { readonly items: infer I } ? (I extends { readonly $ref: infer R } ? Target<S[0], R> : I) : J) extends {
@@ -103,6 +119,7 @@ type NamedSpec<J, N, S extends Scope> = N extends keyof Named<unknown>
     ? Spec<Tree<HandleOf<StructSpec<FieldsFor<Omit<P, 'id' | 'children'>, S>>>>>
     : never
 
+/** The field type of an array: a set if its items are unique, and otherwise a list. */
 type ListFor<J, S extends Scope> = J extends { readonly uniqueItems: true }
   ? Spec<OrSet<ItemOf<J>>>
   : J extends { readonly items: infer I extends object }
@@ -111,6 +128,7 @@ type ListFor<J, S extends Scope> = J extends { readonly uniqueItems: true }
       : Spec<Rga<HandleOf<SpecFor<I, S>>>>
     : Spec<Rga<JsonValue, JsonValue>>
 
+/** The type of the elements of an array schema. */
 type ItemOf<J> = J extends { readonly items: infer I } ? ValueOf<I> : JsonValue
 
 /** The TypeScript type of the plain JSON values that `J` describes. */
@@ -122,6 +140,7 @@ type ValueOf<J> = J extends { readonly const: infer V extends JsonValue }
       ? Primitive<T extends readonly (infer U)[] ? U : T>
       : JsonValue
 
+/** The TypeScript type for a value of the `type` keyword. */
 type Primitive<T> = T extends 'string'
   ? string
   : T extends 'number' | 'integer'

@@ -26,8 +26,11 @@ export interface JsonSchema {
 
 /** A JSON Schema in any of its forms, which include `true` as a schema and the tuples of draft 7. */
 export interface AnyJsonSchema {
+  /** The schemas of an object's named properties. */
   readonly properties?: { readonly [name: string]: AnyJsonSchema | boolean }
+  /** The schema of an array's elements, or one schema for each position of a tuple. */
   readonly items?: AnyJsonSchema | boolean | readonly (AnyJsonSchema | boolean)[]
+  /** Overrides the default container type. */
   readonly 'x-joinery'?: TypedField
   readonly [keyword: string]: unknown
 }

@@ -135,6 +135,10 @@ export type Decoder = DecoderOf<ContainerSite>
 /** The empty dot set, for blocks that declare no dots. */
 const NOTHING: Claim = { has: () => false, covers: () => false }
 
+/**
+ * The base class of the replicated types. A container is a value in a document, or stands alone and exchanges its own
+ * states and deltas.
+ */
 export abstract class Container extends RetiredMembers implements Encodable {
   /** @internal */
   declare readonly [$.place]: Place

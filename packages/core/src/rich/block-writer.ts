@@ -22,6 +22,7 @@ import { deleteBlocksOnUndo } from './undone-blocks.ts'
 import { isReproducible, isSeeding } from './units.ts'
 import { type TextChange, wordChanges } from './word-changes.ts'
 
+/** What an editor knows about the edit with which it replaces blocks. */
 export interface WriteOptions {
   /** The first changed position, if known. Resolves ambiguous diffs, such as typing a repeated character. */
   readonly at?: number | undefined

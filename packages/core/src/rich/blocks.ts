@@ -32,6 +32,7 @@ export interface Wrapper extends NodeHead {
   readonly ref: unknown
 }
 
+/** A paragraph, heading or other block of a rich text, with its content. */
 export interface Block extends NodeHead {
   /** The enclosing containers, outermost first. */
   readonly inside: readonly Wrapper[]

@@ -15,9 +15,13 @@ import { unitAt } from './units.ts'
 
 /** The containers that store a rich text. */
 export interface RichParts {
+  /** The characters, including those that stand for block starts and embeds. */
   readonly text: Text
+  /** The formatting of the characters. */
   readonly formats: OrMap
+  /** The structures that enclose blocks, such as lists and tables. */
   readonly containers: OrMap
+  /** Returns an id that no other replica generates. */
   readonly newId: () => string
 }
 

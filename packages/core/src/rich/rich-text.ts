@@ -56,6 +56,7 @@ export interface RichTextOptions {
   readonly inline?: readonly string[]
 }
 
+/** The containers from which a `RichText` is constructed. */
 interface StoredParts extends RichParts {
   /** Returns a view whose positions are indices in the stored text, which block moves do not affect. */
   storedView(): RichText
@@ -74,6 +75,10 @@ export type RichDocument = {
 const MARKS: Readonly<Record<string, MarkKind>> = { link: 'ends', code: 'ends', comment: 'overlaps' }
 const INLINE: readonly string[] = ['hard_break', 'hardBreak', 'image', 'mention', 'emoji']
 
+/**
+ * The handle of a `richText()` field: blocks of formatted text, nested in lists, quotes and tables. Positions are
+ * indices into `toString()`, but also count embeds and suggested text. All concurrent typing is kept.
+ */
 export class RichText extends Handle {
   readonly #parts: StoredParts
   readonly #text: Text

@@ -25,6 +25,10 @@ import * as tags from './tag-numbers.ts'
 /** The actor indices of a transfer's sender and receiver, packed into one number. */
 type Pair = number
 
+/**
+ * A counter for credits or stock, which cannot be overdrawn even offline. A replica may subtract only what it has added
+ * or been transferred; subtracting more throws `CORE_PRECONDITION_FAILED`.
+ */
 export class BoundedCounter extends Counter {
   /** @internal */
   readonly [$.tag]: number = tags.bcounter

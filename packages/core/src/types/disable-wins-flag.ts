@@ -10,6 +10,7 @@ import * as $ from '../kernel/members.ts'
 import { Flag } from '../kernel/registers/flag.ts'
 import * as tags from './tag-numbers.ts'
 
+/** A boolean that ends up false if one replica disables it while another enables it. */
 export class DisableWinsFlag extends Flag {
   /** @internal */
   readonly [$.tag]: number = tags.dwflag

@@ -10,6 +10,7 @@ import * as $ from '../kernel/members.ts'
 import { Flag } from '../kernel/registers/flag.ts'
 import * as tags from './tag-numbers.ts'
 
+/** A boolean that ends up true if one replica enables it while another disables it. */
 export class EnableWinsFlag extends Flag {
   /** @internal */
   readonly [$.tag]: number = tags.ewflag

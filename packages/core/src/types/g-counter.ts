@@ -13,6 +13,7 @@ import { loadEncoded } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
 import * as tags from './tag-numbers.ts'
 
+/** A counter that only increases. Its value is the sum of the increments of all replicas. */
 export class GCounter extends Counter {
   /** @internal */
   readonly [$.tag]: number = tags.gcounter

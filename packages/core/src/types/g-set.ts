@@ -11,6 +11,7 @@ import * as $ from '../kernel/members.ts'
 import { GrowingSet } from '../kernel/sets/growing-set.ts'
 import * as tags from './tag-numbers.ts'
 
+/** A set of JSON values from which nothing can be removed. */
 export class GSet<T extends JsonValue = JsonValue> extends GrowingSet<T> {
   /** @internal */
   readonly [$.tag]: number = tags.gset

@@ -28,7 +28,13 @@ export type ElementWithId<E> = object extends E
     ? RecordWithId<E>
     : { id: string; value: [E] extends [Container] ? NestedIds<E, ElementJson<E>> : ElementJson<E> }
 
-type RecordHandle = { readonly id: unknown; toJSON(): unknown }
+/** The members by which the handle of a record is recognized. */
+type RecordHandle = {
+  /** The record's id, or its own field of that name. */
+  readonly id: unknown
+  /** Returns the record's fields as plain data. */
+  toJSON(): unknown
+}
 
 /** A record with its element id. If the record has its own `id` field and it is set, that takes precedence. */
 type RecordWithId<H> =

@@ -31,7 +31,10 @@ import { mapJson, passMap } from './unread-map.ts'
 
 /** Observes changes to the keys of a map. */
 export interface KeyObserver {
-  /** @param isPresence whether the key may have been added or removed, rather than only updated. */
+  /**
+   * Called when the value under a key has changed.
+   * @param isPresence whether the key may have been added or removed, rather than only updated.
+   */
   changed(key: string, isPresence: boolean): void
   /** Called when the map's state is discarded, so any key may have changed. */
   cleared(): void

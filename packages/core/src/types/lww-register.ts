@@ -15,6 +15,7 @@ import type { RegisterState } from '../kernel/registers/register-state.ts'
 import type { Stamp } from '../kernel/registers/writes.ts'
 import * as tags from './tag-numbers.ts'
 
+/** Holds one JSON value, which is replaced as a whole. Of concurrent writes, the latest wins. */
 export class LwwRegister<T extends JsonValue = JsonValue> extends Register {
   /** @internal */
   readonly [$.tag]: number = tags.lww

@@ -15,6 +15,7 @@ import type { RegisterState } from '../kernel/registers/register-state.ts'
 import type { Stamp } from '../kernel/registers/writes.ts'
 import * as tags from './tag-numbers.ts'
 
+/** Holds one JSON value, but keeps all concurrent writes in `values` until a later write replaces them. */
 export class MvRegister<T extends JsonValue = JsonValue> extends Register {
   /** @internal */
   readonly [$.tag]: number = tags.mvreg

@@ -33,6 +33,7 @@ import * as tags from './tag-numbers.ts'
 /** A copied element, and whether another user also added that element. */
 type CopiedElem<T> = readonly [elem: T, shared: boolean]
 
+/** A set of JSON values. If one replica adds an element while another removes it, the element stays. */
 export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   /** @internal */
   readonly [$.tag]: number = tags.orset

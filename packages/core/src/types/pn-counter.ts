@@ -11,6 +11,7 @@ import { loadEncoded } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
 import * as tags from './tag-numbers.ts'
 
+/** A counter in which the increments and decrements of all replicas add up. It may become negative. */
 export class PnCounter extends Counter {
   /** @internal */
   readonly [$.tag]: number = tags.pncounter

@@ -34,6 +34,7 @@ interface Field {
   readonly container: Container
 }
 
+/** A record with fixed fields, each of which merges by its own type. The root of a document is one. */
 export class Struct extends LazyContainer implements Parent {
   /** @internal */
   readonly [$.tag]: number = tags.struct

@@ -46,6 +46,10 @@ export interface TextObserver {
   cleared(): void
 }
 
+/**
+ * The handle of a `text()` field: a plain string that merges concurrent edits without interleaving them. Positions
+ * count UTF-16 code units, and must not fall inside a surrogate pair.
+ */
 export class Text extends Ordered<string> {
   /** @internal */
   readonly [$.tag]: number = tags.text

@@ -16,6 +16,7 @@ import { Elems, readElems } from '../kernel/sets/elems.ts'
 import { GrowingSet } from '../kernel/sets/growing-set.ts'
 import * as tags from './tag-numbers.ts'
 
+/** A set of JSON values in which a removal is final: the element cannot be added again. */
 export class TwoPhaseSet<T extends JsonValue = JsonValue> extends GrowingSet<T> {
   /** @internal */
   readonly [$.tag]: number = tags.twoPhaseSet

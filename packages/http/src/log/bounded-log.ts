@@ -11,6 +11,7 @@ import { shownFailure } from './failure.ts'
 /** The fields of a log line: ids, names, counts and codes. Never bodies, values or keys. */
 export type LogMembers = Readonly<Record<string, string | number | boolean | undefined>>
 
+/** A request log that is rate-limited, so that clients cannot flood it. */
 export interface BoundedLog {
   /** Logs a successful request. */
   done(members: LogMembers, message: string): void

@@ -29,7 +29,9 @@ const ACK_WAIT_MS = 5_000
 const SILENCE_MS = 1_500
 const FETCH_MS_MIN = 2_000
 
+/** The JetStream stream and consumer through which an agent receives operations. */
 export interface OperationStreamOptions {
+  /** The name of the stream. */
   readonly name: string
   /** The subject on which agents and third-party programs publish operations. */
   readonly subject: string

@@ -21,8 +21,11 @@ export interface PastChange {
   readonly authors?: readonly PastAuthor[]
 }
 
+/** A person or device that edited or named a version. */
 interface PastAuthor {
+  /** The author as verified by the server: `user:ID` or `node:NAME`. */
   readonly who?: string | undefined
+  /** The name of the author's device. */
   readonly node: string
 }
 

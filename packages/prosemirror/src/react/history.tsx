@@ -15,9 +15,13 @@ import { useHistory } from './use-history.ts'
 export type { LastingVersion, PastChange, PastChanges, PastDocument } from '../history/past-document.ts'
 export type { EarlierVersion } from './past-version.tsx'
 
+/** A document whose history can be read, and in which a version can be restored. */
 interface EditedDocument<R> extends PastDocument {
+  /** The document's id. The view starts afresh when it changes. */
   readonly id: string
+  /** Used to make restoring a version an undo step of its own. */
   readonly undo?: { stopGrouping(): void }
+  /** Makes one atomic change, with a message for the history. */
   change(mutate: (root: R) => void, options: { readonly message: string }): unknown
 }
 

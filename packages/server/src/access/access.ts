@@ -16,6 +16,7 @@ export interface Claim {
 
 /** The connection on which a client's credentials arrived. */
 export interface Sender {
+  /** The IP address of the other end, if known. */
   readonly remoteAddress: string | undefined
   /** Returns the HTTP request (for a WebSocket, the upgrade request) that carried the credentials, minus its body. */
   request(): Request

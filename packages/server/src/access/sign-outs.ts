@@ -16,6 +16,7 @@ export interface SignOut {
   readonly token?: string | undefined
 }
 
+/** Tracks whose tokens were revoked before their expiry. */
 export interface SignOuts {
   /** Stores a sign-out durably and closes its sessions. Returns the time up to which tokens are revoked. */
   add(signOut: SignOut): Promise<number>

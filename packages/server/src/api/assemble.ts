@@ -43,16 +43,25 @@ type Writes = Pick<Writer, 'put' | 'ops' | 'remove'>
 export interface ServiceParts extends ServiceContext {
   /** The same store, but its reads are not counted in the metrics. */
   readonly unobservedStore: Store
+  /** Supplies the clock and timers. */
   readonly scheduler: Scheduler
+  /** The limits in effect for sync connections. */
   readonly sessionLimits: SessionLimits
   /** The memory budget for presence, shared by all documents. */
   readonly presence: Budget
+  /** Decides whether a caller may read or write a document. */
   readonly gate: Gate
+  /** Reads documents from the store. */
   readonly loader: DocumentLoader
+  /** Computes the effect of a write for the policy, before it is stored. */
   readonly previews: Previews
+  /** Holds the documents that are in memory. */
   readonly registry: DocumentRegistry
+  /** Folds the logs of documents into snapshots. */
   readonly compactor: Compactor
+  /** Writes changes to the store. */
   readonly committer: Committer
+  /** Serves reads of documents and their logs. */
   readonly reader: Reader
 }
 

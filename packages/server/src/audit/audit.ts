@@ -9,6 +9,7 @@ import type { Caller } from '../types.ts'
 
 /** The fields common to grant and invitation events. */
 interface Shared {
+  /** The id of the shared document. */
   readonly document: string
   /** The caller who became the document's owner by sharing it for the first time. */
   readonly owner?: string
@@ -140,9 +141,13 @@ async function carryOut<A>(
 
 /** Counts of the items that an erasure removed. */
 export interface Erased {
+  /** The number of the person's grants in documents. */
   readonly roles: number
+  /** The number of invitations that the person had created. */
   readonly invitations: number
+  /** The number of tenant rules that named the person. */
   readonly rules: number
+  /** The number of the person's API keys. */
   readonly keys: number
   /** The number of documents whose history was compacted because it mentioned the person. */
   readonly histories: number

@@ -87,6 +87,7 @@ export interface ViewerAnswer {
 export interface LastChange {
   /** An RFC 3339 timestamp. */
   readonly time: string
+  /** The node that made the write. */
   readonly node: string
   /** The authenticated identity: `user:ID` or `node:NAME`. */
   readonly who?: string

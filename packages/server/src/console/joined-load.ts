@@ -8,12 +8,17 @@ import type { LoadPart } from './load-step.ts'
 
 /** One server's recorded load. */
 export interface ServerLoad {
+  /** The server's current time, in milliseconds since the Unix epoch. */
   readonly nowMs: number
+  /** The length of each sampling interval. */
   readonly stepMs: number
+  /** The maximum number of samples retained. */
   readonly stepsMax: number
   /** The time span of each entry in `parts`. The boundaries are the same on all servers. */
   readonly partMs: number
+  /** The document types that appear in the recorded load. */
   readonly types: readonly DocumentType[]
+  /** The measurements of each time span. */
   readonly parts: readonly LoadPart[]
 }
 

@@ -20,4 +20,5 @@ export const consoleLimits = {
   measuredDocumentsMax: 10_000,
 } as const
 
+/** The console's limits. `consoleLimits` describes them and has the defaults. */
 export type ConsoleLimits = { readonly [Name in keyof typeof consoleLimits]: number }

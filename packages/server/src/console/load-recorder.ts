@@ -19,9 +19,11 @@ export interface LoadRecorderOptions {
   readonly limits?: Partial<ConsoleLimits> | undefined
 }
 
+/** Selects a part of the recorded load. */
 export interface LoadQuery {
   /** How far back to report, as a number of sampling intervals. */
   readonly steps: number
+  /** Reports only the load of documents of this type. */
   readonly type?: DocumentType | undefined
 }
 

@@ -49,13 +49,19 @@ export interface ControlClient {
   verify?(options: Omit<VerifyOptions, 'repair'> & { readonly repairs: boolean }): Promise<Verified | undefined>
 }
 
+/** Progress reporting and cancellation for a long-running command. */
 interface Listening<Progress = Folded> {
+  /** Called with each progress report from the server. */
   readonly onProgress?: (progress: Progress) => void
+  /** Cancels the work when aborted. */
   readonly signal?: AbortSignal | undefined
 }
 
+/** Selects what to read from a running server into an archive. */
 export interface ReadOptions {
+  /** Whether to read only documents, or also the store's other records. */
   readonly content: 'documents' | 'everything'
+  /** The whole store, one tenant, or one document. */
   readonly scope: Scope
   /** Whether to include each document's value as JSON as well. */
   readonly values: boolean

@@ -39,10 +39,13 @@ export interface Finding {
   readonly isRepaired?: boolean
 }
 
+/** The result of checking a store for damage. */
 export interface Verified {
   /** The numbers of intact documents, receipts and values. */
   readonly documents: number
+  /** The number of intact receipts. */
   readonly receipts: number
+  /** The number of intact named values. */
   readonly values: number
   /** Acknowledged transactions missing from the store. Repairing the whole store accepts their loss. */
   readonly missing?: { readonly steps: number; readonly isAccepted: boolean }
@@ -52,14 +55,19 @@ export interface Verified {
   readonly unchecked?: number
 }
 
+/** What to check in a store, and what to do about damage. */
 export interface VerifyOptions {
+  /** The whole store, one tenant, or one document. */
   readonly scope: Scope
   /** Include the readable value of each damaged document. */
   readonly extracts: boolean
   /** Rebuilds a damaged document from its intact records. Resolves to true on success. */
   readonly repair?: ((key: DocumentKey) => Promise<boolean>) | undefined
+  /** Called for each problem found. */
   readonly onFinding: (finding: Finding) => void | Promise<void>
+  /** Called with the number of documents checked so far. */
   readonly onProgress?: (documents: number) => void
+  /** Cancels the work when aborted. */
   readonly signal?: AbortSignal | undefined
 }
 

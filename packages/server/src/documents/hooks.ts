@@ -7,6 +7,7 @@ type MaybePromise<T> = T | Promise<T>
 
 /** Events that follow a write. A hook that throws is reported as a warning, and cannot fail the write. */
 interface Notifications {
+  /** Changes were stored, from an HTTP request or a session. */
   afterCommit: [head: DocumentHead, entries: readonly LogEntry[], door: 'http' | 'session']
   /** A batch of changes from a session was acknowledged. Its first `verdict.accepted` changes are stored. */
   afterBatch: [key: DocumentKey, changes: readonly Uint8Array[], verdict: Verdict, receivedMs: number]
@@ -16,7 +17,9 @@ interface Notifications {
   afterResize: [tenant: string, change: StoredUse]
   /** An attempt to commit has ended, successfully or not. All other events follow durable writes. */
   afterAttempt: [key: DocumentKey]
+  /** The log of one of the tenant's documents was compacted. */
   afterCompaction: [tenant: string]
+  /** A damaged document was rebuilt. */
   afterRepair: [head: DocumentHead]
   /** A request to this server deleted a document, regardless of which server committed the deletion. */
   afterRemove: [key: DocumentKey]
@@ -35,6 +38,7 @@ export interface DocumentHooks extends Listeners {
   followsLog?(tenant: string): boolean
   /** Queries the store for all tenants whose logs the feature consumes, including any just added by other servers. */
   followedLogs?(): Promise<ReadonlySet<string>>
+  /** Gives access to the versions that the feature keeps beyond log compaction. */
   readonly keptVersions?: KeptVersions
   /** Cancels timers when the service begins to drain. */
   stop?(): void

@@ -43,6 +43,7 @@ export interface OpenSession {
   readonly sinceMs: number
 }
 
+/** The sync sessions of a server, over any transport. */
 export interface Sessions {
   /** The resource budgets shared by all sessions. */
   readonly budgets: SessionBudgets

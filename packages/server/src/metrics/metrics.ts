@@ -21,6 +21,7 @@ export interface RequestMeasure {
   readonly seconds: number
 }
 
+/** The gauges whose values are read on each scrape. */
 type CurrentName = keyof typeof gauges | keyof typeof webhookGauges
 
 /** Reads the current value of each gauge. */

@@ -16,4 +16,5 @@ export const peerLimits = {
   followedPerMessageMax: 1_000,
 } as const
 
+/** The limits of connections between servers. `peerLimits` describes them and has the defaults. */
 export type PeerLimits = { readonly [Name in keyof typeof peerLimits]: number }

@@ -8,20 +8,28 @@ import type { WriteCall } from './write-call.ts'
 
 /** A batch of changes from one session. The message body is the encoded bundle. */
 export interface ChangesCall {
+  /** Distinguishes the calls between servers. */
   readonly kind: 'changes'
+  /** The tenant that owns the document. */
   readonly tenant: string
+  /** The id of the document. */
   readonly id: string
+  /** The document type that the client subscribed with. */
   readonly type: string
+  /** The client, as authenticated by the forwarding server. */
   readonly principal: Principal
   /** The session's numeric id on the forwarding server. */
   readonly source: number
 }
 
+/** A write that one server forwards to another. */
 export type Call = ChangesCall | WriteCall
 
 /** A query from another server's console. */
 export interface ConsoleCall {
+  /** Distinguishes the calls between servers. */
   readonly kind: 'console'
+  /** What the console asks for. The network passes it on without interpreting it. */
   readonly question: unknown
 }
 
@@ -35,11 +43,13 @@ export interface ChangesAnswer {
 /** The session that sent a change: the server that it is connected to, and its number there. */
 export type RemoteSource = readonly [server: string, source: number]
 
+/** The metadata of a log entry that is relayed to another server, with the size of its change. */
 export type SentEntry = Pick<LogEntry, 'version' | 'position' | 'attributes'> & {
   readonly bytes: number
   readonly source?: RemoteSource | undefined
 }
 
+/** One client's presence, as it is relayed between servers. */
 export type Presence = readonly [session: string, node: string, state: string]
 
 /** One-way messages, which get no response. */

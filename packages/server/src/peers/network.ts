@@ -26,13 +26,17 @@ export interface PeerNetworkOptions {
 
 /** Handlers for peer connections and messages. They must not throw. */
 export interface PeerEvents {
+  /** A connection to another server was established. */
   connected(server: string): void
+  /** The connection to another server has ended. */
   disconnected(server: string): void
   /** Handles a call and resolves to the response. If it rejects, the calling server does the work itself. */
   asked(server: string, call: Call, body: Uint8Array): Promise<unknown>
+  /** Handles a message that needs no response. */
   told(server: string, note: Note, body: Uint8Array): void
   /** Reports how many other servers are running, and how many of them are unreachable. */
   counted(running: number, unreachable: number): void
+  /** Reports a problem for the operator's log. */
   warning(message: string, cause: unknown): void
 }
 

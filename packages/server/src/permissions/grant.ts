@@ -10,7 +10,9 @@ export interface Grant {
 
 /** An invitation as stored in the document's attributes. */
 export interface Invitation {
+  /** Identifies the invitation, for example to revoke it. It is not secret. */
   readonly id: string
+  /** The role that accepting the invitation grants. */
   readonly role: Role
   /** The number of remaining uses. */
   readonly uses: number

@@ -3,6 +3,7 @@ import { ServerError } from '../errors.ts'
 import { SharedValues, type SharedValuesOptions } from '../values/shared-values.ts'
 import { type RuleKey, type TenantRule, type TenantRules, unknownRules } from './tenant-rules.ts'
 
+/** Reads and changes the stored access rules of all tenants. */
 export interface RuleBook extends TenantRules {
   /** Adds a rule, replacing any with the same `documents` and `who`. Throws `LIMIT_EXCEEDED`. */
   set(tenant: string, rule: TenantRule): Promise<void>

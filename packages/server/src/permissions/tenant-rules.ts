@@ -9,6 +9,7 @@ export interface RuleKey {
   readonly who: string
 }
 
+/** Grants a role in all documents of a tenant whose ids match a pattern. */
 export interface TenantRule extends RuleKey {
   /** The role that the rule grants in matching documents. */
   readonly role: Role

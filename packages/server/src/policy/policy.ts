@@ -17,10 +17,13 @@ export type PolicyChange =
   /** An encoded change from a live session. Use `@joinery/core` to decode `bytes`. */
   | { readonly by: 'change'; readonly type: DocumentType; readonly header: ChangeHeader; readonly bytes: Uint8Array }
 
+/** The properties that all policy requests about one document share. */
 interface OfDocument {
+  /** The authenticated caller. */
   readonly principal: Caller
   /** Id of the document, which need not exist. */
   readonly document: string
+  /** The way in which the request reached the server. */
   readonly door: PolicyDoor
 }
 

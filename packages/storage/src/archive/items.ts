@@ -8,6 +8,8 @@ export type StoreItem =
 
 /** A part of a store: all of it, one tenant, or one document. */
 export interface Scope {
+  /** Restricts the scope to this tenant. */
   readonly tenant?: string
+  /** Restricts the scope to this document of `tenant`. */
   readonly id?: string
 }

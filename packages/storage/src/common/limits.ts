@@ -27,6 +27,7 @@ export const defaultQueueLimits = {
   purgeReceiptsMax: 1_000,
 } as const
 
+/** The limits of a store's write queue. `defaultQueueLimits` describes them and has the defaults. */
 export type QueueLimits = { readonly [Name in keyof typeof defaultQueueLimits]: number }
 
 /** Limits for stores that manage their own files. */
@@ -43,4 +44,5 @@ export const ownFileLimits = {
   checkedBytesMax: 268_435_456,
 } as const
 
+/** The limits that stores in the file system share. */
 export type FileLimits = QueueLimits & { readonly [Name in keyof typeof ownFileLimits]: number }

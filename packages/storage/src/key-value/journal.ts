@@ -34,6 +34,7 @@ export interface JournalOptions {
   readonly limits: KeyValueLimits
 }
 
+/** A result that may be returned directly or as a promise. */
 type Answer<T> = T | Promise<T>
 
 /** The storage backend that the application provides. Keys and values are ASCII, and keys never contain `/`. */

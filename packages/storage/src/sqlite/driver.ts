@@ -14,10 +14,15 @@ export interface SqliteStatement {
   all(...parameters: SqlValue[]): unknown[]
 }
 
+/** The part of `DatabaseSync` from `node:sqlite` that the store uses. */
 export interface SqliteDatabase {
+  /** Runs one or more statements, and discards their results. */
   exec(sql: string): void
+  /** Compiles a statement for repeated use. */
   prepare(sql: string): SqliteStatement
+  /** Registers a function that SQL statements can call. */
   function(name: string, call: (...values: unknown[]) => null): void
+  /** Closes the connection to the database. */
   close(): void
 }
 

@@ -7,15 +7,19 @@ import { type RefusalCode, SessionRefusal } from '../session/wire/refusal.ts'
 import { type ListQuery, writeListQuery } from './list-query.ts'
 import { decodeListUpdate, type ListUpdate } from './list-update.ts'
 
+/** Selects the documents of a `RemoteList`. */
 export interface RemoteListOptions {
   /** The id prefix of the listed documents. */
   readonly prefix: string
+  /** The fields, filter and order of the list. */
   readonly query: ListQuery
   /** Whether the server supports lists. If not, the query is omitted, as it would make older servers disconnect. */
   readonly isServed: () => boolean
 }
 
+/** The callbacks of a `RemoteList`. */
 export interface RemoteListEvents {
+  /** Called with the whole list, and then with each change to it. */
   readonly onUpdate: (update: ListUpdate) => void
   /** Called when `state` or `refusal` changes. */
   readonly onStatus: () => void
@@ -24,6 +28,7 @@ export interface RemoteListEvents {
 /** Flow-control window, large enough for thousands of documents without waiting for credit. */
 const WINDOW_BYTES = 2_097_152
 
+/** A client's subscription to a filtered list of documents, which is renewed on each connection. */
 export class RemoteList implements Followed {
   /** Uses this instance as its id, so that several lists with the same prefix can be subscribed to at once. */
   readonly options: Followed['options'] = { id: this }

@@ -41,6 +41,7 @@ import {
 import { applySequenceOperation, type SeenIds } from './sequence-operations.ts'
 import { applyTreeOperation } from './tree-operations.ts'
 
+/** What is needed to interpret the operations of one request, such as who sent them and when. */
 export interface OperationContext extends StampContext {
   /** Returns a sequence's element ids as the client last saw them. Must return the same object throughout a request. */
   readonly seenIds?: (sequence: Rga | Text) => SeenIds

@@ -20,6 +20,7 @@ export async function requireFinished(store: Pick<Store, 'value'>): Promise<void
   throw new StoreError('STORE_UNFINISHED', 'a migration or restore into this store was interrupted')
 }
 
+/** The part of a store that reads and writes named values. */
 type Values = Pick<Store, 'identity' | 'value' | 'setValue'>
 
 /**

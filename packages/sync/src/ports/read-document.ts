@@ -13,6 +13,7 @@ export interface StoredContent {
   readonly log: readonly LogEntry[]
 }
 
+/** Selects a range of a document's log. */
 export interface ReadLogOptions {
   /** Read the entries after this version. */
   readonly after: number
@@ -22,6 +23,7 @@ export interface ReadLogOptions {
   readonly pageEntriesMax?: number
 }
 
+/** Options for reading a document's snapshot and log. */
 export interface ReadContentOptions extends Pick<ReadLogOptions, 'pageEntriesMax'> {
   /** Called before the log is read. If it returns false, the read stops and returns undefined. */
   readonly isWanted?: (entries: number, snapshotBytes: number) => boolean

@@ -12,7 +12,9 @@ export interface NodeStatus {
   readonly pushes: number
   /** Number of changes waiting for their dependencies. */
   readonly early: number
+  /** The number of received changes that were new. */
   readonly applied: number
+  /** The number of received changes that were already known. */
   readonly duplicates: number
   /** Number of changes received through anti-entropy because gossip missed this node. */
   readonly repaired: number
@@ -20,9 +22,12 @@ export interface NodeStatus {
   readonly hopsMax: number
   /** The number of pushes sent, and the number resent after a timeout or at a peer's request. */
   readonly pushed: number
+  /** The number of changes that were sent again because they were not acknowledged. */
   readonly repeated: number
+  /** Statistics of the periodic comparisons with peers. */
   readonly antiEntropy: AntiEntropyFigures
   /** Total size of the messages that were compressed, before and after compression. */
   readonly plainBytes: number
+  /** The size after compression of the messages that `plainBytes` counts. */
   readonly deflatedBytes: number
 }

@@ -83,6 +83,7 @@ export type Input =
   /** Announce that this node is leaving permanently, so that other nodes stop probing it. */
   | { readonly type: 'leave' }
 
+/** An action that the replication engine asks its host to perform, or an outcome that it reports. */
 export type Output =
   | { readonly type: 'send'; readonly to: NodeId; readonly bytes: Uint8Array; readonly cause: Cause | 'control' }
   | { readonly type: 'write'; readonly write: IncarnationWrite }

@@ -16,8 +16,11 @@ export type DocumentStep<Op> =
   | { readonly type: 'undo' | 'redo'; readonly replica: number }
   | { readonly type: 'tick'; readonly replica: number; readonly millis: number }
 
+/** A generated history of edits and deliveries among the replicas of a document. */
 export interface DocumentScenario<Op> {
+  /** The number of replicas that take part. */
   readonly replicas: number
+  /** The actions to play, in order. */
   readonly steps: readonly DocumentStep<Op>[]
   /** Whether replicas may undo. There is no reference model for undo, so only convergence is checked. */
   readonly undoes?: boolean

@@ -14,8 +14,11 @@ export type LatticeStep<Op> =
   /** Advances a replica's wall clock. */
   | { readonly type: 'tick'; readonly replica: number; readonly millis: number }
 
+/** A generated history of edits and merges among the replicas of a standalone type. */
 export interface LatticeScenario<Op> {
+  /** The number of replicas that take part. */
   readonly replicas: number
+  /** The actions to play, in order. */
   readonly steps: readonly LatticeStep<Op>[]
   /** The random seed for the order and duplicates of the final delivery. */
   readonly order: number

@@ -14,7 +14,9 @@ export type SequenceOp =
 
 /** The `index`-th element inserted by an operation. */
 export interface Element {
+  /** The operation that inserted the element. */
   readonly by: Tagged<SequenceOp>
+  /** The element's offset within that insertion. */
   readonly index: number
 }
 

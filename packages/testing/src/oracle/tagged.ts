@@ -17,6 +17,7 @@ export interface Stamped {
   readonly seen: ReadonlySet<number>
 }
 
+/** An operation with its author, time and causal history. */
 export interface Tagged<Op> extends Stamped {
   /** The operation, as `Model.perform` returned it. */
   readonly op: Op

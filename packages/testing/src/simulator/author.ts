@@ -14,6 +14,7 @@ export interface AuthorOptions {
   readonly changes?: readonly Uint8Array[]
 }
 
+/** `AuthorOptions` with the former name of `incarnation`. */
 interface EarlierAuthorOptions extends Omit<AuthorOptions, 'incarnation'> {
   /** @deprecated Use `incarnation`. */
   readonly life: IncarnationKey
@@ -36,6 +37,7 @@ export class Author {
     if (signing !== undefined) this.#doc.sealWith(sealOf(signing, incarnation, () => this.#head(signing)))
   }
 
+  /** The identity and clock with which this author writes. */
   get actor(): Actor {
     return this.#options.actor
   }

@@ -43,6 +43,7 @@ export interface IntruderOptions {
   readonly newActor: () => Actor
 }
 
+/** `IntruderOptions` with the former name of `incarnations`. */
 interface EarlierIntruderOptions extends Omit<IntruderOptions, 'incarnations'> {
   /** @deprecated Use `incarnations`. */
   readonly lives: readonly IncarnationKey[]

@@ -15,7 +15,9 @@ import {
   rot,
 } from './faults.ts'
 
+/** The conditions under which a simulation runs. */
 export interface Scenario {
+  /** The faults to inject. */
   readonly faults: readonly Fault[]
   /** A description, shown in the list of scenarios. */
   readonly about: string

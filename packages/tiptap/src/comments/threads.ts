@@ -1,12 +1,17 @@
 /** The schema for stored comments. */
 import { type LwwRegister, lww, type Spec, type StructFields, struct, type Tree, tree } from '@joinery/core'
 
+/** The stored fields of a comment or reply. */
 type CommentFields = {
+  /** What the author wrote, as plain text. */
   text: Spec<LwwRegister<string>>
+  /** The name supplied by the author's editor. */
   author: Spec<LwwRegister<string>>
+  /** When the comment was written, in milliseconds since 1970. */
   atMs: Spec<LwwRegister<number>>
   /** Cursors at the start and end of the commented text, used if the text has no comment mark. Not set on replies. */
   start: Spec<LwwRegister<string>>
+  /** The cursor at the end of the commented text. See `start`. */
   end: Spec<LwwRegister<string>>
 }
 

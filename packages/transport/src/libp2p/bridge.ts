@@ -36,6 +36,7 @@ export interface PubsubMessage {
   }
 }
 
+/** Options of `gossipsubBridge`. */
 export interface GossipsubBridgeOptions extends GossipBridgeOptions {
   /** The gossipsub service of your libp2p peer. */
   readonly pubsub: Pubsub

@@ -6,7 +6,9 @@ import { nodeNameBytesMax } from './limits.ts'
 /** A public key as written in allow lists: `ed25519:` followed by its 32 bytes in base64url. */
 export type NodePublicKey = `ed25519:${string}`
 
+/** The key pair with which a node authenticates itself and signs changes. */
 export interface NodeIdentity {
+  /** The key that other nodes put on their allow lists. */
   readonly publicKey: NodePublicKey
   /** The Ed25519 private key, which never leaves the node. */
   readonly privateKey: KeyObject

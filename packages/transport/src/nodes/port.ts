@@ -8,6 +8,7 @@ import type { TransportRefusal } from './errors.ts'
 
 /** An authenticated peer. */
 export interface TransportPeer {
+  /** The node's name, unique within its cluster. */
   readonly node: NodeId
   /** The region that the peer reports. Not verified. */
   readonly region: string
@@ -38,9 +39,13 @@ export interface RefusedEnd {
 
 /** Counters since the transport was opened. */
 export interface NodeTransportFigures {
+  /** The number of messages sent to all peers. */
   readonly sentMessages: number
+  /** The bytes sent to all peers. */
   readonly sentBytes: number
+  /** The number of messages received from all peers. */
   readonly receivedMessages: number
+  /** The bytes received from all peers. */
   readonly receivedBytes: number
   /** Number of messages dropped because the node was unreachable or the buffer was full. */
   readonly droppedMessages: number
@@ -48,6 +53,7 @@ export interface NodeTransportFigures {
   readonly waitingBytes: number
 }
 
+/** Carries messages between nodes. Implement it to replicate over another kind of connection. */
 export interface NodeTransport {
   /** The address schemes that this transport can dial, such as `tcp:`. */
   readonly schemes: readonly string[]
@@ -69,6 +75,7 @@ export interface NodeTransport {
   reaches(node: NodeId): boolean
   /** Returns the currently connected peers. */
   peers(): readonly TransportPeer[]
+  /** Returns the traffic counters. */
   figures(): NodeTransportFigures
   /** Flushes buffered messages on a best-effort basis, and closes all connections. Idempotent. */
   close(): Promise<void>

@@ -31,16 +31,25 @@ export type Keep = 'winner' | 'unseen' | 'younger'
 export interface RegisterState extends Write {
   /** All writes that were neither removed nor overwritten, the winner first. */
   live(): readonly Write[]
+  /** Records a local write, which replaces the writes that its author has seen. */
   set(site: Site, value: JsonValue, stamp: Stamp | undefined, keep: Keep): void
   /** Adds a losing value: its timestamp is below those of the existing writes. */
   add(site: Site, value: JsonValue): void
+  /** Removes the writes that the local author has seen. */
   remove(site: Site): void
+  /** Returns whether the register has no state to encode. */
   isBottom(site: Site): boolean
+  /** Returns whether the state refers to an actor. */
   mentions(site: Site, actor: number): boolean
+  /** Discards all writes, without recording a removal. */
   clear(): void
+  /** Encodes the local edits that are not yet in a delta. */
   writePending(out: Encoder): void
+  /** Encodes the whole state. */
   writeState(out: Encoder): void
+  /** Merges a decoded delta or state. Returns whether the register changed. */
   join(input: Decoder, delta: RegisterDelta, keep: Keep): boolean
+  /** A fast path of `join` for one ordinary write. Returns false if the input needs the general path. */
   joinPlain(input: Decoder, keep: Keep): boolean
 }
 

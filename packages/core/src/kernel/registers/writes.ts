@@ -17,10 +17,13 @@ export interface Stamp {
 
 /** A value with its dot and timestamp. */
 export interface Write {
+  /** The packed dot that identifies the write. */
   readonly dot: number
+  /** The time of the write, in microseconds since 1970. */
   readonly time: number
   /** The timestamp's replica id, if it differs from the actor's. */
   readonly by: string | undefined
+  /** The value that was written. */
   readonly value: JsonValue
 }
 

@@ -7,13 +7,17 @@ import type { EditorSchema } from './editor-schema.ts'
 
 /** A pair of corresponding positions in the current and the wanted blocks, next to unchanged content. */
 export interface Cut {
+  /** The position in the current blocks. */
   readonly present: Place
+  /** The corresponding position in the wanted blocks. */
   readonly wanted: Place
 }
 
 /** A position relative to the first edited block. Offset 0 precedes the block's start marker and type. */
 export interface Place {
+  /** The index of the block, counted from the first edited one. */
   readonly block: number
+  /** The position within that block. */
   readonly offset: number
 }
 
@@ -49,7 +53,9 @@ export interface ReplaceOptions {
 
 /** A block and the containers to move it into. */
 export interface SurroundedBlock {
+  /** The block to move. */
   readonly block: PlacedBlock
+  /** Its new containers, outermost first. */
   readonly inside: readonly NamedWrapper[]
 }
 

@@ -8,7 +8,9 @@ import type { Binding, FileRecord } from './record.ts'
 
 const BINDINGS_MAX = 8
 
+/** The facts about a document that decide whether its files are still valid. */
 export interface DocumentState {
+  /** The document's current metadata, if it has ever existed. */
   readonly head: Pick<DocumentHead, 'incarnation' | 'deleted' | 'version'> | undefined
   /** The document's most recent deletion. */
   readonly tombstone: Tombstone | undefined

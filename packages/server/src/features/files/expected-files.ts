@@ -25,6 +25,7 @@ const LISTED = `${ownValuePrefix}files-listed`
 /** The key that holds the time of the backup from which the store was restored. */
 const BACKUP_TIME = `${ownValuePrefix}files-backup-time`
 
+/** A file that the document store expects the file store to have. */
 export interface ExpectedFile extends DamagedFile {
   /** The state of the file's document; absent if the document is damaged. */
   readonly state?: DocumentState
@@ -32,6 +33,7 @@ export interface ExpectedFile extends DamagedFile {
   readonly needsBinding?: true
 }
 
+/** An entry in the document store's list of expected files. */
 export interface ListedFile extends DamagedFile, Binding {
   /** The file was added at a document version that this store has lost or not yet received. */
   readonly isAwaited?: true

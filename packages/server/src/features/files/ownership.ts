@@ -48,9 +48,11 @@ async function markedBy(store: Values): Promise<Marked | undefined> {
 
 /** The facts about a store that are needed to determine whether it owns a file store. */
 export interface FilesOwner {
+  /** Identifies the server's store. */
   readonly storeId: string
   /** Whether the store is known to have written files. */
   readonly hasWritten: boolean
+  /** Whether files were added while earlier ones were missing, so that the file store only looks complete. */
   readonly hasGap: boolean
 }
 

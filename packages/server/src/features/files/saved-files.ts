@@ -36,11 +36,15 @@ export interface DamagedFile {
   readonly hash: string
 }
 
+/** Selects the files to read from a file store. */
 export interface ReadFilesOptions {
+  /** Restricts the read to one tenant or document. */
   readonly scope?: FileScope
+  /** Return false to skip a file. */
   readonly wants?: (file: StoredFile) => boolean | Promise<boolean>
   /** Document deletions whose files are skipped. Read this list before reading the documents to be saved. */
   readonly deletions?: readonly DocumentDeletion[]
+  /** Called for each file that cannot be read intact. */
   readonly onDamaged: (file: DamagedFile) => void
 }
 
@@ -105,6 +109,7 @@ export interface CopiedFiles {
   readonly present: number
 }
 
+/** Options for copying files from one file store to another. */
 export interface CopyFilesOptions extends Pick<ReadFilesOptions, 'onDamaged' | 'deletions'> {
   /** Called before each piece that is copied; it may throw to stop. */
   readonly onProgress?: (done: number) => void

@@ -9,8 +9,11 @@ import { FileMaintenance } from './maintenance.ts'
 import type { DocumentFiles } from './types.ts'
 import { FileUsage } from './usage.ts'
 
+/** Configures the files that can be attached to documents. */
 export interface FileOptions {
+  /** Holds the content of the files. */
   readonly store: FileStore
+  /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<FileLimits> | undefined
   /** Logs each file removal, and warnings about the file store. */
   readonly logger?: Pick<Logger, 'info' | 'warn'> | undefined

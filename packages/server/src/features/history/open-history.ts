@@ -8,6 +8,7 @@ import { NamedVersions } from './named-versions.ts'
 import { Slots } from './slots.ts'
 import type { DocumentVersions } from './version-types.ts'
 
+/** The feature that keeps named versions and checkpoints, and adds `versions` to the service. */
 export type KeptHistory = Attached<{ readonly versions: DocumentVersions }>
 
 export function openHistory(parts: ServiceParts, given: Partial<HistoryLimits> = {}): KeptHistory {

@@ -15,8 +15,11 @@ export interface HistoryQuery {
 
 /** A range of consecutive ids, such as those of typed characters. */
 export interface IdRange {
+  /** The actor that the ids belong to. */
   readonly actor: string
+  /** The counter of the first id. */
   readonly first: number
+  /** The counter of the last id, inclusive. */
   readonly last: number
 }
 
@@ -44,6 +47,7 @@ export interface HistoryEntry {
   readonly ids?: readonly IdRange[]
 }
 
+/** One page of a document's history. */
 export interface HistoryAnswer extends DocumentState {
   /** Newest first. */
   readonly entries: readonly HistoryEntry[]
@@ -51,6 +55,8 @@ export interface HistoryAnswer extends DocumentState {
   readonly next?: number
 }
 
+/** Reads who changed a document, when and why. */
 export interface DocumentHistory {
+  /** Returns one page of a document's history, newest first. */
   read(caller: Caller, id: string, query: HistoryQuery): Promise<HistoryAnswer>
 }

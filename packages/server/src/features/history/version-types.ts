@@ -1,6 +1,7 @@
 /** Document versions kept after log compaction: named versions, and automatic checkpoints that expire with age. */
 import type { Caller, DocumentState, Precondition } from '../../types.ts'
 
+/** A person or device that edited or named a version. */
 export interface VersionAuthor {
   /** The authenticated author: `user:ID`, or `node:NAME` for a device with its own key. Otherwise absent. */
   readonly who?: string
@@ -24,17 +25,23 @@ export interface KeptVersion {
   readonly namedBy?: VersionAuthor
 }
 
+/** The named versions and checkpoints of a document. */
 export interface VersionsAnswer extends DocumentState {
   /** Newest first. */
   readonly versions: readonly KeptVersion[]
 }
 
+/** A request that concerns one kept version. */
 export interface VersionRequest {
+  /** The version's number. */
   readonly version: number
+  /** A condition that the document must meet, or the request is refused. */
   readonly precondition?: Precondition | undefined
 }
 
+/** A request to name a version, and so to keep it. */
 export interface NameRequest extends Pick<VersionRequest, 'precondition'> {
+  /** The label that users see in the list of versions. */
   readonly name: string
   /** Defaults to the latest version. */
   readonly version?: number | undefined

@@ -11,9 +11,13 @@ import { ServerShares, type Share } from './server-shares.ts'
 import { StorageUse } from './storage-use.ts'
 import type { Allowance, LimitAdmin, TenantLimits, TenantQuota, TenantUse } from './types.ts'
 
+/** The dependencies of tenant quotas. */
 export interface QuotasOptions {
+  /** The store that holds the quota settings, and whose usage is measured. */
   readonly store: Store
+  /** Returns cryptographically secure random bytes. */
   readonly random: (bytes: number) => Uint8Array
+  /** Returns the current time in milliseconds. */
   readonly nowMs: () => number
   /** Called when usage counts cannot be exchanged with other servers. */
   readonly onWarning: (message: string, cause: unknown) => void
@@ -21,6 +25,7 @@ export interface QuotasOptions {
 
 /** The quota interface used by the document service. */
 export interface Quotas {
+  /** Reads and changes the quotas. */
   readonly admin: LimitAdmin
   /** Blocks a tenant, or unblocks it and restores its previous limits. */
   block(tenant: string, isBlocked: boolean): Promise<void>
@@ -30,8 +35,11 @@ export interface Quotas {
   release?(key: DocumentKey): void
   /** Records the storage that a commit added or freed. */
   stored(tenant: string, change: StoredUse): void
+  /** Reports that a compaction has changed how much storage the tenant uses. */
   compacted(tenant: string): void
+  /** Counts operations against the tenant's rate limit. */
   spend(tenant: string, operations: number, isAllowed?: boolean): Allowance | undefined
+  /** Counts a connection against the tenant's quota. Resolves to a function that releases it. */
   connect(tenant: string): Promise<() => void>
   /** Loads limits that were changed through other servers. */
   refresh(): Promise<void>

@@ -59,7 +59,9 @@ export interface SignedOut {
   readonly time: string
 }
 
+/** Looks up, signs out and erases a person, device or key within a tenant. */
 export interface People {
+  /** Returns what the tenant's data records about a person. */
   find(caller: Principal, who: string, query: PersonQuery): Promise<PersonAnswer>
   /** Erases a person. Throws `PRECONDITION_FAILED` if they are the last owner of a document. */
   erase(caller: Principal, who: string, cursor?: string): Promise<ErasureReceipt>

@@ -32,6 +32,7 @@ export interface ClosedAnswer {
 
 /** Lists and changes the roles that documents grant. */
 export interface DocumentAccess {
+  /** Returns who has which role in a document. */
   list(caller: Caller, id: string): Promise<GrantsAnswer>
   /** Sets a role. The role `none` revokes the grant. */
   set(caller: Caller, id: string, request: GrantRequest): Promise<GrantAnswer>
@@ -60,9 +61,13 @@ export interface NewInvitation extends DocumentState {
 
 /** Lists, creates, revokes and accepts document invitations. */
 export interface DocumentInvitations {
+  /** Returns the open invitations of a document, without their tokens. */
   list(caller: Caller, id: string): Promise<InvitationsAnswer>
+  /** Creates an invitation. Its token is returned only this once. */
   create(caller: Caller, id: string, request: InvitationRequest): Promise<NewInvitation>
+  /** Withdraws an invitation by id. Roles that it has already granted remain. */
   revoke(caller: Caller, id: string, invitation: string): Promise<DocumentState>
+  /** Redeems an invitation's token, which grants its role to the caller. */
   accept(caller: Caller, id: string, token: string): Promise<GrantAnswer>
 }
 
@@ -87,10 +92,14 @@ export interface Explanation {
 
 /** Manages a tenant's access rules, and explains access decisions. */
 export interface TenantAccess {
+  /** Returns all access rules of the caller's tenant. */
   rules(caller: Caller): Promise<readonly TenantRule[]>
+  /** Adds a rule, or replaces the one with the same `documents` and `who`. */
   setRule(caller: Caller, rule: TenantRule): Promise<void>
   /** Resolves to false if there is no such rule. */
   removeRule(caller: Caller, rule: RuleKey): Promise<boolean>
+  /** Lists the documents that were closed because their roles may have been lost. */
   closed(caller: Caller, query: ClosedQuery): Promise<ClosedAnswer>
+  /** Returns a principal's role in a document, and where it comes from. */
   explain(caller: Caller, request: ExplainRequest): Promise<Explanation>
 }

@@ -7,6 +7,7 @@ import { attributesOf, headerOf } from './edit-tracer.ts'
 
 /** A `Tracer` from any 1.x version of `@opentelemetry/api`. */
 export interface ApplicationTracer {
+  /** Starts a span, which lasts until its `end` is called. */
   startSpan(name: string, options: object): { end(): void }
 }
 

@@ -8,6 +8,7 @@ export function webhookMetrics({ counter }: Instruments): Pick<ServiceObserver, 
   return { delivered: (isAccepted) => deliveries.inc({ outcome: isAccepted ? 'accepted' : 'refused' }) }
 }
 
+/** The Prometheus name and help text of each webhook gauge. */
 export const webhookGauges = {
   webhookWaitSeconds: ['joinery_webhook_wait_seconds', 'Age of the oldest event that this server has yet to deliver.'],
   webhooksDisabled: ['joinery_webhooks_disabled', 'Webhooks disabled after a 410 response or days of failures.'],

@@ -37,16 +37,25 @@ export interface WebhooksOptions {
 
 type Around = (webhook: Webhook, store: () => Promise<void>) => Promise<void>
 
+/** Stores and delivers the webhooks of all tenants. Unlike `TenantWebhooks`, it checks no permissions. */
 export interface Webhooks {
+  /** Returns whether the tenant has any webhook. */
   has(tenant: string): boolean
+  /** Lists a tenant's webhooks, without their secrets. */
   list(tenant: string): Promise<readonly Webhook[]>
   /** Adds a webhook. `around` wraps the write, e.g. for auditing. It gets the validated webhook and a save function. */
   add(tenant: string, options: WebhookOptions, around?: Around): Promise<NewWebhook>
+  /** Removes a webhook, and ends its deliveries. */
   remove(tenant: string, id: string): Promise<void>
+  /** Sends a test event. */
   try(tenant: string, id: string): Promise<WebhookTrial>
+  /** Lists the oldest refused event of each document. */
   refused(tenant: string, id: string): Promise<readonly RefusedDelivery[]>
+  /** Retries refused events immediately, and re-enables a disabled webhook. */
   replay(tenant: string, id: string, options?: ReplayOptions): Promise<void>
+  /** Health figures for all webhooks that this server delivers. */
   readonly load: WebhookLoad
+  /** Returns the tenants that have a failing or disabled webhook. */
   failingTenants(): Promise<ReadonlySet<string>>
   /** Notifies a tenant's webhooks that new changes were stored. */
   stored(tenant: string): void

@@ -11,7 +11,9 @@ import type { DocumentReplica } from './replica.ts'
 
 /** An actor that wrote two histories of one document. */
 export interface Fork {
+  /** The document and incarnation in which the fork was found. */
   readonly life: IncarnationKey
+  /** The actor that used the same counters for different changes. */
   readonly actor: ActorId
   /** The actor's changes are refused from this counter on. Absent in unsigned clusters, which keep both branches. */
   readonly from?: number

@@ -15,7 +15,9 @@ export type NodeId = string
 
 /** Identifies an incarnation, the unit of replication. Deleting and recreating a document starts a new one. */
 export interface IncarnationKey {
+  /** The id of the document. */
   readonly document: string
+  /** Identifies one lifetime of the document, from its creation to its deletion. */
   readonly incarnation: string
 }
 
@@ -219,15 +221,20 @@ export interface ChainMessage {
   readonly heirs: readonly ActorId[]
 }
 
+/** What a node believes about another. A silent node is `suspect` before it is `dead`; `left` is deliberate. */
 export type MemberState = 'alive' | 'suspect' | 'dead' | 'left'
 
 /** An update on the state of one member. */
 export interface MemberNews {
+  /** The node's name, unique within its cluster. */
   readonly node: string
+  /** The region in which the member runs. */
   readonly region: string
   /** The member's transport address. */
   readonly address: string
+  /** Orders the updates about a member, which raises this number to refute a suspicion. */
   readonly incarnation: number
+  /** Whether the member is believed to be running. */
   readonly state: MemberState
 }
 

@@ -4,6 +4,7 @@ import { FollowedDocument, type FollowedOptions } from './followed-document.ts'
 import type { FollowedEvents } from './remote-types.ts'
 import { SyncSession } from './sync-session.ts'
 
+/** A `SyncSession` that keeps its documents in memory and sends their changes automatically. */
 export class ClientSession extends SyncSession {
   /** Subscribes to a document on the current connection and all future ones. */
   follow<S extends FieldSpecs>(options: FollowedOptions<S>, events?: FollowedEvents): FollowedDocument<S> {

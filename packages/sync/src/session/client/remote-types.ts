@@ -20,7 +20,9 @@ import type { Outgoing, PendingChange } from './send-window.ts'
 
 /** The session interface that a document depends on. */
 export interface DocumentSession {
+  /** Identifies the server's store. */
   readonly storeId: string
+  /** The size of the largest frame that the server accepts. */
   readonly frameBytesMax: number
   /** Present if the server accepts deflated payloads. */
   readonly packer: Packer | undefined
@@ -28,11 +30,15 @@ export interface DocumentSession {
   readonly shortens: boolean
   /** The server's `welcome` frame, which holds the negotiated protocol version. */
   readonly welcome?: { readonly version: number } | undefined
+  /** Encodes and sends a frame. */
   send(frame: Frame): void
   /** Sends a batch in parts, which may be interleaved with other frames. */
   upload(batch: Omit<Changes, 'kind' | 'payload'>, payload: Uint8Array): void
+  /** Returns the current time in milliseconds. */
   nowMs(): number
+  /** Runs a task at the end of the event loop turn. */
   soon(task: () => void): void
+  /** Runs a task once after `ms`. Returns a function that cancels it. */
   after(ms: number, task: () => void): () => void
 }
 
@@ -126,17 +132,27 @@ export interface Followed {
   suspend(): void
   /** Clears a refusal. Returns false if the session must subscribe first. */
   retry(): boolean
+  /** Called when the subscription was refused or has been ended. */
   fail(code: RefusalCode, message: string): void
+  /** Called with an update from the server. */
   update(frame: Update): void
+  /** Called with part of an update that is too large for one frame. */
   chunk(frame: Chunk): void
   /** Counts consumed bytes for flow control. */
   taken(size: number): void
+  /** Called when the subscription has caught up with the server. */
   synced(version: number): void
+  /** Called when the server has stored all batches up to this one. */
   acknowledged(batch: number): void
+  /** Called when the server has refused a batch, or part of one. */
   refused(frame: Refused): void
+  /** Called with the presence updates of other clients. */
   peers(peers: Peers['peers']): void
+  /** Called with a one-off event, or with the response to one. */
   event?(frame: EventFrame): void
+  /** Called with the client's current permissions. */
   permitted(access: AccessState): void
+  /** Called with the authors of the changes that follow. */
   named(authors: readonly AuthorName[]): void
 }
 

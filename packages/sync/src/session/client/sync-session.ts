@@ -92,6 +92,9 @@ const PART_WAIT_MS = 10
 
 type ForDocument = Update | Chunk | Synced | Ack | Peers | Access | Authors | Closed | EventFrame
 
+/**
+ * Syncs many documents over one connection. A transport drives it through `connected`, `receive` and `disconnected`.
+ */
 export class SyncSession implements DocumentSession {
   readonly #options: SyncSessionOptions
   readonly #documents = new Set<Followed>()

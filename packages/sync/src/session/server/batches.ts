@@ -32,9 +32,11 @@ export interface BatchOwner {
   fail(error: unknown): void
 }
 
+/** Identifies what a `refused` frame is about. */
 export interface RefusedBatch {
   /** The document handle or, if `batch` is 0, the number of the subscribe request. */
   readonly handle: number
+  /** The sequence number of the refused batch, or 0 for a refused subscription. */
   readonly batch: number
   /** Number of leading changes in the batch that were stored. */
   readonly accepted: number

@@ -14,7 +14,9 @@ import { type ShortUpdates, shortUpdatesOf } from './short-updates.ts'
 
 /** The session interface that a channel depends on. */
 export interface ChannelOwner {
+  /** Identifies the server's store. */
   readonly storeId: string
+  /** The limits in effect for sync connections. */
   readonly limits: SessionLimits
   /** Present if the client accepts deflated payloads. */
   readonly packer: Packer | undefined
@@ -24,7 +26,9 @@ export interface ChannelOwner {
   ready(channel: Channel): void
   /** Reports the size of a catch-up payload that was built for the subscriber. */
   prepared(bytes: number): void
+  /** Called when the channel cannot continue because of an error. */
   failed(channel: Channel, error: unknown): void
+  /** Called when the channel's document is no longer available. */
   ended(channel: Channel, code: RefusalCode, message: string): void
 }
 

@@ -19,8 +19,11 @@ interface Present extends Peer {
   readonly release: () => void
 }
 
+/** The limits and dependencies of a `PresenceBoard`. */
 export interface PresenceBoardOptions {
+  /** The limits in effect for sync connections. */
   readonly limits: SessionLimits
+  /** Supplies the clock and timers. */
   readonly scheduler: Scheduler
   /** The tenant of the document. */
   readonly tenant: string
@@ -28,7 +31,9 @@ export interface PresenceBoardOptions {
   readonly budget: Budget
 }
 
+/** A session that receives the presence states and events of a document. */
 export interface PresenceWatcher {
+  /** The name of the watching session, which is not sent its own state. */
   readonly session: string
   /** Called with the updated states of other clients. An empty state means that the client has left. */
   peers(peers: readonly Peer[]): void

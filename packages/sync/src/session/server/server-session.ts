@@ -72,6 +72,7 @@ const closeCodes: Readonly<Partial<Record<RefusalCode, LinkClose>>> = {
 /** A connection is dropped when its unsent data exceeds this multiple of `socketBytesMax`. */
 const UNREAD_SOCKETS_MAX = 4
 
+/** Serves the sync protocol to one client. Pass incoming frames to `receive`; responses leave through the link. */
 export class ServerSession implements SubscriptionsOwner, BatchOwner {
   /** The limits in effect: the defaults, with any overrides applied. */
   readonly limits: SessionLimits

@@ -64,7 +64,9 @@ export interface Hello {
 
 /** Carries a credential too long for `hello`, or renews the same subject's credential before it expires. */
 export interface Auth {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'auth'
+  /** The API key or token. */
   readonly credential: string
 }
 
@@ -152,13 +154,17 @@ export interface Known {
   readonly knownCheck: number
 }
 
+/** Confirms a subscription, and assigns the document's handle. */
 export interface Subscribed extends Known {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'subscribed'
+  /** The number from the `subscribe` frame that this responds to. */
   readonly request: number
   /** Identifies the document in later frames on this connection. */
   readonly handle: number
   /** The document's current incarnation; empty if the document does not exist. */
   readonly incarnation: string
+  /** The document's current log version. */
   readonly version: number
   /** The granted flow-control window: no more than requested, but at least one frame. */
   readonly window: number
@@ -166,8 +172,11 @@ export interface Subscribed extends Known {
   readonly isLacking?: boolean
 }
 
+/** Sends a batch of local changes to the server. */
 export interface Changes {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'changes'
+  /** The document's handle from the `subscribed` frame. */
   readonly handle: number
   /** Sequence number of the batch, counted per connection and document. */
   readonly batch: number
@@ -181,59 +190,87 @@ export interface Changes {
 
 /** Part of a batch that is too large for a frame. Parts are sent in order, one batch at a time per connection. */
 export interface Upload extends Omit<Changes, 'kind'> {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'upload'
+  /** The size of the whole payload, in bytes. */
   readonly total: number
+  /** The position of this part in the whole payload. */
   readonly offset: number
 }
 
 /** The sender's presence, such as cursor, name and colour. Never stored. An empty state removes it. */
 export interface Presence {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'presence'
+  /** The document's handle from the `subscribed` frame. */
   readonly handle: number
+  /** The encoded state, which replaces the previous one. */
   readonly state: Uint8Array
 }
 
+/** Ends the subscription to a document. */
 export interface Unsubscribe {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'unsubscribe'
+  /** The document's handle from the `subscribed` frame. */
   readonly handle: number
 }
 
 /** Flow control: the total bytes of a document that the client has consumed since it subscribed. */
 export interface Credit {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'credit'
+  /** The document's handle from the `subscribed` frame. */
   readonly handle: number
+  /** The cumulative number of bytes consumed. */
   readonly bytes: number
 }
 
+/** Checks that the connection is alive. */
 export interface Ping {
+  /** `ping` asks for a `pong` in response. */
   readonly kind: 'ping' | 'pong'
+  /** A number that the `pong` repeats. */
   readonly nonce: number
 }
 
 /** All changes between the previous update and `version`, as a bundle or snapshot. */
 export interface Update {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'update'
+  /** The document's handle from the `subscribed` frame. */
   readonly handle: number
+  /** The log version that the client has once it has applied the update. */
   readonly version: number
+  /** The bundle or snapshot, which may be deflated. */
   readonly payload: Uint8Array
 }
 
 /** Part of an update that is too large for a frame. */
 export interface Chunk {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'chunk'
+  /** The document's handle from the `subscribed` frame. */
   readonly handle: number
+  /** The log version that the client has once it has applied the update. */
   readonly version: number
   /** Names the transfer, so that it can be resumed. */
   readonly transfer: string
+  /** The size of the whole payload, in bytes. */
   readonly total: number
+  /** The position of this part in the whole payload. */
   readonly offset: number
+  /** The bytes of this part. */
   readonly payload: Uint8Array
 }
 
 /** Signals that the client has been sent all changes that existed when it subscribed. */
 export interface Synced {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'synced'
+  /** The document's handle from the `subscribed` frame. */
   readonly handle: number
+  /** The log version that the client has reached. */
   readonly version: number
 }
 
@@ -242,9 +279,13 @@ export type AckLevel = 'received' | 'stored'
 
 /** Cumulative acknowledgement: all batches up to `batch`, except refused ones, have reached `level`. */
 export interface Ack {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'ack'
+  /** The document's handle from the `subscribed` frame. */
   readonly handle: number
+  /** The sequence number of the last batch that is acknowledged. */
   readonly batch: number
+  /** Whether the batches have only arrived, or are durable. */
   readonly level: AckLevel
   /** The log version up to which the client has every change, including its own. 0 for level `received`. */
   readonly version: number
@@ -252,15 +293,21 @@ export interface Ack {
 
 /** Reports that a batch was refused in whole or in part or, if `batch` is 0, that a subscription was refused. */
 export interface Refused {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'refused'
   /** The document handle or, for a refused subscription, the request number. */
   readonly handle: number
+  /** The sequence number of the refused batch, or 0 for a refused subscription. */
   readonly batch: number
   /** Number of leading changes in the batch that were stored. */
   readonly accepted: number
+  /** The machine-readable reason. See `RefusalCode`. */
   readonly code: string
+  /** A human-readable explanation. */
   readonly message: string
+  /** How long to wait before retrying; 0 if retrying will not help. */
   readonly retryAfterMs: number
+  /** The server's clock in microseconds since 1970, so that the client can correct its own. */
   readonly serverMicros: number
 }
 
@@ -276,20 +323,27 @@ export interface Peers {
 
 /** The subscription ended. */
 export interface Closed {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'closed'
+  /** The document's handle from the `subscribed` frame. */
   readonly handle: number
+  /** The machine-readable reason. See `RefusalCode`. */
   readonly code: string
+  /** A human-readable explanation. */
   readonly message: string
 }
 
 /** The client's current permissions in a document. Sent after `subscribed` and whenever they change. */
 export interface Access extends AccessState {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'access'
+  /** The document's handle from the `subscribed` frame. */
   readonly handle: number
 }
 
 /** Subscribes to the list of documents that the client may open. Each request is answered with the whole list. */
 export interface List {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'list'
 }
 
@@ -319,10 +373,15 @@ export interface Listed {
 
 /** Announces a disconnect. The client should reconnect after `retryAfterMs` plus a random share of `windowMs`. */
 export interface Goodbye {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'goodbye'
+  /** The machine-readable reason. See `RefusalCode`. */
   readonly code: string
+  /** A human-readable explanation. */
   readonly message: string
+  /** The minimum time to wait before reconnecting. */
   readonly retryAfterMs: number
+  /** The period over which clients spread their reconnections. */
   readonly windowMs: number
 }
 
@@ -353,8 +412,11 @@ export interface AuthorName {
 
 /** Announces the authors of changes. Sent before the changes themselves. */
 export interface Authors {
+  /** Distinguishes the cases of `Frame`. */
   readonly kind: 'authors'
+  /** The document's handle from the `subscribed` frame. */
   readonly handle: number
+  /** The author of each actor that the client has not been told about yet. */
   readonly authors: readonly AuthorName[]
 }
 

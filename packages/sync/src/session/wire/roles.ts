@@ -6,7 +6,9 @@ export type Role = (typeof roles)[number]
 
 /** Overrides the role's write permission for one root field. */
 export interface FieldAccess {
+  /** The field's key in the schema. */
   readonly name: string
+  /** Whether the client may change the field. */
   readonly mayWrite: boolean
 }
 
