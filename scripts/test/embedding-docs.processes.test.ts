@@ -2,7 +2,7 @@
 /** The programs in docs/guides/embedding.md compile, and serve signed-in users. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
@@ -13,10 +13,11 @@ import { createSyncServer } from '@joinery/server'
 import { freePort } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
+import { codeBlocks, readGuide } from '../vitest/guides.ts'
 
 const run = promisify(execFile)
 const root = join(import.meta.dirname, '..', '..')
-const page = readFileSync(join(root, 'docs/guides/embedding.md'), 'utf8')
+const page = readGuide('docs/guides/embedding.md')
 const programs = [...page.matchAll(/```ts\n([\s\S]*?)```/g)].map((match) => match[1] as string)
 const [first = ''] = programs
 const servers = ['node:http', 'express', 'fastify', 'hono']
@@ -40,6 +41,7 @@ beforeAll(async () => {
   const sources = {
     session: SESSION,
     sync: asModule,
+    cluster: codeBlocks('docs/guides/cluster.md', 'ts').join(''),
     ...programs.map((text) => text.replace('3000', 'Number(process.env.PORT)')),
   }
   for (const [name, text] of Object.entries(sources)) writeFileSync(join(directory, `${name}.ts`), text)

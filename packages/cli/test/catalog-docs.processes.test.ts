@@ -5,10 +5,10 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { guideFiles } from '../../../scripts/vitest/guides.ts'
 import { printed } from './documented.ts'
-import { command, joineryHere, ROOT, type Serving, serve, temporaryDirectory } from './joinery.ts'
+import { command, joineryHere, type Serving, serve, temporaryDirectory } from './joinery.ts'
 
-const FILE = join(ROOT, 'docs/guides/catalog.md')
 const BLOCK = /```sh( background)?\n([\s\S]*?)```\n(?:```json status=(\d+)\n([\s\S]*?)```)?/g
 
 /** Defines the names that the page uses, and prints the status after each response. */
@@ -30,13 +30,12 @@ function settled(value: unknown, name = ''): unknown {
   )
 }
 
-test('every command of docs/guides/catalog.md prints the documented output', async () => {
+/** Runs the examples of one page, adds the nodes that it starts to `nodes`, and returns the number of examples. */
+async function runExamples(file: string, nodes: Serving[]): Promise<number> {
   const cwd = temporaryDirectory()
-  const page = readFileSync(FILE, 'utf8')
+  const page = readFileSync(file, 'utf8')
   const blocks = [...page.matchAll(BLOCK)]
-  expect(blocks.length).toBeGreaterThan(14)
-  expect(page.match(/^```sh/gm)).toHaveLength(blocks.length)
-  const nodes: Serving[] = []
+  expect(page.match(/^```sh/gm) ?? []).toHaveLength(blocks.length)
   let written = page
   for (const [whole, background, script = '', status, answer = ''] of blocks) {
     if (background !== undefined) {
@@ -67,8 +66,16 @@ test('every command of docs/guides/catalog.md prints the documented output', asy
     expect(settled(got), script).toEqual(JSON.parse(answer))
     expect(code, script).toBe(status)
   }
+  if (process.env.JOINERY_UPDATE_DOCS) writeFileSync(file, written)
+  return blocks.length
+}
+
+test('every command of docs/guides/catalog.md prints the documented output', async () => {
+  const nodes: Serving[] = []
+  let count = 0
+  for (const file of guideFiles('docs/guides/catalog.md')) count += await runExamples(file, nodes)
+  expect(count).toBeGreaterThan(14)
   for (const node of nodes) expect(await node.stop()).toBe(0)
-  if (process.env.JOINERY_UPDATE_DOCS) writeFileSync(FILE, written)
 })
 
 test('the example ends with two equal catalogs', async () => {

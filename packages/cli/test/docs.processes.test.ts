@@ -4,7 +4,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { guideFiles } from '../../../scripts/vitest/guides.ts'
+import { codeBlocks, guideFiles } from '../../../scripts/vitest/guides.ts'
 import { printed } from './documented.ts'
 import { command, serve } from './joinery.ts'
 
@@ -17,7 +17,7 @@ curl() { command curl -w '\\n%{http_code}' "$@"; }
 `
 
 /** Replaces values that differ in each run. */
-const volatile = new Set(['incarnation', 'storeId', 'time', 'madeAt', 'requestId', 'ids', 'createdIds', '$id'])
+const volatile = new Set(['incarnation', 'storeId', 'time', 'madeAt', 'requestId', 'ids', 'createdIds', '$id', 'token'])
 
 function settled(value: unknown): unknown {
   if (typeof value === 'string') return value.replace(/(incarnation) [\w-]{22}/, '$1 …')
@@ -61,4 +61,15 @@ test('every command of docs/guides/http-api.md answers what the page says', asyn
   let count = 0
   for (const file of guideFiles('docs/guides/http-api.md')) count += await runExamples(file, url)
   expect(count).toBeGreaterThan(35)
+})
+
+test('the Python program edits records and rich text', async () => {
+  const { url } = await serve(['--store', 'memory:'])
+  const [program = ''] = codeBlocks('docs/guides/http-api/python.md', 'python')
+  const { stdout, stderr } = await command('python3', ['-c', program.replace(/http:\/\/[^/]+/, url)])
+  expect(stdout, stderr).toMatch(/'Bread'.*'done': True, 'title': 'Soup'/)
+  const text = await fetch(`${url}/v1/docs/plan-b/richtext?path=body`, {
+    headers: { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'phone' },
+  })
+  expect(await text.text()).toContain('The soup is **done**.')
 })

@@ -112,9 +112,10 @@ test('examples pass the schemas they stand in', () => {
 
 describe('docs/guides/http-api.md', () => {
   const text = readGuide('docs/guides/http-api.md')
+  const errors = readGuide('docs/reference/errors.md')
 
-  test.each(Object.entries(codes))('%s is in the table of errors, with its status', (code, { status }) => {
-    expect(text).toMatch(new RegExp(`\\| \`${code}\` \\| ${status} \\|`))
+  test.each(Object.entries(codes))('%s is in the reference of errors, with its status', (code, { status }) => {
+    expect(errors).toMatch(new RegExp(`\\| \`${code}\` \\| ${status} \\|`))
   })
 
   test('every refusal that the description names is a code', () => {

@@ -110,7 +110,7 @@ describe('greetings and farewells', () => {
   })
 })
 
-test('what goes over the wire is what docs/guides/nodes.md says', () => {
+test('what goes over the wire is what docs/protocol/replication.md says', () => {
   const hello = {
     cluster: 'c#0a0b0c0d',
     node: 'paris',
