@@ -35,19 +35,19 @@ async function startServer() {
     expect(code, `${args.join(' ')}\n${stderr}`).toBe(0)
     return stdout
   }
-  for (const id of ['plan', 'bill', 'salaries', 'plans/7']) await put(id)
+  for (const id of ['plan', 'bill', 'plans/7']) await put(id)
   return { put, run, stop }
 }
 
 test.each([
-  ['permissions', /^(access|audit)$/, /a rule for plans\/\* gives it to group:design[\s\S]*unchanged/],
-  ['sign-in', /^access$/, /user:ben/],
-  ['deployment', /^limits$/, /acme/],
-  ['deployment/monitoring', /^keys$/, /jk_/],
+  ['permissions', /^(access (?!reopen)|audit)/, /a rule for plans\/\* gives it to group:design[\s\S]*unchanged/],
+  ['sign-in', /^access/, /user:ben/],
+  ['deployment', /^limits/, /acme/],
+  ['deployment/monitoring', /^keys/, /jk_/],
 ])('the commands of %s work with a running server', async (guide, names, expected) => {
   const { run } = await startServer()
   let output = ''
-  for (const args of commandsOf(guide).filter(([name = '']) => names.test(name))) output += await run(args)
+  for (const args of commandsOf(guide).filter((args) => names.test(args.join(' ')))) output += await run(args)
   expect(output).toMatch(expected)
 })
 
@@ -71,7 +71,7 @@ test('the webhook of the guide gets the documented event', async () => {
   const address = `http://127.0.0.1:${(receiver.address() as AddressInfo).port}`
   const { put, run } = await startServer()
   const [add = [], ...others] = commandsOf('webhooks')
-  const addWebhook = () => run(add.map((arg) => arg.replace(/^https?:.*/, address)))
+  const addWebhook = () => run([...add.map((arg) => arg.replace(/^https?:.*/, address)), '--json'])
   for (const args of others) {
     const [id = ''] = /wh_[\w-]+/.exec(await addWebhook()) ?? []
     await run(args.map((arg) => arg.replace('wh_…', id)))
@@ -82,7 +82,8 @@ test('the webhook of the guide gets the documented event', async () => {
   await expect.poll(() => events).toContainEqual({ ...shown, timestamp: expect.any(String), data })
 })
 
-test.each(['deployment', 'nats-kv'])('the commands of %s use options that exist', async (guide) => {
+// Some of their commands need PostgreSQL, NATS or closed documents, and are not run here.
+test.each(['deployment', 'nats-kv', 'permissions'])('the commands of %s use options that exist', async (guide) => {
   const commands = commandsOf(guide)
   expect(commands.length).toBeGreaterThan(3)
   for (const args of commands) {
