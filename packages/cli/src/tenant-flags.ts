@@ -4,7 +4,7 @@ import type { AccessOptions } from './access.ts'
 import type { Environment } from './environment.ts'
 import { UsageError } from './failure.ts'
 
-const DEFAULT_URL = 'http://127.0.0.1:8080'
+export const URL_HELP = 'address of the server (env JOINERY_URL, default http://127.0.0.1:8080)'
 
 export interface TenantFlags {
   readonly url: string
@@ -16,7 +16,7 @@ export function serverCommand(parent: Command, name: string, description: string
   return parent
     .command(name)
     .description(description)
-    .option('--url <url>', `address of the server (env JOINERY_URL, default ${DEFAULT_URL})`)
+    .option('--url <url>', URL_HELP)
     .option('--tenant <id>', 'tenant that the documents belong to (env TENANT)')
     .addHelpText('after', '\nSet JOINERY_API_KEY if the server requires a key.')
 }

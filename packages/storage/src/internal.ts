@@ -9,6 +9,7 @@ export { requireImportable } from './archive/import-archive.ts'
 export { readDocument } from './archive/read-document.ts'
 export { warnOfMissingWrites } from './common/missing-writes.ts'
 export { structureOf } from './common/structure.ts'
+export { loadSqlite } from './sqlite/driver.ts'
 
 type EmbeddedUrl = Extract<StoreUrl, { readonly path: string }>
 

@@ -2,6 +2,7 @@
 import { defaultStoreUrl } from '@joinery/storage/url'
 import type { Command } from 'commander'
 import type { Environment } from '../environment.ts'
+import { addImportFlags, type ImportFlags } from '../import/import-flags.ts'
 import { choice, STDOUT, type StoreFlags, wholeNumber } from '../options.ts'
 import type { FilesFlag } from './document-files.ts'
 import { type ScopeFlags, scopeOf } from './scope.ts'
@@ -49,16 +50,7 @@ export function addData(program: Command, environment: Environment): void {
       const { exportDocuments } = await import('./backup.ts')
       return exportDocuments({ ...flags, file, scope }, environment)
     })
-  filesFlag(scopeFlags(hashFlags(storeFlag(program.command('import'), 'the store to add documents to'))), FILES_TARGET)
-    .description('import documents from an export or a backup into a store')
-    .argument('<file>', 'a file created by joinery export or joinery backup')
-    .option('--existing <what>', 'how to handle documents that already exist or were deleted: refuse or skip', 'refuse')
-    .action(async (file: string, flags: Flags & { readonly existing: string }) => {
-      const existing = choice('--existing', flags.existing, ['refuse', 'skip'])
-      const scope = scopeOf(flags)
-      const { importDocuments } = await import('./restore.ts')
-      return importDocuments({ ...flags, file, scope, existing }, environment)
-    })
+  addImport(program, environment)
   addVerify(program, environment)
   scopeFlags(storeFlag(program.command('compact'), 'the store to compact; a server may have it open'))
     .description('replace the older history of documents with snapshots')
@@ -69,6 +61,24 @@ export function addData(program: Command, environment: Environment): void {
       const scope = scopeOf(flags)
       const { compactStore } = await import('./compact.ts')
       return compactStore({ ...flags, scope, keepVersions }, environment)
+    })
+}
+
+function addImport(program: Command, environment: Environment): void {
+  const command = storeFlag(program.command('import'), 'the store to add documents to')
+  addImportFlags(filesFlag(scopeFlags(hashFlags(command)), FILES_TARGET))
+    .description('import documents from an export or a backup into a store, or from Yjs or Automerge into a server')
+    .argument('<file>', 'a file created by joinery export or joinery backup; with --from, a file, folder or database')
+    .option('--existing <what>', 'how to handle documents that already exist or were deleted: refuse or skip', 'refuse')
+    .action(async (file: string, flags: ImportFlags | (Flags & { readonly existing: string })) => {
+      const existing = choice('--existing', flags.existing, ['refuse', 'skip'])
+      if ('from' in flags) {
+        const { importAll } = await import('../import/import-all.ts')
+        return importAll(file, flags, environment)
+      }
+      const scope = scopeOf(flags)
+      const { importDocuments } = await import('./restore.ts')
+      return importDocuments({ ...flags, file, scope, existing }, environment)
     })
 }
 

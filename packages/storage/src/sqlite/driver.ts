@@ -33,15 +33,18 @@ export interface SqliteDriver {
 }
 
 interface SqliteModule {
-  readonly DatabaseSync: new (path: string) => SqliteDatabase
+  readonly DatabaseSync: new (path: string, options?: { readonly readOnly: boolean }) => SqliteDatabase
 }
 
 /** Loads Node's built-in SQLite, falling back to `@photostructure/sqlite`. */
-export async function loadDriver(): Promise<SqliteDriver> {
+export async function loadSqlite(): Promise<SqliteModule> {
   const builtIn = process.getBuiltinModule?.('node:sqlite') as SqliteModule | undefined
   // Import lazily, so that platforms without a prebuilt binary still work if Node has SQLite built in.
-  const { DatabaseSync }: SqliteModule =
-    builtIn ?? (await loadPackage('@photostructure/sqlite', () => import('@photostructure/sqlite')))
+  return builtIn ?? loadPackage('@photostructure/sqlite', () => import('@photostructure/sqlite'))
+}
+
+export async function loadDriver(): Promise<SqliteDriver> {
+  const { DatabaseSync } = await loadSqlite()
   return { open: (path) => new DatabaseSync(path) }
 }
 

@@ -35,16 +35,16 @@ export function writeElements(into: List, values: JsonArray, writer: ElementWrit
   }
   const ids = into.ids()
   for (const index of [...removed].reverse()) into.delete(index)
-  arrange(into, values, origins, ({ from }) => ids[seen[from] as number] as string, writer)
+  arrangeElements(into, values, origins, ({ from }) => ids[seen[from] as number] as string, writer)
 }
 
 /** Inserts or moves each new or out-of-order element to just after its predecessor in `values`. */
-function arrange(
+export function arrangeElements<Value>(
   into: List,
-  values: JsonArray,
+  values: readonly Value[],
   origins: readonly (Origin | undefined)[],
   idOf: (origin: Origin) => string,
-  writer: ElementWriter,
+  writer: { insert(index: number, values: readonly Value[]): void },
 ): void {
   const staying = new Set(unmoved(origins))
   const behind = (id: string | undefined): number => (id === undefined ? 0 : (into[$.namedAt](id) as number) + 1)

@@ -1,0 +1,96 @@
+/** `joinery import --from`: imports Yjs and Automerge documents into a running server. */
+import { automergeSource, type OpenSource, type Roots, rootTypes, yjsSource } from '@joinery/import/internal'
+import { DamagedDataError } from '../data/damage.ts'
+import { progress } from '../data/progress.ts'
+import type { Environment } from '../environment.ts'
+import { UsageError } from '../failure.ts'
+import { choice } from '../options.ts'
+import { Destination } from './destination.ts'
+import { type ImportContext, importDocument } from './import-document.ts'
+import type { ImportFlags, Origin } from './import-flags.ts'
+import { findInputs } from './inputs.ts'
+import { Report } from './report.ts'
+import { openStates } from './states.ts'
+
+/** The number of documents in progress, whose writes share flushes here and on the server. */
+const CONCURRENCY = 32
+const ID_BYTES_MAX = 256
+
+export async function importAll(path: string, flags: ImportFlags, environment: Environment): Promise<void> {
+  const { tenant, dryRun: isDryRun = false } = flags
+  if (!tenant && !isDryRun) throw new UsageError('no tenant specified', 'Specify --tenant, or use --dry-run.')
+  environment.requireReader?.()
+  const roots = parseRoots(flags.root ?? [])
+  const open = await loadLibrary(flags.from)
+  const report = new Report(flags, roots, environment)
+  const states = tenant ? await openStates(flags.state, isDryRun) : undefined
+  const destination = tenant ? new Destination(flags.url, tenant, environment) : undefined
+  try {
+    const context = { open, roots, destination, states, isDryRun, skipsExisting: flags.existing === 'skip' }
+    await importInputs(path, flags, context, report, environment)
+  } finally {
+    destination?.close()
+    await states?.close()
+  }
+  if (report.total === 0)
+    throw new UsageError(`found no documents in ${path}`, 'Check the path, and --id if you set it.')
+  report.finish()
+  if (report.refused > 0) {
+    throw new DamagedDataError(
+      `${report.refused} of ${report.total} documents were refused`,
+      'Fix the causes listed above, and run the command again. Use --existing skip to accept ids that are taken.',
+    )
+  }
+}
+
+async function importInputs(
+  path: string,
+  { from, id }: ImportFlags,
+  context: ImportContext,
+  report: Report,
+  environment: Environment,
+): Promise<void> {
+  const inputs = findInputs(path, from)
+  const shown = progress(environment)
+  const seen = new Set<string>()
+  // A worker that fails closes the generator, which stops the others.
+  const work = async (): Promise<void> => {
+    for await (const input of inputs) {
+      if (id !== undefined && input.id !== id) continue
+      const reason = seen.has(input.id) ? 'the input has an earlier document with this id' : faultOfId(input.id)
+      seen.add(input.id)
+      report.add(input.id, reason ? { status: 'refused', reason } : await importDocument(input, context), shown.end)
+      if (report.total > CONCURRENCY) shown.update('importing', report.total)
+    }
+  }
+  const results = await Promise.allSettled(Array.from({ length: CONCURRENCY }, work))
+  shown.end()
+  for (const result of results) if (result.status === 'rejected') throw result.reason
+}
+
+function faultOfId(id: string): string | undefined {
+  if (Buffer.byteLength(id) <= ID_BYTES_MAX && !/^\.{0,2}$|[\p{Cc}\p{Cs}]/u.test(id)) return undefined
+  return `a document id must have 1 to ${ID_BYTES_MAX} bytes and no control characters, and cannot be "." or ".."`
+}
+
+function parseRoots(flags: readonly string[]): Roots {
+  return new Map(
+    flags.map((flag) => {
+      const at = flag.lastIndexOf('=')
+      if (at < 0) throw new UsageError(`--root ${flag} has no type`, 'Use NAME=TYPE, as in --root title=text.')
+      return [flag.slice(0, at), choice('the type of --root', flag.slice(at + 1), rootTypes)]
+    }),
+  )
+}
+
+async function loadLibrary(origin: Origin): Promise<OpenSource> {
+  try {
+    return origin === 'automerge'
+      ? automergeSource(await import('@automerge/automerge'))
+      : yjsSource(await import('yjs'))
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ERR_MODULE_NOT_FOUND') throw error
+    const name = origin === 'automerge' ? '@automerge/automerge@3' : 'yjs@13'
+    throw new UsageError(`${name} is not installed`, `Install it next to joinery: npm install ${name}`)
+  }
+}
