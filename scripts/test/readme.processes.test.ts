@@ -74,6 +74,7 @@ describe('programs', () => {
 
   test.each([
     'docs/guides/getting-started.md',
+    'docs/guides/importing.md',
     'docs/guides/client.md',
     'docs/guides/files.md',
     'docs/guides/library.md',

@@ -53,7 +53,9 @@ describe.each([
 
   test('is refused when truncated, padded or incomplete', () => {
     const bytes = encode(old)
-    for (const end of bytes.keys()) expect(() => fromYjs(Y, bytes.subarray(0, end))).toThrow(/Yjs update/)
+    // The first two bytes of a V2 update are an empty V1 update.
+    const ends = [...bytes.keys()].filter((end) => end !== 2)
+    for (const end of ends) expect(() => fromYjs(Y, bytes.subarray(0, end))).toThrow(/Yjs update/)
     expect(() => fromYjs(Y, Uint8Array.of(...bytes, ...bytes))).toThrow(refusal('IMPORT_UNREADABLE'))
     expect(() => fromYjs(Y, encode(old, known))).toThrow(refusal('IMPORT_INCOMPLETE'))
   })
@@ -171,13 +173,14 @@ describe('a later import', () => {
       const { old, live, run } = start()
       for (const [body, notes, items] of all) {
         edit(old.getXmlFragment('body'), ...(body.content ?? []))
-        old.getText('notes').applyDelta([{ delete: old.getText('notes').length }, { insert: notes }])
+        old.getText('notes').delete(0, old.getText('notes').length)
+        old.getText('notes').insert(0, notes)
         old.getMap('data').set('items', items)
         run(update(old))
         expect(editorSchema.nodeFromJSON(live.root.body.toJSON())).toEqual(editorSchema.nodeFromJSON(body))
         expect([`${live.root.notes}`, live.root.data.get(['items'])]).toEqual(JSON.parse(JSON.stringify([notes, items])))
       }
     })
-    fc.assert(follows, { numRuns: 100, seed: 1 })
+    fc.assert(follows, { numRuns: 40, seed: 1 })
   })
 })

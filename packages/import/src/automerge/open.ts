@@ -2,15 +2,14 @@
 import type * as AutomergeModule from '@automerge/automerge'
 import { ImportError } from '../errors.ts'
 import type { OpenSource } from '../source.ts'
+import { checkChunks, startsWithChunk } from './chunks.ts'
 import { type Backend, ROOT, readMember } from './read.ts'
 
 export type Automerge = typeof AutomergeModule
 
-const MAGIC = [0x85, 0x6f, 0x4a, 0x83]
-
 export function automergeSource(A: Automerge): OpenSource {
   return (parts, earlier) => {
-    if (!parts.every((part) => MAGIC.every((byte, i) => part[i] === byte))) {
+    if (!parts.every(startsWithChunk)) {
       throw new ImportError('IMPORT_UNREADABLE', 'the data is not an Automerge document')
     }
     if (earlier !== undefined) requireRelated(A, parts, earlier)
@@ -37,6 +36,7 @@ function load(A: Automerge, parts: readonly Uint8Array[]): Backend {
     offset += part.length
   }
   try {
+    for (const part of parts) checkChunks(part, (chunk) => A.decodeChange(chunk).hash)
     return A.getBackend(A.load(bytes, { allowMissingChanges: true }))
   } catch (cause) {
     const message = `the Automerge document is truncated or damaged: ${(cause as Error).message}`
