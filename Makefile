@@ -1,4 +1,4 @@
-# make dev | test | test-release | soak | coverage | check | audit | bench | clean
+# make dev | test | test-release | soak | coverage | check | api | docs | audit | bench | clean
 SHELL := /bin/bash
 
 # Installed again only when the lockfile is newer than what is installed.
@@ -6,7 +6,12 @@ node_modules/.package-lock.json: package-lock.json package.json
 	npm ci --no-audit --no-fund --loglevel=error
 	@touch node_modules/.package-lock.json
 
-.PHONY: install build dev test test-release soak coverage check audit bench clean basic-tools test-tools
+# The documentation tools have their own lockfile, so that installing Joinery from git does not fetch them.
+site/node_modules/.package-lock.json: site/package-lock.json site/package.json
+	npm --prefix site ci --no-audit --no-fund --loglevel=error
+	@touch $@
+
+.PHONY: install build dev test test-release soak coverage check api docs audit bench clean basic-tools test-tools
 install: node_modules/.package-lock.json
 
 build: install
@@ -78,8 +83,17 @@ soak: build test-tools
 coverage: build basic-tools
 	npm run coverage
 
-check: install
+check: install site/node_modules/.package-lock.json
 	npm run check
+	npm --prefix site run --silent api -- --check
+
+# Regenerates docs/reference/api.
+api: build site/node_modules/.package-lock.json
+	npm --prefix site run --silent api
+
+# Builds the documentation site in site/dist. To serve it below a path: make docs DOCS_BASE=/joinery/
+docs: site/node_modules/.package-lock.json
+	npm --prefix site run --silent build
 
 # Asks the registry for known vulnerabilities in the lockfile. Development dependencies count, since the applications
 # bundle some. The result changes without a commit, so this is for maintainers before a release, and not part of CI.
@@ -91,4 +105,4 @@ bench: build
 	npm run bench -- core
 
 clean:
-	rm -rf .joinery-tools coverage node_modules packages/*/dist apps/*/dist examples/*/dist bench/node_modules
+	rm -rf .joinery-tools coverage node_modules packages/*/dist apps/*/dist examples/*/dist bench/node_modules site/{node_modules,dist,.content}
