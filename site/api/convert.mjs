@@ -58,13 +58,27 @@ function dropInheritedComments(converter) {
   })
 }
 
+/** Shows a constant that holds a function, such as `text`, among the functions. */
+function showAsFunction(constant) {
+  const { signatures, children } = constant.type?.declaration ?? {}
+  if (signatures === undefined || children !== undefined) return
+  for (const signature of signatures) {
+    signature.parent = constant
+    signature.comment = constant.comment ?? signature.comment
+  }
+  Object.assign(constant, { kind: ReflectionKind.Function, signatures, type: undefined, comment: undefined })
+}
+
 /** Returns the application and its model, in which each module is named as users import it. */
 export async function convert() {
   const app = await Application.bootstrapWithPlugins(options, [new TSConfigReader()])
   app.converter.on(Converter.EVENT_CREATE_SIGNATURE, tidySignature)
   dropInheritedComments(app.converter)
   const project = await app.convert()
-  if (project === undefined || app.logger.hasErrors()) throw new Error('cannot read the declarations; run `make build`')
+  if (project?.children?.length !== specifiers.size || app.logger.hasErrors()) {
+    throw new Error('cannot read the declarations of all entry points; run `make build`')
+  }
   for (const entry of project.children) entry.name = specifiers.get(entry.sources[0].fullFileName)
+  for (const constant of project.getReflectionsByKind(ReflectionKind.Variable)) showAsFunction(constant)
   return { app, project }
 }
