@@ -53,6 +53,7 @@ basic-tools:
 		DEBIAN_FRONTEND=noninteractive apt-get install -yq --no-install-recommends postgresql; \
 	fi
 	$(call install,chromium chromium-browser google-chrome,chromium,JOINERY_CHROMIUM)
+	$(call install,python3,python3)
 	$(call unpack,nats-server,nats-server,JOINERY_NATS_SERVER)
 
 # The programs of all tests. Debian has no SeaweedFS, so that comes from conda-forge.

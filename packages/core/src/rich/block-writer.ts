@@ -19,7 +19,7 @@ import { deletesFirst, type StoredBlock } from './stored-blocks.ts'
 import type { JoinedBlock } from './tables/place-cells.ts'
 import { insertUnits, typeAt } from './type-at.ts'
 import { deleteBlocksOnUndo } from './undone-blocks.ts'
-import { isReproducible, isSeeding } from './units.ts'
+import { isReproducible } from './units.ts'
 import { type TextChange, wordChanges } from './word-changes.ts'
 
 /** What an editor knows about the edit with which it replaces blocks. */
@@ -136,8 +136,11 @@ export class BlockWriter {
     edit()
     const ranks = ranksOf(order)
     const origins = originsOf(markers, index.markers())
-    this.#placeSplits(origins, keepsContainers)
     const rankOf = (line: number): number => ranks[origins[line] as number] ?? 0
+    // A break at the end of a whole list or table leaves it, which is how programs append a paragraph.
+    const split = origins.findIndex((origin, line) => origin === origins[line - 1])
+    const next = origins.indexOf(order[rankOf(split) + 1] as number)
+    this.#placeSplits(origins, keepsContainers && next >= 0 && !!this.#head(next).inside)
     this.#restore([...index.order].sort((a, b) => rankOf(a) - rankOf(b) || a - b))
   }
 
@@ -153,7 +156,7 @@ export class BlockWriter {
       const { from, to, place, inside } = this.#head(line)
       const origin = this.#head(source)
       if (place !== origin.place) changes.push({ name: PLACE, value: origin.place ?? null, from: from - 1, to })
-      if (keepsContainers && inside !== origin.inside && !isSeeding(this.#text))
+      if (keepsContainers && inside !== origin.inside && !isReproducible(this.#text))
         changes.push({ name: INSIDE, value: origin.inside ?? null, from: from - 1, to })
     }
     this.#formats.writeAll(changes)

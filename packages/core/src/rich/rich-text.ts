@@ -40,7 +40,7 @@ import { settleTables } from './tables/settle.ts'
 import { arrangedWithout } from './tables/suggested-lines.ts'
 import { fromTree, type RichNode, toTree } from './tree.ts'
 import { typeAt } from './type-at.ts'
-import { isReproducible, isSeeding } from './units.ts'
+import { isReproducible } from './units.ts'
 
 /** How a mark behaves when text is typed at its end, or when it overlaps another mark of the same type. */
 export type MarkKind = 'grows' | 'ends' | 'overlaps'
@@ -338,7 +338,7 @@ export class RichText extends Handle {
   /** Deletes characters by id, and inserts text after the id `before` or at the start. Safe across remote edits. */
   replaceIds(before: string | undefined, ids: readonly string[], text: string): void {
     const insert = () => this.#text.insertAfter((before ?? this.idsAt(-1, 0)[0]) || undefined, text)
-    if (text.includes(MARKER) && !isSeeding(this.#text)) this.#blocks.keepOrder(insert, true)
+    if (text.includes(MARKER) && !isReproducible(this.#text)) this.#blocks.keepOrder(insert, true)
     else if (text !== '') insert()
     for (const id of ids) if (id !== '') this.#text.deleteById(id)
   }

@@ -1,6 +1,6 @@
 /** Looks up the code units of a text, including tombstones, by their dots. */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
-import { isReservedActor, isSeedActor } from '../causality/reserved-actors.ts'
+import { isReservedActor } from '../causality/reserved-actors.ts'
 import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
@@ -11,9 +11,6 @@ import type { Text } from '../types/text.ts'
 /** Whether initial content or a migration is being written. Both are hashed, so their bytes must never vary. */
 export const isReproducible = (container: Container): boolean =>
   isReservedActor(container[$.place].site.actors.id(SELF))
-
-/** Whether initial content is being written. Two variants of a seed would both apply, unlike those of a migration. */
-export const isSeeding = (container: Container): boolean => isSeedActor(container[$.place].site.actors.id(SELF))
 
 /** Returns the packed dot of the code unit at a position. */
 export function unitAt(text: Text, position: number): number {

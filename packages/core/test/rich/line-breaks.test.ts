@@ -1,4 +1,4 @@
-/** A line break starts a block in the same list item or table cell, wherever and however it is inserted. */
+/** A line break starts a block in the same list item or table cell, unless it follows the whole list or table. */
 import { describe, expect, test } from 'vitest'
 import { Doc, defineSchema, defineSeed, type RichNode, type RichText, richText } from '../../src/index.ts'
 import { suggest, suggestions } from '../../src/suggestions.ts'
@@ -34,7 +34,7 @@ describe.each(Object.entries({ list, table }))('in a %s', (_, build) => {
   describe.each(Object.entries(ways))('%s', (_, insert) => {
     test.each(['\n', 'x\ny\n\nz'])('keeps %j in its container at every position', (text) => {
       const before = '|ab||c'
-      for (let at = 0; at <= before.length; at += 1) {
+      for (let at = 0; at < before.length; at += 1) {
         const doc = written(build(...before.split('|')))
         doc.change(({ body }) => insert(body, at, text))
         const after = before.slice(0, at) + text + before.slice(at)
@@ -52,8 +52,8 @@ describe.each(Object.entries({ list, table }))('in a %s', (_, build) => {
     test('extends a moved block', () => {
       const doc = written(build('alpha', 'omega'))
       doc.change(({ body }) => body.set(build('omega', 'alpha')))
-      for (const at of [11, 5]) doc.change(({ body }) => insert(body, at, '\nx'))
-      expect(doc.root.body.toJSON()).toEqual(build('omega\nx', 'alpha\nx'))
+      doc.change(({ body }) => insert(body, 5, '\nx'))
+      expect(doc.root.body.toJSON()).toEqual(build('omega\nx', 'alpha'))
     })
 
     test('merges with a concurrent line break', () => {
@@ -63,6 +63,12 @@ describe.each(Object.entries({ list, table }))('in a %s', (_, build) => {
       ann.apply(ben.snapshot())
       expect(ann.root.body.toJSON()).toEqual(build('a\nx\nx', 'b'))
     })
+  })
+
+  test('a break at the very end appends a paragraph', () => {
+    const doc = written(build('a'))
+    doc.change(({ body }) => body.insert(1, '\nx'))
+    expect(doc.root.body.toJSON().content[1]).toEqual(paragraph('x'))
   })
 
   test('an open or rejected suggestion leaves the value unchanged', () => {
@@ -79,7 +85,7 @@ describe.each(Object.entries({ list, table }))('in a %s', (_, build) => {
 test('a seed writes no additional format, because its bytes must be the same in all releases', () => {
   expect.hasAssertions()
   defineSeed(schema, ({ body }) => {
-    body.set(list('a'))
+    body.set(list('a', 'b'))
     body.insert(1, '\nx')
     expect(body.blocks()[1]?.inside).toEqual([])
   })

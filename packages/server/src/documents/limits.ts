@@ -35,7 +35,7 @@ export const serviceLimits = {
    * because a cursor would reveal the id of a hidden document.
    */
   hiddenDocumentsMax: 100_000,
-  /** Maximum number of documents in a tenant that uses live lists. Larger tenants must use the HTTP API. */
+  /** Maximum number of documents under the prefix of a live list. Larger sets must be listed over HTTP. */
   directoryDocumentsMax: 50_000,
   /** Maximum number of documents in one client's live list. */
   listedDocumentsMax: 10_000,

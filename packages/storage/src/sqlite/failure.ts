@@ -1,19 +1,20 @@
 import { DamagedStoreError, StoreError, type StoreErrorCode } from '@joinery/sync'
 import { toStoreError } from '../common/failure.ts'
 
+/** SQLITE_BUSY and SQLITE_CORRUPT. */
+const BUSY = 5
+const CORRUPT = 11
+
 /** Maps SQLite's primary result codes to store error codes. The default is `STORE_IO`. */
 const codes: ReadonlyMap<number, StoreErrorCode> = new Map([
   // SQLITE_BUSY and SQLITE_LOCKED: another process or connection holds the file's lock.
-  [5, 'STORE_LOCKED'],
+  [BUSY, 'STORE_LOCKED'],
   [6, 'STORE_LOCKED'],
   // SQLITE_FULL. SQLite has already rolled back.
   [13, 'STORE_FULL'],
   // SQLITE_NOTADB.
   [26, 'STORE_FORMAT'],
 ])
-
-/** SQLITE_CORRUPT. */
-const CORRUPT = 11
 
 export function storeFailure(error: unknown, doing: string): StoreError {
   // The low byte of an extended result code is the primary code.
@@ -44,6 +45,8 @@ export function isRefusedRow(error: unknown): boolean {
 function resultCode(error: unknown): number {
   if (typeof error !== 'object' || error === null) return 0
   if ('errcode' in error && typeof error.errcode === 'number') return error.errcode
-  // In `@photostructure/sqlite`, errors from `all()` have a message but no result code.
-  return 'message' in error && error.message === 'database disk image is malformed' ? CORRUPT : 0
+  // In `@photostructure/sqlite`, errors from `all()` have only a message, as have those from `exec()` in Deno.
+  const { message } = error as Partial<Error>
+  if (message === 'database is locked') return BUSY
+  return message === 'database disk image is malformed' ? CORRUPT : 0
 }

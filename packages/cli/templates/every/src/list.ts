@@ -25,7 +25,7 @@ export function itemOf({ items }: List, id: string) {
 }
 
 export function addItem({ items }: List, name: string): void {
-  items.create().name.insert(0, name)
+  items.create({ name })
 }
 
 export function removeItem({ items }: List, id: string): void {
