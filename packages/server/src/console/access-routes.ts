@@ -15,6 +15,7 @@ import type { ConnectionList } from './connections.ts'
 import { addConsoleEndpoint, type ConsoleEndpoints } from './endpoint.ts'
 import { findTenants } from './find-tenants.ts'
 import { consoleLimits } from './limits.ts'
+import { isValidKey } from './valid-key.ts'
 
 const tenant = z.string().optional()
 
@@ -31,7 +32,8 @@ function addTenants(to: ConsoleEndpoints, connections: ConnectionList): void {
     query: z.strictObject({ q: z.string().default('') }),
     async handle({ viewer, query }): Promise<TenantsAnswer> {
       const failing = (await service.webhooks?.failingTenants()) ?? new Set()
-      const sources = { store, keys, connections: connections.byTenant(), failing }
+      const nowMs = service.live.scheduler.nowMs()
+      const sources = { store, keys, connections: connections.byTenant(), failing, nowMs }
       const all = await findTenants(viewer.tenant ?? query.q, sources)
       if (viewer.tenant === undefined) return all
       return { tenants: all.tenants.filter(({ name }) => name === viewer.tenant), hasMore: false }
@@ -58,8 +60,7 @@ function addKeys(to: ConsoleEndpoints): void {
         [id, name, node].some((text) => text.toLowerCase().includes(q.toLowerCase()))
       // Operator keys belong to no tenant.
       const found = keys.list(query.tenant ?? '').filter(isWanted)
-      const isValid = ({ revokedAt, expiresAt }: KeyRecord): boolean =>
-        revokedAt === undefined && (expiresAt === undefined || Date.parse(expiresAt) > nowMs())
+      const isValid = (key: KeyRecord): boolean => isValidKey(key, nowMs())
       const newest = found.toReversed()
       const sorted = [...newest.filter(isValid), ...newest.filter((key) => !isValid(key))]
       return { keys: sorted.slice(0, consoleLimits.consolePageMax), total: sorted.length }

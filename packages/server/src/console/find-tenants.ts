@@ -5,6 +5,7 @@ import { isCompanionTenant } from '@joinery/sync/internal'
 import type { KeyRing } from '../keys.ts'
 import type { TenantsAnswer } from './answers.ts'
 import { consoleLimits } from './limits.ts'
+import { isValidKey } from './valid-key.ts'
 
 export interface TenantSources {
   readonly store: Pick<Store, 'tenants'>
@@ -12,20 +13,21 @@ export interface TenantSources {
   readonly connections: ReadonlyMap<string, number>
   /** Tenants with a failing webhook. */
   readonly failing: ReadonlySet<string>
+  readonly nowMs: number
 }
 
 const PAGE = 1_000
 
 export async function findTenants(
   text: string,
-  { store, keys, connections, failing }: TenantSources,
+  { store, keys, connections, failing, nowMs }: TenantSources,
 ): Promise<TenantsAnswer> {
   const { listedTenantsMax, searchedTenantsMax } = consoleLimits
   const wanted = text.toLowerCase()
   const isWanted = (tenant: string): boolean => !isCompanionTenant(tenant) && tenant.toLowerCase().includes(wanted)
   const valid = new Map<string, number>()
-  for (const { tenant, revokedAt, isOperator } of keys.list()) {
-    if (!isOperator) valid.set(tenant, (valid.get(tenant) ?? 0) + (revokedAt === undefined ? 1 : 0))
+  for (const key of keys.list()) {
+    if (!key.isOperator) valid.set(key.tenant, (valid.get(key.tenant) ?? 0) + (isValidKey(key, nowMs) ? 1 : 0))
   }
   const found = new Set([...valid.keys()].filter(isWanted))
   let cursor: string | undefined

@@ -1,6 +1,6 @@
 /** Who may use the console of a server, and what it tells them. */
 import type { ClientFrame } from '@joinery/sync'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import type { AuditEntry, AuditLog, KeyRecord, PolicyRequest } from '../../src/index.ts'
 import { connectClient, startServer } from '../live/harness.ts'
 import { hello, openRaw } from '../live/raw-client.ts'
@@ -234,4 +234,15 @@ test('serves its page under the policy of every console, and nothing where it is
     expect((await fetch(server.url + path)).status).toBe(404)
   }
   expect(await (await fetch(server.url)).text()).not.toContain('/console')
+})
+
+test("a tenant's count of keys leaves out expired ones", async () => {
+  const { at, operator, key } = await twoTenants()
+  const expiry = Date.now() + 3_600_000
+  await key('acme', { expiresAt: new Date(expiry).toISOString() })
+  const count = async () => (await at.ask('GET', 'tenants?q=acme', { key: operator })).json.tenants[0].keys
+  expect(await count()).toBe(2)
+  const clock = vi.spyOn(Date, 'now').mockReturnValue(expiry)
+  onTestFinished(() => clock.mockRestore())
+  expect(await count()).toBe(1)
 })
