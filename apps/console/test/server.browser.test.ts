@@ -1,5 +1,7 @@
 // Release test: drives a whole application in browsers.
 /** The console of a sync server in a real Chromium, with devices that edit documents. */
+import { defineSchema, list, lww, richText, struct, tree } from '@joinery/core'
+import { fromMarkdown } from '@joinery/prosemirror/markdown'
 import type { Page } from 'playwright-core'
 import { expect, it } from 'vitest'
 import { startReceiver } from '../../../packages/server/test/webhooks/receiver.ts'
@@ -106,6 +108,37 @@ it('shows the value of a document, who is connected, and earlier versions', asyn
   await page.keyboard.press('Escape')
   await shows(() => panel.count()).toBe(0)
   expect(page.url()).not.toContain('document=')
+})
+
+it('shows rich text as text, also inside records and at earlier versions', async () => {
+  const at = await startServerPage()
+  const record = struct({ note: richText() })
+  const schema = defineSchema({ body: richText(), cards: list(record), outline: tree(record), plain: lww() })
+  const doc = connect(at, 'anna-laptop', at.webKey).open('guide', schema)
+  await doc.loaded
+  const table = '| Who | What |\n|---|---|\n| Anna | `<img src=x>` |'
+  doc.change(({ body }) => body.set(fromMarkdown(`# Launch\n\n- **Write** it\n- Send it\n\n${table}`)), {
+    message: 'Draft',
+  })
+  await doc.saved()
+  doc.change(({ cards, outline, plain }) => {
+    cards.create().note.set(fromMarkdown('## In a list'))
+    outline.create().note.set(fromMarkdown('## In a tree'))
+    plain.set({ type: 'doc', content: 7 })
+  })
+  await doc.saved()
+  const page = await open(at, at.operatorKey, { at: '?document=guide#documents' })
+  const panel = page.getByRole('dialog', { name: 'guide' })
+  const texts = (selector: string) => panel.locator(`.rich ${selector}`).allTextContents()
+  await shows(() => texts('h4')).toEqual(['Launch', 'In a list', 'In a tree'])
+  expect(await texts('li')).toEqual(['Write it', 'Send it'])
+  expect(await texts('strong')).toEqual(['Write'])
+  expect(await texts('td')).toEqual(['Anna', '<img src=x>'])
+  await panel.getByText('content 7').waitFor()
+  await accessible(page)
+  await panel.getByRole('button', { name: 'Show version 1' }).click()
+  await shows(() => texts('h4')).toEqual(['Launch'])
+  expect(await panel.textContent()).not.toMatch(/containers|formats/)
 })
 
 it('shows connections, and closes one', async () => {

@@ -1,4 +1,3 @@
-import '@fontsource-variable/inter/wght.css'
 import '../../todo/src/styles/base.css'
 import '../../todo/src/styles/sharing.css'
 import '../../todo/src/styles/overlays.css'

@@ -1,4 +1,3 @@
-import '@fontsource-variable/inter/wght.css'
 import './styles/base.css'
 import './styles/sharing.css'
 import './styles/overlays.css'

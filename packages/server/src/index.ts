@@ -25,6 +25,7 @@ export type {
   LoadAnswer,
   LoadPoint,
   Quantiles,
+  ReadableValue,
   ServerRow,
   ServersAnswer,
   TenantRow,

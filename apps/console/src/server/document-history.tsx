@@ -6,7 +6,7 @@ import { Ago } from '../ui/parts.tsx'
 import { Refusal } from '../ui/refusal.tsx'
 import { useAnswer } from '../use-answer.ts'
 import { whoText } from './formats.ts'
-import { patchText } from './patch-text.ts'
+import { patchLines } from './patch-text.ts'
 
 export interface DocumentHistoryProps {
   readonly tenant: string
@@ -64,6 +64,7 @@ const SHOWN_MAX = 3
 
 function Entry({ entry, isChosen, onChoose }: EntryProps): ReactElement {
   const { version, time, message, patches } = entry
+  const lines = patchLines(patches)
   return (
     <li aria-current={isChosen}>
       <p>
@@ -74,13 +75,13 @@ function Entry({ entry, isChosen, onChoose }: EntryProps): ReactElement {
       </p>
       <div>
         {message !== undefined && <p>{message}</p>}
-        {patches.slice(0, SHOWN_MAX).map((patch, i) => (
+        {lines.slice(0, SHOWN_MAX).map((line, i) => (
           // biome-ignore lint/suspicious/noArrayIndexKey: the patches of an entry have no other name.
           <p key={i} className="clamped">
-            {patchText(patch)}
+            {line}
           </p>
         ))}
-        {patches.length > SHOWN_MAX && <small>and {patches.length - SHOWN_MAX} more changes</small>}
+        {lines.length > SHOWN_MAX && <small>and {lines.length - SHOWN_MAX} more changes</small>}
       </div>
     </li>
   )

@@ -1,5 +1,5 @@
 /** One document: who has it open, its value now or at an earlier version, and its history. */
-import type { ConnectionPage, DocumentRow, DocumentValue } from '@joinery/server'
+import type { ConnectionPage, DocumentRow, ReadableValue } from '@joinery/server'
 import type { ReactElement } from 'react'
 import { withQuery } from '../api.ts'
 import { JsonTree } from '../ui/json-tree.tsx'
@@ -22,7 +22,7 @@ export function DocumentPanel({ tenant, id, address, version }: DocumentPanelPro
   const named = { tenant, id }
   const { value: state, refused } = useAnswer<DocumentRow>(withQuery('api/state', named), version)
   const question = state && withQuery('api/document', { ...named, version: place.version })
-  const shown = useAnswer<DocumentValue>(question, state?.version ?? 0)
+  const shown = useAnswer<ReadableValue>(question, state?.version ?? 0)
   const people = useAnswer<ConnectionPage>(withQuery('api/connections', { tenant, document: id }), version)
   const isCurrent = place.version === '' || place.version === `${state?.version}`
   return (
@@ -46,7 +46,7 @@ export function DocumentPanel({ tenant, id, address, version }: DocumentPanelPro
               )}
             </header>
             {shown.refused === undefined ? (
-              shown.value !== undefined && <JsonTree value={shown.value.value} />
+              shown.value !== undefined && <JsonTree value={shown.value.value} richTexts={shown.value.richTexts} />
             ) : (
               <Refusal refused={shown.refused} wasThere />
             )}

@@ -59,8 +59,8 @@ export function chartsOf(points: readonly LoadPoint[], isOneType: boolean): read
   }
   const heapLimit = points.at(-1)?.heapLimitBytes
   const memory: LoadChart = {
-    title: 'Memory of the server',
-    note: heapLimit === undefined ? 'what its objects take' : `of ${bytesText(heapLimit)} that it can use`,
+    title: 'JavaScript heap',
+    note: heapLimit === undefined ? 'part of the memory of the process' : `limited to ${bytesText(heapLimit)}`,
     empty: 'Nothing was measured yet.',
     format: bytesText,
     lines: [line('used', ({ heapBytes }) => heapBytes)],

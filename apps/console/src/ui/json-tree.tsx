@@ -1,15 +1,28 @@
 /** A JSON value as a tree. Branches are only rendered while they are open, so values may be large. */
+import type { Path, RichNode } from '@joinery/core'
 import { truncate } from '@joinery/core/internal'
-import { type ReactElement, type ReactNode, useState } from 'react'
+import { createContext, type ReactElement, type ReactNode, use, useState } from 'react'
+import { RichText } from './rich-text.tsx'
+import { usePaged } from './use-paged.tsx'
 
 export interface JsonTreeProps {
   readonly value: unknown
+  /** The paths in `value` that hold rich text. */
+  readonly richTexts?: readonly Path[]
 }
 
-export function JsonTree({ value }: JsonTreeProps): ReactElement {
+const RichValues = createContext<ReadonlySet<unknown>>(new Set())
+
+export function JsonTree({ value, richTexts = [] }: JsonTreeProps): ReactElement {
   const entries = entriesOf(value)
   if (entries === undefined) return <p className="json">{leafOf(value)}</p>
-  return entries.length === 0 ? <p className="json hint">empty</p> : <Branch entries={entries} depth={0} />
+  if (entries.length === 0) return <p className="json hint">empty</p>
+  const rich = new Set(richTexts.map((path) => path.reduce((at, step) => Reflect.get(at, step), value as object)))
+  return (
+    <RichValues value={rich}>
+      <Branch entries={entries} depth={0} />
+    </RichValues>
+  )
 }
 
 type Entry = readonly [name: string, value: unknown]
@@ -19,28 +32,20 @@ function entriesOf(value: unknown): readonly Entry[] | undefined {
   return typeof value === 'object' && value !== null ? Object.entries(value) : undefined
 }
 
-/** Parts that are shown at a time. */
-const PAGE = 50
 /** Small branches are open at first, down to this depth. */
 const OPEN_DEPTH = 2
 const OPEN_ENTRIES = 12
 
 function Branch({ entries, depth }: { readonly entries: readonly Entry[]; readonly depth: number }): ReactElement {
-  const [count, setCount] = useState(PAGE)
+  const [shown, more] = usePaged(entries)
   return (
     <ul className="json">
-      {entries.slice(0, count).map(([name, value]) => (
+      {shown.map(([name, value]) => (
         <li key={name}>
           <Node name={name} value={value} depth={depth} />
         </li>
       ))}
-      {entries.length > count && (
-        <li>
-          <button type="button" className="link" onClick={() => setCount(count + PAGE)}>
-            Show more of {entries.length.toLocaleString()}
-          </button>
-        </li>
-      )}
+      {more && <li>{more}</li>}
     </ul>
   )
 }
@@ -53,7 +58,8 @@ interface NodeProps {
 
 function Node({ name, value, depth }: NodeProps): ReactElement {
   const entries = entriesOf(value)
-  const [isOpen, setOpen] = useState(depth < OPEN_DEPTH && (entries?.length ?? 0) <= OPEN_ENTRIES)
+  const isRich = use(RichValues).has(value)
+  const [isOpen, setOpen] = useState(isRich || (depth < OPEN_DEPTH && (entries?.length ?? 0) <= OPEN_ENTRIES))
   if (entries === undefined || entries.length === 0) {
     return (
       <p>
@@ -64,9 +70,9 @@ function Node({ name, value, depth }: NodeProps): ReactElement {
   return (
     <details open={isOpen} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary>
-        <span className="name">{name}</span> <small>{sizeOf(value, entries.length)}</small>
+        <span className="name">{name}</span> <small>{isRich ? 'rich text' : sizeOf(value, entries.length)}</small>
       </summary>
-      {isOpen && <Branch entries={entries} depth={depth + 1} />}
+      {isOpen && (isRich ? <RichText document={value as RichNode} /> : <Branch entries={entries} depth={depth + 1} />)}
     </details>
   )
 }

@@ -1,7 +1,9 @@
 /** Response types of the console API. Not public, because the page and the server are released together. */
+import type { Path } from '@joinery/core'
 import type { DocumentType } from '@joinery/sync'
 import type { KeyRecord } from '../access/key-record.ts'
 import type { RefusedDelivery, Webhook } from '../features/webhooks/types.ts'
+import type { DocumentValue } from '../types.ts'
 
 /** Duration quantiles in seconds. */
 export interface Quantiles {
@@ -163,7 +165,7 @@ export interface TenantRow {
   readonly name: string
   /** The number of connections that the tenant has open to this server. */
   readonly connections: number
-  /** The number of the tenant's API keys that have not been revoked. */
+  /** The number of the tenant's API keys that are neither revoked nor expired. */
   readonly keys: number
   /** Whether a webhook has pending events that its receiver is rejecting. */
   readonly hasFailingWebhook: boolean
@@ -187,4 +189,10 @@ export interface TenantsAnswer {
   readonly tenants: readonly TenantRow[]
   /** Whether there are more tenants than are listed. */
   readonly hasMore: boolean
+}
+
+/** A document's value as the console displays it. */
+export interface ReadableValue extends DocumentValue {
+  /** The paths in `value` that hold rich text, in ProseMirror's JSON format. */
+  readonly richTexts: readonly Path[]
 }

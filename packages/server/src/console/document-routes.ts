@@ -11,6 +11,7 @@ import { findDocuments } from './find-documents.ts'
 import { consoleLimits } from './limits.ts'
 import { MeasuredDocuments } from './measured-documents.ts'
 import { wholeNumber } from './parameters.ts'
+import { readableValue } from './readable-value.ts'
 
 const tenant = z.string().optional()
 
@@ -52,7 +53,8 @@ export function addDocumentRoutes(to: ConsoleEndpoints, connections: ConnectionL
   })
   addConsoleEndpoint(to, 'GET document', {
     query: z.strictObject({ tenant, id: z.string(), version: wholeNumber.optional() }),
-    handle: ({ viewer, query: { tenant, id, version } }) => service.get(callerFor(viewer, tenant), id, { version }),
+    handle: ({ viewer, query: { tenant, id, version } }) =>
+      readableValue((bytes) => service.get(callerFor(viewer, tenant), id, { version, bytes })),
   })
   addConsoleEndpoint(to, 'GET history', {
     query: z.strictObject({ tenant, id: z.string(), before: wholeNumber.optional() }),
