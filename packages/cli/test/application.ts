@@ -8,6 +8,8 @@ import { joinery, temporaryDirectory } from './joinery.ts'
 /** Removes the settings that npm passes to its child processes, such as these tests. */
 const env: Record<string, string | undefined> = {
   ...Object.fromEntries(Object.keys(process.env).flatMap((name) => (/^npm_/i.test(name) ? [[name, undefined]] : []))),
+  // Vitest sets this to `test`, which would override the mode of Vite and Next.js.
+  NODE_ENV: undefined,
   NO_COLOR: '1',
   NEXT_TELEMETRY_DISABLED: '1',
 }

@@ -3,7 +3,7 @@
  * Creates applications with `joinery init`, installs, checks and builds them, and uses them as two people, also
  * offline. Tests one template per framework, unless `JOINERY_SOAK` is set.
  */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freePort } from '@joinery/test-servers'
 import type { BrowserContext, Page } from 'playwright-core'
@@ -66,6 +66,22 @@ async function checkAndBuild(application: Application): Promise<void> {
   await application.run('npm', 'run', 'build')
 }
 
+function builtScripts({ folder }: Application, template: string): string {
+  const built = join(folder, template === 'next' ? '.next/static' : 'dist')
+  const names = readdirSync(built, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.js'))
+  return names.map((name) => readFileSync(join(built, name), 'utf8')).join('')
+}
+
+async function tryInspector(page: Page): Promise<void> {
+  await page.getByRole('button', { name: 'Joinery: online' }).click()
+  await page.getByRole('button', { name: 'items 1 item' }).waitFor()
+  await page.getByRole('switch').check()
+  await statusIs(page, 'Offline')
+  await page.getByRole('switch').uncheck()
+  await statusIs(page, 'Saved')
+  await page.keyboard.press('Escape')
+}
+
 /** Type-checks and builds a guide's examples, each of which names its file in the first line. */
 async function buildGuide(application: Application, name: string): Promise<void> {
   const guide = readFileSync(new URL(`../../../docs/guides/${name}.md`, import.meta.url), 'utf8')
@@ -91,6 +107,7 @@ test.each(['react', 'vue', 'svelte', ...(isSoak ? ['next', 'vanilla'] : [])])(
   async (template) => {
     const application = await newApplication(template)
     await checkAndBuild(application)
+    expect(builtScripts(application, template).includes('joinery-inspector')).toBe(false)
     const port = `${await freePort()}`
     const dev = () => application.start('npm', 'run', 'dev', '--', '--port', port)
     const first = dev()
@@ -110,6 +127,7 @@ test.each(['react', 'vue', 'svelte', ...(isSoak ? ['next', 'vanilla'] : [])])(
     await statusIs(bo, 'Saved')
     expect(await warningIn(bo)).toBe('')
 
+    await tryInspector(bo)
     await interrupt(first)
     await statusIs(bo, 'Offline')
     await add(bo, 'bread')

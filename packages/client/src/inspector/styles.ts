@@ -19,7 +19,7 @@ section, .toggle {
   box-shadow: 0 4px 16px #0003; pointer-events: auto;
 }
 .toggle { padding: 6px 12px; }
-section { display: flex; flex-direction: column; width: min(460px, 100%); height: min(560px, 65%); }
+section { display: flex; flex-direction: column; width: min(460px, 100%); height: min(560px, 65%); overflow: hidden; }
 header { display: flex; align-items: center; justify-content: space-between; padding: 0 12px; }
 label { display: flex; align-items: center; gap: 6px; min-height: 44px; cursor: pointer; }
 input { width: 16px; height: 16px; accent-color: var(--accent); }

@@ -1,0 +1,29 @@
+/** An application with the inspector, for tests to call. */
+import { defineSchema, list, lww, orMap, richText, struct, text, tree } from '@joinery/core'
+import { browserStorage } from '../../src/browser.ts'
+import { createClient } from '../../src/index.ts'
+import * as lazy from '../../src/lazy.ts'
+
+const card = struct({ name: lww<string>() })
+
+export const schema = defineSchema({
+  title: text(),
+  cards: list(card),
+  outline: tree(card),
+  pages: orMap(richText()),
+})
+
+export async function start(url: string, kind: 'lazy' | 'eager') {
+  const { inspect } = await import('../../src/inspector.ts')
+  const options = { url, tenant: 'acme', nodeId: 'device', auth: 'ann', limits: { connectRetryMsMax: 250 } }
+  const client =
+    kind === 'lazy'
+      ? lazy.createClient({ ...options, storage: lazy.browserStorage({ name: 'app' }) })
+      : createClient({ ...options, storage: browserStorage({ name: 'app' }) })
+  const inspector = inspect(client)
+  const doc = client.open('board', schema)
+  await doc.ready
+  return { client, doc, inspect, inspector }
+}
+
+if ('document' in globalThis) Object.assign(globalThis, { start })
