@@ -1,6 +1,7 @@
 /** Renders the page of a host. */
 import { type ReactElement, StrictMode } from 'react'
 import { createRoot } from 'react-dom/client'
+import '@fontsource-variable/inter/wght.css'
 import './styles/base.css'
 import './styles/parts.css'
 

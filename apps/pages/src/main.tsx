@@ -1,3 +1,4 @@
+import '@fontsource-variable/inter/wght.css'
 import '../../todo/src/styles/base.css'
 import '../../todo/src/styles/sharing.css'
 import '../../todo/src/styles/overlays.css'
