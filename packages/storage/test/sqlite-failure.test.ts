@@ -3,6 +3,7 @@ import type { Store } from '@joinery/sync'
 import { describe, expect, test } from 'vitest'
 import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { loadDriver, type SqliteDatabase, type SqliteDriver, type SqliteStatement } from '../src/sqlite/driver.ts'
+import { storeFailure } from '../src/sqlite/failure.ts'
 import { sqliteStore } from '../src/sqlite.ts'
 import { bytesOf, change, changesOf, doc, write } from './store-helpers.ts'
 
@@ -235,4 +236,8 @@ describe('a full queue', () => {
     expect(codes).toEqual(['stored', 'STORE_BUSY'])
     await store.close()
   })
+})
+
+test('recognises a locked database by its message, since Deno gives no result code', () => {
+  expect(storeFailure(new Error('database is locked'), 'open').code).toBe('STORE_LOCKED')
 })
