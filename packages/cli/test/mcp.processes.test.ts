@@ -102,3 +102,16 @@ test('the command exits when its input ends, and refuses two credentials', async
   expect(await joinery(args)).toEqual({ code: 0, stdout: '', stderr: '' })
   expect(await joineryHere(args, { JOINERY_API_KEY: 'a', JOINERY_TOKEN: 'b' })).toMatchObject({ code: 2 })
 })
+
+test('an edit is refused if the server was restored after the agent read the document', async () => {
+  const { url, stop, store } = await startServer()
+  const { call } = await connect(url)
+  const { version: since } = await call('read_text', { id, path: ['body'] })
+  await stop()
+  await joinery(['mark-restored', ...store])
+  await serve([...store, '--addr', new URL(url).host])
+  const edit = () => call('edit_document', { id, since, ops: [{ path: ['status'], of: 'lww', set: 'done' }] })
+  await expect(edit()).rejects.toThrow(/STORE/)
+  await call('read_document', { id })
+  expect(await edit()).toMatchObject({ stored: true })
+})
