@@ -22,9 +22,14 @@ function prose(file: string): string {
   return readFileSync(file, 'utf8').replace(/^```[\s\S]*?^```/gm, '')
 }
 
+const knownAnchors = new Map<string, Set<string>>()
+
 /** The anchors that GitHub gives to the headings of a page. */
 function anchors(file: string): Set<string> {
+  const known = knownAnchors.get(file)
+  if (known !== undefined) return known
   const found = new Set<string>()
+  knownAnchors.set(file, found)
   for (const [, heading = ''] of prose(file).matchAll(/^#+ (.*)$/gm)) {
     const slug = heading
       .replace(/\]\([^)]*\)/g, '')

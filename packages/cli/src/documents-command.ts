@@ -21,7 +21,7 @@ export function addDocuments(program: Command, environment: Environment): void {
     .action(async (id: string, flags: TenantFlags) =>
       (await documents()).getDocument(id, optionsOf(flags, environment), environment),
     )
-  command('diff', 'print the operations between two versions of a document')
+  command('diff', 'print the operations between two versions of a document; SDK edits show no details')
     .argument('<id>')
     .option('--from <version>', 'start after this version', '0')
     .option('--to <version>', 'end with this version (default: the latest)')
@@ -34,7 +34,7 @@ export function addDocuments(program: Command, environment: Environment): void {
         environment,
       )
     })
-  command('tail', 'print the operations on a document as they happen')
+  command('tail', 'print the operations on a document as they happen; SDK edits show no details')
     .argument('<id>')
     .action(async (id: string, flags: TenantFlags) =>
       (await documents()).tailDocument(id, optionsOf(flags, environment), environment),
