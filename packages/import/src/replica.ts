@@ -39,7 +39,8 @@ export function advance({ open, parts, roots: chosen, incarnation, earlier }: Im
   const doc = new Doc({ actor: actorFor(fields, changes.length), incarnation, copies: true })
   for (const change of changes) doc.apply(change)
   try {
-    const change = doc.change(() => writeFields(doc, before, fields))
+    // An empty document needs a change too, which marks it as imported.
+    const change = doc.change(() => writeFields(doc, before, fields), { evenIfEmpty: earlier === undefined })
     if (change !== undefined) changes.push(change)
   } catch (cause) {
     if (!(cause instanceof CoreError)) throw cause

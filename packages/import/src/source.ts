@@ -1,6 +1,6 @@
 /** The interface to another CRDT library, and the choice of types for a document's roots. */
 import { ImportError } from './errors.ts'
-import { richOf } from './rich-value.ts'
+import { richOf } from './rich/value.ts'
 import { Location, type Loss, listOf, type MapValue, mapOf, plain, type RootType, type Value } from './value.ts'
 
 /** An open document of another library. */

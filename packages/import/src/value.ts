@@ -17,6 +17,8 @@ export interface ListValue extends Node<'list'> {
 }
 
 export interface RichValue extends Node<'richText', RichDocument> {
+  /** The identities of the nodes other than texts, in document order. Empty if the source has none. */
+  readonly nodeIds: readonly string[]
   readonly inline: readonly string[]
   readonly overlapping: readonly string[]
 }

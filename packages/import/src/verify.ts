@@ -2,7 +2,7 @@
 import { type Container, type Doc, type JsonValue, type Path, richText } from '@joinery/core'
 import { below, type Found, formatPath, isList, isMap, isSameJson, jsonOf } from '@joinery/core/internal'
 import { ImportError } from './errors.ts'
-import { normalize } from './rich-value.ts'
+import { normalize } from './rich/value.ts'
 import type { MapValue, Value } from './value.ts'
 import { SPECS } from './write.ts'
 

@@ -15,26 +15,22 @@ import {
   type Spec,
   type Text,
   text,
-  textDifference,
 } from '@joinery/core'
 import {
-  alignTables,
   arrangeElements,
   childOf,
   formatPath,
-  fromTree,
   isSameJson,
   matchElements,
   type Origin,
-  overrideLabels,
   replaceMember,
-  wordChanges,
   writeElement,
   writeMember,
 } from '@joinery/core/internal'
 import { ImportError } from './errors.ts'
-import { richOptions } from './schema.ts'
+import { writeRich } from './rich/write.ts'
 import { EMPTY } from './source.ts'
+import { textChanges } from './text-changes.ts'
 import type { ListValue, MapValue, RichValue, Value } from './value.ts'
 
 /** The type that stores each kind of value. Their handles are the containers themselves. */
@@ -62,11 +58,13 @@ function write(container: Container, before: Value | undefined, after: Value): v
     else if (after.kind === 'text') writeText(container as Text, from.json as string, after.json)
     else if (after.kind === 'pnCounter') count(container as PnCounter, after.json - (from.json as number))
     else if (isSameJson(before?.json, after.json)) return
-    else if (after.kind === 'richText') writeRich(container, after)
+    else if (after.kind === 'richText') writeRich(container, before as RichValue | undefined, after)
     else (container as LwwRegister).set(after.json)
   } catch (cause) {
     if (!(cause instanceof CoreError)) throw cause
-    const message = `${formatPath(container.path())} cannot be stored: ${cause.message}`
+    const isAttribute = after.kind === 'richText' && cause.message.includes('valueBytesMax')
+    const reason = isAttribute ? 'an attribute, such as a data: image, exceeds limits.valueBytesMax' : cause.message
+    const message = `${formatPath(container.path())} cannot be stored: ${reason}`
     throw new ImportError('IMPORT_UNSUPPORTED', message, { cause })
   }
 }
@@ -121,22 +119,10 @@ function originsOf(before: readonly Value[], after: readonly Value[]): readonly 
 }
 
 function writeText(into: Text, before: string, after: string): void {
-  if (before === after) return
-  for (const { at, count, inserted } of wordChanges(before, after).reverse()) {
-    const { start, end } = textDifference(before.slice(at, at + count), inserted)
-    into.delete(at + start, count - start - end)
-    into.insert(at + start, inserted.slice(start, inserted.length - end))
+  for (const { at, count, inserted } of textChanges(before, after).reverse()) {
+    into.delete(at, count)
+    into.insert(at, inserted)
   }
-}
-
-/** Unlike `RichText.set`, treats an image as a block unless the source shows that images are inline. */
-function writeRich(container: Container, value: RichValue): void {
-  const rich = richText(richOptions(value)).handle(container)
-  const isInline = (type: string) => value.inline.includes(type)
-  const blocks = fromTree(value.json.content, isInline, (type) => rich.isOverlapping(type))
-  alignTables(rich, blocks)
-  rich.replace(0, rich.versions.length, blocks)
-  overrideLabels(rich)
 }
 
 function count(counter: PnCounter, by: number): void {

@@ -36,10 +36,13 @@ test('converts blocks and marks to rich text', () => {
     A.mark(doc, ['body'], { start: 1, end: 2, expand: 'none' }, 'link', '{"href":"/log"}')
   })
   const node = (type: string, ...content: object[]) => ({ type, content })
-  const item = (text: string, ...rest: object[]) => node('list_item', node('paragraph', { type: 'text', text }), ...rest)
+  const item = (text: string, ...rest: object[]) =>
+    node('list_item', node('paragraph', { type: 'text', text }), ...rest)
   const link = { type: 'text', text: '0', marks: [{ type: 'link', attrs: { href: '/log' } }] }
   const items = node('ordered_list', item('1', node('bullet_list', item('2'))), item('3'))
-  expect(fromAutomerge(A, old).value.body).toEqual(node('doc', { ...node('heading', link), attrs: { level: 2 } }, items))
+  expect(fromAutomerge(A, old).value.body).toEqual(
+    node('doc', { ...node('heading', link), attrs: { level: 2 } }, items),
+  )
   expect(fromAutomerge(A, old, { roots: { body: 'text' } })).toMatchObject({
     value: { body: '0\n1\n2\n3' },
     losses: [{ path: ['body'] }],

@@ -2,7 +2,7 @@ import { defineSchema, json, list, orMap, type RichNode, richText, text } from '
 import fc from 'fast-check'
 import { Schema } from 'prosemirror-model'
 import { describe, expect, test } from 'vitest'
-import { prosemirrorJSONToYXmlFragment } from 'y-prosemirror'
+import { prosemirrorJSONToYXmlFragment, yXmlFragmentToProsemirrorJSON } from 'y-prosemirror'
 import * as Y from 'yjs'
 import { fromYjs } from '../src/index.ts'
 import { yjsSource } from '../src/internal.ts'
@@ -177,10 +177,13 @@ describe('a later import', () => {
         old.getText('notes').insert(0, notes)
         old.getMap('data').set('items', items)
         run(update(old))
-        expect(editorSchema.nodeFromJSON(live.root.body.toJSON())).toEqual(editorSchema.nodeFromJSON(body))
-        expect([`${live.root.notes}`, live.root.data.get(['items'])]).toEqual(JSON.parse(JSON.stringify([notes, items])))
+        const [found, expected] = [live.root.body.toJSON(), yXmlFragmentToProsemirrorJSON(old.getXmlFragment('body'))]
+        expect(`${editorSchema.nodeFromJSON(found)}`).toBe(`${editorSchema.nodeFromJSON(expected)}`)
+        expect([`${live.root.notes}`, live.root.data.get(['items'])]).toEqual(
+          JSON.parse(JSON.stringify([notes, items])),
+        )
       }
     })
-    fc.assert(follows, { numRuns: 40, seed: 1 })
+    fc.assert(follows, { numRuns: process.env.JOINERY_SOAK ? 1000 : 40, seed: 1 })
   })
 })

@@ -47,7 +47,7 @@ export class Destination {
       url: `${url.replace(/\/+$/, '').replace(/^http/, 'ws')}/v1/sync`,
       session: this.#session,
       scheduler,
-      open: (address) => new WebSocket(address) as unknown as WebSocketLike,
+      open: openCorked,
       onError: (error) => {
         cause = (error as Error).message || cause
       },
@@ -93,6 +93,22 @@ export class Destination {
   close(): void {
     this.#connection.close()
   }
+}
+
+/** Opens a socket that sends the frames of one event loop turn in a single write. */
+function openCorked(url: string): WebSocketLike {
+  const webSocket = new WebSocket(url)
+  const send = webSocket.send.bind(webSocket)
+  webSocket.once('upgrade', ({ socket }) => {
+    webSocket.send = (frame: Uint8Array): void => {
+      if (socket.writableCorked === 0) {
+        socket.cork()
+        setImmediate(() => socket.uncork())
+      }
+      send(frame)
+    }
+  })
+  return webSocket as unknown as WebSocketLike
 }
 
 function disconnected(cause: string): HostRefusal {

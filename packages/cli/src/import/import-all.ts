@@ -5,6 +5,7 @@ import { progress } from '../data/progress.ts'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
 import { choice } from '../options.ts'
+import { type ReadInput, readBatches } from './batches.ts'
 import { Destination } from './destination.ts'
 import { type ImportContext, importDocument } from './import-document.ts'
 import type { ImportFlags, Origin } from './import-flags.ts'
@@ -12,9 +13,8 @@ import { findInputs } from './inputs.ts'
 import { Report } from './report.ts'
 import { openStates } from './states.ts'
 
-/** The number of documents in progress, whose writes share flushes here and on the server. */
-const CONCURRENCY = 32
-const ID_BYTES_MAX = 256
+/** Documents are imported in batches, whose writes share flushes. One is converted while the other is stored. */
+const BATCHES_IN_PROGRESS = 2
 
 export async function importAll(path: string, flags: ImportFlags, environment: Environment): Promise<void> {
   const { tenant, dryRun: isDryRun = false } = flags
@@ -50,27 +50,23 @@ async function importInputs(
   report: Report,
   environment: Environment,
 ): Promise<void> {
-  const inputs = findInputs(path, from)
+  const batches = readBatches(findInputs(path, from), id)
   const shown = progress(environment)
-  const seen = new Set<string>()
-  // A worker that fails closes the generator, which stops the others.
+  const importOne = async (input: ReadInput): Promise<void> =>
+    report.add(input.id, await importDocument(input, context), shown.end)
+  // A worker that fails closes the generator, which stops the other.
   const work = async (): Promise<void> => {
-    for await (const input of inputs) {
-      if (id !== undefined && input.id !== id) continue
-      const reason = seen.has(input.id) ? 'the input has an earlier document with this id' : faultOfId(input.id)
-      seen.add(input.id)
-      report.add(input.id, reason ? { status: 'refused', reason } : await importDocument(input, context), shown.end)
-      if (report.total > CONCURRENCY) shown.update('importing', report.total)
+    for await (const batch of batches) {
+      if (report.total > 0) shown.update('importing', report.total)
+      await settleAll(batch.map(importOne))
     }
   }
-  const results = await Promise.allSettled(Array.from({ length: CONCURRENCY }, work))
-  shown.end()
-  for (const result of results) if (result.status === 'rejected') throw result.reason
+  await settleAll(Array.from({ length: BATCHES_IN_PROGRESS }, work)).finally(shown.end)
 }
 
-function faultOfId(id: string): string | undefined {
-  if (Buffer.byteLength(id) <= ID_BYTES_MAX && !/^\.{0,2}$|[\p{Cc}\p{Cs}]/u.test(id)) return undefined
-  return `a document id must have 1 to ${ID_BYTES_MAX} bytes and no control characters, and cannot be "." or ".."`
+/** Like `Promise.all`, but rejects only once no task is using the store. */
+async function settleAll(tasks: readonly Promise<void>[]): Promise<void> {
+  for (const result of await Promise.allSettled(tasks)) if (result.status === 'rejected') throw result.reason
 }
 
 function parseRoots(flags: readonly string[]): Roots {

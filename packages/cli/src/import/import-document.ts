@@ -3,8 +3,8 @@ import { type ChangeRecord, readChangeRecord, replicaOf, type SchemaDoc } from '
 import { ImportError } from '@joinery/import'
 import { advance, type Content, IMPORT_REPLICA, type OpenSource, type Roots, verify } from '@joinery/import/internal'
 import { SessionRefusal, type Store } from '@joinery/sync'
+import type { ReadInput } from './batches.ts'
 import type { Destination, ServerDocument } from './destination.ts'
-import type { Input } from './inputs.ts'
 import { readState, writeState } from './states.ts'
 
 export interface ImportContext {
@@ -18,7 +18,7 @@ export interface ImportContext {
 }
 
 interface Success {
-  readonly status: 'imported' | 'updated' | 'unchanged' | 'empty'
+  readonly status: 'imported' | 'updated' | 'unchanged'
   readonly content: Content
 }
 
@@ -27,13 +27,14 @@ export type Outcome = Success | { readonly status: 'skipped' | 'refused'; readon
 /** The server has a document that the import must not write to. */
 class ExistsError extends Error {}
 
-export async function importDocument({ id, read }: Input, context: ImportContext): Promise<Outcome> {
+export async function importDocument(input: ReadInput, context: ImportContext): Promise<Outcome> {
+  if ('reason' in input) return { status: 'refused', reason: input.reason }
+  const { id, parts } = input
   const { destination, skipsExisting } = context
   try {
-    const parts = read()
     if (destination === undefined) {
       const content = advance({ ...context, parts, incarnation: 'dry-run' })
-      return { status: content.changes.length > 0 ? 'imported' : 'empty', content }
+      return { status: 'imported', content }
     }
     const key = { tenant: destination.tenant, id }
     const { sent, ...result } = await destination.with(id, (document) => write(document, key, parts, context))
@@ -69,7 +70,6 @@ async function write(
   if (importsIn(doc).length > changes.length - missing.length) {
     throw new ExistsError('the document was imported with another --state, which later imports need')
   }
-  if (changes.length === 0) return { status: 'empty', content }
   const status = missing.length === 0 ? 'unchanged' : isFirst ? 'imported' : 'updated'
   if (isDryRun || states === undefined) return { status, content }
 

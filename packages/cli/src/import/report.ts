@@ -16,7 +16,7 @@ interface Group {
 export class Report {
   readonly #flags: ImportFlags
   readonly #environment: Environment
-  readonly #counts = { imported: 0, updated: 0, unchanged: 0, empty: 0, skipped: 0, refused: 0 }
+  readonly #counts = { imported: 0, updated: 0, unchanged: 0, skipped: 0, refused: 0 }
   readonly #groups: Group[] = []
   readonly #unusedRoots: Set<unknown>
 
@@ -75,5 +75,5 @@ export class Report {
 function notesOf(outcome: Outcome): string[] {
   if ('reason' in outcome) return [`${outcome.status}: ${outcome.reason}`]
   const losses = outcome.content.losses.map(({ path, message }) => `${formatPath(path)}: ${message}`)
-  return outcome.status === 'empty' ? [...losses, 'has no content, and is not created'] : losses
+  return outcome.content.fields.entries.size === 0 ? [...losses, 'the document is empty'] : losses
 }

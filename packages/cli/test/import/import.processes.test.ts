@@ -76,6 +76,14 @@ test('late edits merge with newer ones, but only with the state of earlier impor
   expect((await read('log')).value).toEqual({ notes: 'We sail at noon' })
 })
 
+test('an empty document accepts late edits', async () => {
+  const { run, read, prepend } = await start()
+  await run(folderOf({ log: typed('') }))
+  await prepend('log', 'a')
+  expect(await run(folderOf({ log: typed('a') }))).toMatchObject({ updated: 1 })
+  expect((await read('log')).value).toEqual({ notes: 'aa' })
+})
+
 test('accepts the usual encodings, and refuses other files and taken ids one by one', async () => {
   const { run, read, prepend, api } = await start()
   const bytes = typed('sail')

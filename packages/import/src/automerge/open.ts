@@ -53,6 +53,6 @@ function requireRelated(A: Automerge, parts: readonly Uint8Array[], earlier: Uin
     return origins
   }
   const [origins, known] = [originsOf(parts), originsOf([earlier])]
-  if (origins.length === 0 || origins.some((hash) => known.includes(hash))) return
+  if (origins.length === 0 || known.length === 0 || origins.some((hash) => known.includes(hash))) return
   throw new ImportError('IMPORT_UNRELATED', 'the Automerge document shares no history with the one imported earlier')
 }

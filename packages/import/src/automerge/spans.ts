@@ -3,7 +3,7 @@ import type { Span } from '@automerge/automerge'
 import type { JsonValue, RichMark, RichNode } from '@joinery/core'
 import { isObject, type JsonObject } from '@joinery/core/internal'
 import { fromData } from '../plain-data.ts'
-import { richOf, textNode } from '../rich-value.ts'
+import { richOf, textNode } from '../rich/value.ts'
 import type { Location, RichValue } from '../value.ts'
 
 interface Block {

@@ -7,7 +7,7 @@ import type { Yjs } from './xml.ts'
 
 export function yjsSource(Y: Yjs): OpenSource {
   return (parts, earlier) => {
-    const [doc = new Y.Doc(), ...others] = parts.map((part) => decode(Y, part))
+    const [doc = newDoc(Y), ...others] = parts.map((part) => decode(Y, part))
     for (const other of others) Y.applyUpdate(doc, Y.encodeStateAsUpdate(other))
     if (earlier !== undefined) {
       requireRelated(doc, Y.parseUpdateMeta(earlier).to)
@@ -23,12 +23,15 @@ export function yjsSource(Y: Yjs): OpenSource {
   }
 }
 
+/** Passes a guid, because generating one takes longer than reading a small document. */
+const newDoc = (Y: Yjs): Doc => new Y.Doc({ guid: 'import' })
+
 const hasGap = ({ store }: Doc): boolean => store.pendingStructs !== null || store.pendingDs !== null
 
 /** Refuses a document that was created again from its content, since merging it would duplicate that content. */
 function requireRelated(doc: Doc, earlier: ReadonlyMap<number, number>): void {
   const clients = [...doc.store.clients.keys()]
-  if (hasGap(doc) || clients.length === 0 || clients.some((client) => earlier.has(client))) return
+  if (hasGap(doc) || clients.length === 0 || earlier.size === 0 || clients.some((client) => earlier.has(client))) return
   throw new ImportError('IMPORT_UNRELATED', 'the Yjs document shares no history with the one imported earlier')
 }
 
@@ -39,7 +42,7 @@ function decode(Y: Yjs, part: Uint8Array): Doc {
   let cause: unknown
   // Every V2 update begins with a zero.
   for (const read of arr[0] === 0 ? [Y.readUpdate, Y.readUpdateV2] : [Y.readUpdate]) {
-    const [doc, decoder] = [new Y.Doc(), { arr, pos: 0 }]
+    const [doc, decoder] = [newDoc(Y), { arr, pos: 0 }]
     try {
       read(decoder, doc)
       // The only valid empty updates are those that Yjs writes.

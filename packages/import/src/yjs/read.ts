@@ -3,7 +3,7 @@ import type { Doc, Item, Text } from 'yjs'
 import { ImportError } from '../errors.ts'
 import { fromData, fromEntries } from '../plain-data.ts'
 import { type Location, listOf, mapOf, plain, type RootType, type Value } from '../value.ts'
-import { type Delta, readXml, type Yjs } from './xml.ts'
+import { type Delta, idOf, readXml, type Yjs } from './xml.ts'
 
 export function readRoot(Y: Yjs, doc: Doc, name: string, location: Location, type?: RootType): Value | undefined {
   const root = doc.get(name)
@@ -32,8 +32,7 @@ function readValue(Y: Yjs, data: unknown, location: Location): Value {
     return mapOf([['guid', plain(data.guid)]])
   }
   if (!(data instanceof Y.AbstractType)) return fromData(data, location)
-  const id = data._item?.id
-  return { ...readShared(Y, data, location), ...(id && { id: `${id.clock}@${id.client}` }) }
+  return { ...readShared(Y, data, location), id: idOf(data) }
 }
 
 function readShared(Y: Yjs, type: unknown, location: Location): Value {

@@ -4,7 +4,7 @@ import { formatPath, isObject, type JsonObject } from '@joinery/core/internal'
 import type * as YjsModule from 'yjs'
 import { ImportError } from '../errors.ts'
 import { fromData } from '../plain-data.ts'
-import { richOf, textNode } from '../rich-value.ts'
+import { richOf, textNode } from '../rich/value.ts'
 import type { Location, RichValue } from '../value.ts'
 
 export type Yjs = typeof YjsModule
@@ -13,8 +13,13 @@ export type Delta = readonly { readonly insert: unknown; readonly attributes?: R
 /** The suffix that y-prosemirror appends to the name of a mark that may overlap others of its type. */
 const HASH = /--[A-Za-z\d+/=]{8}$/
 
+/** Identifies a shared type in all copies of its document. */
+export const idOf = ({ _item: item }: { readonly _item: YjsModule.Item | null }): string =>
+  item ? `${item.id.clock}@${item.id.client}` : 'root'
+
 export function readXml(Y: Yjs, children: readonly unknown[], location: Location): RichValue {
   const overlapping = new Set<string>()
+  const nodeIds: string[] = []
 
   function readMark([name, value]: [string, unknown]): RichMark {
     const type = name.replace(HASH, '')
@@ -36,11 +41,12 @@ export function readXml(Y: Yjs, children: readonly unknown[], location: Location
     const [type, attributes] = [element.nodeName, element.getAttributes()]
     const isShared = (value: unknown) => value instanceof Y.AbstractType || value instanceof Y.Doc
     if (Object.values(attributes).some(isShared)) throw notProseMirror(location)
+    nodeIds.push(idOf(element))
     const attrs = fromData(attributes, location.at(type)).json as JsonObject
     return { type, attrs, content: element.toArray().flatMap(readChild) }
   }
 
-  return richOf(children.map(readElement), overlapping)
+  return { ...richOf(children.map(readElement), overlapping), nodeIds }
 }
 
 function notProseMirror({ path }: Location): ImportError {

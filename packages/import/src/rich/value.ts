@@ -1,7 +1,7 @@
 /** Brings ProseMirror JSON into the form that `richText()` returns, and infers the options that it needs. */
 import type { RichMark, RichNode } from '@joinery/core'
 import { canonicalJson } from '@joinery/core/internal'
-import type { Location, RichValue } from './value.ts'
+import type { Location, RichValue } from '../value.ts'
 
 /** Without the editor's schema, only their parent or a text beside them shows that other nodes are inline. */
 const TEXT_BLOCK = /^(paragraph|heading|tableParagraph|\w+ListItem)$/
@@ -10,7 +10,7 @@ const ALWAYS_INLINE = /^(hard_?break|mention|emoji)$/i
 export function richOf(nodes: readonly RichNode[], overlapping: Iterable<string> = []): RichValue {
   const content = nodes.length > 0 ? normalize(nodes) : [{ type: 'paragraph' }]
   const inline = [...new Set(content.flatMap(inlineTypes))]
-  return { kind: 'richText', json: { type: 'doc', content }, inline, overlapping: [...overlapping] }
+  return { kind: 'richText', json: { type: 'doc', content }, nodeIds: [], inline, overlapping: [...overlapping] }
 }
 
 export function textNode(text: string, marks: readonly RichMark[], location: Location): RichNode {
