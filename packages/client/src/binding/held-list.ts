@@ -1,5 +1,6 @@
 /** Reference-counted live lists. Components with the same query share one list. */
 import type { FieldSpecs, Schema } from '@joinery/core'
+import { ClientError } from '@joinery/http-client/common'
 import type { Client } from '../client/types.ts'
 import { collection } from '../lists/collection.ts'
 import type { CollectionOptions, DocumentList, ListOptions, PlainField } from '../lists/collection-types.ts'
@@ -54,10 +55,10 @@ class HeldList<S extends FieldSpecs, K extends PlainField<S>> {
   readonly subscribe = (listener: () => void): (() => void) => {
     clearTimeout(this.#ending)
     this.#holders += 1
-    this.#list ??= this.#find()
-    const unsubscribe = this.#list.subscribe(listener)
+    this.#open()
+    const unsubscribe = this.#list?.subscribe(listener)
     return () => {
-      unsubscribe()
+      unsubscribe?.()
       this.#holders -= 1
       if (this.#holders === 0) this.#ending = setTimeout(() => this.#close(), LINGER_MS)
     }
@@ -69,6 +70,16 @@ class HeldList<S extends FieldSpecs, K extends PlainField<S>> {
     const { items: before, isLive: wasLive, refusal: reason } = this.#shown
     if (items !== before || isLive !== wasLive || refusal !== reason) this.#shown = { items, isLive, refusal }
     return this.#shown
+  }
+
+  /** Reports an invalid query as a refusal, since it may be a search that the user is still typing. */
+  #open(): void {
+    try {
+      this.#list ??= this.#find()
+    } catch (error) {
+      if (!(error instanceof ClientError && error.code === 'CLIENT_ARGUMENT')) throw error
+      this.#shown = { ...this.#shown, refusal: error.message }
+    }
   }
 
   #close(): void {
