@@ -5,8 +5,10 @@
  */
 import type { FieldSpecs, Fields, Text } from '@joinery/core'
 import type { LiveDoc } from '../document/types.ts'
+import { listen } from './listen.ts'
 import { applied, type Edit, editBetween, moved, rebased } from './text-edit.ts'
 import { type Field, fieldOf, type TextElement } from './text-field.ts'
+import { guardValue } from './value-guard.ts'
 
 /** The `Text` methods that the binding needs. */
 export type BoundText = Pick<Text, 'cursorAt' | 'delete' | 'insert' | 'resolveCursor' | 'toString'>
@@ -68,6 +70,7 @@ export function bindText<S extends FieldSpecs>(
   }
   const show = (next: string): void => {
     field.show(next, stay(field, next, caret, text()))
+    guard.accept()
     selected()
   }
   const write = (over: readonly Edit[] = []): void => {
@@ -101,7 +104,10 @@ export function bindText<S extends FieldSpecs>(
     write(over)
     changed()
   }
+  // Overwriting a field ends its IME composition without an event.
+  const guard = guardValue(element, commit)
   const ends = [
+    guard.end,
     doc.subscribe(changed),
     listen(element.ownerDocument, 'selectionchange', selected),
     listen(element, 'input', () => write()),
@@ -130,11 +136,6 @@ export function bindText<S extends FieldSpecs>(
     }
     if (caret) onSelect?.(undefined)
   }
-}
-
-function listen(target: EventTarget, type: string, listener: (event: Event) => void): () => void {
-  target.addEventListener(type, listener)
-  return () => target.removeEventListener(type, listener)
 }
 
 function writeInto(text: BoundText | undefined, { removals, insertion }: ReturnType<typeof rebased>): void {

@@ -17,6 +17,10 @@ export function nameAt(root: RootFields<typeof schema.fields>, index: number) {
   return index < root.cards.length ? root.cards.get(index)?.name : undefined
 }
 
+export function cardsOf(root: RootFields<typeof schema.fields>) {
+  return root.cards.map(({ id, name }) => ({ id, name: name.toString() }))
+}
+
 export const fixture = {
   selections: 0,
   handle: (id: string) => handleOf(client(), id, schema, {}),

@@ -13,7 +13,7 @@ declare const view: {
   key: number
   isHidden: boolean
   me: { name: string }
-  where: { label: string }
+  where: { label: string } | string
 }
 declare function hydrate(): void
 
@@ -111,6 +111,45 @@ describe.each([
     await page.click('button')
     await fieldIs('xxa0')
     expect(await page.isDisabled('button')).toBe(true)
+  })
+
+  test('a form reset keeps the text and the caret', async () => {
+    await page.press('input', 'Home')
+    await page.press('input', 'ArrowRight')
+    await page.evaluate(() => document.forms[0]?.reset())
+    await fieldIs('a0')
+    await page.keyboard.type('!')
+    await shows('name', 'a!0')
+  })
+
+  test('a form reset commits a composition', async () => {
+    await compose()
+    await page.evaluate(() => document.forms[0]?.reset())
+    await fieldIs('a0に')
+    await page.keyboard.type('!')
+    await shows('name', 'a0に!')
+  })
+
+  test('a value that a script assigns is written only with an input event', async () => {
+    await page.press('input', 'End')
+    await page.$eval('input', (input) => input.addEventListener('keypress', () => Object.assign(input, { value: '' })))
+    await page.keyboard.type('!')
+    await shows('name', 'a0!')
+    await page.$eval('input', (input) => Object.assign(input, { value: 'set' }).dispatchEvent(new Event('input')))
+    await shows('name', 'set')
+  })
+
+  test('rows selected as plain data follow their fields', async () => {
+    await prepend('x')
+    await shows('cards', 'xa0a1')
+  })
+
+  test('an invalid query is a refusal until it is corrected', async () => {
+    await show({ where: '"' })
+    await shows('refusal', 'true')
+    await show({ where: 'label:b' })
+    await shows('found', 'b')
+    await shows('refusal', 'false')
   })
 
   test('a composition survives a remote edit', async () => {

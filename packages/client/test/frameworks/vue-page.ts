@@ -1,7 +1,7 @@
 import { createSSRApp, defineComponent, h, KeepAlive, reactive } from 'vue'
 import { renderToString } from 'vue/server-renderer'
 import { joinery, useCollection, useDoc, usePresence, useStatus, useText, useUndo, useValue } from '../../src/vue.ts'
-import { client, fixture, nameAt, schema } from './fixture.ts'
+import { cardsOf, client, fixture, nameAt, schema } from './fixture.ts'
 
 const view = reactive({ id: 'a', index: 0, key: 1, isHidden: false, me: { name: 'Ann' }, where: { label: 'a' } })
 
@@ -11,16 +11,19 @@ const Board = defineComponent(() => {
     fixture.selections += 1
     return nameAt(root, view.index)
   })
+  const cards = useValue(doc, cardsOf)
   const field = useText(doc, (root) => nameAt(root, view.index))
   const [status, clientStatus, undo] = [useStatus(doc), useStatus(), useUndo(doc)]
   const others = usePresence(doc, view.me)
-  const found = useCollection('', { schema, fields: ['label'], where: view.where })
+  const found = useCollection('', () => ({ schema, fields: ['label' as const], where: view.where }))
   return () => [
     h('p', { id: 'status' }, `${doc.value.isReady} ${status.value.connection} ${clientStatus.value.online}`),
     h('p', { id: 'name' }, `${name.value}`),
     h('p', { id: 'others' }, others.value.map(({ state }) => state.name).join()),
     h('p', { id: 'found' }, found.value.items.map(({ id }) => id).join()),
-    h('input', { ref: field }),
+    h('p', { id: 'refusal' }, `${found.value.refusal !== undefined}`),
+    h('p', { id: 'cards' }, cards.value.map(({ name }) => name).join('')),
+    h('form', [h('input', { ref: field })]),
     h('button', { disabled: !undo.canUndo, onClick: undo.undo }, 'Undo'),
   ]
 })

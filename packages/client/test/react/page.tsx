@@ -113,7 +113,11 @@ function Notes({ id, line }: { readonly id: string; readonly line?: boolean }): 
       selection = now
     },
   })
-  return line ? <input id="field" {...props} /> : <textarea id="field" rows={10} {...props} />
+  return (
+    <form action={() => undefined}>
+      {line ? <input id="field" {...props} /> : <textarea id="field" rows={10} {...props} />}
+    </form>
+  )
 }
 
 function State({ doc }: { readonly doc: Doc }): ReactElement {

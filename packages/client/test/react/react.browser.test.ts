@@ -355,6 +355,18 @@ describe('useText', () => {
     expect(errors).toEqual([])
   })
 
+  it('keeps the text when a form action resets the form', async () => {
+    await page.fill('#field', 'notes')
+    await page.$eval('form', (form) => {
+      const reset = new Promise((resolve) => form.addEventListener('reset', resolve))
+      form.requestSubmit()
+      return reset
+    })
+    await fieldIs('notes')
+    await page.keyboard.type('!')
+    await notesAre('notes!')
+  })
+
   it('keeps what two write at once, and the caret of who is writing', async () => {
     await page.focus('#field')
     await page.keyboard.type('one two')
