@@ -3,7 +3,7 @@
  * Creates applications with `joinery init`, installs, checks and builds them, and uses them as two people, also
  * offline. Tests one template per framework, unless `JOINERY_SOAK` is set.
  */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freePort } from '@joinery/test-servers'
 import type { BrowserContext, Page } from 'playwright-core'
@@ -82,6 +82,13 @@ async function tryInspector(page: Page): Promise<void> {
   await page.keyboard.press('Escape')
 }
 
+async function editSchema({ folder }: Application, pages: readonly Page[]): Promise<void> {
+  const reloads = pages.map((page) => page.waitForEvent('load'))
+  appendFileSync(join(folder, 'src/list.ts'), '// Edited.\n')
+  await Promise.all(reloads)
+  for (const page of pages) await statusIs(page, 'Saved')
+}
+
 /** Type-checks and builds a guide's examples, each of which names its file in the first line. */
 async function buildGuide(application: Application, name: string): Promise<void> {
   const guide = readFileSync(new URL(`../../../docs/guides/${name}.md`, import.meta.url), 'utf8')
@@ -127,6 +134,7 @@ test.each(['react', 'vue', 'svelte', ...(isSoak ? ['next', 'vanilla'] : [])])(
     await statusIs(bo, 'Saved')
     expect(await warningIn(bo)).toBe('')
 
+    if (template !== 'next') await editSchema(application, [ann, annToo, bo])
     await tryInspector(bo)
     await interrupt(first)
     await statusIs(bo, 'Offline')
