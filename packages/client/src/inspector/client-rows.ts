@@ -2,12 +2,12 @@
 import type { ClientError } from '@joinery/http-client/common'
 import type { ClientParts } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
-import type { OpenDoc } from '../document/types.ts'
+import type { DocStatus, OpenDoc } from '../document/types.ts'
 import { refusedRow, unsentRows } from './edit-rows.ts'
 import { type Row, type Rows, rowsOf } from './rows.ts'
 import { fieldRows, valueRow } from './value-rows.ts'
 
-export function clientRows({ status }: Client, { context, documents }: ClientParts): Rows {
+export function clientRows({ status }: Client, { context, documents }: ClientParts): Row[] {
   const { tenant, nodeId, person } = context
   const docs = [...documents.living].map(({ facade }) => facade)
   // While a reopened document's previous handle is still closing, show only the new one.
@@ -26,14 +26,25 @@ export function clientRows({ status }: Client, { context, documents }: ClientPar
 }
 
 /** Returns a summary such as `offline, 2 unsent`. */
-export function statusText(connection: string, pending: number, refused: number): string {
-  return [connection, pending > 0 && `${pending} unsent`, refused > 0 && `${refused} refused`]
+export function statusText(connection: string, pending: number, refused: number, closed = 0): string {
+  return [
+    connection,
+    pending > 0 && `${pending} unsent`,
+    refused > 0 && `${refused} refused`,
+    closed > 0 && `${closed} closed with edits`,
+  ]
     .filter(Boolean)
     .join(', ')
 }
 
+/** Returns the number of edits that are still to be sent. `pending` also counts those that were refused. */
+export function unsentCount({ connection, pending, refused }: DocStatus): number {
+  return connection === 'refused' && refused > 0 ? 0 : pending
+}
+
 function documentRow(doc: OpenDoc): Row {
-  const { connection, pending, refused, lastError } = doc.status
+  const { connection, refused, lastError } = doc.status
+  const pending = unsentCount(doc.status)
   const { role, reason } = doc.access
   const children = (): Rows => [
     { name: 'Role', text: reason ? `${role} (${reason})` : role },

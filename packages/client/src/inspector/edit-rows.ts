@@ -14,34 +14,50 @@ const STATES: Readonly<Record<LocalChange['state'], string>> = {
   sent: 'not acknowledged',
 }
 
-/** Cached, because finding an edit's patches replays the document's history. */
-const described = new WeakMap<LocalChange, Rows>()
+/** Consecutive changes to the same text or value, which `status.pending` counts as one edit. */
+interface Run {
+  readonly first: LocalChange
+  last: LocalChange
+}
+
+/** Cached by a run's last change, because finding an edit's patches replays the document's history. */
+const described = new WeakMap<LocalChange, { readonly first: LocalChange; readonly rows: Rows }>()
 
 export function unsentRows(doc: OpenDoc): Rows {
   const { state } = partsOfDocument(doc).replica
   if (!state?.pending.length) return [{ name: '', text: 'Made in another tab.' }]
   const [, edits] = splitSeed(state.pending)
-  return rowsOf(edits, (edit) => unsentRow(state, edit))
+  return rowsOf(runsOf(edits), (run) => unsentRow(state, run))
 }
 
-function unsentRow(state: Contents<FieldSpecs>, edit: LocalChange): Row {
-  const fields = writtenFields(openChange(edit.bytes)).map(({ name }) => name)
+function runsOf(changes: readonly LocalChange[]): Run[] {
+  const runs: Run[] = []
+  for (const change of changes) {
+    const run = runs.at(-1)
+    if (run && change.place !== undefined && change.place === run.last.place) run.last = change
+    else runs.push({ first: change, last: change })
+  }
+  return runs
+}
+
+function unsentRow(state: Contents<FieldSpecs>, { first, last }: Run): Row {
+  const fields = writtenFields(openChange(first.bytes)).map(({ name }) => name)
   return {
-    key: editIdOf(edit),
-    name: timeText(edit.timeMicros / 1000),
-    text: `${fields.join(', ')}: ${STATES[edit.state]}`,
+    key: editIdOf(first),
+    name: timeText(first.timeMicros / 1000),
+    text: `${fields.join(', ')}: ${STATES[last.state]}`,
     children() {
-      const rows = described.get(edit) ?? describe(state, edit)
-      described.set(edit, rows)
+      const known = described.get(last)
+      const rows = known?.first === first ? known.rows : describe(state, { first, last })
+      described.set(last, { first, rows })
       return rows
     },
   }
 }
 
-function describe({ doc, pending }: Contents<FieldSpecs>, edit: LocalChange): Rows {
-  const index = pending.indexOf(edit)
-  const before = storedVersion({ doc, pending: pending.slice(index) })
-  const after = storedVersion({ doc, pending: pending.slice(index + 1) })
+function describe({ doc, pending }: Contents<FieldSpecs>, { first, last }: Run): Rows {
+  const before = storedVersion({ doc, pending: pending.slice(pending.indexOf(first)) })
+  const after = storedVersion({ doc, pending: pending.slice(pending.indexOf(last) + 1) })
   try {
     return patchRows(doc.diff(before, after))
   } catch (error) {

@@ -1,7 +1,8 @@
 /** The inspector's element: a button in a corner of the page, and the panel that it opens. */
 import type { ClientParts } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
-import { clientRows, statusText } from './client-rows.ts'
+import { clientRows, statusText, unsentCount } from './client-rows.ts'
+import { ClosedDocuments } from './closed-documents.ts'
 import { element, setText } from './dom.ts'
 import { OfflineSwitch } from './offline-switch.ts'
 import { RowList } from './row-list.ts'
@@ -24,6 +25,7 @@ export class Panel {
   readonly #rows = new RowList(() => this.#render())
   readonly #body = element('section', { hidden: '' })
   readonly #offline: OfflineSwitch
+  readonly #closed: ClosedDocuments
   #timer: ReturnType<typeof setTimeout> | undefined
   #pauseMs = PAUSE_MS_MIN
 
@@ -37,6 +39,7 @@ export class Panel {
     dispatchEvent(new Event(REPLACED))
     addEventListener(REPLACED, () => this.remove(), { signal })
     void parts.documents.closing.then(() => this.remove())
+    this.#closed = new ClosedDocuments(client, parts.documents, schedule, signal)
     this.#offline = new OfflineSwitch(client, schedule, signal)
     signal.addEventListener('abort', watch(client, parts.documents, schedule))
     this.#listen()
@@ -75,6 +78,7 @@ export class Panel {
 
   #setOpen(isOpen: boolean): void {
     this.#body.hidden = !isOpen
+    if (isOpen) this.#closed.refresh()
     this.#toggle.setAttribute('aria-expanded', `${isOpen}`)
     this.#render()
   }
@@ -84,16 +88,19 @@ export class Panel {
     this.#timer = undefined
     const startMs = performance.now()
     this.#renderStatus()
-    if (!this.#body.hidden) this.#rows.update(clientRows(this.#client, this.#parts))
+    if (!this.#body.hidden) this.#rows.update([...clientRows(this.#client, this.#parts), ...this.#closed.rows])
     this.#pauseMs = Math.max(PAUSE_MS_MIN, PAUSE_FACTOR * (performance.now() - startMs))
   }
 
   #renderStatus(): void {
     const { online, pending } = this.#client.status
     const { isOffline } = this.#offline
-    const refused = [...this.#parts.documents.living].reduce((sum, { status }) => sum + status.refused, 0)
+    const docs = [...this.#parts.documents.living]
+    const unsent = docs.reduce((sum, { status }) => sum - status.pending + unsentCount(status), pending)
+    const refused = docs.reduce((sum, { status }) => sum + status.refused, 0)
     const connection = online ? 'online' : 'offline'
-    setText(this.#toggle, `Joinery: ${statusText(isOffline ? 'working offline' : connection, pending, refused)}`)
+    const text = statusText(isOffline ? 'working offline' : connection, unsent, refused, this.#closed.ids.length)
+    setText(this.#toggle, `Joinery: ${text}`)
     this.#toggle.classList.toggle('error', !online || refused > 0)
     this.#checkbox.checked = isOffline
   }

@@ -112,7 +112,7 @@ test.each(['lazy', 'eager'] as const)('takes all tabs of a %s client offline, al
 test('shows an unsent edit, and why the server refused it', async () => {
   const { grant, tab } = await setUp()
   await tab.offline.check()
-  await tab.type('My ')
+  for (const key of ' yM') await tab.type(key)
   await tab.expand('title: waiting to be sent')
   await tab.shows('insert title\nindex 0\nvalue "My "')
   await grant('reader')
@@ -120,12 +120,25 @@ test('shows an unsent edit, and why the server refused it', async () => {
   await tab.expand(/\d.* permission_denied: /)
   const [edit] = await tab.app.evaluate(({ doc }) => doc.refused.list)
   await tab.shows(`permission_denied: ${edit?.message}\ninsert title`)
-  expect(await tab.toggle.textContent()).toContain('1 refused')
+  expect(await tab.toggle.textContent()).toBe('Joinery: online, 3 refused')
+  expect(await tab.panel.textContent()).not.toContain('waiting to be sent')
   for (const colorScheme of ['light', 'dark'] as const) {
     await tab.page.emulateMedia({ colorScheme })
     const axe = new AxeBuilder({ page: tab.page }).setLegacyMode(true).include('joinery-inspector')
     expect((await axe.analyze()).violations).toEqual([])
   }
+})
+
+test.each(['writer', 'reader'])('lists the closed document of a %s until its edits are sent', async (role) => {
+  const { grant, tab } = await setUp()
+  await tab.offline.check()
+  await tab.type('My ')
+  await tab.app.evaluate(({ doc }) => doc.close())
+  await tab.shows('Documents 0\nClosed with edits 1\nboard unsent or refused')
+  await grant(role)
+  await tab.offline.uncheck()
+  const summary = role === 'writer' ? 'Joinery: online' : 'Joinery: online, 1 closed with edits'
+  await expect.poll(() => tab.toggle.textContent()).toBe(summary)
 })
 
 test('shows a long list a page at a time', async () => {
