@@ -95,7 +95,10 @@ export function useDoc<S extends FieldSpecs>(
   return currentOf(reactiveDoc(svelte, getterOf(useClient()), getterOf(id), schema, options))
 }
 
-/** Selects data from a document. The selector runs again when the data, props or state that it read have changed. */
+/**
+ * Selects data from a document. The selector runs again when the data, props or state that it read have changed.
+ * For `{#each}`, props and `$derived`, select plain data: Svelte does not see changes inside a record or field.
+ */
 export function useValue<S extends FieldSpecs, T>(
   doc: DocSource<OpenDoc<S>>,
   selector: (root: RootFields<S>) => T,
