@@ -112,9 +112,11 @@ test.each(['lazy', 'eager'] as const)('takes all tabs of a %s client offline, al
 test('shows an unsent edit, and why the server refused it', async () => {
   const { grant, tab } = await setUp()
   await tab.offline.check()
-  for (const key of ' yM') await tab.type(key)
+  await tab.app.evaluate(({ doc }) => {
+    for (const [at, key] of [...'My '].entries()) doc.change(({ title }) => title.insert(at, key))
+  })
   await tab.expand('title: waiting to be sent')
-  await tab.shows('insert title\nindex 0\nvalue "My "')
+  await tab.shows('insert title\nindex 0\nvalue "M"\ninsert title\nindex 1\nvalue "y"\ninsert title\nindex 2')
   await grant('reader')
   await tab.offline.uncheck()
   await tab.expand(/\d.* permission_denied: /)
