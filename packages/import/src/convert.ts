@@ -11,13 +11,13 @@ import type { Yjs } from './yjs/xml.ts'
 
 /** Options of `fromYjs` and `fromAutomerge`. */
 export interface ConvertOptions {
-  /** The types of roots, by name. Other roots get the type that fits their content. */
+  /** The types of roots, by name. Other roots get the type that fits their content; unknown names are ignored. */
   readonly roots?: Readonly<Record<string, RootType>>
 }
 
 /** The content of a Yjs or Automerge document. It has been written to a Joinery document and compared. */
 export interface Converted {
-  /** The roots as plain data, with rich text as ProseMirror JSON. */
+  /** The roots as plain data, with rich text as ProseMirror JSON. Empty Yjs roots have no type, and are omitted. */
   readonly value: Readonly<Record<string, JsonValue>>
   /** A schema with a field for each root. */
   readonly schema: Schema<FieldSpecs>

@@ -3,6 +3,9 @@ import { toBase64 } from '@joinery/core/base64'
 import { isWellFormed, toWellFormed } from '@joinery/core/internal'
 import { type Location, listOf, mapOf, plain, type Value } from './value.ts'
 
+/** Keeps an array well below the size limit of one value. */
+const WHOLE_CHARS_MAX = 100_000
+
 export function fromData(data: unknown, location: Location): Value {
   const converted = (json: string | number | null, message: string): Value => {
     location.lose(message)
@@ -15,8 +18,15 @@ export function fromData(data: unknown, location: Location): Value {
   if (data instanceof Uint8Array) return converted(toBase64(data), 'bytes become a base64 string')
   if (data instanceof Date) return converted(data.toJSON(), 'a date becomes an ISO 8601 string')
   if (typeof data !== 'object') return converted(null, `${data} becomes null`)
-  if (Array.isArray(data)) return listOf(data.map((item, i) => fromData(item, location.at(i))))
+  if (Array.isArray(data)) return fromArray(data, location)
   return fromEntries(Object.entries(data), location, fromData)
+}
+
+/** An array of scalars, such as a point, stays one value as in Yjs, so that the newer of two writes wins whole. */
+function fromArray(data: readonly unknown[], location: Location): Value {
+  const list = listOf(data.map((item, i) => fromData(item, location.at(i))))
+  const isFlat = list.items.every(({ json }) => json === null || typeof json !== 'object')
+  return isFlat && JSON.stringify(list.json).length <= WHOLE_CHARS_MAX ? plain(list.json) : list
 }
 
 /** Converts the members of an object. Like `JSON.stringify`, it omits those that are undefined. */

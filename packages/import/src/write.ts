@@ -24,8 +24,6 @@ import {
   matchElements,
   type Origin,
   replaceMember,
-  writeElement,
-  writeMember,
 } from '@joinery/core/internal'
 import { ImportError } from './errors.ts'
 import { writeRich } from './rich/write.ts'
@@ -76,7 +74,7 @@ function writeMap(map: OrMap, { entries: before }: MapValue, { entries: after }:
     const isSameKind = earlier?.kind === value.kind
     if (value.kind === 'lww') {
       if (earlier !== undefined && !isSameKind) map.remove(key)
-      writeMember(map, key, value.json)
+      if (!isSameKind || !isSameJson(earlier.json, value.json)) map.setLww(key, value.json)
     } else if (isSameKind) write(map.open(key, SPECS[value.kind]), earlier, value)
     else write(replaceMember(map, key, SPECS[value.kind]), undefined, value)
   }
@@ -89,8 +87,7 @@ function writeList(into: Rga, { items: before }: ListValue, { items: after }: Li
     const from = origins[to]?.from
     if (from === undefined) continue
     removed.delete(from)
-    if (value.kind === 'lww') writeElement(into, from, value.json)
-    else write(childOf(into, from) as Container, before[from], value)
+    if (value.kind !== 'lww') write(childOf(into, from) as Container, before[from], value)
   }
   const ids = into.ids()
   for (const index of [...removed].reverse()) into.delete(index)
@@ -112,8 +109,9 @@ function originsOf(before: readonly Value[], after: readonly Value[]): readonly 
   const surviving = new Set(after.map(({ id }) => id).filter((id) => earlier.has(id)))
   const keyOf = ({ id, json }: Value) => (id !== undefined && surviving.has(id) ? { uuid: id } : json)
   return matchElements(before.map(keyOf), after.map(keyOf)).map((origin, to) => {
-    const kind = after[to]?.kind
-    const isKept = origin && before[origin.from]?.kind === kind && (kind === 'lww' || !origin.replaces)
+    const [was, now] = [origin && before[origin.from], after[to] as Value]
+    // A changed value is deleted and inserted, because an assignment could win over a newer one.
+    const isKept = was?.kind === now.kind && (now.kind === 'lww' ? isSameJson(was.json, now.json) : !origin?.replaces)
     return isKept ? origin : undefined
   })
 }

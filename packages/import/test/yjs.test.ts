@@ -134,6 +134,22 @@ describe('a later import', () => {
     expect(live.toJSON()).toMatchObject({ notes: 'zero one three four five', data: { color: 'green', size: 2 } })
   })
 
+  test('never hides a newer value, whatever the types on both sides', () => {
+    const forms = [(s: string) => s, (s: string) => [s], (s: string) => [[s]], (s: string) => ({ s })]
+    const sources = [...forms, (s: string) => Y.Array.from([s]), (s: string) => new Y.Text(s)]
+    const cases = sources.flatMap((first) => sources.flatMap((late) => forms.map((newer) => ({ first, late, newer }))))
+    const hiding = cases.filter(({ first, late, newer }) => {
+      const { old, live, run } = start()
+      old.getMap('data').set('key', first('a'))
+      run(update(old))
+      live.change(({ data }) => data.set(['key'], newer('newer')))
+      old.getMap('data').set('key', late('b'))
+      run(update(old))
+      return !JSON.stringify(live).includes('newer')
+    })
+    expect(hiding.map((each) => Object.values(each).join(' | '))).toEqual([])
+  })
+
   test('recognises a record without an id, whatever has changed in it', () => {
     const { old, live, run } = start()
     const [cards, card] = [old.getArray('cards'), new Y.Map([['title', 'Rope']])]

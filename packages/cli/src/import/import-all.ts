@@ -38,7 +38,7 @@ export async function importAll(path: string, flags: ImportFlags, environment: E
   if (report.refused > 0) {
     throw new DamagedDataError(
       `${report.refused} of ${report.total} documents were refused`,
-      'Fix the causes listed above, and run the command again. Use --existing skip to accept ids that are taken.',
+      'Fix the causes listed above, and run the command again. If ids are taken, --existing skip leaves them out.',
     )
   }
 }
