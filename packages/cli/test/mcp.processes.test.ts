@@ -41,18 +41,18 @@ test('an agent edits a record without reverting a concurrent edit', async () => 
   const { url, write } = await startServer()
   const { call } = await connect(url)
   expect((await call('list_documents')).documents).toEqual([{ id, type: 'doc', version: 2 }])
-  const { version: since, text } = await call('read_document', { id })
+  const { version: since, storeId, text } = await call('read_document', { id })
   const card = { path: ['cards', JSON.parse(text).cards[0].$id], of: 'record', type: 'set' }
   await write(id, { ...card, values: { title: 'Pea Soup' } })
   const ops = [
     { ...card, values: { title: 'Soup', done: true } },
     { path: ['status'], of: 'lww', set: 'done' },
   ]
-  await call('edit_document', { id, since, ops })
+  await call('edit_document', { id, since, storeId, ops })
   expect(JSON.parse((await call('read_document', { id })).text).cards).toMatchObject([
     { title: 'Pea Soup', done: true },
   ])
-  await expect(call('edit_document', { id: 'typo', since, ops })).rejects.toThrow('NOT_FOUND')
+  await expect(call('edit_document', { id: 'typo', since, storeId, ops })).rejects.toThrow('NOT_FOUND')
   await expect(call('read_document', { id: '..' })).rejects.toThrow('not a document id')
 })
 
@@ -66,7 +66,11 @@ test('in suggest mode, an agent proposes all of its changes or none, and cannot 
   const edits = [edit, { find: 'train', replace: 'bus' }]
   await expect(call('suggest_edits', { ...body, edits })).rejects.toThrow('not in the text')
   await call('suggest_edits', { ...body, edits: [edit] })
-  expect(await call('read_text', body)).toEqual({ version: 3, text: 'The boat leafs at noon.\n' })
+  expect(await call('read_text', body)).toEqual({
+    version: 3,
+    storeId: expect.any(String),
+    text: 'The boat leafs at noon.\n',
+  })
   expect((await call('read_document', { id })).text).toContain('Proofreader')
 })
 
@@ -75,12 +79,12 @@ test('the pages of a long text belong to one version, and do not split character
   const { url, write, stop } = await startServer(markdown)
   const { call, tools } = await connect(url, ['--mode', 'read'])
   expect(await tools()).toEqual(['list_documents', 'read_document', 'read_text'])
-  const { text, version, nextOffset: offset } = await call('read_text', { id, path: ['body'] })
+  const { text, version, storeId, nextOffset: offset } = await call('read_text', { id, path: ['body'] })
   expect(text).toBe(markdown.slice(0, 39_999))
   await write(id, { path: ['body'], of: 'richtext', type: 'set', markdown: 'Other' })
   const next = { id, path: ['body'], offset }
   await expect(call('read_text', next)).rejects.toThrow('requires the `version`')
-  expect(await call('read_text', { ...next, version })).toEqual({ version, text: markdown.slice(offset) })
+  expect(await call('read_text', { ...next, version })).toEqual({ version, storeId, text: markdown.slice(offset) })
   await stop()
   await expect(call('list_documents')).rejects.toThrow('did not respond')
 })
@@ -106,12 +110,13 @@ test('the command exits when its input ends, and refuses two credentials', async
 test('an edit is refused if the server was restored after the agent read the document', async () => {
   const { url, stop, store } = await startServer()
   const { call } = await connect(url)
-  const { version: since } = await call('read_text', { id, path: ['body'] })
+  const { version: since, storeId } = await call('read_text', { id, path: ['body'] })
   await stop()
   await joinery(['mark-restored', ...store])
   await serve([...store, '--addr', new URL(url).host])
-  const edit = () => call('edit_document', { id, since, ops: [{ path: ['status'], of: 'lww', set: 'done' }] })
-  await expect(edit()).rejects.toThrow(/STORE/)
-  await call('read_document', { id })
-  expect(await edit()).toMatchObject({ stored: true })
+  const edit = (storeId: string) =>
+    call('edit_document', { id, since, storeId, ops: [{ path: ['status'], of: 'lww', set: 'done' }] })
+  await expect(edit(storeId)).rejects.toThrow('STORE_MISMATCH')
+  const again = await call('read_document', { id })
+  expect(await edit(again.storeId)).toMatchObject({ stored: true })
 })

@@ -64,7 +64,10 @@ export class Report {
     }
     if (json) return void printLine(stdout, { ...this.#counts, dryRun, schemas })
     for (const { example, code } of schemas) {
-      printLine(stdout, `\nSchema for ${schemas.length > 1 ? `documents such as ${JSON.stringify(example)}` : 'all documents'}:\n${code}\n`)
+      printLine(
+        stdout,
+        `\nSchema for ${schemas.length > 1 ? `documents such as ${JSON.stringify(example)}` : 'all documents'}:\n${code}\n`,
+      )
     }
     const counts = Object.entries(this.#counts).flatMap(([status, count]) => (count > 0 ? `${count} ${status}` : []))
     printLine(stdout, 'History, authors, undo steps and stored positions are not imported.')

@@ -4,7 +4,6 @@ import { McpServer } from '@modelcontextprotocol/server'
 import { serveStdio } from '@modelcontextprotocol/server/stdio'
 import { type AccessOptions, serverApi } from '../access.ts'
 import type { Environment } from '../environment.ts'
-import { withStoreIds } from './store-ids.ts'
 import { addTools, type ToolOptions } from './tools.ts'
 
 const instructions = `These are live documents that people edit at the same time. Read a document before you change it.
@@ -16,7 +15,7 @@ export async function serveMcp(
   { version, stderr }: Environment,
 ): Promise<void> {
   const unreachable = 'the sync server did not respond; if this was a write, read the document before you repeat it'
-  const api = withStoreIds(serverApi(options, Buffer.from(options.node).toString('latin1'), unreachable))
+  const api = serverApi(options, Buffer.from(options.node).toString('latin1'), unreachable)
   const create = (): McpServer => {
     const server = new McpServer({ name: 'joinery', version }, { instructions })
     addTools(server, api, options)

@@ -16,6 +16,7 @@ interface Versioned<Value = unknown> {
   readonly id: string
   readonly type: string
   readonly version: number
+  readonly storeId: string
   readonly value: Value
 }
 
@@ -57,8 +58,8 @@ Rich text appears in its stored form, an object with "text" and usually "formats
   const inputSchema = z.strictObject({ id, ...paging }).refine(isPinned, UNPINNED)
   const read = async (input: z.output<typeof inputSchema>) => {
     const query = { recordIds: 'true', version: input.version?.toString() }
-    const { type, version, value } = await api.get<Versioned>(routeOf(input.id), query)
-    return pageResult({ type, version }, JSON.stringify(value), input.offset)
+    const { type, version, storeId, value } = await api.get<Versioned>(routeOf(input.id), query)
+    return pageResult({ type, version, storeId }, JSON.stringify(value), input.offset)
   }
   server.registerTool('read_document', { description, inputSchema, annotations: readOnly }, read)
 }
@@ -69,8 +70,8 @@ A field that does not exist is empty.`
   const inputSchema = z.strictObject({ id, path, ...paging }).refine(isPinned, UNPINNED)
   const read = async (input: z.output<typeof inputSchema>) => {
     const query = { path: JSON.stringify(input.path), version: input.version?.toString() }
-    const { version, value } = await api.get<Versioned<string>>(`${routeOf(input.id)}/richtext`, query)
-    return pageResult({ version }, value, input.offset)
+    const { version, storeId, value } = await api.get<Versioned<string>>(`${routeOf(input.id)}/richtext`, query)
+    return pageResult({ version, storeId }, value, input.offset)
   }
   server.registerTool('read_text', { description, inputSchema, annotations: readOnly }, read)
 }
@@ -108,6 +109,7 @@ function addEditDocument(server: McpServer, api: HostApi): void {
     id,
     type: z.string().default('doc').describe('The type of the document'),
     since: z.int().min(1).describe('The version that you read. Read again after each edit: never reuse it'),
+    storeId: z.string().min(1).describe('From the same read. STORE_MISMATCH means a backup was restored: start over'),
     ops: z.array(z.looseObject({})).min(1),
   })
   const annotations = { destructiveHint: true, openWorldHint: false }
