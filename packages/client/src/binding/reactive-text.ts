@@ -3,6 +3,7 @@ import type { FieldSpecs, Fields } from '@joinery/core'
 import { type BoundText, bindText, type TextOptions } from '../browser/text-binding.ts'
 import type { TextElement } from '../browser/text-field.ts'
 import type { OpenDoc } from '../document/types.ts'
+import { keepFocus } from './keep-focus.ts'
 import { docState } from './reactive.ts'
 import type { Getter, Reactivity } from './reactivity.ts'
 
@@ -16,16 +17,20 @@ export function reactiveText<S extends FieldSpecs>(
   const doc = reactivity.derived(source)
   // Rebind only when `select` returns a different object, since rebinding interrupts an IME composition.
   const text = docState(reactivity, doc, ({ isReady, root }) => (isReady ? select(root) : undefined))
+  // Deferred, because a field can lose the focus during rendering, when Svelte forbids changes of state.
+  const onSelect: TextOptions['onSelect'] = (selection) => queueMicrotask(() => options?.onSelect?.(selection))
   return (element) => {
     let bound = text()
     if (bound === undefined) return blockInput(element)
-    const unbind = bindText(element, doc(), () => bound, options)
+    const unbind = bindText(element, doc(), () => bound, { onSelect })
+    const releaseFocus = keepFocus(element)
     let isReplaced = false
     const unsubscribe = doc().subscribe(() => {
       isReplaced = text() !== bound
     })
     return () => {
       unsubscribe()
+      releaseFocus()
       // Unbinding commits any IME composition, which could restore a deleted text field. Clear `bound` first.
       if (isReplaced) bound = undefined
       unbind()

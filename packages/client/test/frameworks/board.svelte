@@ -9,7 +9,10 @@ const name = useValue(doc, (root) => {
   return nameAt(root, view.index)
 })
 const cards = useValue(doc, cardsOf)
-const field = useText(doc, (root) => nameAt(root, view.index))
+const caret = $state({ selection: undefined })
+const field = useText(doc, (root) => nameAt(root, view.index), {
+  onSelect: (selection) => Object.assign(caret, { selection }),
+})
 const [status, clientStatus, undo] = [useStatus(doc), useStatus(), useUndo(doc)]
 const others = usePresence(doc, () => view.me)
 const found = useCollection('', () => ({ schema, fields: ['label'], where: view.where }))

@@ -113,6 +113,19 @@ describe.each([
     expect(await page.isDisabled('button')).toBe(true)
   })
 
+  test('a field that is moved keeps the focus and the caret, unless the user has left it', async () => {
+    const move = () => page.$eval('form', (form) => void form.parentNode?.insertBefore(form, form.nextSibling))
+    await page.press('input', 'Home')
+    await page.press('input', 'ArrowRight')
+    await move()
+    await move()
+    await page.keyboard.type('!')
+    await shows('name', 'a!0')
+    await page.locator('input').blur()
+    await move()
+    expect(await page.evaluate(() => document.activeElement?.tagName)).toBe('BODY')
+  })
+
   test('a form reset keeps the text and the caret', async () => {
     await page.press('input', 'Home')
     await page.press('input', 'ArrowRight')
