@@ -120,3 +120,22 @@ test('an edit is refused if the server was restored after the agent read the doc
   const again = await call('read_document', { id })
   expect(await edit(again.storeId)).toMatchObject({ stored: true })
 })
+
+test('an agent edits lists of JSON objects, and cannot write rich text as a record', async () => {
+  const { url, write } = await startServer()
+  const values = { todos: [{ title: 'Rope' }, { title: 'Tent' }] }
+  await write(id, { path: ['trip'], of: 'record', type: 'set', values, types: { todos: ['rga', 'json'] } })
+  const { call } = await connect(url)
+  const { version: since, storeId } = await call('read_document', { id })
+  const edit = (...ops: object[]) => call('edit_document', { id, since, storeId, ops })
+  const path = ['trip', 'todos']
+  const asRecord = { path: ['body'], of: 'record', type: 'set', values: { markdown: 'Stay' } }
+  await expect(edit(asRecord)).rejects.toThrow('looks like rich text')
+  await edit(
+    { path: [...path, 1], of: 'ormap', type: 'merge', value: { done: true } },
+    { path, of: 'rga', type: 'create', values: { title: 'Map' } },
+    { path, of: 'rga', type: 'delete', index: 0 },
+  )
+  const { trip } = JSON.parse((await call('read_document', { id })).text)
+  expect(trip.todos).toEqual([{ title: 'Tent', done: true }, { title: 'Map' }])
+})

@@ -95,6 +95,9 @@ const EDIT_DESCRIPTION = `Applies operations to a document, all or none, and mer
 - Append a record to a list: {"path":["cards"],"of":"rga","type":"create","values":{"title":"Soup"}}
 - Move it: {"path":["cards"],"of":"rga","type":"move","id":ID,"before":OTHER_ID}
 - Delete it: {"path":["cards"],"of":"rga","type":"delete","ids":[ID]}
+- Edit a JSON object, which has no $id, by its index or key: {"path":["todos",0],"of":"ormap","type":"merge","value":{}}
+- Delete a list element without $id: {"path":["todos"],"of":"rga","type":"delete","index":0}
+- Replace a rich text: {"path":["body"],"of":"richtext","type":"set","markdown":"..."}
 - Remove a key from a map: {"path":["people"],"of":"ormap","type":"remove","key":KEY}
 - Set a top-level register: {"path":["status"],"of":"lww","set":"done"}
 - Edit a top-level plain text: {"path":["title"],"of":"text","type":"insert","index":0,"text":"New "}, or "type":"delete"

@@ -1,5 +1,6 @@
 /** Operations that create and move the records of a list. */
-import type { JsonValue, Rga } from '@joinery/core'
+import { type JsonValue, OrMap, type Rga } from '@joinery/core'
+import { childOf } from '@joinery/core/internal'
 import type { IdList, Operation } from '@joinery/sync'
 import { array, count, fieldsIn, idsOf, onlyMembers, text } from '@joinery/sync/internal'
 import { refuse, type WriteContext } from './context.ts'
@@ -15,9 +16,12 @@ export function applyToList(list: Rga, op: Operation, context: WriteContext): Op
 
 function create(list: Rga, op: Operation, context: WriteContext): Operation {
   onlyMembers(op, 'values', 'types', 'index', 'after', 'before')
-  const { inner: shape } = Shape.of(list, context, ['rga', fieldsIn(op.types ?? {})])
+  // In a list of JSON objects, the application could not read a record.
+  const { inner: siblings } = Shape.of(list, context)
+  const isMap = list.length > 0 && childOf(list, 0) instanceof OrMap && siblings.elementType === 'ormap'
+  const shape = isMap ? siblings : Shape.of(list, context, ['rga', fieldsIn(op.types ?? {})]).inner
   const { index, placed, effective } = placeIn(list, op, context)
-  insertElement(list, index, { type: 'record', value: fieldsIn(op.values ?? {}), shape }, context)
+  insertElement(list, index, { type: isMap ? 'ormap' : 'record', value: fieldsIn(op.values ?? {}), shape }, context)
   const id = list.idAt(index)
   placed([id])
   return { ...effective, id }

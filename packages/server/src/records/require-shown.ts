@@ -4,6 +4,7 @@
  */
 import { type Container, OrMap, Struct, Tree } from '@joinery/core'
 import { childOf, isUnwritten, placeOf, tagOf } from '@joinery/core/internal'
+import { mayBeRichText } from '../rich-text/stored.ts'
 import { refuse } from './context.ts'
 import { contentOf } from './places.ts'
 import { type ContentType, typeOf } from './types.ts'
@@ -23,7 +24,8 @@ export function requireShown(target: Container, type: ContentType, makesRecords 
   // Allow type changes that involve no records, because existing clients rely on them.
   const isChange = placeOf(parent).parent === undefined || tagOf(shown) < tagOf(target)
   if (isChange && !(target instanceof Struct) && !makesRecords && !holdsRecords(shown)) return
-  refuse('OP_INVALID', `the field "${step}" has the type "${typeOf(shown)}", not "${type}"`)
+  const found = mayBeRichText(shown) ? '"richtext" or "record"' : `"${typeOf(shown)}"`
+  refuse('OP_INVALID', `the field "${step}" has the type ${found}, not "${type}"`)
 }
 
 /** Whether a field is or contains a record. Tree nodes do not count, as trees can be used without a schema. */
