@@ -6,6 +6,8 @@ import { normalize } from './rich/value.ts'
 import type { MapValue, Value } from './value.ts'
 import { SPECS } from './write.ts'
 
+const RICH_TEXT = richText()
+
 /** Throws `IMPORT_DIFFERS`, with the path of the first difference. */
 export function verify(doc: Pick<Doc, 'field'>, { entries }: MapValue): void {
   for (const [name, value] of entries) {
@@ -25,8 +27,8 @@ function read(found: Found, like: Value | undefined): JsonValue {
     return Array.from({ length: found.length }, (_, i) => read(below(found, i), like.items[i]))
   }
   if (like?.kind !== 'richText') return jsonOf(found) ?? null
-  const rich = richText().handle(found as Container)
-  return { type: 'doc', content: normalize(rich.toJSON().content) }
+  const json = RICH_TEXT.handle(found as Container).toJSON()
+  return isSameJson(json, like.json) ? like.json : { type: 'doc', content: normalize(json.content) }
 }
 
 function firstDifference(a: unknown, b: unknown): Path {

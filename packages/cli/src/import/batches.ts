@@ -27,7 +27,7 @@ export async function* readBatches(inputs: AsyncIterable<Input>, only?: string):
     yield batch.splice(0)
     bytes = 0
   }
-  yield batch
+  if (batch.length > 0) yield batch
 }
 
 function readOne({ id, read }: Input): Read {

@@ -13,8 +13,11 @@ import { findInputs } from './inputs.ts'
 import { Report } from './report.ts'
 import { openStates } from './states.ts'
 
-/** Documents are imported in batches, whose writes share flushes. One is converted while the other is stored. */
-const BATCHES_IN_PROGRESS = 2
+/**
+ * Documents are imported in batches, whose writes share flushes. One batch is converted while others are stored. Each
+ * has its own connection, because a server opens 200 documents per second on one, and each document is opened twice.
+ */
+const BATCHES_IN_PROGRESS = 3
 
 export async function importAll(path: string, flags: ImportFlags, environment: Environment): Promise<void> {
   const { tenant, dryRun: isDryRun = false } = flags
@@ -24,12 +27,10 @@ export async function importAll(path: string, flags: ImportFlags, environment: E
   const open = await loadLibrary(flags.from)
   const report = new Report(flags, roots, environment)
   const states = tenant ? await openStates(flags.state, isDryRun) : undefined
-  const destination = tenant ? new Destination(flags.url, tenant, environment) : undefined
   try {
-    const context = { open, roots, destination, states, isDryRun, skipsExisting: flags.existing === 'skip' }
+    const context = { open, roots, states, isDryRun, skipsExisting: flags.existing === 'skip' }
     await importInputs(path, flags, context, report, environment)
   } finally {
-    destination?.close()
     await states?.close()
   }
   if (report.total === 0)
@@ -45,20 +46,26 @@ export async function importAll(path: string, flags: ImportFlags, environment: E
 
 async function importInputs(
   path: string,
-  { from, id }: ImportFlags,
-  context: ImportContext,
+  { from, id, url, tenant }: ImportFlags,
+  context: Omit<ImportContext, 'destination'>,
   report: Report,
   environment: Environment,
 ): Promise<void> {
   const batches = readBatches(findInputs(path, from), id)
   const shown = progress(environment)
-  const importOne = async (input: ReadInput): Promise<void> =>
-    report.add(input.id, await importDocument(input, context), shown.end)
-  // A worker that fails closes the generator, which stops the other.
+  // A worker that fails closes the generator, which stops the others.
   const work = async (): Promise<void> => {
-    for await (const batch of batches) {
-      if (report.total > 0) shown.update('importing', report.total)
-      await settleAll(batch.map(importOne))
+    let destination: Destination | undefined
+    const importOne = async (input: ReadInput): Promise<void> =>
+      report.add(input.id, await importDocument(input, { ...context, destination }), shown.end)
+    try {
+      for await (const batch of batches) {
+        if (tenant) destination ??= new Destination(url, tenant, environment)
+        if (report.total > 0) shown.update('importing', report.total)
+        await settleAll(batch.map(importOne))
+      }
+    } finally {
+      destination?.close()
     }
   }
   await settleAll(Array.from({ length: BATCHES_IN_PROGRESS }, work)).finally(shown.end)

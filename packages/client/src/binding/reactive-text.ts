@@ -1,9 +1,9 @@
 /** Text fields for the Vue and Svelte bindings. */
 import type { FieldSpecs, Fields } from '@joinery/core'
+import { keepFocus } from '../browser/keep-focus.ts'
 import { type BoundText, bindText, type TextOptions } from '../browser/text-binding.ts'
 import type { TextElement } from '../browser/text-field.ts'
 import type { OpenDoc } from '../document/types.ts'
-import { keepFocus } from './keep-focus.ts'
 import { docState } from './reactive.ts'
 import type { Getter, Reactivity } from './reactivity.ts'
 

@@ -1,4 +1,4 @@
-import { listen } from '../browser/listen.ts'
+import { listen } from './listen.ts'
 
 /**
  * Refocuses an element after it was moved in the DOM, as when a peer reorders the rows of a list. React does this
