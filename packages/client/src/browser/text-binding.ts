@@ -121,6 +121,8 @@ export function bindText<S extends FieldSpecs>(
       if (!step) return
       // Use the document's undo history: the field's native one does not know about remote edits.
       event.preventDefault()
+      // Chromium has one history per page, so the event can come from keys pressed in another field.
+      if (element.ownerDocument.querySelector(':read-write:focus') && !element.matches(':focus')) return
       doc.undo[step === 'Undo' ? 'undo' : 'redo']()
     }),
     listen(element, 'blur', () => onSelect?.(undefined)),

@@ -126,6 +126,16 @@ describe.each([
     expect(await page.evaluate(() => document.activeElement?.tagName)).toBe('BODY')
   })
 
+  test('undo keys in an unbound field leave the document alone', async () => {
+    await page.press('input', 'End')
+    await page.keyboard.type('!')
+    await page.evaluate(() => document.body.appendChild(document.createElement('textarea')).focus())
+    for (const key of ['q', 'Control+z', 'Control+z']) await page.keyboard.press(key)
+    expect(await page.inputValue('input')).toBe('a0!')
+    await page.press('input', 'Control+z')
+    await fieldIs('a0')
+  })
+
   test('a form reset keeps the text and the caret', async () => {
     await page.press('input', 'Home')
     await page.press('input', 'ArrowRight')
