@@ -139,3 +139,25 @@ test('an agent edits lists of JSON objects, and cannot write rich text as a reco
   const { trip } = JSON.parse((await call('read_document', { id })).text)
   expect(trip.todos).toEqual([{ title: 'Tent', done: true }, { title: 'Map' }])
 })
+
+test('an operation of the wrong type cannot hide a value, even with an outdated version', async () => {
+  const { url, write } = await startServer()
+  const paths = [['tags'], ['meta', 'tags']]
+  await write(id, ...paths.map((path) => ({ path, of: 'lww', set: ['a'] })))
+  const { call } = await connect(url)
+  const { version: since, storeId } = await call('read_document', { id })
+  const edit = (op: object) => call('edit_document', { id, since, storeId, ops: [op] })
+  const wrong = [
+    { of: 'rga', type: 'insert', index: 0, values: ['b'] },
+    { of: 'text', type: 'insert', index: 0, text: 'b' },
+    { of: 'ormap', type: 'merge', value: { b: 1 } },
+  ]
+  for (const path of paths) {
+    for (const op of wrong) await expect(edit({ path, ...op })).rejects.toThrow('has the type "lww"')
+    await edit({ path, of: 'lww', set: ['a', 'b'] })
+  }
+  await edit({ path: ['body'], of: 'richtext', type: 'set', markdown: 'Stay' })
+  await edit({ path: ['meta'], of: 'ormap', type: 'patch', patch: [{ op: 'add', path: '/size', value: 1 }] })
+  const { tags, meta } = JSON.parse((await call('read_document', { id })).text)
+  expect([tags, meta]).toEqual([['a', 'b'], { tags: ['a', 'b'], size: 1 }])
+})

@@ -102,7 +102,8 @@ const EDIT_DESCRIPTION = `Applies operations to a document, all or none, and mer
 - Set a top-level register: {"path":["status"],"of":"lww","set":"done"}
 - Edit a top-level plain text: {"path":["title"],"of":"text","type":"insert","index":0,"text":"New "}, or "type":"delete"
   with "index" and "count"
-A register and a plain text both read as a string, and the wrong "of" creates a second field that can hide the first.
+Each operation sees the indices that the ones before it left. Text indices count UTF-16 code units.
+A wrong "of" is refused with the right one. Any string, array or object can be an "lww", which is only set whole.
 Record fields take their types from other records. If none has the field, it becomes a plain value, unless you add
 "types", such as {"title":"text","notes":"richtext"}. The application ignores a field of the wrong type, so ask the user
 instead of guessing a type. The value of a rich text field is {"markdown":"..."}; prefer suggest_edits to change one.`
@@ -116,7 +117,8 @@ function addEditDocument(server: McpServer, api: HostApi): void {
     ops: z.array(z.looseObject({})).min(1),
   })
   const annotations = { destructiveHint: true, openWorldHint: false }
-  const edit = ({ id, ...body }: z.output<typeof inputSchema>) => write(api, id, body)
+  const edit = ({ id, ops, ...body }: z.output<typeof inputSchema>) =>
+    write(api, id, { ...body, ops: ops.map((op) => ('path' in op ? { ...op, strict: true } : op)) })
   server.registerTool('edit_document', { description: EDIT_DESCRIPTION, inputSchema, annotations }, edit)
 }
 

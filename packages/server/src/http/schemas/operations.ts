@@ -328,15 +328,19 @@ const of = z.union([
 
 /** An operation on the value at `path`. Map keys are addressed through the path, not with `update`. */
 export const pathOperation: z.ZodType<Operation> = z
-  .looseObject({ path, of })
+  .looseObject({
+    path,
+    of,
+    strict: z.boolean().optional().openapi({ description: 'Refuse if a value of another type is at the path.' }),
+  })
   .superRefine((op, context) => {
-    const { path: _path, of: types, ...rest } = op
+    const { path: _path, strict: _strict, of: types, ...rest } = op
     const type = Array.isArray(types) ? types.at(-1) : types
     if (rest.type === 'update') context.addIssue('must use "path" instead of "update" to address a nested value')
     else if (type !== undefined) forwardIssues(context, contentOperations[type as ContentType].safeParse(rest), [])
   })
   .openapi('PathOperation', {
     description:
-      'An operation on the value at `path`, with two additional members. `path` is the field, followed by keys, indices or element ids. `of` is the type at the path, or the types of all its steps (omitted types default to the existing type, then to the type in other records, then to `ormap`). The type `record` supports SetFieldsOperation, and `richtext` supports SetRichTextOperation and SuggestOperation.',
+      'An operation on the value at `path`, with additional members. `path` is the field, followed by keys, indices or element ids. `of` is the type at the path, or the types of all its steps (omitted types default to the existing type, then to the type in other records, then to `ormap`). The type `record` supports SetFieldsOperation, and `richtext` supports SetRichTextOperation and SuggestOperation.',
     example: { path: ['tags'], of: 'orset', type: 'add', elem: 'home' },
   }) as unknown as z.ZodType<Operation>
