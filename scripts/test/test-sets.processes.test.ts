@@ -36,8 +36,8 @@ test('every test file belongs to exactly one of the two sets', async () => {
   expect(release).toContain('scripts/test/install.processes.test.ts')
 })
 
-test('continuous integration runs both sets, then the static checks', () => {
-  expect(read('.ci/run').match(/^make .*/gm)).toEqual(['make test', 'make test-release', 'make check'])
+test('continuous integration runs both sets, then the static checks and the site', () => {
+  expect(read('.ci/run').match(/^make .*/gm)).toEqual(['make test', 'make test-release', 'make check', 'make docs'])
   expect(read('Makefile')).toMatch(/^test:.*\n\tnpm test$/m)
   expect(read('Makefile')).toMatch(/^test-release:.*\n\tnpm run test:release$/m)
 })

@@ -156,6 +156,13 @@ test('an operation of the wrong type cannot hide a value, even with an outdated 
     for (const op of wrong) await expect(edit({ path, ...op })).rejects.toThrow('has the type "lww"')
     await edit({ path, of: 'lww', set: ['a', 'b'] })
   }
+  const record = { of: 'record', type: 'set', values: { title: 'Tea' } }
+  const create = { path: ['notes'], of: 'rga', type: 'create' }
+  for (const op of [create, { ...record, path: ['meta', 'new'] }]) await expect(edit(op)).rejects.toThrow('no record')
+  await expect(edit({ ...record, path: ['cards', 0], types: { title: 'lww' } })).rejects.toThrow('has the type "text"')
+  await edit({ ...record, path: ['cards', 0], types: { title: 'text' } })
+  await edit({ ...create, types: {} })
+  await edit({ ...create, path: ['cards'] })
   await edit({ path: ['body'], of: 'richtext', type: 'set', markdown: 'Stay' })
   await edit({ path: ['meta'], of: 'ormap', type: 'patch', patch: [{ op: 'add', path: '/size', value: 1 }] })
   const { tags, meta } = JSON.parse((await call('read_document', { id })).text)

@@ -96,6 +96,7 @@ const EDIT_DESCRIPTION = `Applies operations to a document, all or none, and mer
 - Move it: {"path":["cards"],"of":"rga","type":"move","id":ID,"before":OTHER_ID}
 - Delete it: {"path":["cards"],"of":"rga","type":"delete","ids":[ID]}
 - Edit a JSON object, which has no $id, by its index or key: {"path":["todos",0],"of":"ormap","type":"merge","value":{}}
+- Insert plain values: {"path":["tags"],"of":"rga","type":"insert","index":0,"values":["sea"]}
 - Delete a list element without $id: {"path":["todos"],"of":"rga","type":"delete","index":0}
 - Replace a rich text: {"path":["body"],"of":"richtext","type":"set","markdown":"..."}
 - Remove a key from a map: {"path":["people"],"of":"ormap","type":"remove","key":KEY}

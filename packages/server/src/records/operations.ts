@@ -23,8 +23,9 @@ import { applyToMap } from './map-operations.ts'
 import { mergeRecord, patchRecord, patchRichText } from './patch.ts'
 import { recordIdOf } from './record-ids.ts'
 import { removedBy } from './removed-by.ts'
-import { requireFieldOfNode, requireSameType, requireShown } from './require-shown.ts'
+import { requireFieldOfNode, requireShown } from './require-shown.ts'
 import { Shape } from './shape.ts'
+import { checkStrict } from './strict.ts'
 import { type ContentType, contentType, specFor, storedType, typeOf } from './types.ts'
 import { clear, write, writeRecord } from './write.ts'
 import { writeText } from './write-text.ts'
@@ -63,8 +64,9 @@ export function applyTo(doc: Doc, type: DocumentType, op: Operation, context: Wr
     if (type === 'doc') {
       const target = openPath(doc, op, context, pathTypes(context))
       const { strict, ...rest } = op
-      if (strict === true) requireSameType(target)
-      return apply(target, contentType(Array.isArray(op.of) ? op.of.at(-1) : op.of), rest, context)
+      const named = contentType(Array.isArray(op.of) ? op.of.at(-1) : op.of)
+      if (strict === true) checkStrict(target, named, op, context)
+      return apply(target, named, rest, context)
     }
     if (op.path !== undefined) refuse('OP_INVALID', '"path" is only valid for documents of type "doc"')
     return apply(rootOf(doc, type), type, op, context)

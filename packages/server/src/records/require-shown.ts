@@ -27,17 +27,7 @@ export function requireShown(target: Container, type: ContentType, makesRecords 
   refuseType(shown, step, type)
 }
 
-/** For `strict` operations: throws `OP_INVALID` if a value of any other type is at the target's path, or above it. */
-export function requireSameType(target: Container): void {
-  const { parent, step } = placeOf(target)
-  if (parent === undefined) return
-  requireSameType(parent)
-  const mayDiffer = parent instanceof OrMap || (parent instanceof Struct && isUnwritten(target))
-  const shown = mayDiffer ? childOf(parent, step) : undefined
-  if (shown !== undefined && tagOf(shown) !== tagOf(target)) refuseType(shown, step, typeOf(target))
-}
-
-function refuseType(shown: Container, step: unknown, type: ContentType): never {
+export function refuseType(shown: Container, step: unknown, type: ContentType): never {
   const found = mayBeRichText(shown) ? '"richtext" or "record"' : `"${typeOf(shown)}"`
   refuse('OP_INVALID', `the field "${step}" has the type ${found}, not "${type}"`)
 }

@@ -1,0 +1,41 @@
+/** The checks of an operation with `strict`, for callers that do not know the application's schema. */
+import { type Container, OrMap, Rga, Struct } from '@joinery/core'
+import { childOf, isObject, isUnwritten, placeOf, tagOf } from '@joinery/core/internal'
+import type { Operation } from '@joinery/sync'
+import { refuse, type WriteContext } from './context.ts'
+import { refuseType } from './require-shown.ts'
+import { Shape } from './shape.ts'
+import { type ContentType, specFor, typeOf } from './types.ts'
+
+/** Throws `OP_INVALID` if the operation would hide a value, or create a record where the schema may have none. */
+export function checkStrict(target: Container, type: ContentType, op: Operation, context: WriteContext): void {
+  requireSameType(target, type)
+  if (op.types === undefined && createsFirstRecord(target, type, op, context)) {
+    refuse('OP_INVALID', 'no record exists here: give "types" if the schema has a struct, or else write plain JSON')
+  }
+  if (!(target instanceof Struct && isObject(op.types))) return
+  const shape = Shape.of(target, context, op.types)
+  for (const name of Object.keys(op.types)) {
+    const { fieldType } = shape.field(name)
+    requireSameType(target.field(name, specFor(fieldType)), fieldType)
+  }
+}
+
+function requireSameType(target: Container, type: ContentType): void {
+  const { parent, step } = placeOf(target)
+  if (parent === undefined) return
+  requireSameType(parent, typeOf(parent))
+  const mayDiffer = parent instanceof OrMap || (parent instanceof Struct && isUnwritten(target))
+  const shown = mayDiffer ? childOf(parent, step) : undefined
+  if (shown !== undefined && tagOf(shown) !== tagOf(target)) refuseType(shown, step, type)
+}
+
+function createsFirstRecord(target: Container, type: ContentType, op: Operation, context: WriteContext): boolean {
+  const elementsOf = (collection: Container) => Shape.of(collection, context).inner.elementType
+  if (target instanceof Rga && op.type === 'create') {
+    const elements = elementsOf(target)
+    return elements !== 'record' && (elements !== 'ormap' || target.length === 0)
+  }
+  const { parent, step } = placeOf(target)
+  return type === 'record' && parent instanceof OrMap && !parent.has(`${step}`) && elementsOf(parent) !== 'record'
+}
