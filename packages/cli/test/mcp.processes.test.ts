@@ -168,3 +168,22 @@ test('an operation of the wrong type cannot hide a value, even with an outdated 
   const { tags, meta } = JSON.parse((await call('read_document', { id })).text)
   expect([tags, meta]).toEqual([['a', 'b'], { tags: ['a', 'b'], size: 1 }])
 })
+
+test('new values get the types of their siblings', async () => {
+  const { url, write } = await startServer()
+  const insert = { of: 'text', type: 'insert', index: 0, text: '!' }
+  const card = { path: ['cards'], of: 'rga', type: 'create' }
+  await write(id, { path: ['plain', 'a'], of: 'lww', set: 1 }, { ...insert, path: ['texts', 'a'] }, card)
+  const { call } = await connect(url)
+  const { version: since, storeId } = await call('read_document', { id })
+  const edit = (op: object, from = since) => call('edit_document', { id, since: from, storeId, ops: [op] })
+  await expect(edit({ path: ['cards', 1, 'title'], of: 'lww', set: 'Tea' })).rejects.toThrow('have the type "text"')
+  await expect(edit({ ...card, type: 'insert', index: 0, values: ['Tea'] })).rejects.toThrow('holds records')
+  for (const key of ['b', 'c']) {
+    await edit({ path: ['plain'], of: 'ormap', type: 'merge', value: { [key]: [1] } })
+    await edit({ path: ['texts'], of: 'ormap', type: 'merge', value: { [key]: 'x' } })
+    const { version } = await call('read_document', { id })
+    await expect(edit({ ...insert, path: ['plain', key] }, version)).rejects.toThrow('has the type "lww"')
+    await expect(edit({ path: ['texts', key], of: 'lww', set: 1 }, version)).rejects.toThrow('has the type "text"')
+  }
+})

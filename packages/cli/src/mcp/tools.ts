@@ -104,7 +104,7 @@ const EDIT_DESCRIPTION = `Applies operations to a document, all or none, and mer
 - Edit a top-level plain text: {"path":["title"],"of":"text","type":"insert","index":0,"text":"New "}, or "type":"delete"
   with "index" and "count"
 Each operation sees the indices that the ones before it left. Text indices count UTF-16 code units.
-A wrong "of" is refused with the right one. Any string, array or object can be an "lww", which is only set whole.
+An "of" that contradicts stored data is refused. Any string, array or object can be an "lww", which is only set whole.
 Record fields take their types from other records. If none has the field, it becomes a plain value, unless you add
 "types", such as {"title":"text","notes":"richtext"}. The application ignores a field of the wrong type, so ask the user
 instead of guessing a type. The value of a rich text field is {"markdown":"..."}; prefer suggest_edits to change one.`

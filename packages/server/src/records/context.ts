@@ -11,6 +11,8 @@ export interface WriteContext extends OperationContext {
   readonly past: Past | undefined
   /** Whether a scalar under a new map key is stored as a plain value instead of taking the type of its siblings. */
   readonly addsPlain?: boolean
+  /** Set for an operation with `strict`, whose new map values follow the types of their siblings. */
+  readonly isStrict?: boolean
   /** Where each list element came from. Set for a JSON Patch, where equal content does not imply the same element. */
   readonly lineage?: Lineage
 }

@@ -19,6 +19,7 @@ import { type Past, refuse, type WriteContext } from './context.ts'
 import { withEmptyLists } from './empty-lists.ts'
 import { lineageOf, type Trace } from './lineage.ts'
 import { mergePatch, mergeRecord } from './patch.ts'
+import { isContainer } from './places.ts'
 import { presentPointer, tokensOf } from './pointers.ts'
 import { Shape } from './shape.ts'
 import { keepTypes, transfersIn } from './transferred-types.ts'
@@ -32,7 +33,8 @@ export function applyToMap(map: OrMap, op: Operation, context: WriteContext): bo
   if (op.type !== 'set' && op.type !== 'merge' && op.type !== 'patch') return false
   const shape = Shape.of(map, context)
   // Added scalars stay plain, since existing clients read them with `getLww`. Moved or copied values keep their type.
-  const patching = { ...context, addsPlain: op.type !== 'patch' || !array(op, 'patch').some(isTransfer) }
+  const addsPlain = !context.isStrict && (op.type !== 'patch' || !array(op, 'patch').some(isTransfer))
+  const patching = { ...context, addsPlain }
   if (op.type === 'patch') return patch(map, op, shape, patching)
   if (op.type === 'merge') {
     onlyMembers(op, 'value')
@@ -83,8 +85,20 @@ function writeHiddenRegister(map: OrMap, key: string, value: JsonValue, stamp: S
 function merge(map: OrMap, members: Operation, shape: Shape, context: WriteContext): void {
   for (const [key, value] of Object.entries(members)) {
     if (isTypedMember(map, key, value, shape)) mergeKey(map, key, value, shape.inner, context)
-    else applyOperation(map, { type: 'merge', value: { [key]: value } }, context)
+    else if (!(context.isStrict && mergePlain(map, key, value, shape, context))) {
+      applyOperation(map, { type: 'merge', value: { [key]: value } }, context)
+    }
   }
+}
+
+/** Keeps a map of plain values plain, since its schema may have no lists. Returns false if nothing was merged. */
+function mergePlain(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): boolean {
+  const found = below(map, key)
+  if (found instanceof OrMap && isObject(value)) merge(found, value, shape.at(found), context)
+  else if (value === null || typeof value !== 'object' || isContainer(found)) return false
+  else if (shape.storage === 'json' || (shape.inner.elementType ?? 'lww') !== 'lww') return false
+  else writeKey(map, key, { type: 'lww', value: mergePatch(map.getLww(key), value), shape: shape.inner }, context)
+  return true
 }
 
 function mergeKey(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): void {

@@ -65,8 +65,9 @@ export function applyTo(doc: Doc, type: DocumentType, op: Operation, context: Wr
       const target = openPath(doc, op, context, pathTypes(context))
       const { strict, ...rest } = op
       const named = contentType(Array.isArray(op.of) ? op.of.at(-1) : op.of)
-      if (strict === true) checkStrict(target, named, op, context)
-      return apply(target, named, rest, context)
+      if (strict !== true) return apply(target, named, rest, context)
+      checkStrict(target, named, op, context)
+      return apply(target, named, rest, { ...context, isStrict: true })
     }
     if (op.path !== undefined) refuse('OP_INVALID', '"path" is only valid for documents of type "doc"')
     return apply(rootOf(doc, type), type, op, context)

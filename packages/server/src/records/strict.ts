@@ -1,15 +1,17 @@
 /** The checks of an operation with `strict`, for callers that do not know the application's schema. */
 import { type Container, OrMap, Rga, Struct } from '@joinery/core'
-import { childOf, isObject, isUnwritten, placeOf, tagOf } from '@joinery/core/internal'
+import { childOf, isArray, isObject, isUnwritten, placeOf, tagOf } from '@joinery/core/internal'
 import type { Operation } from '@joinery/sync'
 import { refuse, type WriteContext } from './context.ts'
 import { refuseType } from './require-shown.ts'
 import { Shape } from './shape.ts'
-import { type ContentType, specFor, typeOf } from './types.ts'
+import { type ContentType, specFor, storedType, typeOf } from './types.ts'
 
 /** Throws `OP_INVALID` if the operation would hide a value, or create a record where the schema may have none. */
 export function checkStrict(target: Container, type: ContentType, op: Operation, context: WriteContext): void {
   requireSameType(target, type)
+  requireTypeOfSiblings(target, type, context)
+  if (target instanceof Rga && op.type === 'insert') requireElements(target, op, context)
   if (op.types === undefined && createsFirstRecord(target, type, op, context)) {
     refuse('OP_INVALID', 'no record exists here: give "types" if the schema has a struct, or else write plain JSON')
   }
@@ -28,6 +30,23 @@ function requireSameType(target: Container, type: ContentType): void {
   const mayDiffer = parent instanceof OrMap || (parent instanceof Struct && isUnwritten(target))
   const shown = mayDiffer ? childOf(parent, step) : undefined
   if (shown !== undefined && tagOf(shown) !== tagOf(target)) refuseType(shown, step, type)
+}
+
+/** Compares a new field with the same field of other records, and a new map value with the other values. */
+function requireTypeOfSiblings(target: Container, type: ContentType, context: WriteContext): void {
+  const { parent, step } = placeOf(target)
+  if (parent === undefined || childOf(parent, step) !== undefined) return
+  const shape = Shape.of(parent, context)
+  const usual =
+    parent instanceof Struct ? shape.field(`${step}`).fieldType : shape.inner.isTyped && shape.inner.elementType
+  // `lww` is also the fallback for a field of unknown type.
+  if (!usual || usual === 'lww' || storedType(usual) === storedType(typeOf(target))) return
+  refuse('OP_INVALID', `values such as "${step}" have the type "${usual}", not "${type}"`)
+}
+
+function requireElements(list: Rga, { values }: Operation, context: WriteContext): void {
+  if (Shape.of(list, context).inner.elementType !== 'record' || (isArray(values) && values.every(isObject))) return
+  refuse('OP_INVALID', 'expected objects, because the list holds records')
 }
 
 function createsFirstRecord(target: Container, type: ContentType, op: Operation, context: WriteContext): boolean {
