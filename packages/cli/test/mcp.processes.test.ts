@@ -179,6 +179,11 @@ test('new values get the types of their siblings', async () => {
   const edit = (op: object, from = since) => call('edit_document', { id, since: from, storeId, ops: [op] })
   await expect(edit({ path: ['cards', 1, 'title'], of: 'lww', set: 'Tea' })).rejects.toThrow('have the type "text"')
   await expect(edit({ ...card, type: 'insert', index: 0, values: ['Tea'] })).rejects.toThrow('holds records')
+  await expect(edit({ ...insert, path: ['cards', 1, 'done'] })).rejects.toThrow('have the type "lww"')
+  await edit({ ...insert, path: ['cards', 1, 'notes'] })
+  await write(id, { path: ['plain', 'a'], of: 'lww', set: 2 })
+  await edit({ path: ['plain'], of: 'ormap', type: 'merge', value: { a: 1, z: 1 } })
+  expect(JSON.parse((await call('read_document', { id })).text).plain).toEqual({ a: 2, z: 1 })
   for (const key of ['b', 'c']) {
     await edit({ path: ['plain'], of: 'ormap', type: 'merge', value: { [key]: [1] } })
     await edit({ path: ['texts'], of: 'ormap', type: 'merge', value: { [key]: 'x' } })

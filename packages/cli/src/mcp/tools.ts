@@ -90,7 +90,8 @@ To insert, repeat the neighbouring words in both strings. One edit cannot span s
   server.registerTool('suggest_edits', { description, inputSchema, annotations }, suggest)
 }
 
-const EDIT_DESCRIPTION = `Applies operations to a document, all or none, and merges them with concurrent edits. Examples:
+const EDIT_DESCRIPTION = `Applies operations to a document, all or none, and merges them with concurrent edits.
+Send only the values that you change. Examples:
 - Edit a record in a list, map or tree: {"path":["cards",ID],"of":"record","type":"set","values":{"done":true}}
 - Append a record to a list: {"path":["cards"],"of":"rga","type":"create","values":{"title":"Soup"}}
 - Move it: {"path":["cards"],"of":"rga","type":"move","id":ID,"before":OTHER_ID}

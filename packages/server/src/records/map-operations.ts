@@ -6,7 +6,9 @@ import {
   fits,
   isEditedElsewhereAfter,
   isObject,
+  isSameJson,
   type JsonObject,
+  jsonOf,
   keepPresent,
   lastEditTime,
 } from '@joinery/core/internal'
@@ -83,7 +85,10 @@ function writeHiddenRegister(map: OrMap, key: string, value: JsonValue, stamp: S
 }
 
 function merge(map: OrMap, members: Operation, shape: Shape, context: WriteContext): void {
+  const seen = context.isStrict && context.past ? context.past.find(map) : map
   for (const [key, value] of Object.entries(members)) {
+    // Writing a value that the author sent back unchanged would replace concurrent edits.
+    if (context.isStrict && isSameJson(jsonOf(below(seen, key)), value)) continue
     if (isTypedMember(map, key, value, shape)) mergeKey(map, key, value, shape.inner, context)
     else if (!(context.isStrict && mergePlain(map, key, value, shape, context))) {
       applyOperation(map, { type: 'merge', value: { [key]: value } }, context)

@@ -151,6 +151,11 @@ export class Shape {
     return this.declaredType ?? examples.fieldTypes.get(this.#place, origin, infer)
   }
 
+  /** Whether any stored value shows the type. */
+  get hasExamples(): boolean {
+    return this.#sample.length > 0
+  }
+
   get #migratedType(): ContentType | undefined {
     return migratedType(this.#search.origin, fieldNamesOf(this.#place))
   }

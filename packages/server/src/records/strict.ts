@@ -37,10 +37,9 @@ function requireTypeOfSiblings(target: Container, type: ContentType, context: Wr
   const { parent, step } = placeOf(target)
   if (parent === undefined || childOf(parent, step) !== undefined) return
   const shape = Shape.of(parent, context)
-  const usual =
-    parent instanceof Struct ? shape.field(`${step}`).fieldType : shape.inner.isTyped && shape.inner.elementType
-  // `lww` is also the fallback for a field of unknown type.
-  if (!usual || usual === 'lww' || storedType(usual) === storedType(typeOf(target))) return
+  const field = parent instanceof Struct && shape.field(`${step}`)
+  const usual = field ? field.hasExamples && field.fieldType : shape.inner.isTyped && shape.inner.elementType
+  if (!usual || storedType(usual) === storedType(typeOf(target))) return
   refuse('OP_INVALID', `values such as "${step}" have the type "${usual}", not "${type}"`)
 }
 
