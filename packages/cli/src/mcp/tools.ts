@@ -91,7 +91,8 @@ To insert, repeat the neighbouring words in both strings. One edit cannot span s
 }
 
 const EDIT_DESCRIPTION = `Applies operations to a document, all or none, and merges them with concurrent edits.
-Send only the values that you change. Examples:
+Let "path" lead to the innermost record or object that you change: "set" keeps the fields that you omit, but replaces
+each map, list or JSON value that you name as a whole. In "merge", null deletes a key. Examples:
 - Edit a record in a list, map or tree: {"path":["cards",ID],"of":"record","type":"set","values":{"done":true}}
 - Append a record to a list: {"path":["cards"],"of":"rga","type":"create","values":{"title":"Soup"}}
 - Move it: {"path":["cards"],"of":"rga","type":"move","id":ID,"before":OTHER_ID}
@@ -114,7 +115,7 @@ function addEditDocument(server: McpServer, api: HostApi): void {
   const inputSchema = z.strictObject({
     id,
     type: z.string().default('doc').describe('The type of the document'),
-    since: z.int().min(1).describe('The version that you read. Read again after each edit: never reuse it'),
+    since: z.int().min(1).describe('The version of the read that `ops` are based on. Read again after each edit'),
     storeId: z.string().min(1).describe('From the same read. STORE_MISMATCH means a backup was restored: start over'),
     ops: z.array(z.looseObject({})).min(1),
   })
