@@ -95,11 +95,21 @@ function optionalPeers(names) {
   }
 }
 
+/**
+ * Blanks doc comments, which the declarations and source maps also have. Line numbers stay the same for the maps.
+ * @param {string} file
+ */
+function blankDocComments(file) {
+  const blank = (/** @type {string} */ comment) => (/[@#]__/.test(comment) ? comment : comment.replace(/.+/g, ''))
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/^ *\/\*\*(?:(?!\*\/).)*\*\/$/gms, blank))
+}
+
 /** Writes the package from `lib/`. @param {string} folder @returns {string} the folder */
 export function writeWebPackage(folder) {
   const exports = exportsOf(published.filter(isForPages))
   const reached = reachedFrom(Object.values(exports))
   for (const file of [...filesOf(reached), 'LICENSE']) cpSync(join(root, file), join(folder, file))
+  for (const module of reached.modules) blankDocComments(join(folder, module))
   const manifest = {
     name: '@joinery/web',
     description: DESCRIPTION,
