@@ -105,18 +105,10 @@ function applyToStruct(target: Container, type: ContentType, op: Operation, cont
   if (kind !== 'set') refuse('OP_INVALID', `"${kind}" is not a valid operation for type "${type}"`)
   if (type === 'record') {
     onlyMembers(op, 'values', 'types')
-    if (op.types === undefined) requireNotContent(target, member(op, 'values'))
     patchRecord(target, fieldsIn(member(op, 'values')), Shape.of(target, context, fieldsIn(op.types ?? {})), context)
   } else if (isContent(members)) patchRichText(target, members, context)
   else refuse('OP_INVALID', 'expected one of "markdown", "html" or "prosemirror"')
   return op
-}
-
-/** Rich text without formatting looks like a record. A field such as `markdown` in it would make it unreadable. */
-function requireNotContent(target: Struct, values: JsonValue): void {
-  if (!isContent(values) || !mayBeRichText(target) || childOf(target, 'text') === undefined) return
-  const path = JSON.stringify(target.path())
-  refuse('OP_INVALID', `the value at ${path} looks like rich text: use "of": "richtext", or give "types" for a record`)
 }
 
 function applySuggestion(target: Container, op: Operation, { nowMicros }: WriteContext): Operation {

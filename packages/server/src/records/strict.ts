@@ -2,6 +2,8 @@
 import { type Container, OrMap, Rga, Struct } from '@joinery/core'
 import { childOf, isArray, isObject, isUnwritten, placeOf, tagOf } from '@joinery/core/internal'
 import type { Operation } from '@joinery/sync'
+import { isContent } from '../rich-text/content.ts'
+import { mayBeRichText } from '../rich-text/stored.ts'
 import { refuse, type WriteContext } from './context.ts'
 import { refuseType } from './require-shown.ts'
 import { Shape } from './shape.ts'
@@ -12,6 +14,7 @@ export function checkStrict(target: Container, type: ContentType, op: Operation,
   requireSameType(target, type)
   requireTypeOfSiblings(target, type, context)
   if (target instanceof Rga && op.type === 'insert') requireElements(target, op, context)
+  if (op.types === undefined && type === 'record') requireNotContent(target, op)
   if (op.types === undefined && createsFirstRecord(target, type, op, context)) {
     refuse('OP_INVALID', 'no record exists here: give "types" if the schema has a struct, or else write plain JSON')
   }
@@ -41,6 +44,13 @@ function requireTypeOfSiblings(target: Container, type: ContentType, context: Wr
   const usual = field ? field.hasExamples && field.fieldType : shape.inner.isTyped && shape.inner.elementType
   if (!usual || storedType(usual) === storedType(typeOf(target))) return
   refuse('OP_INVALID', `values such as "${step}" have the type "${usual}", not "${type}"`)
+}
+
+/** Rich text without formatting looks like a record. A field such as `markdown` in it would make it unreadable. */
+function requireNotContent(target: Container, { values = null }: Operation): void {
+  if (!isContent(values) || !mayBeRichText(target) || childOf(target, 'text') === undefined) return
+  const path = JSON.stringify(target.path())
+  refuse('OP_INVALID', `the value at ${path} looks like rich text: use "of": "richtext", or give "types" for a record`)
 }
 
 function requireElements(list: Rga, { values }: Operation, context: WriteContext): void {
