@@ -22,6 +22,7 @@ import { joineryHere, serve, temporaryDirectory } from './joinery.ts'
 
 const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'phone' }
 const hash = createHash('sha256').update('signed').digest('hex')
+const PIECE = '"kind":"piece"'
 const paused = async (url: string): Promise<string | undefined> =>
   /^joinery_files_removal_paused (\d)/m.exec(await (await fetch(`${url}/metrics`)).text())?.[1]
 
@@ -120,7 +121,7 @@ test('a backup leaves out the files that are held for a deleted document', async
   const { at, store, server } = await start()
   await fetch(`${server.url}/v1/docs/plan`, { method: 'DELETE', headers })
   expect(await joineryHere(['backup', '--store', store, at('night.jsonl')])).toMatchObject({ code: 0 })
-  expect(readFileSync(at('night.jsonl'), 'utf8')).not.toContain('0-6')
+  expect(readFileSync(at('night.jsonl'), 'utf8')).not.toContain(PIECE)
 })
 
 test('a backup has the files that a restored store serves, although the original deleted them later', async () => {
@@ -135,7 +136,7 @@ test('a backup has the files that a restored store serves, although the original
   const { url } = await serve(['--store', restored])
   expect(await (await fetch(`${url}/v1/docs/plan/files/${hash}`, { headers })).text()).toBe('signed')
   expect(await joineryHere(['backup', '--store', restored, at('running.jsonl')])).toMatchObject({ code: 0 })
-  for (const name of ['stopped.jsonl', 'running.jsonl']) expect(readFileSync(at(name), 'utf8')).toContain('0-6')
+  for (const name of ['stopped.jsonl', 'running.jsonl']) expect(readFileSync(at(name), 'utf8')).toContain(PIECE)
 })
 
 async function createAgain(url: string): Promise<void> {
