@@ -7,6 +7,8 @@ import type { BaseService } from './base-service.ts'
 import { SnapshotThread } from './compaction/snapshot-thread.ts'
 import type { ReleasedLiveDocuments } from './documents/released-live.ts'
 import type { Feature } from './feature.ts'
+import { encryptionFeature } from './features/encryption/feature.ts'
+import type { Identities, KeyLogs } from './features/encryption/types.ts'
 import { filesFeature } from './features/files/feature.ts'
 import type { FileOptions } from './features/files/service.ts'
 import type { DocumentFiles } from './features/files/types.ts'
@@ -57,6 +59,10 @@ export interface DocumentService extends BaseService {
   readonly rules?: TenantAccess | undefined
   /** Looks up, signs out and erases people, devices and keys. */
   readonly people?: People
+  /** Stores the public keys with which people share encrypted documents. */
+  readonly identities?: Identities
+  /** Orders the key logs of encrypted documents. */
+  readonly keyLogs?: KeyLogs
   /** Reads who changed a document, when and why. */
   readonly history?: DocumentHistory
   /** Absent if no versions are kept after log compaction. */
@@ -74,6 +80,7 @@ export const builtInFeatures: readonly Feature<DocumentServiceOptions, Partial<D
   historyFeature,
   listsFeature,
   sharingFeature,
+  encryptionFeature,
   filesFeature,
   webhooksFeature,
   quotasFeature,

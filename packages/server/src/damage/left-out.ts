@@ -29,7 +29,7 @@ const NO_KEY = '0'.repeat(16)
 
 /** Known value names. Any other name may itself be corrupted, so the lost value could be any setting. */
 const PLAUSIBLE_NAME =
-  /^(key\/|limits\/|sign-out\/|future-token\/|lost-grants\/|own\/|(keys|rules|limits|sign-outs)-changed$)/
+  /^(key\/|identity\/|limits\/|sign-out\/|future-token\/|lost-grants\/|own\/|(keys|rules|limits|sign-outs)-changed$)/
 
 /** Yields all items of a store. If `damage` is non-empty at the end, adds a report and replaces lost settings. */
 export async function* withLeftOut(

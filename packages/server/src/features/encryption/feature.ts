@@ -1,0 +1,21 @@
+/** Supports documents that clients encrypt. The server orders their keys, and performs no encryption itself. */
+import type { Feature } from '../../feature.ts'
+import { StoredIdentities } from './identities.ts'
+import { appendKey } from './key-log.ts'
+import { addIdentityRoutes, addKeyLogRoute } from './routes.ts'
+import type { Identities, KeyLogs } from './types.ts'
+
+export const encryptionFeature: Feature<unknown, { identities?: Identities; keyLogs?: KeyLogs }> = {
+  attach(parts) {
+    const identities = new StoredIdentities(parts)
+    return {
+      api: { identities, keyLogs: { append: (caller, id, request) => appendKey(parts, caller, id, request) } },
+    }
+  },
+  http: ({ identities, keyLogs }) => ({
+    routes(to) {
+      if (identities !== undefined) addIdentityRoutes(to, identities)
+      if (keyLogs !== undefined) addKeyLogRoute(to, keyLogs)
+    },
+  }),
+}
