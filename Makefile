@@ -96,10 +96,11 @@ api: build site/node_modules/.package-lock.json
 docs: site/node_modules/.package-lock.json
 	npm --prefix site run --silent build
 
-# Asks the registry for known vulnerabilities in the lockfile. Development dependencies count, since the applications
+# Asks the registry for known vulnerabilities in the lockfiles. Development dependencies count, since the applications
 # bundle some. The result changes without a commit, so this is for maintainers before a release, and not part of CI.
 audit:
 	npm audit
+	npm --prefix site audit
 
 bench: build
 	npm --prefix bench ci --no-audit --no-fund --loglevel=error
