@@ -2,7 +2,7 @@
 
 /** How long a client waits for `welcome`. Some proxies accept a connection but never forward any data. */
 export const welcomeMsMax = 10_000
-/** Maximum size of ids, codes and messages in frames. */
+/** Maximum size of ids, codes and messages in frames. The sync server limits document ids to 256 bytes. */
 export const textBytesMax = 512
 /** Maximum size of an API key or token in `auth` in protocol version 4, and of a list query. */
 export const credentialBytesMax = 8_192
