@@ -23,5 +23,11 @@ export function httpFlags(command: Command, defaultAddress: string): Command {
       collectAll,
     )
     .option('--insecure', 'accept requests from other machines even without API keys (env INSECURE=true)')
-  return keepAliveFlag(withFlags)
+  return keepAliveFlag(withFlags).configureOutput({ outputError: (text, write) => write(withAddressHint(text)) })
+}
+
+/** Points to `--addr` from the names that other servers use, instead of to an option with a similar spelling. */
+function withAddressHint(error: string): string {
+  const [unknown] = /^error: unknown option '(?:-p|--port|--listen|--host|--hostname|--bind)['=].*/.exec(error) ?? []
+  return unknown === undefined ? error : `${unknown}\n(Use --addr HOST:PORT, such as --addr 127.0.0.1:3000)\n`
 }

@@ -133,6 +133,9 @@ describe('it rejects', () => {
       'PEM',
     ],
     [['--addr', '127.0.0.1:0', '--store', 'memory:', '--log-level', 'loud'], 2, 'cannot be "loud"', 'info'],
+    [['--port', '1'], 2, 'unknown option', 'Use --addr'],
+    [['--listen=:1'], 2, 'unknown option', 'Use --addr'],
+    [['--host', 'localhost'], 2, 'unknown option', 'Use --addr'],
     [['--prot', '1'], 2, "unknown option '--prot'", '--help'],
   ])('%j', async (args, code, message, advice) => {
     const finished = await joineryHere(['serve', ...args])
