@@ -119,7 +119,7 @@ test('files that were uploaded and are gone are named until they are given up', 
 
 test('a backup leaves out the files that are held for a deleted document', async () => {
   const { at, store, server } = await start()
-  await fetch(`${server.url}/v1/docs/plan`, { method: 'DELETE', headers })
+  expect((await fetch(`${server.url}/v1/docs/plan`, { method: 'DELETE', headers })).ok).toBe(true)
   expect(await joineryHere(['backup', '--store', store, at('night.jsonl')])).toMatchObject({ code: 0 })
   expect(readFileSync(at('night.jsonl'), 'utf8')).not.toContain(PIECE)
 })
