@@ -1,5 +1,8 @@
 /** `joinery mcp` between the official client and a real sync server. */
 import { join } from 'node:path'
+import { createClient } from '@joinery/client'
+import { openSocket } from '@joinery/client/node'
+import { defineSchema, ewFlag, list, lww, orMap, orSet, pnCounter, richText, struct, text, tree } from '@joinery/core'
 import { joineryCommand } from '@joinery/test-servers'
 import { Client } from '@modelcontextprotocol/client'
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio'
@@ -34,7 +37,7 @@ async function connect(url: string, flags: readonly string[] = [], env: Record<s
     if (isError) throw new Error(first)
     return { ...JSON.parse(first), text }
   }
-  return { call, tools: async () => (await client.listTools()).tools.map(({ name }) => name) }
+  return { client, call, tools: async () => (await client.listTools()).tools.map(({ name }) => name) }
 }
 
 test('an agent edits a record without reverting a concurrent edit', async () => {
@@ -64,7 +67,9 @@ test('in suggest mode, an agent proposes all of its changes or none, and cannot 
     { find: 'leafs', replace: 'leaves' },
   ]
   const edits = [edit, { find: 'train', replace: 'bus' }]
-  await expect(call('suggest_edits', { ...body, edits })).rejects.toThrow('not in the text')
+  await expect(call('suggest_edits', { ...body, edits })).rejects.toThrow('quote it exactly (')
+  const bold = [{ find: '**boat**', replace: 'ship' }]
+  await expect(call('suggest_edits', { ...body, edits: bold })).rejects.toThrow('without Markdown')
   await call('suggest_edits', { ...body, edits: [edit] })
   expect(await call('read_text', body)).toEqual({
     version: 3,
@@ -86,7 +91,7 @@ test('the pages of a long text belong to one version, and do not split character
   await expect(call('read_text', next)).rejects.toThrow('requires the `version`')
   expect(await call('read_text', { ...next, version })).toEqual({ version, storeId, text: markdown.slice(offset) })
   await stop()
-  await expect(call('list_documents')).rejects.toThrow('did not respond')
+  await expect(call('list_documents')).rejects.toThrow(`${url} did not respond`)
 })
 
 test('an agent has only the role and the documents of its key', async () => {
@@ -191,4 +196,78 @@ test('new values get the types of their siblings', async () => {
     await expect(edit({ ...insert, path: ['plain', key] }, version)).rejects.toThrow('has the type "lww"')
     await expect(edit({ path: ['texts', key], of: 'lww', set: 1 }, version)).rejects.toThrow('has the type "text"')
   }
+})
+
+const schema = defineSchema({
+  body: richText(),
+  cards: list(struct({ title: text(), done: lww(), notes: richText() })),
+  votes: pnCounter(),
+  labels: orSet<string>(),
+  open: ewFlag(),
+  pages: tree(struct({ title: text() })),
+  scores: orMap(pnCounter()),
+  lists: orMap(list()),
+  maps: orMap(orMap()),
+  lines: list(text()),
+})
+
+/** An agent and a device with a schema, on the same document. */
+async function startWithDevice() {
+  const { url, write } = await startServer()
+  const node = { path: ['pages'], of: 'tree', type: 'create', values: { title: 'Tea' }, types: { title: 'text' } }
+  await write(id, { ...node, id: 'a' }, { ...node, id: 'b' })
+  const device = createClient({ url, tenant: 'acme', nodeId: 'phone', openSocket })
+  onTestFinished(() => device.close())
+  const doc = device.open(id, schema)
+  await doc.loaded
+  doc.change(({ scores, lists, maps, lines }) => {
+    scores.open('a').increment(1)
+    lists.open('a').push('x')
+    maps.open('a').set('x', 1)
+    lines.create(0).insert(0, 'x')
+  })
+  await doc.saved()
+  const { client, call } = await connect(url)
+  async function edit(...ops: object[]) {
+    const { version: since, storeId } = await call('read_document', { id })
+    return call('edit_document', { id, since, storeId, ops })
+  }
+  return { client, doc, edit }
+}
+
+test('a device sees the effect of the examples for counters, sets, flags and trees', async () => {
+  const { client, doc, edit } = await startWithDevice()
+  const { description = '' } = (await client.listTools()).tools.at(-1) ?? {}
+  const examples = description.match(/\{"path":\["(?:votes|labels|open|pages)".*\}/g) ?? []
+  const ops = examples.map((example) => JSON.parse(example.replace('OTHER_ID', '"b"').replace('ID', '"a"')))
+  await edit(...ops.slice(0, -1))
+  const pages = [{ id: 'b', children: [{ id: 'a', children: [{ title: 'Soup' }] }] }]
+  await expect.poll(() => doc.toJSON()).toMatchObject({ votes: 2, labels: ['new'], open: true, pages })
+  await edit(ops.at(-1))
+  await expect.poll(() => doc.toJSON().pages).toMatchObject([{ id: 'b', children: [] }])
+})
+
+test('a value is stored with the type that a device reads, or refused with a remedy', async () => {
+  const { doc, edit } = await startWithDevice()
+  const set = (field: string, key: string, value: unknown) => ({ path: [field], of: 'ormap', type: 'set', key, value })
+  const merge = (field: string, value: object) => ({ path: [field], of: 'ormap', type: 'merge', value })
+  const create = { path: ['pages'], of: 'tree', type: 'create' }
+  const card = { path: ['cards', 0], of: 'record', type: 'set' }
+  await edit({ ...card, values: { notes: { markdown: 'Hot' } }, types: { notes: 'richtext' } })
+  for (const [op, message] of [
+    [set('scores', 'b', '2'), 'expected an integer'],
+    [merge('scores', { b: 1.5 }), 'expected an integer'],
+    [merge('lists', { a: 'x' }), 'has the type "rga"'],
+    [{ path: ['lines'], of: 'rga', type: 'insert', index: 0, values: [1] }, 'expected a string'],
+    [{ ...create, values: { title: 1 } }, 'expected a string'],
+    [{ ...create, values: { title: 'x' }, types: { title: 'lww' } }, 'have the type "text"'],
+    [{ ...card, values: { notes: 'Cold' } }, '{"markdown":"..."}'],
+    [{ ...card, path: ['cards', 5], values: {} }, 'length of 1'],
+    [{ path: ['lists', 'a', 0], of: 'lww', set: 'y' }, 'insert a new one'],
+    [{ path: ['maps'], of: 'ormap', type: 'patch', patch: [{ op: 'add', path: '/typo/x', value: 1 }] }, 'typo'],
+  ] as const)
+    await expect(edit(op)).rejects.toThrow(message)
+  await edit(set('scores', 'b', 2), set('lists', 'b', ['y']), merge('maps', { b: { x: [1] } }))
+  const expected = { scores: { a: 1, b: 2 }, lists: { a: ['x'], b: ['y'] }, maps: { b: { x: [1] } } }
+  await expect.poll(() => doc.toJSON()).toMatchObject(expected)
 })

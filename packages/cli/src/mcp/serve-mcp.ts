@@ -14,7 +14,8 @@ export async function serveMcp(
   options: AccessOptions & ToolOptions & { readonly node: string },
   { version, stderr }: Environment,
 ): Promise<void> {
-  const unreachable = 'the sync server did not respond; if this was a write, read the document before you repeat it'
+  const unreachable = `the sync server at ${URL.parse(options.url)?.origin} did not respond: check that it runs there.
+If this was a write, read the document before you repeat it`
   const api = serverApi(options, Buffer.from(options.node).toString('latin1'), unreachable)
   const create = (): McpServer => {
     const server = new McpServer({ name: 'joinery', version }, { instructions })

@@ -105,6 +105,12 @@ each map, list or JSON value that you name as a whole. In "merge", null deletes 
 - Set a top-level register: {"path":["status"],"of":"lww","set":"done"}
 - Edit a top-level plain text: {"path":["title"],"of":"text","type":"insert","index":0,"text":"New "}, or "type":"delete"
   with "index" and "count"
+- Count: {"path":["votes"],"of":"pncounter","type":"increment","by":2}, or "decrement"; also "gcounter", "bcounter"
+- Add to a set: {"path":["labels"],"of":"orset","type":"add","elem":"new"}, or "remove"; also "gset", "2pset"
+- Set a flag: {"path":["open"],"of":"ewflag","type":"enable"}, or "disable"; also "dwflag"
+- Add a tree node: {"path":["pages"],"of":"tree","type":"create","parent":ID,"values":{"title":"Soup"}}
+- Move it: {"path":["pages"],"of":"tree","type":"move","id":ID,"parent":OTHER_ID}; omit "parent" for the top level
+- Delete it with its subtree: {"path":["pages"],"of":"tree","type":"delete","id":ID}
 Each operation sees the indices that the ones before it left. Text indices count UTF-16 code units.
 An "of" that contradicts stored data is refused. Any string, array or object can be an "lww", which is only set whole.
 Record fields take their types from other records. If none has the field, it becomes a plain value, unless you add

@@ -23,6 +23,7 @@ import { lineageOf, type Trace } from './lineage.ts'
 import { mergePatch, mergeRecord } from './patch.ts'
 import { isContainer } from './places.ts'
 import { presentPointer, tokensOf } from './pointers.ts'
+import { requireFit } from './require-fit.ts'
 import { Shape } from './shape.ts'
 import { keepTypes, transfersIn } from './transferred-types.ts'
 import { holdsTyped, isTypedMember, isTypedStep, pointersOf, setsContainer, setsRecords } from './typed-values.ts'
@@ -57,6 +58,7 @@ function set(map: OrMap, op: Operation, shape: Shape, context: WriteContext): bo
   // Drop the `set` if it is older than a client edit of the value. HTTP edits do not count: they are stamped on
   // arrival, so the first of several queued `set` operations would override the rest.
   if (timeMicros !== undefined && setsContainer(map, op) && isEditedElsewhereAfter(map, key, timeMicros)) return true
+  if (context.isStrict && setLikeSiblings(map, key, value, shape, context)) return true
   if (setsRecords(op, shape)) {
     writePatched(map, key, value, shape.inner, context)
     return true
@@ -72,6 +74,16 @@ function set(map: OrMap, op: Operation, shape: Shape, context: WriteContext): bo
     writeJson(map, [key], value, context)
   }
   writeHiddenRegister(map, key, value, stampOf(op, context))
+  return true
+}
+
+/** Writes a value with the type that all values of the map have. Returns false if they are plain or mixed JSON. */
+function setLikeSiblings(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): boolean {
+  requireFit(map, value, shape.inner, context)
+  const type = shape.inner.elementType
+  if (type === undefined || !takes(type, value)) return false
+  if (shape.storage === 'json') writeJson(map, [key], value, context)
+  else writeKey(map, key, { type, value, shape: shape.inner }, context)
   return true
 }
 
@@ -101,7 +113,8 @@ function mergePlain(map: OrMap, key: string, value: JsonValue, shape: Shape, con
   const found = below(map, key)
   if (found instanceof OrMap && isObject(value)) merge(found, value, shape.at(found), context)
   else if (value === null || typeof value !== 'object' || isContainer(found)) return false
-  else if (shape.storage === 'json' || (shape.inner.elementType ?? 'lww') !== 'lww') return false
+  else if (shape.storage === 'json') return false
+  else if (shape.inner.elementType) return setLikeSiblings(map, key, mergePatch(undefined, value), shape, context)
   else writeKey(map, key, { type: 'lww', value: mergePatch(map.getLww(key), value), shape: shape.inner }, context)
   return true
 }
@@ -119,6 +132,7 @@ function mergeKey(map: OrMap, key: string, value: JsonValue, shape: Shape, conte
 
 /** Writes a map value with its inferred type. Except in maps of records, falls back to JSON on a mismatch. */
 function writePatched(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): void {
+  if (!isSameJson(jsonOf(below(map, key)), value)) requireFit(map, value, shape, context)
   if (shape.elementType === 'record') writeKey(map, key, { type: 'record', value, shape }, context)
   else if (!writeTyped(map, key, value, shape, context)) writeJson(map, [key], value, context)
 }
@@ -134,6 +148,7 @@ function writeTyped(map: OrMap, key: string, value: JsonValue, shape: Shape, con
     return true
   } catch (error) {
     if (!(error instanceof OperationError) || !MISFITS.includes(error.code)) throw error
+    if (context.isStrict && error.code !== 'VALUE_UNREACHABLE') throw error
     // Recreate a grow-only counter to lower it. For other mismatches, the caller validates and writes plain JSON.
     removeKey(map, key, context)
     return error.code === 'VALUE_UNREACHABLE' && found !== undefined && writeTyped(map, key, value, shape, context)

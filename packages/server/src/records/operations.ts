@@ -67,7 +67,8 @@ export function applyTo(doc: Doc, type: DocumentType, op: Operation, context: Wr
       const named = contentType(Array.isArray(op.of) ? op.of.at(-1) : op.of)
       if (strict !== true) return apply(target, named, rest, context)
       checkStrict(target, named, op, context)
-      return apply(target, named, rest, { ...context, isStrict: true })
+      // A JSON Patch also reads `strict`, to refuse missing parents.
+      return apply(target, named, op.type === 'patch' ? op : rest, { ...context, isStrict: true })
     }
     if (op.path !== undefined) refuse('OP_INVALID', '"path" is only valid for documents of type "doc"')
     return apply(rootOf(doc, type), type, op, context)

@@ -1,13 +1,13 @@
 /** The checks of an operation with `strict`, for callers that do not know the application's schema. */
-import { type Container, OrMap, Rga, Struct } from '@joinery/core'
-import { childOf, isArray, isObject, isUnwritten, placeOf, tagOf } from '@joinery/core/internal'
+import { type Container, type JsonValue, OrMap, Rga, Struct, Tree } from '@joinery/core'
+import { childOf, isArray, isObject, isUnwritten, type JsonObject, placeOf, tagOf } from '@joinery/core/internal'
 import type { Operation } from '@joinery/sync'
 import { isContent } from '../rich-text/content.ts'
 import { mayBeRichText } from '../rich-text/stored.ts'
 import { refuse, type WriteContext } from './context.ts'
 import { refuseType } from './require-shown.ts'
 import { Shape } from './shape.ts'
-import { type ContentType, specFor, storedType, typeOf } from './types.ts'
+import { type ContentType, specFor, storedType, takes, typeOf } from './types.ts'
 
 /** Throws `OP_INVALID` if the operation would hide a value, or create a record where the schema may have none. */
 export function checkStrict(target: Container, type: ContentType, op: Operation, context: WriteContext): void {
@@ -18,12 +18,38 @@ export function checkStrict(target: Container, type: ContentType, op: Operation,
   if (op.types === undefined && createsFirstRecord(target, type, op, context)) {
     refuse('OP_INVALID', 'no record exists here: give "types" if the schema has a struct, or else write plain JSON')
   }
-  if (!(target instanceof Struct && isObject(op.types))) return
-  const shape = Shape.of(target, context, op.types)
-  for (const name of Object.keys(op.types)) {
-    const { fieldType } = shape.field(name)
-    requireSameType(target.field(name, specFor(fieldType)), fieldType)
+  if (isObject(op.types)) requireStoredTypes(target, op.types, context)
+  if (target instanceof OrMap && op.type === 'merge') requireContainersKept(target, op.value)
+  if (target instanceof OrMap && op.type === 'set') requireContainersKept(target, { [`${op.key}`]: op.value ?? null })
+}
+
+/** Compares declared field types with the record's own fields, and with those of other records. */
+function requireStoredTypes(target: Container, types: JsonObject, context: WriteContext): void {
+  const [declared, shape] = [Shape.of(target, context, types), Shape.of(target, context)]
+  const records = target instanceof Rga || target instanceof Tree ? shape.inner : shape
+  for (const name of Object.keys(types)) {
+    const [{ fieldType }, usual] = [declared.field(name), records.field(name)]
+    if (target instanceof Struct) requireSameType(target.field(name, specFor(fieldType)), fieldType)
+    if (usual.hasExamples && storedType(usual.fieldType) !== storedType(fieldType))
+      refuseUnusual(name, usual.fieldType, fieldType)
   }
+}
+
+/** Refuses to replace a container with a value of another kind, such as a list with a string. */
+function requireContainersKept(map: OrMap, members: JsonValue | undefined): void {
+  for (const [key, value] of Object.entries(isObject(members) ? members : {})) {
+    const present = childOf(map, key)
+    if (present === undefined || value === null) continue
+    if (!takes(typeOf(present), value)) {
+      const found = `the value at ${JSON.stringify(present.path())} has the type "${typeOf(present)}"`
+      refuse('VALUE_INVALID', `${found}: send a value of that type, or remove the key first to change its type`)
+    }
+    if (present instanceof OrMap) requireContainersKept(present, value)
+  }
+}
+
+function refuseUnusual(step: string | number, usual: ContentType, type: ContentType): never {
+  refuse('OP_INVALID', `values such as "${step}" have the type "${usual}", not "${type}"`)
 }
 
 function requireSameType(target: Container, type: ContentType): void {
@@ -43,7 +69,7 @@ function requireTypeOfSiblings(target: Container, type: ContentType, context: Wr
   const field = parent instanceof Struct && shape.field(`${step}`)
   const usual = field ? field.hasExamples && field.fieldType : shape.inner.isTyped && shape.inner.elementType
   if (!usual || storedType(usual) === storedType(typeOf(target))) return
-  refuse('OP_INVALID', `values such as "${step}" have the type "${usual}", not "${type}"`)
+  refuseUnusual(step, usual, type)
 }
 
 /** Rich text without formatting looks like a record. A field such as `markdown` in it would make it unreadable. */

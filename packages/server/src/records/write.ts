@@ -35,6 +35,7 @@ import { arrange } from './arrange.ts'
 import { convertersOf, misfit, type Origins, type WriteContext } from './context.ts'
 import { isContainer } from './places.ts'
 import { ID, recordIdOf } from './record-ids.ts'
+import { expectedValues, requireFit } from './require-fit.ts'
 import type { Shape } from './shape.ts'
 import { holdsTyped, isCollection } from './typed-values.ts'
 import { type ContentType, JSON_TYPES, shows, specFor, storedType, takes, typeOf, valuesOf } from './types.ts'
@@ -44,7 +45,7 @@ import { writeText } from './write-text.ts'
 /** Writes a value given in the format that GET returns. Throws `VALUE_INVALID` or `VALUE_UNREACHABLE`. */
 export function write(target: Container, value: JsonValue, shape: Shape, context: WriteContext): void {
   const type = typeOf(target)
-  if (!takes(type, value)) misfit(target, valuesOf(type))
+  if (!takes(type, value)) misfit(target, expectedValues(type, shape))
   if (target instanceof Struct) writeStruct(target, value as JsonObject, shape, context)
   else if (target instanceof Rga) writeList(target, value as JsonValue[], shape, context)
   else if (target instanceof OrMap) writeMap(target, value as JsonObject, shape, context)
@@ -114,7 +115,8 @@ export function writeRecord(
     const present = childOf(record, name)
     if (present !== undefined && !context.lineage?.has(present) && holds(present, value)) continue
     const type = fieldTypeIn(record, name, shape)
-    const isRegister = isLenient && present === undefined && !shape.field(name).declaredType && !takes(type, value)
+    const mayDiffer = isLenient && !context.isStrict && present === undefined && !shape.field(name).declaredType
+    const isRegister = mayDiffer && !takes(type, value)
     writeField(record.field(name, specFor(isRegister ? 'lww' : type)), value, shape.field(name), context)
   }
 }
@@ -180,6 +182,7 @@ export interface Element {
 
 /** Inserts a typed element. A mismatched value is inserted as plain JSON, or rejected if the type is declared. */
 export function insertElement(list: Rga, index: number, { type, value, shape }: Element, context: WriteContext): void {
+  requireFit(list, value, shape, context)
   if (takes(type, value)) write(list.create(index, specFor(type)), value, shape, context)
   else if (shape.declaredType !== undefined) misfit(list, `${valuesOf(type)} as each element`)
   else list.insertAll(index, [value])
@@ -191,6 +194,7 @@ function writeMap(map: OrMap, members: JsonObject, shape: Shape, context: WriteC
   const storage = isInElement(map) ? shape.storage : 'unknown'
   for (const [key, value] of Object.entries(members)) {
     const found = below(map, key)
+    if (!(isContainer(found) && takes(typeOf(found), value))) requireFit(map, value, shape.inner, context)
     const isJson = !isContainer(found) || JSON_TYPES.includes(typeOf(found))
     if (storage === 'json' && isJson) writeJson(map, [key], value, context)
     else if (storage === 'plain') writeByType(map, key, value, shape.inner, context)

@@ -51,7 +51,7 @@ function locate(text: RichText, open: readonly SuggestedPart[], find: string, re
   const shown = [0, ...hidden.map(({ to }) => to)].map((from, i) => whole.slice(from, hidden[i]?.from)).join('')
   const [at, quoted] = [shown.indexOf(find), JSON.stringify(truncate(find, 40))]
   if (shown === '') refuse('PRECONDITION_FAILED', 'the text is empty or does not exist: check the document id and path')
-  if (at < 0) refuse('PRECONDITION_FAILED', `${quoted} is not in the text: quote plain text, without Markdown syntax`)
+  if (at < 0) refuse('PRECONDITION_FAILED', `${quoted} is not in the text: ${adviceFor(find)}`)
   if (shown.includes(find, at + 1))
     refuse('PRECONDITION_FAILED', `${quoted} occurs more than once: include more of the surrounding text`)
   const [before, after] = [wordsOf(find), wordsOf(replace)]
@@ -60,6 +60,14 @@ function locate(text: RichText, open: readonly SuggestedPart[], find: string, re
   let from = at + before.slice(0, start).join('').length
   for (const part of hidden) if (part.from < from) from += part.to - part.from
   return { from, deleted: changed(before), inserted: changed(after) }
+}
+
+const MARKDOWN_SYNTAX = /[*_`~\\|]|\]\(|^(?:#+|[->]|\d+\.) /m
+
+function adviceFor(missing: string): string {
+  const advice = 'read the text again and quote it exactly'
+  if (MARKDOWN_SYNTAX.test(missing)) return `${advice}, without Markdown syntax`
+  return missing.includes('\n\n') ? `${advice}, with a single line feed between paragraphs` : advice
 }
 
 const textOf = ({ runs }: PlacedBlock): string => runs.map(({ text }) => text).join('')

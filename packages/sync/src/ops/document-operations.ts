@@ -143,6 +143,10 @@ function openElement(at: Rga, step: JsonValue, context: OperationContext): Conta
   if (typeof id === 'string') at.resolveCursor(`<${id}`)
   const index = typeof id === 'number' ? id : typeof id === 'string' ? at.indexOf(id) : undefined
   const element = index === undefined ? undefined : childOf(at, index)
-  const reason = typeof id === 'string' && index === undefined ? ': the element was deleted' : ''
-  return element ?? invalid(`no container at ${JSON.stringify(step)}${reason}`)
+  if (element !== undefined) return element
+  const missing = `no container at ${JSON.stringify(step)}`
+  if (typeof id === 'string' && index === undefined) invalid(`${missing}: the element was deleted`)
+  if (index !== undefined && Number.isInteger(index) && index >= 0 && index < at.length)
+    invalid(`${missing}: the element is a plain value, so delete it from the list and insert a new one`)
+  return invalid(`${missing}: use the id of an element, or an index below the list's length of ${at.length}`)
 }
