@@ -7,6 +7,7 @@ interface Problem {
   readonly title: string
   readonly detail: string
   readonly status?: number
+  readonly code?: string
 }
 
 /** An error that the node returned. */
@@ -14,11 +15,13 @@ export class Refused extends Error {
   readonly title: string
   /** Undefined if a proxy answered instead of the node. */
   readonly status: number | undefined
+  readonly code: string | undefined
 
-  constructor({ title, detail, status }: Problem) {
+  constructor({ title, detail, status, code }: Problem) {
     super(detail)
     this.title = title
     this.status = status
+    this.code = code
   }
 }
 
@@ -47,7 +50,7 @@ async function refusalIn(response: Response): Promise<Refused | KeyNeeded> {
   const body: unknown = await response.json().catch(() => {
     // A body that is not JSON comes from a proxy, which is reported below.
   })
-  const problem = (body ?? {}) as Problem & { type?: unknown; code?: unknown }
+  const problem = (body ?? {}) as Problem & { type?: unknown }
   const isOurs = problem.type === `urn:joinery:error:${problem.code}`
   if (isOurs) return response.status === 401 ? new KeyNeeded() : new Refused(problem)
   return new Refused({ title: 'Node not reachable', detail: `a proxy answered with status ${response.status}` })

@@ -20,10 +20,11 @@ export async function showPerson(who: string, options: AccessOptions, { stdout }
 }
 
 /** Formats a page of results. Rules and keys are the same on every page, so they are printed only once. */
-function linesOf({ rules, keys, documents }: PersonAnswer, isFirst: boolean): string[] {
+function linesOf({ rules, keys, identity, documents }: PersonAnswer, isFirst: boolean): string[] {
   return [
     ...(isFirst ? rules.map((rule) => row('rule', rule.documents, rule.role)) : []),
     ...(isFirst ? keys.map(({ id, revokedAt }) => `key\t${id}\t${revokedAt === undefined ? 'valid' : 'revoked'}`) : []),
+    ...(identity ?? []).map((entry) => row('identity', entry)),
     ...documents.map(({ id, role, suspendedRole, wrote, firstChange, lastChange }) => {
       const times = firstChange === undefined ? '' : ` ${firstChange} to ${lastChange}`
       const shown = suspendedRole === undefined ? role : `${role} (suspended: ${suspendedRole})`

@@ -1,16 +1,21 @@
 /** The error codes of the server core. Optional features have their own tables. */
 import { ConditionError, conditionErrors, type ErrorEntry, type Refusal, type RefusalOptions } from '@joinery/http'
 import { DamageError, damageErrors } from './damage/errors.ts'
-import { QuotaError, quotaErrors } from './documents/errors.ts'
+import { ContentError, contentErrors, QuotaError, quotaErrors } from './documents/errors.ts'
 import { errorTable, ServerError, type ServerErrorCode } from './errors.ts'
 import { VersionError, versionErrors } from './version-errors.ts'
 
 export type RefusalCode =
   | ServerErrorCode
-  | keyof (typeof conditionErrors & typeof damageErrors & typeof quotaErrors & typeof versionErrors)
+  | keyof (typeof conditionErrors &
+      typeof contentErrors &
+      typeof damageErrors &
+      typeof quotaErrors &
+      typeof versionErrors)
 
 const classes = [
   [conditionErrors, ConditionError],
+  [contentErrors, ContentError],
   [damageErrors, DamageError],
   [quotaErrors, QuotaError],
   [versionErrors, VersionError],

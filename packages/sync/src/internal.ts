@@ -5,6 +5,7 @@ export { array, count, kindOf, member, onlyMembers, operation, stampOf, text } f
 export { idsOf } from './ops/sequence-operations.ts'
 export { arrangeTree, fieldsIn } from './ops/tree-operations.ts'
 export { companionPrefix, companionTenant, isCompanionTenant, ownerOf } from './ports/companions.ts'
+export { missedTurn } from './ports/missed-turn.ts'
 export { missingStepsValue } from './ports/own-values.ts'
 export { pages } from './ports/pages.ts'
 export { Timers } from './replication/timers.ts'

@@ -47,6 +47,8 @@ export function DocumentPanel({ tenant, id, address, version }: DocumentPanelPro
             </header>
             {shown.refused === undefined ? (
               shown.value !== undefined && <JsonTree value={shown.value.value} richTexts={shown.value.richTexts} />
+            ) : shown.refused.code === 'DOCUMENT_ENCRYPTED' ? (
+              <p className="hint">This document is encrypted. Only the devices of its members can read it.</p>
             ) : (
               <Refusal refused={shown.refused} wasThere />
             )}

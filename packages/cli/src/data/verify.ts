@@ -97,6 +97,7 @@ const KINDS = {
 const REPLACED = [
   ['rules/', 'the rule list is now empty; set the rules again, including those for fields'],
   ['key/', 'the key was removed; create another one with joinery keys create'],
+  ['identity/', 'the public keys of one person were removed; their devices must publish them again'],
   ['sign-out/', 'all tokens issued until now are revoked'],
   ['limits/', 'the tenant is blocked, or the limits for all tenants are removed; set them again with joinery limits'],
   ['own/webhooks/', 'the webhook was removed; add it again'],

@@ -20,10 +20,10 @@ export function readVersion(
   id: string,
   { version, ...shown }: VersionOptions,
 ): Promise<DocumentValue> {
-  const { loader, hooks, store } = options
+  const { loader, hooks } = options
   return readStored(options, caller, id, async (head) => {
     const doc = await documentAt({ log: loader, hooks }, head, version)
-    return doc && showAsked({ head: { ...head, version }, doc }, store.identity.storeId, shown)
+    return doc && showAsked({ head: { ...head, version }, doc }, options, shown)
   })
 }
 

@@ -57,7 +57,7 @@ export class Reader {
     const { version } = options
     if (version !== undefined) return readVersion(this.#options, caller, id, { ...options, version })
     await this.#options.gate.require(reading(caller, id, 'http'))
-    return this.read(caller, id, (existing) => showAsked(existing, this.#storeId, options))
+    return this.read(caller, id, (existing) => showAsked(existing, this.#options, options))
   }
 
   async list(caller: Caller, options: DocumentListOptions): Promise<DocumentListAnswer> {
@@ -118,6 +118,7 @@ export class Reader {
   async watch(caller: Caller, id: string, { since, onEvent }: WatchOptions): Promise<() => void> {
     await this.#options.gate.require(reading(caller, id, 'stream'))
     return this.read(caller, id, async (existing) => {
+      this.#options.hooks.checkContent(existing.doc)
       const past = since && (await this.#valueAt(existing, since))
       const { key } = existing.head
       const document = this.#options.registry.follow(key, existing.head)

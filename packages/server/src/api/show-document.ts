@@ -1,6 +1,7 @@
 /** Builds the body of a GET response for a document. */
 import { documentValue, rootOf } from '@joinery/sync'
 import { documentAttributes, stateOf } from '../documents/attributes.ts'
+import type { ServiceContext } from '../documents/context.ts'
 import { idsOf, withLazyIds } from '../documents/ids.ts'
 import type { ExistingDocument } from '../documents/loaded-document.ts'
 import { withRecordIds } from '../records/record-ids.ts'
@@ -26,9 +27,11 @@ export function showDocument(
 /** Like `showDocument`, but supports the `richText` option. The document must not change until this resolves. */
 export async function showAsked(
   existing: Pick<ExistingDocument, 'head' | 'doc'>,
-  storeId: string,
+  { store, hooks }: Pick<ServiceContext, 'store' | 'hooks'>,
   options: GetOptions,
 ): Promise<DocumentValue> {
+  const { storeId } = store.identity
+  if (!options.bytes) hooks.checkContent(existing.doc)
   if (options.richText === undefined) return showDocument(existing, storeId, options)
   const value = richTextIn(existing.doc, options.richText, await loadConverters())
   return { ...stateOf(existing.head, storeId), value }

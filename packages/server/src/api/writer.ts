@@ -66,10 +66,14 @@ export class Writer {
       rights.applied(caller)
       const created = loaded?.doc === undefined
       request.precondition?.(created ? undefined : this.#state(loaded.head))
-      if (loaded?.doc !== undefined) checkType(loaded, type)
+      if (loaded?.doc !== undefined) {
+        this.#options.hooks.checkContent(loaded.doc)
+        checkType(loaded, type)
+      }
       await this.#requireRoom(caller, id, created)
       const doc = loaded?.doc ?? this.#newDocument()
       const entries = [await this.#put(caller, doc, request)]
+      this.#options.hooks.checkContent(doc)
       await this.#requireRoom(caller, id, created, entries)
       const value = documentValue(doc, type)
       const answer = (head: DocumentHead): PutAnswer => ({ ...this.#state(head), value, created })
@@ -155,6 +159,7 @@ export class Writer {
       if (entries.length === 0 && (isRepeatable || loaded === undefined)) {
         entries.push(entryOf(caller, doc, { type: 'none' }, moment, () => {}))
       }
+      this.#options.hooks.checkContent(doc)
       await this.#requireRoom(caller, id, loaded === undefined, entries)
       const answer = (head: DocumentHead): OpsAnswer => ({
         ...this.#state(head),
@@ -183,6 +188,7 @@ export class Writer {
       return { head, doc, arrivals: new Arrivals(), bytes: 0 }
     }
     const existing = requireExisting(loaded, id, this.#storeId)
+    this.#options.hooks.checkContent(existing.doc)
     checkType(existing, type)
     checkSince(existing, since, this.#storeId)
     return existing

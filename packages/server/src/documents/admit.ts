@@ -37,6 +37,7 @@ import type { DocumentType } from '../types.ts'
 import { Arrivals } from './arrivals.ts'
 import { type Arrived, documentAttributes, grantsOf, suspendedOf, writeEntryAttributes } from './attributes.ts'
 import { bindAuthor, checkAuthor, checkMigration } from './author.ts'
+import type { Hooks } from './hooks.ts'
 import { type LoadedDocument, RESIDENT } from './loaded-document.ts'
 import type { Outcome } from './outcome.ts'
 import { hasWritten, isServerActor, type RecoveryTurn, recover } from './recovery.ts'
@@ -59,6 +60,7 @@ export interface AdmitOptions {
   readonly observer: ServiceObserver | undefined
   readonly newDocument: (incarnation: string) => Doc
   readonly permissions: Permissions
+  readonly hooks: Hooks
   /** Id of the document. */
   readonly document: string
   /** The refusal to return if the tenant's storage quota is exhausted; otherwise undefined. */
@@ -79,8 +81,9 @@ interface Admitted {
 export function admitAll(
   loaded: LoadedDocument | undefined,
   batches: readonly Batch[],
-  { scheduler, driftMsMax, observer, newDocument, permissions, document, full, recovery, hasRemains }: AdmitOptions,
+  options: AdmitOptions,
 ): Admitted {
+  const { scheduler, driftMsMax, observer, newDocument, permissions, document, full, recovery, hasRemains } = options
   const { lostAuthors } = recovery
   const roles = { grants: grantsOf(loaded?.head), suspended: suspendedOf(loaded?.head) }
   const rights = new Rights({ permissions, document, ...roles, exists: loaded !== undefined, recovery })
@@ -107,7 +110,7 @@ export function admitAll(
       isReservedActor(actor) ? writeEntryAttributes({ ...by, op, by: principal.subject }) : attributes
     const recoveryOf = (arrived: readonly Arrived[]): string =>
       writeEntryAttributes({ ...by, op: { type: 'recovery' }, arrived })
-    const rules = { principal, type, nowMs, driftMsMax, arrivals, rights, full }
+    const rules = { principal, type, nowMs, driftMsMax, arrivals, rights, full, hooks: options.hooks }
     return admitBatch(doc, { changes, judgement, rules }, (change, applied) => {
       const isChange = 'actor' in applied
       // A client can also restore a lost document by sending individual changes instead of a snapshot.
@@ -182,6 +185,7 @@ interface Rules {
   readonly driftMsMax: number
   readonly arrivals: Arrivals
   readonly rights: Rights
+  readonly hooks: Hooks
   readonly full: SessionRefusal | undefined
 }
 
@@ -221,6 +225,7 @@ function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules): Applied | undef
       if (rules.denied !== undefined) throw rules.denied
       // A snapshot contains other authors' changes, which the server cannot verify, so check the sender's role.
       refuse(denial(rules.rights.of(rules.principal), roleToRecover(rules.rights.exists)))
+      rules.hooks.beforeApply(doc, { fields: openSnapshot(bytes).fields, isRecovery: true })
       const arrived = recover(doc, bytes, { type: rules.type, timeMaxMicros })
       return arrived.length === 0 ? undefined : arrived
     }
@@ -242,7 +247,7 @@ function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules): Applied | undef
     if (rules.full !== undefined) throw rules.full
     checkDependencies(doc, header)
     if (header.timeMicros > timeMaxMicros) tooFarAhead(rules)
-    checkFields(change, rules.type)
+    checkFields(doc, change, rules)
     if (!applyRecords(doc, [change], { timeMaxMicros }).changed) return undefined
     // Bind the actor immediately, because the next batch in this commit may come from someone else.
     bindAuthor(change, rules.principal, rules.arrivals)
@@ -282,11 +287,13 @@ function checkDependencies(doc: Doc, header: ChangeHeader): void {
   }
 }
 
-/** Checks that a change to a single-type document touches only its root field, with the matching type. */
-function checkFields(change: Change, type: DocumentType): void {
+/** Lets features check the changed fields. A single-type document accepts only its root field, of that type. */
+function checkFields(doc: Doc, change: Change, { type, hooks }: Rules): void {
+  const fields = changedFields(change)
+  hooks.beforeApply(doc, { fields, isRecovery: false })
   if (type === 'doc') return
   const { tag } = specOf(type)
-  for (const field of changedFields(change)) {
+  for (const field of fields) {
     if (field.name !== ROOT_FIELD || field.tag !== tag) {
       throw new SessionRefusal(
         'schema_mismatch',

@@ -1,4 +1,5 @@
 /** Hooks that let optional server features take part in reading and writing documents. */
+import type { Doc } from '@joinery/core'
 import type { DocumentHead, DocumentKey, LogEntry, SessionRefusal, StoredUse, Verdict } from '@joinery/sync'
 import type { Excess } from './excess.ts'
 import type { KeptVersions } from './kept-versions.ts'
@@ -27,7 +28,23 @@ interface Notifications {
 
 type Listeners = { readonly [Name in keyof Notifications]?: (...args: Notifications[Name]) => void }
 
+/** A change or snapshot from a client. */
+export interface Incoming {
+  /** The root fields that it writes. */
+  readonly fields: readonly { readonly name: string }[]
+  /** Whether it is a snapshot that restores changes which the server has lost. */
+  readonly isRecovery: boolean
+}
+
 export interface DocumentHooks extends Listeners {
+  /** Runs before a request reads a document's value, and before and after it edits the value. Throws to refuse. */
+  checkContent?(doc: Doc): void
+  /** Runs before a client's change or snapshot is applied. Throws `SessionRefusal` to refuse. */
+  beforeApply?(doc: Doc, incoming: Incoming): void
+  /** Returns what the feature stores about a person, as additional members of the response to a lookup. */
+  personalData?(tenant: string, who: string): Promise<object>
+  /** Deletes what the feature stores about a person. */
+  erasePerson?(tenant: string, who: string): Promise<void>
   /** May refuse a session's changes before they are queued. `changes` is the number of changes. */
   beforeQueue?(key: DocumentKey, changes: number): SessionRefusal | undefined
   /** Returns the limit that storing `more` would exceed, if any. If `id` is given, `afterAttempt` is called later. */
@@ -71,6 +88,22 @@ export class Hooks {
         this.#onWarning?.(`the ${name} hook of a feature failed`, error)
       }
     }
+  }
+
+  checkContent(doc: Doc): void {
+    for (const hooks of this.#all) hooks.checkContent?.(doc)
+  }
+
+  beforeApply(doc: Doc, incoming: Incoming): void {
+    for (const hooks of this.#all) hooks.beforeApply?.(doc, incoming)
+  }
+
+  async personalData(tenant: string, who: string): Promise<object> {
+    return Object.assign({}, ...(await Promise.all(this.#all.map((hooks) => hooks.personalData?.(tenant, who)))))
+  }
+
+  async erasePerson(tenant: string, who: string): Promise<void> {
+    for (const hooks of this.#all) await hooks.erasePerson?.(tenant, who)
   }
 
   beforeQueue(key: DocumentKey, changes: number): SessionRefusal | undefined {

@@ -261,6 +261,7 @@ export class Inbox {
           observer,
           newDocument,
           permissions,
+          hooks: this.#options.hooks,
           document: key.id,
           full,
           recovery,

@@ -2,7 +2,7 @@
 import { conditionErrors } from '@joinery/http'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { readGuide } from '../../../../scripts/vitest/guides.ts'
-import { quotaErrors } from '../../src/documents/errors.ts'
+import { contentErrors, quotaErrors } from '../../src/documents/errors.ts'
 import { errorTable } from '../../src/errors.ts'
 import { fileErrors } from '../../src/features/files/errors.ts'
 import { webhookErrors } from '../../src/features/webhooks/errors.ts'
@@ -10,7 +10,15 @@ import { documentTypes, nestedOperations, operations } from '../../src/http/sche
 import { versionErrors } from '../../src/version-errors.ts'
 import { testApp } from './harness.ts'
 
-const codes = { ...errorTable(), ...conditionErrors, ...fileErrors, ...quotaErrors, ...versionErrors, ...webhookErrors }
+const codes = {
+  ...errorTable(),
+  ...conditionErrors,
+  ...contentErrors,
+  ...fileErrors,
+  ...quotaErrors,
+  ...versionErrors,
+  ...webhookErrors,
+}
 
 type Node = { readonly [key: string]: unknown }
 interface Description extends Node {

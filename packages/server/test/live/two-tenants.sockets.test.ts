@@ -38,6 +38,8 @@ const bodies = ({ title }: Tenant): Readonly<Record<string, object>> => ({
   'post /v1/docs/{docID}/versions': { name: title },
   'post /v1/docs/{docID}/invitations': { role: 'reader' },
   [`put ${FILE}`]: { drawing: title },
+  'post /v1/docs/{docID}/keys': { previous: '', hash: 'a'.repeat(43), entry: title },
+  'post /v1/identities/{who}': { at: 0, entries: [title] },
   'put /v1/limits': { documents: 1000 },
   'post /v1/webhooks': { url: 'no address' },
   'put /v1/access/rules': { documents: 'plan*', who: '*', role: 'writer' },
@@ -65,6 +67,7 @@ const queries: Readonly<Record<string, string>> = {
 const refusals: Readonly<Record<string, number>> = {
   'post /v1/docs/{docID}/access': 403,
   'post /v1/docs/{docID}/migrations': 400,
+  'post /v1/docs/{docID}/keys': 409,
   'put /v1/limits': 401,
   'post /v1/webhooks': 400,
   'post /v1/webhooks/test': 404,
@@ -98,6 +101,7 @@ async function walk({ url }: PeopleServer, tenant: Tenant, asks: (method: Method
     const target = path
       .replace('{docID}', 'plan')
       .replace('people/{who}', `people/user:${tenant.person}`)
+      .replace('identities/{who}', 'identities/user:anna')
       .replace('{who}', '*')
       .replace('{hash}', hashOf(bodies(tenant)[`put ${FILE}`]))
     const body = bodies(tenant)[`${method} ${path}`]

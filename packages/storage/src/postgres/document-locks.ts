@@ -7,6 +7,7 @@
  */
 import { createHash } from 'node:crypto'
 import type { DocumentKey } from '@joinery/sync'
+import { missedTurn } from '@joinery/sync/internal'
 import type { PoolClient } from 'pg'
 import type { Address } from './connect.ts'
 import { connectionPool } from './connection-pool.ts'
@@ -59,7 +60,7 @@ export function openDocumentLocks({ address, sender, wait }: DocumentLocksOption
   }
 
   async function acquire(key: DocumentKey, isUnheard?: boolean): Promise<() => void> {
-    if (isPaused || closing.signal.aborted) return () => {}
+    if (isPaused || closing.signal.aborted) return missedTurn
     let client: PoolClient | undefined
     try {
       client = await pool.connect()
@@ -72,7 +73,7 @@ export function openDocumentLocks({ address, sender, wait }: DocumentLocksOption
       const isBusy = client === undefined && pool.totalCount === turnConnectionsMax
       client?.release(true)
       if (!isBusy) pause()
-      return () => {}
+      return missedTurn
     }
   }
 

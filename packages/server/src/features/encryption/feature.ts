@@ -1,5 +1,6 @@
 /** Supports documents that clients encrypt. The server orders their keys, and performs no encryption itself. */
 import type { Feature } from '../../feature.ts'
+import { checkIncoming, requirePlain } from './fields.ts'
 import { StoredIdentities } from './identities.ts'
 import { appendKey } from './key-log.ts'
 import { addIdentityRoutes, addKeyLogRoute } from './routes.ts'
@@ -10,6 +11,13 @@ export const encryptionFeature: Feature<unknown, { identities?: Identities; keyL
     const identities = new StoredIdentities(parts)
     return {
       api: { identities, keyLogs: { append: (caller, id, request) => appendKey(parts, caller, id, request) } },
+      checkContent: requirePlain,
+      beforeApply: checkIncoming,
+      async personalData(tenant, who) {
+        const identity = await identities.entriesOf(tenant, who)
+        return identity.length === 0 ? {} : { identity }
+      },
+      erasePerson: (tenant, who) => identities.erase(tenant, who),
     }
   },
   http: ({ identities, keyLogs }) => ({

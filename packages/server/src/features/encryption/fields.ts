@@ -1,10 +1,41 @@
-/** The root fields by which an encrypted document is recognized. */
-import type { Doc } from '@joinery/core'
+/** Recognizes encrypted documents by their root fields, and keeps plain content out of them. */
+import type { Doc, Struct } from '@joinery/core'
+import { fieldsOf } from '@joinery/core/internal'
+import { SessionRefusal } from '@joinery/sync'
+import { ContentError } from '../../documents/errors.ts'
+import type { Incoming } from '../../documents/hooks.ts'
 
 export const KEYS = 'joinery:keys'
 
 const FIELDS = ['joinery:envelopes', KEYS, 'joinery:salts', 'joinery:files', 'joinery:revision']
+const PATHS = FIELDS.map((name) => [name])
+
+const isReserved = ({ name }: { readonly name: string }): boolean => FIELDS.includes(name)
 
 export function isEncrypted(doc: Doc): boolean {
-  return FIELDS.some((name) => doc.find([name]) !== undefined)
+  return PATHS.some((path) => doc.find(path) !== undefined)
+}
+
+export function requirePlain(doc: Doc): void {
+  if (!isEncrypted(doc)) return
+  throw new ContentError('DOCUMENT_ENCRYPTED', 'the server cannot read or write the fields of an encrypted document')
+}
+
+/** Throws `schema_mismatch` if a client would mix plain and encrypted content, or bypass the order of the key log. */
+export function checkIncoming(doc: Doc, { fields, isRecovery }: Incoming): void {
+  if (!fields.some(isReserved)) {
+    if (fields.length > 0 && isEncrypted(doc)) refuse('the document is encrypted: open it with encryption enabled')
+    return
+  }
+  if (!fields.every(isReserved)) refuse('a document cannot have both encrypted and unencrypted fields')
+  if (fieldsOf(doc.find([]) as Struct).some(([name]) => !isReserved({ name }))) {
+    refuse('the document is not encrypted: open it without encryption, or use another id')
+  }
+  if (!isRecovery && fields.some(({ name }) => name === KEYS)) {
+    refuse(`"${KEYS}" can be changed only with POST /v1/docs/{docID}/keys`)
+  }
+}
+
+function refuse(message: string): never {
+  throw new SessionRefusal('schema_mismatch', message)
 }

@@ -1,5 +1,6 @@
 /** Stores each person's identity as one value in the store. */
 import type { Principal } from '@joinery/sync'
+import { missedTurn } from '@joinery/sync/internal'
 import { requireAdmitted } from '../../access/admission.ts'
 import type { ServiceParts } from '../../api/assemble.ts'
 import { ServerError } from '../../errors.ts'
@@ -53,6 +54,7 @@ export class StoredIdentities implements Identities {
     const name = valueName(tenant, who)
     return mutex.run(name, async () => {
       const endTurn = await store.turn?.({ tenant: '', id: name })
+      if (endTurn === missedTurn) throw new ServerError('OVERLOADED', 'the identity could not be locked')
       try {
         const entries = make(await this.entriesOf(tenant, who))
         const text = JSON.stringify(entries)

@@ -161,6 +161,7 @@ async function eraseFromTenant(
   // Sign the person out, because an existing token would still give access.
   if (who.startsWith('user:')) await options.signOuts?.add({ tenant, who })
   await lastWrites(options, tenant)
+  await options.hooks.erasePerson(tenant, who)
   erased.answers = await forgetReceipts(options.store, tenant, who, damage.note)
 }
 

@@ -31,8 +31,13 @@ const document = z.strictObject({
   lastChange: time.optional(),
 })
 
+const identity = z
+  .array(z.string())
+  .optional()
+  .openapi({ description: 'Their public keys for encrypted documents, if any. Only on the first page.' })
+
 export const personAnswer: z.ZodType<unknown> = z
-  .strictObject({ who, rules: z.array(ruleShape), keys: z.array(key), documents: z.array(document), cursor })
+  .strictObject({ who, rules: z.array(ruleShape), keys: z.array(key), identity, documents: z.array(document), cursor })
   .openapi('Person')
 
 export const erasureReceipt: z.ZodType<unknown> = z

@@ -30,6 +30,8 @@ export interface PersonAnswer {
   readonly who: string
   readonly rules: readonly TenantRule[]
   readonly keys: readonly Omit<KeyRecord, 'tenant'>[]
+  /** The person's public keys for encrypted documents, if any. Only on the first page. */
+  readonly identity?: readonly string[]
   /** The examined documents that refer to the person. */
   readonly documents: readonly PersonDocument[]
   /** The cursor for the next page. Absent on the last page. */

@@ -29,7 +29,12 @@ export async function findPerson(
   const isAllowed = who === ownNameOf(caller) || permissions.administers(caller)
   requireNone(isAllowed ? undefined : 'looking up another user requires the tenant-wide owner role')
   const page = await reader.list(caller, query)
-  const named = { who, rules: rulesNaming(options, caller.tenant, who), keys: keysNaming(options, caller.tenant, who) }
+  const named = {
+    who,
+    rules: rulesNaming(options, caller.tenant, who),
+    keys: keysNaming(options, caller.tenant, who),
+    ...(query.cursor === undefined && (await hooks.personalData(caller.tenant, who))),
+  }
   const documents: PersonDocument[] = []
   let changes = 0
   for (const { id, type } of page.documents) {

@@ -35,6 +35,7 @@ function addPut(to: Endpoints): void {
       201: { description: 'Created.', schema: documentValue },
     },
     refusals: [
+      'DOCUMENT_ENCRYPTED',
       'CONDITION_FAILED',
       'TYPE_UNKNOWN',
       'VALUE_INVALID',
@@ -64,7 +65,7 @@ function addGet(to: Endpoints): void {
     description: 'Returns the current value, or the value at an earlier version.',
     query: z.strictObject({ ids, recordIds, bytes, version: atVersion }),
     answers: { 200: { description: 'The document.', schema: documentValue } },
-    refusals: ['NOT_FOUND', 'GONE', 'VERSION_UNKNOWN', 'VERSION_GONE', 'CONDITION_FAILED'],
+    refusals: ['DOCUMENT_ENCRYPTED', 'NOT_FOUND', 'GONE', 'VERSION_UNKNOWN', 'VERSION_GONE', 'CONDITION_FAILED'],
     async handle({ caller, document, query, conditions }) {
       const found = await service.get(caller, document, query)
       const headers = { ETag: entityTag(found) }

@@ -21,7 +21,7 @@ export function addEventRoutes(to: Endpoints): void {
     query: noQuery,
     mediaType: 'text/event-stream',
     answers: { 200: { description: 'Events, until either side closes the stream.', schema: z.string() } },
-    refusals: ['NOT_FOUND', 'GONE'],
+    refusals: ['DOCUMENT_ENCRYPTED', 'NOT_FOUND', 'GONE'],
     async handle({ caller, document, lastEventId, gone, visit }) {
       const since = lastEventId === undefined ? undefined : sinceOf(lastEventId)
       const watchFrom = (from: Since | undefined) => (send: (frame: string, isLast: boolean) => void) =>

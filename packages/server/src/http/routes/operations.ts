@@ -31,6 +31,7 @@ function addApply(to: Endpoints): void {
     body: opsBody(limits),
     answers: { 200: { description: 'Stored durably.', schema: opsAnswer } },
     refusals: [
+      'DOCUMENT_ENCRYPTED',
       'TYPE_UNKNOWN',
       'OP_INVALID',
       'POSITION_INVALID',

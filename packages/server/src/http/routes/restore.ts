@@ -19,6 +19,7 @@ export function addRestoreRoute(to: Endpoints): void {
       .openapi('RestoreRequest', { example: { version: 1 } }),
     answers: { 200: { description: 'Stored durably.', schema: documentValue } },
     refusals: [
+      'DOCUMENT_ENCRYPTED',
       'NOT_FOUND',
       'GONE',
       'VERSION_UNKNOWN',

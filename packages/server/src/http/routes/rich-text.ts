@@ -36,7 +36,15 @@ export function addRichTextRoute(to: Endpoints): void {
     description: 'To write it, send a SetRichTextOperation with the `version` of this response as `since`.',
     query: z.strictObject({ path, format: z.enum(FORMATS).default('markdown'), version: atVersion }),
     answers: { 200: { description: 'The text; empty if the field was never written.', schema: richTextValue } },
-    refusals: ['NOT_FOUND', 'GONE', 'VERSION_UNKNOWN', 'VERSION_GONE', 'POSITION_INVALID', 'TYPE_MISMATCH'],
+    refusals: [
+      'DOCUMENT_ENCRYPTED',
+      'NOT_FOUND',
+      'GONE',
+      'VERSION_UNKNOWN',
+      'VERSION_GONE',
+      'POSITION_INVALID',
+      'TYPE_MISMATCH',
+    ],
     async handle({ caller, document, query: { version, ...richText } }) {
       const found = await service.get(caller, document, { version, richText })
       return { status: 200, body: found, headers: { ETag: entityTag(found) } }
