@@ -3,9 +3,10 @@ import { Packer } from '@joinery/sync'
 import { nodeCompression } from '@joinery/transport/deflate'
 import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
 import { WebSocket } from '@joinery/transport/ws'
+import { deviceKeyFile } from './client/device-key-file.ts'
 import { fileFolder } from './files/folder.ts'
 
-export { fileFolder }
+export { deviceKeyFile, fileFolder }
 
 /** Opens a WebSocket with the `ws` package. Pass it to `createClient({ openSocket })`. */
 export const openSocket: OpenWebSocket = (url) =>

@@ -1,0 +1,125 @@
+/** Attaches encryption to a client by decorating its context, so that the client itself has no code for it. */
+import type { FieldSpecs } from '@joinery/core'
+import { refuse } from '@joinery/http-client/common'
+import { type ClientContext, ofPresentPerson, type ReplicaOptions } from '../client/context.ts'
+import { Listeners } from '../client/listeners.ts'
+import { type ClientParts, partsOf } from '../client/parts.ts'
+import type { Client } from '../client/types.ts'
+import type { Turn } from '../connection/device-user.ts'
+import { partsOfDocument } from '../document/parts.ts'
+import { browserDeviceKey } from './browser-device-key.ts'
+import { carrierMigration } from './document/migrate.ts'
+import { EncryptedReplica } from './document/replica.ts'
+import { SIGNAL_OVERHEAD_BYTES } from './document/signals.ts'
+import { Keyring, type KeyringOptions } from './identity/keyring.ts'
+import { defaultEncryptionLimits } from './limits.ts'
+import { encryptedShelf } from './shelf.ts'
+import type { EncryptionOptions } from './types.ts'
+
+/** Returns the replica behind a document handle. Throws `CLIENT_ARGUMENT` if the document is not encrypted. */
+export function replicaOfDocument(document: object): EncryptedReplica<FieldSpecs> {
+  const { replica } = partsOfDocument(document)
+  if (replica instanceof EncryptedReplica) return replica
+  return refuse('CLIENT_ARGUMENT', 'the document is not among the `documents` of openEncryption()')
+}
+
+export class ClientEncryption {
+  readonly isEncrypted: (id: string) => boolean
+  /** Emitted when the status of the current keyring may have changed. */
+  readonly changed: Listeners<[]> = new Listeners()
+  readonly #parts: ClientParts
+  readonly #options: Omit<KeyringOptions, 'context'>
+  readonly #keyrings = new WeakMap<Turn, Keyring>()
+  #current: Keyring | undefined
+
+  constructor(client: Client, options: EncryptionOptions) {
+    this.#parts = partsOf(client)
+    const { context, documents } = this.#parts
+    this.isEncrypted = selectorOf(options.documents)
+    const early = [...documents.living].find(({ id }) => this.isEncrypted(id))
+    if (early) refuse('CLIENT_ARGUMENT', `call openEncryption() before opening "${early.id}"`)
+    this.#options = {
+      ...options,
+      deviceKey: deviceKeyOf(options, context),
+      limits: { ...defaultEncryptionLimits, ...options.limits },
+      isConnecting: () => !context.session.online && client.status.lastError === undefined,
+    }
+    this.#decorate(context)
+    client.onStatus(() => this.keyring.touch())
+    void documents.closing.then(() => this.keyring.close())
+    this.keyring.touch()
+  }
+
+  /** The keys of the person who is signed in. */
+  get keyring(): Keyring {
+    const keyring = this.#keyringOf(this.#parts.context)
+    const before = this.#current
+    this.#current = keyring
+    if (before !== keyring) before?.close()
+    return keyring
+  }
+
+  /** Returns the replica of an open document. Throws `CLIENT_CLOSED`. */
+  replicaOf(id: string): EncryptedReplica<FieldSpecs> {
+    const document = [...this.#parts.documents.living].findLast((each) => each.id === id)
+    return replicaOfDocument(document?.facade ?? refuse('CLIENT_CLOSED', `"${id}" is not open`))
+  }
+
+  /** Waits for a change of the person's keys, and then until the open documents use them. */
+  async thenRead(change: Promise<void>): Promise<void> {
+    await change
+    for (const { id, facade } of [...this.#parts.documents.living]) {
+      if (!this.isEncrypted(id)) continue
+      const { bridge, sharing } = replicaOfDocument(facade)
+      await bridge.read()
+      await sharing.checkMembers().catch((error: Error) => bridge.report(error))
+    }
+  }
+
+  #keyringOf(context: ClientContext): Keyring {
+    let keyring = this.#keyrings.get(context.turn)
+    if (keyring === undefined) {
+      keyring = new Keyring({ ...this.#options, context: ofPresentPerson(context) })
+      keyring.changed.add(() => this.changed.emit())
+      this.#keyrings.set(context.turn, keyring)
+      if (context.turn.isOver) keyring.close()
+    }
+    return keyring
+  }
+
+  #decorate(context: ClientContext): void {
+    const { replica, migrate, shelf, limits } = context
+    const { isEncrypted } = this
+    Object.assign(limits, { presenceBytesMax: limits.presenceBytesMax - SIGNAL_OVERHEAD_BYTES })
+    Object.assign(context, {
+      replica: <S extends FieldSpecs>(options: ReplicaOptions<S>) =>
+        isEncrypted(options.id)
+          ? new EncryptedReplica(options, this.#keyringOf(options.context), replica)
+          : replica(options),
+      migrate: async (id, change) =>
+        migrate(id, isEncrypted(id) ? await carrierMigration(this.replicaOf(id).bridge, change) : change),
+      shelf: () => shelf().then((plain) => plain && encryptedShelf(plain, this.#options.deviceKey, isEncrypted)),
+    } satisfies Partial<ClientContext>)
+  }
+}
+
+function selectorOf(documents: EncryptionOptions['documents']): (id: string) => boolean {
+  if (typeof documents === 'function') return documents
+  if (typeof documents !== 'string') refuse('CLIENT_ARGUMENT', '`documents` must be an id prefix or a function')
+  // Rules use patterns. Taken as a prefix, one would silently encrypt nothing.
+  if (documents.includes('*')) refuse('CLIENT_ARGUMENT', '`documents` is a prefix, not a pattern: omit the "*"')
+  return (id) => id.startsWith(documents)
+}
+
+function deviceKeyOf(
+  { deviceKey }: EncryptionOptions,
+  { storageName = '' }: ClientContext,
+): KeyringOptions['deviceKey'] {
+  if (deviceKey !== undefined) return () => deviceKey
+  if (!('indexedDB' in globalThis)) refuse('CLIENT_ARGUMENT', 'this platform has no IndexedDB: pass `deviceKey`')
+  let known: Uint8Array | undefined
+  return async () => {
+    known ??= await browserDeviceKey(storageName)
+    return known
+  }
+}

@@ -1,0 +1,58 @@
+/** Opens a stored envelope, and decides whether its content counts. */
+import { CoreError } from '@joinery/core'
+import { toBytes } from '../crypto/base64url.ts'
+import { digest } from '../crypto/symmetric.ts'
+import type { Membership, Sender } from '../keys/membership.ts'
+import { idOf } from './carrier.ts'
+import { openEnvelope, readHeader } from './envelope.ts'
+import { decodePart, type Part } from './parts.ts'
+
+interface Stored {
+  readonly id: string
+  readonly text: string
+}
+
+export interface Opened<P extends Part = Part> extends Stored {
+  /** `unauthorized` if the author may not write. */
+  readonly verdict: 'accepted' | 'unauthorized'
+  readonly sender: Sender
+  readonly part: P
+}
+
+interface Unopened extends Stored {
+  /** `withheld` if the envelope is from before this person joined without history. */
+  readonly verdict: 'no-key' | 'withheld' | 'invalid'
+  readonly sender?: Sender
+  readonly part?: undefined
+}
+
+export type Inspected = Opened | Unopened
+
+export const isAccepted = (envelope: Inspected): envelope is Opened => envelope.verdict === 'accepted'
+
+/** @param earlier a previous result for the same id, which saves decrypting the envelope again. */
+export async function inspect(membership: Membership, text: string, earlier?: Inspected): Promise<Inspected> {
+  const stored = { id: idOf(text), text }
+  const header = readHeader(text)
+  if (!header || header.kind === 'presence' || header.kind === 'event') return { ...stored, verdict: 'invalid' }
+  const sender = membership.senderAt(header)
+  if (sender === undefined) return { ...stored, verdict: 'no-key' }
+  const { key } = sender
+  if (key === undefined) return { ...stored, sender, verdict: membership.sealer ? 'withheld' : 'no-key' }
+  const isKnown =
+    earlier?.text === text && earlier.sender?.sign === sender.sign && earlier.sender.epoch === sender.epoch
+  const part = (isKnown && earlier.part) || partOf(header.kind, await openEnvelope({ ...sender, key }, toBytes(text)))
+  if (part === undefined) return { ...stored, verdict: 'invalid' }
+  const mayWrite = (membership.roleOf(sender) ?? 'reader') !== 'reader'
+  const counts = sender.couldWrite && (mayWrite || membership.kept.has(digest(text)))
+  return { ...stored, sender, part, verdict: counts ? 'accepted' : 'unauthorized' }
+}
+
+function partOf(kind: Part['kind'], body: Uint8Array | undefined): Part | undefined {
+  try {
+    return body && decodePart(kind, body)
+  } catch (error) {
+    if (error instanceof CoreError) return undefined
+    throw error
+  }
+}

@@ -1,0 +1,20 @@
+/** Base64url without padding. It uses the platform's codec, which is far faster on snapshots than that of `core`. */
+
+const CHUNK = 8_190
+
+export function toText(bytes: Uint8Array): string {
+  let text = ''
+  for (let at = 0; at < bytes.length; at += CHUNK) {
+    text += btoa(Reflect.apply(String.fromCharCode, undefined, bytes.subarray(at, at + CHUNK)))
+  }
+  return text.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '')
+}
+
+/** Returns no bytes for malformed text. Nothing that is decoded may be empty, so it then fails verification. */
+export function toBytes(text: string): Uint8Array<ArrayBuffer> {
+  if (text.length % 4 === 1 || /[^\w-]/.test(text)) return new Uint8Array()
+  const binary = atob(text.replaceAll('-', '+').replaceAll('_', '/'))
+  const bytes = new Uint8Array(binary.length)
+  for (let i = 0; i < bytes.length; i += 1) bytes[i] = binary.charCodeAt(i)
+  return bytes
+}

@@ -1,0 +1,82 @@
+/** Public-key operations: Ed25519 signatures, and HPKE (RFC 9180) with X-Wing. Public keys are base64url strings. */
+import { Aes256Gcm, CipherSuite, HkdfSha256, HpkeError } from '@hpke/core'
+import { XWing } from '@hpke/hybridkem-x-wing'
+import { ed25519 } from '@noble/curves/ed25519.js'
+import { concatBytes } from '@noble/hashes/utils.js'
+import { EncryptionError } from '../errors.ts'
+import { toBytes, toText } from './base64url.ts'
+import { derive } from './symmetric.ts'
+
+export const SIGNATURE_BYTES = 64
+const CACHED_KEYS_MAX = 1_000
+
+export interface PublicKeys {
+  readonly sign: string
+  readonly kem: string
+}
+
+const kem = new XWing()
+const suite = new CipherSuite({ kem, kdf: new HkdfSha256(), aead: new Aes256Gcm() })
+
+/** The signing and decryption keys of a person, device or recovery code, derived from one seed. */
+export class KeyPair {
+  readonly seed: Uint8Array
+  /** The public signing key, which also identifies the pair. */
+  readonly sign: string
+  readonly #signing: Uint8Array
+
+  constructor(seed: Uint8Array) {
+    this.seed = seed
+    this.#signing = derive(seed, 'sign')
+    this.sign = toText(ed25519.getPublicKey(this.#signing))
+  }
+
+  async publicKeys(): Promise<PublicKeys> {
+    const { publicKey } = await kem.generateKeyPairDerand(derive(this.seed, 'kem'))
+    return { sign: this.sign, kem: toText(new Uint8Array(await kem.serializePublicKey(publicKey))) }
+  }
+
+  /** Does not use Web Crypto, because a page that is closing cannot wait for a promise. */
+  signature(message: Uint8Array): Uint8Array {
+    return ed25519.sign(message, this.#signing)
+  }
+
+  /** Returns undefined if the secret was not wrapped for this pair and `info`. */
+  async unwrap(wrapped: string, info: Uint8Array): Promise<Uint8Array | undefined> {
+    const bytes = toBytes(wrapped)
+    const recipientKey = await kem.deserializePrivateKey(derive(this.seed, 'kem'))
+    try {
+      const enc = bytes.slice(0, kem.encSize)
+      return new Uint8Array(await suite.open({ recipientKey, enc, info }, bytes.slice(kem.encSize)))
+    } catch (error) {
+      if (error instanceof HpkeError) return undefined
+      throw error
+    }
+  }
+}
+
+export async function wrap(secret: Uint8Array, recipient: PublicKeys, info: Uint8Array): Promise<string> {
+  const recipientPublicKey = await kem.deserializePublicKey(toBytes(recipient.kem))
+  const { enc, ct } = await suite.seal({ recipientPublicKey, info }, secret)
+  return toText(concatBytes(new Uint8Array(enc), new Uint8Array(ct)))
+}
+
+const imported = new Map<string, Promise<CryptoKey | undefined>>()
+
+/** Uses Web Crypto, which is about eight times as fast as JavaScript. Throws `ENCRYPTION_UNSUPPORTED`. */
+export async function verify(signer: string, message: Uint8Array, signature: Uint8Array): Promise<boolean> {
+  if (imported.size > CACHED_KEYS_MAX) imported.clear()
+  if (!imported.has(signer)) imported.set(signer, importKey(signer))
+  const key = await imported.get(signer)
+  if (key === undefined || signature.length !== SIGNATURE_BYTES) return false
+  return crypto.subtle.verify('Ed25519', key, signature as BufferSource, message as BufferSource)
+}
+
+async function importKey(signer: string): Promise<CryptoKey | undefined> {
+  try {
+    return await crypto.subtle.importKey('raw', toBytes(signer), 'Ed25519', false, ['verify'])
+  } catch (cause) {
+    if ((cause as Error).name === 'DataError') return undefined
+    throw new EncryptionError('ENCRYPTION_UNSUPPORTED', 'this platform cannot verify Ed25519 signatures', { cause })
+  }
+}

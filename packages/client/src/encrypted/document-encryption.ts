@@ -1,0 +1,50 @@
+/** Implements `documentEncryption`: the state and members of one document. */
+import type { FieldSpecs } from '@joinery/core'
+import { unproxied } from '@joinery/http-client/internal'
+import type { LiveDoc } from '../document/types.ts'
+import { replicaOfDocument } from './client-encryption.ts'
+import type { EncryptedReplica } from './document/replica.ts'
+import { statusOf } from './document/status.ts'
+import { watchStatus } from './stable.ts'
+import type { DocumentEncryption } from './types.ts'
+
+/** Any open document, whatever its schema. */
+type Document = Pick<LiveDoc, 'subscribe' | 'ready'>
+
+const known = new WeakMap<Document, DocumentEncryption>()
+
+/**
+ * Returns the state and members of an encrypted document. Repeated calls return the same object. Throws
+ * `CLIENT_ARGUMENT` for a plain document.
+ */
+export function documentEncryption(doc: Document): DocumentEncryption {
+  const own = unproxied(doc)
+  const encryption = known.get(own) ?? facadeOf(own)
+  known.set(own, encryption)
+  return encryption
+}
+
+function facadeOf(doc: Document): DocumentEncryption {
+  let watched: EncryptedReplica<FieldSpecs> | undefined
+  const status = watchStatus(() => {
+    // The handle gets another replica when another user signs in.
+    const replica = replicaOfDocument(doc)
+    if (replica !== watched) replica.bridge.changed.add((): void => status.touch())
+    watched = replica
+    return statusOf(replica.bridge, replica.sharing.outdated)
+  })
+  doc.subscribe(() => status.touch())
+  const sharing = () => doc.ready.then(() => replicaOfDocument(doc).sharing)
+  return {
+    get status() {
+      return status.value
+    },
+    subscribe: (listener) => status.listen(listener),
+    share: async (who, options) => (await sharing()).share(who, options),
+    remove: async (who) => (await sharing()).remove(who),
+    waiting: async () => (await sharing()).waiting(),
+    accept: async (options) => (await sharing()).accept(options),
+    resolveFork: async () => (await sharing()).resolveFork(),
+    discardRejected: async () => (await sharing()).discardRejected(),
+  }
+}

@@ -1,0 +1,300 @@
+/**
+ * Keeps a decrypted document and its carrier in step. Sealing is synchronous. Opening is not, so it runs in passes:
+ * each reads what has changed in the carrier, and then updates the document at once.
+ */
+import { type ActorId, type DocEvent, type FieldSpecs, readChangeRecord, replicaOf, type Seed } from '@joinery/core'
+import type { ClientContext, ReplicaOptions } from '../../client/context.ts'
+import { Listeners } from '../../client/listeners.ts'
+import type { DocReplica } from '../../client/storage-provider.ts'
+import { mayWrite } from '../../document/access.ts'
+import type { LiveDocEvent } from '../../document/types.ts'
+import { type CarrierFields, carrierSchema } from '../content/carrier.ts'
+import { type Inspected, isAccepted } from '../content/inspect.ts'
+import { INCARNATION, type Part } from '../content/parts.ts'
+import { includes, replay, versionBefore } from '../content/replay.ts'
+import type { Keyring } from '../identity/keyring.ts'
+import type { Membership } from '../keys/membership.ts'
+import type { EncryptionState } from '../types.ts'
+import { Serial, until } from '../waiting.ts'
+import { Compactor } from './compactor.ts'
+import { Inbox, type Reading } from './inbox.ts'
+import { Outbox } from './outbox.ts'
+import { Plaintext } from './plaintext.ts'
+import { Refusals } from './refusals.ts'
+
+type Progress = Required<Pick<DocReplica<CarrierFields>, 'isLive' | 'contact'>>
+
+export class Bridge<S extends FieldSpecs> {
+  readonly options: ReplicaOptions<S>
+  readonly keyring: Keyring
+  readonly carrier: DocReplica<CarrierFields>
+  readonly inbox: Inbox
+  readonly outbox: Outbox
+  readonly plaintext: Plaintext<S>
+  readonly compactor: Compactor<S> = new Compactor(this)
+  readonly refusals: Refusals<S> = new Refusals(this)
+  /** Emitted when the status of the carrier or of the document may have changed. */
+  readonly changed: Listeners<[]> = new Listeners()
+  /** The number of envelopes that have disappeared without being replaced. */
+  removed = 0
+  /** The last failure of background work. */
+  error: Error | undefined
+  isClosed = false
+  readonly #passes = new Serial()
+  readonly #authors = new WeakMap<Part, string | undefined>()
+  #seed: Seed | undefined
+  #isStarted = false
+  #progress: Progress = { isLive: false, contact: 'none' }
+  /** The number of passes that are waiting or running. */
+  #reads = 0
+  /** The carrier's actor, if the document writes under it. That keeps version vectors as short as in plain ones. */
+  #borrowed: ActorId | undefined
+  /** The carrier's actor that has last been written under, and so cannot be borrowed again. */
+  #spent: ActorId | undefined
+  #cancelCompaction: (() => void) | undefined
+
+  constructor(options: ReplicaOptions<S>, keyring: Keyring, openCarrier: ClientContext['replica']) {
+    this.options = options
+    this.keyring = keyring
+    this.#seed = options.seed
+    this.inbox = new Inbox(keyring, options.id)
+    this.plaintext = new Plaintext(options, (event, source) => this.#onEvent(event, source))
+    this.outbox = new Outbox({
+      host: options.context.host,
+      intervalMs: keyring.options.limits.envelopeMsMin,
+      carrier: () => this.carrier,
+      onSealed: (...sealed) => this.inbox.noteOwn(...sealed),
+    })
+    this.carrier = openCarrier({
+      ...options,
+      schema: carrierSchema,
+      type: 'doc',
+      types: undefined,
+      seed: undefined,
+      onChange: (event) => this.#onCarrierEvent(event),
+      onStatus: () => this.changed.emit(),
+    })
+  }
+
+  get membership(): Membership | undefined {
+    return this.inbox.decision?.membership
+  }
+
+  get state(): EncryptionState {
+    const isUnsupported = [...this.plaintext.failures.values()].some(({ code }) => code === 'CORE_FORMAT_UNSUPPORTED')
+    return isUnsupported ? 'unsupported' : this.inbox.state
+  }
+
+  /** The carrier's connection as of the content that the document shows, which lags behind during a pass. */
+  get progress(): Progress {
+    const { isLive, contact = 'none' } = this.carrier
+    if (this.#reads === 0 && !this.inbox.hasNews) this.#progress = { isLive, contact }
+    else if (!isLive) this.#progress = { ...this.#progress, isLive }
+    return this.#progress
+  }
+
+  start(): Promise<void> {
+    this.#isStarted = true
+    return this.read()
+  }
+
+  /** Resolves when the document shows what the carrier has now. */
+  read(): Promise<void> {
+    this.#reads += 1
+    return this.#passes.run(async () => {
+      try {
+        while (this.#isStarted && this.inbox.hasNews && !(await this.#pass()));
+      } catch (error) {
+        this.inbox.invalidate()
+        throw error
+      } finally {
+        this.#reads -= 1
+      }
+      if (this.inbox.hasNews) this.#readSoon()
+      this.changed.emit()
+    })
+  }
+
+  /** Reads everything again, because the person's keys or contacts have changed. */
+  refresh(): void {
+    this.inbox.invalidate()
+    this.#readSoon()
+  }
+
+  /** Resolves when `condition` holds or the document is closed. */
+  until(condition: () => boolean): Promise<void> {
+    return until(this.changed, () => this.isClosed || condition())
+  }
+
+  /** Reports a failure of the task in the status. */
+  inBackground(task: Promise<unknown>): void {
+    task.catch((error: Error) => this.report(error))
+  }
+
+  report(error: Error): void {
+    this.error = error
+    this.changed.emit()
+  }
+
+  /** Takes one step of compaction, if the server would store it now. */
+  async compact(): Promise<void> {
+    await this.read()
+    const { isLive, refusal, held, access } = this.carrier
+    if (this.isClosed || !isLive || refusal || held || (access && !mayWrite(access))) return
+    if (this.state !== 'ready' || this.membership?.self?.role === 'reader' || this.outbox.isHeld) return
+    this.outbox.flush()
+    this.compactor.step()
+  }
+
+  compactSoon(): void {
+    const { host } = this.options.context
+    if (this.isClosed || !this.carrier.isLive) return
+    this.#cancelCompaction ??= host.setTimer(
+      (this.keyring.options.limits.compactionDelayMsMax * (1 + 2 * host.random())) / 3,
+      () => {
+        this.#cancelCompaction = undefined
+        this.inBackground(this.compact())
+      },
+    )
+  }
+
+  sow(seed: Seed): void {
+    this.#seed = seed
+    if (this.state === 'ready') this.plaintext.showSeed(seed)
+  }
+
+  /** Puts all local changes into the carrier. */
+  async flush(): Promise<void> {
+    while (this.outbox.isHeld) await this.read()
+    this.outbox.flush()
+  }
+
+  savePin(): Promise<void> {
+    return this.inbox.trust.save(() => this.carrier.durable())
+  }
+
+  async close(): Promise<void> {
+    this.isClosed = true
+    this.#cancelCompaction?.()
+    this.changed.emit()
+    try {
+      await this.flush()
+      this.outbox.close()
+    } finally {
+      await this.carrier.close()
+    }
+    await this.inbox.trust.save(async () => {})
+  }
+
+  #readSoon(): void {
+    if (this.#isStarted && this.#reads === 0 && !this.isClosed) this.inBackground(this.read())
+  }
+
+  #onCarrierEvent(event: LiveDocEvent): void {
+    if (event.origin === 'reset' && this.#isStarted) this.outbox.isHeld = true
+    this.inbox.note(event)
+    this.#readSoon()
+  }
+
+  /** Returns false if the carrier was replaced meanwhile. */
+  async #pass(): Promise<boolean> {
+    const { doc, isLive, contact = 'none' } = this.carrier
+    const reading = await this.inbox.read(doc)
+    if (doc !== this.carrier.doc) return false
+    this.#take(reading)
+    this.#progress = { isLive, contact }
+    this.compactSoon()
+    return true
+  }
+
+  #take(reading: Reading): void {
+    const { inbox, outbox, plaintext } = this
+    const { membership } = reading.decision
+    const [before, stateBefore, wasReset] = [this.membership, inbox.state, outbox.isHeld]
+    const gone = this.#dropped(reading)
+    const isLost = gone > 0 && !this.#isCovered(reading)
+    if (isLost && wasReset) {
+      this.inBackground(this.refusals.park())
+      outbox.unsealed = []
+    }
+    outbox.isHeld = false
+    const isOther = before === undefined || before.origin !== membership.origin
+    if (isOther) outbox.flush()
+    inbox.commit(reading)
+    if (inbox.state === 'ready' && membership.self?.role !== 'reader') outbox.sealer = membership.sealer
+    if (wasReset) outbox.flush()
+    if (isLost && !wasReset && !isOther && inbox.count('no-key') === 0) this.removed += gone
+
+    const added = [...reading.envelopes.values()].flatMap((each) => (each && isAccepted(each) ? each : []))
+    for (const { part, sender } of added)
+      this.#authors.set(part, membership.head ? membership.nameOf(sender) : this.keyring.device?.who)
+    const isLate = added.some(({ sender }) => sender.epoch !== membership.sealer?.epoch)
+    this.compactor.mayBeIncomplete ||= isLate || gone > 0 || before !== membership
+    if (before !== membership) this.inBackground(this.savePin())
+
+    const isFilled = plaintext.isBlank && (added.length > 0 || inbox.state !== stateBefore)
+    const hasLostActor = this.#borrowed !== undefined && this.#borrowed !== this.carrier.doc.actor.id
+    if (isOther || isFilled || hasLostActor || (isLost && wasReset)) this.#rebuild(isOther ? added : undefined)
+    else plaintext.apply(added.map(({ part }) => part))
+    this.#nameIncarnation()
+  }
+
+  /** Forgets the parts that no longer count, and returns how many of their envelopes were removed or altered. */
+  #dropped({ envelopes }: Reading): number {
+    let gone = 0
+    for (const [id, now] of envelopes) {
+      const before = this.inbox.envelopes.get(id)
+      if (before?.part === undefined || (now?.part === before.part && isAccepted(now))) continue
+      this.plaintext.drop(before.part)
+      if (now?.text !== before.text) gone += 1
+    }
+    return gone
+  }
+
+  /** Whether the carrier still has everything that the document shows. */
+  #isCovered({ envelopes }: Reading): boolean {
+    const { doc, isBlank } = this.plaintext
+    const left = new Map<string, Inspected | undefined>([...this.inbox.envelopes, ...envelopes])
+    const parts = [...left.values()].flatMap((envelope) => envelope?.part ?? [])
+    return isBlank || includes(replay(parts).known, versionBefore(doc.version(), this.outbox.unsealed))
+  }
+
+  /** @param only the envelopes to use, if those sealed in the meantime belong to another origin. */
+  #rebuild(only: readonly { readonly part: Part }[] | undefined): void {
+    const { inbox, plaintext } = this
+    const { id } = this.carrier.doc.actor
+    this.outbox.flush()
+    const parts = (only ?? inbox.accepted).map(({ part }) => part)
+    const isComplete = inbox.state === 'ready' && parts.length === inbox.envelopes.size
+    plaintext.rebuild(parts, isComplete ? this.#seed : undefined, isComplete && id !== this.#spent ? id : undefined)
+    this.#borrowed = plaintext.doc.actor.id === id ? id : undefined
+    this.#nameIncarnation()
+    this.options.onChange({ origin: 'reset', patches: [] })
+  }
+
+  /** Not done while content is hidden, or migrations would mistake the document for a new one. */
+  #nameIncarnation(): void {
+    if (this.inbox.state === 'ready') this.plaintext.doc.carrierIncarnation = this.carrier.doc.incarnation
+  }
+
+  #onEvent({ origin, header, record, patches }: DocEvent, source: Part | undefined): void {
+    const { outbox, plaintext } = this
+    if (origin === 'local' && record !== undefined) {
+      const seed = this.#seed
+      if (plaintext.isBlank && seed && plaintext.known(seed.actor) > 0)
+        outbox.add(readChangeRecord(seed.change(INCARNATION)))
+      plaintext.isBlank = false
+      this.#spent = this.#borrowed ?? this.#spent
+      outbox.add(record)
+    }
+    const remote = source?.kind === 'changes' ? this.#authors.get(source) : undefined
+    const change = header && {
+      who: origin === 'local' ? this.keyring.device?.who : remote,
+      node: replicaOf(header.actor),
+      madeAtMs: Math.floor(header.timeMicros / 1000),
+      message: header.message,
+    }
+    this.options.onChange({ origin, patches, ...(change && { change }) })
+    this.changed.emit()
+  }
+}

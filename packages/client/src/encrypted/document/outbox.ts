@@ -1,0 +1,129 @@
+/** Collects local changes, and writes them to the carrier as envelopes. */
+import { type ChangeRecord, editedPlace, isSeedActor } from '@joinery/core'
+import type { Host } from '@joinery/http-client/common'
+import type { DocReplica } from '../../client/storage-provider.ts'
+import {
+  type Carrier,
+  type CarrierFields,
+  ENVELOPES,
+  piecesOf,
+  REVISION,
+  removeEnvelope,
+  SALTS,
+} from '../content/carrier.ts'
+import { type Sealer, sealEnvelope } from '../content/envelope.ts'
+import { encodePart, type Part } from '../content/parts.ts'
+import { toText } from '../crypto/base64url.ts'
+import { fail } from '../errors.ts'
+
+interface OutboxOptions {
+  readonly host: Host
+  readonly intervalMs: number
+  readonly carrier: () => DocReplica<CarrierFields>
+  readonly onSealed: (text: string, part: Part, sealer: Sealer) => void
+}
+
+/** Gives a change with a message its own entry in the server's history. */
+const HAS_MESSAGE = { message: 'encrypted' }
+
+export function sealPart(sealer: Sealer, part: Part): string {
+  return toText(sealEnvelope(sealer, part.kind, encodePart(part)))
+}
+
+/** Marks the carrier as changed, and stores the salt that readers need. */
+export function stamp(root: Carrier, { salt }: Sealer): void {
+  if (salt !== undefined && !root[SALTS].has(salt)) root[SALTS].setLww(salt, true)
+  root[REVISION].increment()
+}
+
+export class Outbox {
+  /** The latest key with which this person could write. It outlasts the role, so that no accepted edit is dropped. */
+  sealer: Sealer | undefined
+  /** The changes that are not in an envelope yet. */
+  unsealed: ChangeRecord[] = []
+  /** Set while it is unknown whether the carrier still has what these changes depend on. */
+  isHeld = false
+  readonly #options: OutboxOptions
+  #cancel: (() => void) | undefined
+  #place: string | undefined
+  /** Counts edits as people do: consecutive changes to one text or value are one. */
+  #edits = 0
+  /** The number of the first edit in each recent envelope. */
+  #firstEdits: number[] = []
+
+  constructor(options: OutboxOptions) {
+    this.#options = options
+  }
+
+  get unsaved(): number {
+    const envelopes = this.#options.carrier().pending + Math.sign(this.unsealed.length)
+    const counted = Math.min(envelopes, this.#firstEdits.length)
+    return envelopes - counted + (counted && this.#edits - (this.#firstEdits.at(-counted) as number) + 1)
+  }
+
+  /** Seals the first change after a pause within the same task, and later ones once per interval. */
+  add(record: ChangeRecord): void {
+    const hasMessage = record.header.message !== undefined
+    if (hasMessage) this.flush()
+    this.#count(record)
+    this.unsealed.push(record)
+    if (hasMessage) this.flush()
+    else if (this.#cancel === undefined && this.unsealed.length === 1) queueMicrotask(() => this.flush())
+  }
+
+  flush(): void {
+    const { host, intervalMs } = this.#options
+    const records = this.unsealed
+    if (records.length === 0 || this.isHeld) return
+    this.unsealed = []
+    this.write({ kind: 'changes', records })
+    this.#cancel?.()
+    this.#cancel = host.setTimer(intervalMs, () => {
+      this.#cancel = undefined
+      this.flush()
+    })
+  }
+
+  /** Adds an envelope, and in the same change removes those that it replaces. */
+  write(part: Part, replaced: readonly { readonly id: string }[] = [], sealer: Sealer = this.#requireSealer()): void {
+    const text = sealPart(sealer, part)
+    const pieces = piecesOf(text)
+    const hasMessage = part.kind === 'changes' && part.records.some(({ header }) => header.message !== undefined)
+    this.#options.onSealed(text, part, sealer)
+    for (const piece of pieces) {
+      const isLast = piece === pieces.at(-1)
+      const put = (root: Carrier): void => {
+        root[ENVELOPES].setLww(...piece)
+        if (!isLast) return
+        for (const { id } of replaced) removeEnvelope(root, id)
+        stamp(root, sealer)
+      }
+      this.#options.carrier().doc.change(put, isLast && hasMessage ? HAS_MESSAGE : undefined)
+    }
+  }
+
+  remove(envelopes: readonly { readonly id: string }[]): void {
+    this.#options.carrier().change((root) => {
+      for (const { id } of envelopes) removeEnvelope(root, id)
+    })
+  }
+
+  close(): void {
+    this.flush()
+    this.#cancel?.()
+  }
+
+  #requireSealer(): Sealer {
+    return this.sealer ?? fail('ENCRYPTION_STATE', 'this device has no key for the document')
+  }
+
+  #count(record: ChangeRecord): void {
+    const isSeed = isSeedActor(record.header.actor)
+    const place = isSeed ? undefined : editedPlace(record)
+    if (!isSeed && (place === undefined || place !== this.#place)) this.#edits += 1
+    this.#place = place
+    if (this.unsealed.length > 0) return
+    if (this.#options.carrier().pending === 0) this.#firstEdits = []
+    this.#firstEdits.push(isSeed ? this.#edits + 1 : this.#edits)
+  }
+}

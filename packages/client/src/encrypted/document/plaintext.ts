@@ -1,0 +1,110 @@
+/** The decrypted document that the application reads and edits. It exists only in memory. */
+import {
+  type ActorId,
+  CoreError,
+  type DocEvent,
+  type FieldSpecs,
+  HybridClock,
+  SchemaDoc,
+  type Seed,
+} from '@joinery/core'
+import type { ReplicaOptions } from '../../client/context.ts'
+import { INCARNATION, type Part } from '../content/parts.ts'
+import { includesPart, type Known, replay } from '../content/replay.ts'
+
+export type DocSettings<S extends FieldSpecs> = Pick<ReplicaOptions<S>, 'schema' | 'types' | 'context'>
+
+/** Reports the carrier's incarnation, which tells migrations and undo which document this is. */
+class InnerDoc<S extends FieldSpecs> extends SchemaDoc<S> {
+  carrierIncarnation: string = INCARNATION
+
+  override get incarnation(): string {
+    return this.carrierIncarnation
+  }
+}
+
+/** Loads a document from changes and snapshots in causal order. Throws `CoreError`. */
+export function loadDoc<S extends FieldSpecs>(
+  { schema, types, context }: DocSettings<S>,
+  steps: readonly { readonly bytes: Uint8Array }[],
+  id: ActorId = context.drawActorId(),
+): InnerDoc<S> {
+  const actor = { id, clock: new HybridClock(context.clock.nowMs) }
+  const doc = new InnerDoc<S>({ actor, schema, copies: true, incarnation: INCARNATION, ...(types && { types }) })
+  return doc.resume(steps.map(({ bytes }) => bytes))
+}
+
+export class Plaintext<S extends FieldSpecs> {
+  doc: InnerDoc<S>
+  /** Parts whose dependencies are missing. */
+  waiting: readonly Part[] = []
+  /** Authentic parts that the document has refused. */
+  readonly failures: Map<Part, CoreError> = new Map()
+  /** Whether the document contains nothing but its seed. */
+  isBlank = true
+  readonly known: Known = (actor) => this.doc.known(actor)
+  readonly #settings: DocSettings<S>
+  readonly #onEvent: (event: DocEvent, source: Part | undefined) => void
+  #source: Part | undefined
+  #unsubscribe: (() => void) | undefined
+
+  constructor(settings: DocSettings<S>, onEvent: (event: DocEvent, source: Part | undefined) => void) {
+    this.#settings = settings
+    this.#onEvent = onEvent
+    this.doc = loadDoc(settings, [])
+  }
+
+  /**
+   * Replaces the document without emitting events.
+   * @param actor continued only if all parts apply, since it could otherwise use a dot twice.
+   */
+  rebuild(parts: readonly Part[], seed: Seed | undefined, actor: ActorId | undefined): void {
+    this.#unsubscribe?.()
+    this.failures.clear()
+    const { steps, known } = replay(parts)
+    this.waiting = parts.filter((part) => !includesPart(known, part))
+    try {
+      this.doc = loadDoc(this.#settings, steps, this.waiting.length === 0 ? actor : undefined)
+    } catch (error) {
+      if (!(error instanceof CoreError)) throw error
+      // Apply the steps one by one, which finds and records the faulty part.
+      this.doc = loadDoc(this.#settings, [])
+      this.apply(parts)
+    }
+    this.isBlank = parts.length === 0
+    if (seed) this.showSeed(seed)
+    this.#unsubscribe = this.doc.subscribe((event) => this.#onEvent(event, this.#source))
+  }
+
+  showSeed(seed: Seed): void {
+    if (this.isBlank && this.doc.version().size === 0) this.doc.apply(seed.change(INCARNATION))
+  }
+
+  apply(added: readonly Part[]): void {
+    const parts = [...new Set([...this.waiting, ...added])]
+    const usable = (): Part[] => parts.filter((part) => !this.failures.has(part))
+    while (!this.#applyAll(usable()));
+    this.waiting = usable().filter((part) => !includesPart(this.known, part))
+  }
+
+  /** Forgets a part whose envelope is gone or no longer counts. */
+  drop(part: Part): void {
+    this.failures.delete(part)
+    this.waiting = this.waiting.filter((each) => each !== part)
+  }
+
+  /** Returns false if a part has failed, which makes the remaining steps obsolete. */
+  #applyAll(parts: readonly Part[]): boolean {
+    for (const { bytes, part } of replay(parts, { from: this.known }).steps) {
+      try {
+        this.#source = part
+        this.doc.apply(bytes)
+      } catch (error) {
+        if (!(error instanceof CoreError)) throw error
+        this.failures.set(part, error)
+        return false
+      }
+    }
+    return true
+  }
+}

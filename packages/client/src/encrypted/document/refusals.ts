@@ -1,0 +1,113 @@
+/**
+ * Shows refused envelopes as edits of the decrypted document. The server cannot tell envelopes apart, and later ones
+ * depend on earlier ones, so all that are refused together form one edit.
+ */
+import { encodeBundle, type FieldSpecs, type JsonValue, type Patch } from '@joinery/core'
+import { toBase64 } from '@joinery/core/base64'
+import { refuse } from '@joinery/http-client/common'
+import type { DocReplica } from '../../client/storage-provider.ts'
+import type { ParkedEdit } from '../../local/records.ts'
+import { type CarrierFields, envelopeIdsIn } from '../content/carrier.ts'
+import { replay, versionBefore } from '../content/replay.ts'
+import type { Keyring } from '../identity/keyring.ts'
+import type { Inbox } from './inbox.ts'
+import type { Outbox } from './outbox.ts'
+import { type DocSettings, loadDoc, type Plaintext } from './plaintext.ts'
+
+interface RefusalParts<S extends FieldSpecs> {
+  readonly options: DocSettings<S>
+  readonly keyring: Keyring
+  readonly carrier: DocReplica<CarrierFields>
+  readonly inbox: Inbox
+  readonly outbox: Outbox
+  readonly plaintext: Plaintext<S>
+}
+
+interface Group {
+  readonly edit: ParkedEdit
+  /** The carrier's edits that it stands for. */
+  readonly ids: readonly string[]
+}
+
+/** Begins the id of a parked edit whose `change` is an encrypted `Group`. */
+const SEALED = 'encrypted:'
+const NONE: readonly ParkedEdit[] = []
+const DISCARDED = { code: 'behind', message: 'depends on content that is no longer in the document' } as const
+
+export class Refusals<S extends FieldSpecs> {
+  readonly #parts: RefusalParts<S>
+  #shown: { readonly of: readonly ParkedEdit[]; readonly list: readonly ParkedEdit[] } | undefined
+
+  constructor(parts: RefusalParts<S>) {
+    this.#parts = parts
+  }
+
+  get list(): readonly ParkedEdit[] {
+    const { carrier, inbox } = this.#parts
+    if (carrier.refusedCount === 0 || inbox.state === 'loading') return NONE
+    const of = carrier.refused
+    if (this.#shown?.of !== of) {
+      const { groups, rest } = this.#split()
+      const list = groups.map(({ edit }) => edit)
+      this.#shown = { of, list: rest[0] ? [...list, this.#describe(rest[0], rest)] : list }
+    }
+    return this.#shown.list
+  }
+
+  /** Keeps the edits that the carrier has given up, while their keys and the document are still in memory. */
+  async park(): Promise<void> {
+    const { carrier, keyring, options, outbox, plaintext } = this.#parts
+    const { rest } = this.#split()
+    if (rest.length + outbox.unsealed.length === 0 || keyring.device === undefined) return
+    const { drawActorId, clock } = options.context
+    const { id, code, message, madeAtMs } = rest[0] ?? { ...DISCARDED, id: drawActorId(), madeAtMs: clock.nowMs() }
+    // Every tab parks the carrier's edits under the same id, unless it has more of its own.
+    const reason = { id: SEALED + (outbox.unsealed.length > 0 ? drawActorId() : id), code, message, madeAtMs }
+    const edit = { ...this.#describe(reason, rest), value: plaintext.doc.toJSON() as JsonValue }
+    const group: Group = { edit, ids: [edit.id, ...rest.map((each) => each.id)] }
+    await carrier.park?.([{ ...reason, patches: [], change: keyring.device.vault.seal('refused', group) }])
+  }
+
+  async discard(id = 'all'): Promise<void> {
+    const { carrier } = this.#parts
+    const { groups, rest } = this.#split()
+    const group = groups.find(({ edit }) => edit.id === id)
+    if (group !== undefined) {
+      for (const each of carrier.refused) if (group.ids.includes(each.id)) await carrier.discard(each.id)
+      return
+    }
+    if (id !== 'all' && id !== rest[0]?.id) refuse('CLIENT_ARGUMENT', `no refused edit has the id "${id}"`)
+    const others = id === 'all' ? [] : carrier.refused.filter((edit) => edit.id.startsWith(SEALED))
+    await carrier.discard('all')
+    await carrier.park?.(others)
+  }
+
+  #split(): { readonly groups: readonly Group[]; readonly rest: readonly ParkedEdit[] } {
+    const {
+      carrier: { refused },
+      keyring: { device },
+    } = this.#parts
+    const sealed = refused.filter(({ id }) => id.startsWith(SEALED))
+    const groups = sealed.flatMap(({ change }) => device?.vault.open<Group>('refused', change) ?? [])
+    const grouped = new Set(groups.flatMap(({ ids }) => ids))
+    return { groups, rest: refused.filter(({ id }) => !grouped.has(id)) }
+  }
+
+  #describe(
+    { id, code, message, madeAtMs }: Omit<ParkedEdit, 'patches' | 'change'>,
+    refused: readonly ParkedEdit[],
+  ): ParkedEdit {
+    const { inbox, options, outbox, plaintext } = this.#parts
+    const ids = new Set(refused.flatMap(({ patches }) => envelopeIdsIn(patches)))
+    const parts = [...ids].map((each) => inbox.envelopes.get(each)?.part)
+    const records = [...parts.flatMap((part) => (part?.kind === 'changes' ? part.records : [])), ...outbox.unsealed]
+    const all = inbox.accepted.map(({ part }) => part).filter((part) => !plaintext.failures.has(part))
+    const base = replay(all, { upTo: versionBefore(plaintext.doc.version(), records) })
+    const doc = loadDoc(options, base.steps)
+    const patches: (readonly Patch[])[] = []
+    doc.subscribe((event) => patches.push(event.patches))
+    for (const { bytes } of replay([{ kind: 'changes', records }], { from: base.known }).steps) doc.apply(bytes)
+    const change = toBase64(encodeBundle(records.map(({ bytes }) => bytes)))
+    return { id, code, message, madeAtMs, patches: patches.flat(), change }
+  }
+}

@@ -1,0 +1,255 @@
+/** The replica behind the handle of an encrypted document. Its carrier does the storing, syncing and sharing among tabs. */
+import type { ChangeNote, FieldSpecs, JsonValue, SchemaDoc, Seed } from '@joinery/core'
+import { refuse, refuseReadOnly } from '@joinery/http-client/common'
+import { type AccessState, SessionRefusal } from '@joinery/sync'
+import { everythingAllowed, includesRole } from '@joinery/sync/internal/device'
+import type { ClientContext, ReplicaOptions } from '../../client/context.ts'
+import { onHide } from '../../client/host.ts'
+import type { DocReplica, OpenStorage, ServerContact } from '../../client/storage-provider.ts'
+import { mayWrite } from '../../document/access.ts'
+import type { ParkedEdit } from '../../local/records.ts'
+import type { Keyring } from '../identity/keyring.ts'
+import type { Membership } from '../keys/membership.ts'
+import { Serial } from '../waiting.ts'
+import { Bridge } from './bridge.ts'
+import { Sharing } from './sharing.ts'
+import { openEvent, openPeers, sealSignal } from './signals.ts'
+import { problemsOf, REASONS } from './status.ts'
+
+const NO_FIELDS: AccessState['fields'] = []
+
+export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
+  readonly bridge: Bridge<S>
+  readonly sharing: Sharing<S>
+  readonly loaded: Promise<void>
+  isReady = false
+  isLive = false
+  access: AccessState | undefined
+  readonly #signals = new Serial()
+  readonly #stops: (() => void)[]
+  /** Reports a state other than `ready` as a missing role, which applications already handle. */
+  #denial: SessionRefusal | undefined
+  #membership: Membership | undefined
+  #presence: Uint8Array | undefined
+
+  constructor(options: ReplicaOptions<S>, keyring: Keyring, openCarrier: ClientContext['replica']) {
+    const receivers: Pick<ReplicaOptions<S>, 'onPeers' | 'onEvent'> = {
+      onPeers: (peers) => this.#receive(async (membership) => options.onPeers(await openPeers(membership, peers))),
+      onEvent: (frame) => this.#receive(async (membership) => options.onEvent?.(await openEvent(membership, frame))),
+    }
+    const bridge = new Bridge({ ...options, ...receivers }, keyring, openCarrier)
+    this.bridge = bridge
+    this.sharing = new Sharing(bridge)
+    this.#stops = [
+      onHide(() => bridge.outbox.flush()),
+      keyring.changed.add(() => bridge.changed.emit()),
+      keyring.updated.add(() => bridge.refresh()),
+      keyring.checked.add(() => this.#checkKeys()),
+    ]
+    bridge.changed.add(() => this.#update())
+    this.loaded = this.#load()
+  }
+
+  get doc(): SchemaDoc<S, JsonValue> {
+    return this.bridge.plaintext.doc
+  }
+
+  get contact(): ServerContact {
+    return this.#denial ? 'refused' : this.bridge.progress.contact
+  }
+
+  get refusal(): SessionRefusal | undefined {
+    return this.bridge.carrier.refusal ?? this.#denial
+  }
+
+  get pending(): number {
+    return this.bridge.carrier.pending + this.bridge.outbox.unsealed.length
+  }
+
+  get unsaved(): number {
+    return this.bridge.outbox.unsaved
+  }
+
+  get undurable(): number {
+    return this.bridge.carrier.undurable + this.bridge.outbox.unsealed.length
+  }
+
+  get storedAtMs(): number | undefined {
+    return this.bridge.carrier.storedAtMs
+  }
+
+  get held(): string | undefined {
+    return this.bridge.carrier.held
+  }
+
+  get refused(): readonly ParkedEdit[] {
+    return this.bridge.refusals.list
+  }
+
+  get refusedCount(): number {
+    return this.refused.length
+  }
+
+  change(mutate: (root: SchemaDoc<S>['root']) => void, note?: ChangeNote): boolean {
+    this.requireWritable()
+    return this.doc.change(mutate, note) !== undefined
+  }
+
+  requireWritable(): void {
+    if (this.bridge.isClosed) refuse('CLIENT_CLOSED', 'the document was closed')
+    if (!this.isReady) refuse('CLIENT_NOT_READY', 'the document is not loaded yet')
+    this.bridge.carrier.requireWritable()
+    const access = this.#access()
+    if (!mayWrite(access)) refuseReadOnly(access.reason)
+  }
+
+  /** Also waits until edits that were sealed with an earlier key are readable with the current one. */
+  async saved(): Promise<void> {
+    const { bridge } = this
+    await bridge.flush()
+    await bridge.carrier.saved()
+    await bridge.read()
+    if (!bridge.compactor.mayBeIncomplete || bridge.isClosed) return
+    await bridge.compact()
+    if (!bridge.isClosed) await bridge.carrier.saved()
+  }
+
+  async durable(): Promise<void> {
+    await this.bridge.flush()
+    await this.bridge.carrier.durable()
+  }
+
+  async retry(): Promise<void> {
+    await this.bridge.flush()
+    await this.bridge.carrier.retry()
+  }
+
+  async discard(id?: string): Promise<void> {
+    await this.loaded
+    await this.bridge.flush()
+    await this.bridge.refusals.discard(id)
+    await this.bridge.read()
+  }
+
+  sow(seed: Seed): void {
+    this.bridge.sow(seed)
+  }
+
+  present(state: Uint8Array): void {
+    this.#presence = state
+    this.bridge.carrier.present(sealSignal(this.#membership, 'presence', state))
+  }
+
+  broadcast(id: string, payload: Uint8Array): void {
+    this.bridge.carrier.broadcast?.(id, sealSignal(this.#membership, 'event', payload))
+  }
+
+  askForRole(): void {
+    this.bridge.carrier.askForRole?.()
+  }
+
+  move(place: OpenStorage): Promise<void> {
+    return this.bridge.carrier.move(place)
+  }
+
+  abandon(): void {
+    this.bridge.carrier.abandon()
+  }
+
+  changeUser(): void {
+    this.bridge.carrier.changeUser?.()
+  }
+
+  /** The next user learns that edits were not sent, but cannot read them. */
+  unkept(): readonly ParkedEdit[] {
+    this.bridge.outbox.flush()
+    return this.bridge.carrier.unkept?.() ?? []
+  }
+
+  async park(edits: readonly ParkedEdit[]): Promise<void> {
+    await this.bridge.carrier.park?.(edits)
+  }
+
+  touch(): void {
+    this.bridge.carrier.touch?.()
+  }
+
+  close(): Promise<void> {
+    for (const stop of this.#stops) stop()
+    return this.bridge.close()
+  }
+
+  async #load(): Promise<void> {
+    const { bridge } = this
+    await bridge.carrier.loaded
+    await bridge.keyring.settled()
+    await this.#firstCopy()
+    await bridge.start()
+    this.isReady = true
+    bridge.changed.emit()
+  }
+
+  /** Waits briefly for a document that this device lacks. Edits made without it would be private. */
+  async #firstCopy(): Promise<void> {
+    const { carrier, changed, keyring } = this.bridge
+    const { context, isConnecting, limits } = keyring.options
+    let isOverdue = carrier.doc.version().size > 0
+    const cancel = context.host.setTimer(limits.firstCopyMsMax, () => {
+      isOverdue = true
+      changed.emit()
+    })
+    await this.bridge.until(
+      () => isOverdue || carrier.contact !== 'none' || !(context.session.online || isConnecting()),
+    )
+    cancel()
+  }
+
+  /** Opens signals in order, each after the changes that arrived before it, to which a cursor may refer. */
+  #receive(open: (membership: Membership | undefined) => Promise<void>): void {
+    const task = async (): Promise<void> => {
+      await this.loaded
+      await this.bridge.read()
+      if (!this.bridge.isClosed && this.bridge.carrier.isLive) await open(this.#membership)
+    }
+    this.bridge.inBackground(this.#signals.run(task))
+  }
+
+  #checkKeys(): void {
+    const { bridge } = this
+    if (bridge.error || bridge.state === 'invited') bridge.refresh()
+    bridge.error = undefined
+    bridge.inBackground(this.sharing.checkMembers())
+  }
+
+  #access(): AccessState {
+    const { carrier, state, membership } = this.bridge
+    const granted = carrier.access ?? everythingAllowed
+    const [reason, role] = [REASONS[state], membership?.self?.role ?? 'owner']
+    if (granted.role === 'none') return granted
+    if (reason !== undefined) return { role: 'reader', fields: NO_FIELDS, reason }
+    const limited = !includesRole(role, granted.role) && { role, reason: `the key log gives you the role ${role}` }
+    return {
+      ...granted,
+      fields: NO_FIELDS,
+      ...limited,
+      lacking: granted.lacking ?? problemsOf(this.bridge)[0]?.message,
+    }
+  }
+
+  #update(): void {
+    const { bridge } = this
+    const { state } = bridge
+    const [reason, wasLive, access] = [REASONS[state], this.isLive, this.#access()]
+    if (reason !== this.#denial?.message)
+      this.#denial = reason ? new SessionRefusal('permission_denied', reason) : undefined
+    if (JSON.stringify(access) !== JSON.stringify(this.access)) this.access = access
+    this.isLive = this.isReady && state === 'ready' && bridge.progress.isLive
+    const before = this.#membership
+    this.#membership = state === 'ready' ? bridge.membership : undefined
+    if (this.isLive && !wasLive) {
+      bridge.compactSoon()
+      bridge.inBackground(this.sharing.checkMembers())
+    } else if (this.isLive && this.#presence && before !== this.#membership) this.present(this.#presence)
+    bridge.options.onStatus()
+  }
+}

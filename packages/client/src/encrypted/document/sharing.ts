@@ -1,0 +1,271 @@
+/** Changes the members of a document: in the key log, which devices enforce, and in the server's roles. */
+import type { FieldSpecs } from '@joinery/core'
+import { refuse } from '@joinery/http-client/common'
+import { randomBytes } from '@noble/hashes/utils.js'
+import { refusedError } from '../../recovery/refused-error.ts'
+import { KEYS } from '../content/carrier.ts'
+import { toText } from '../crypto/base64url.ts'
+import { hashOfRecord } from '../crypto/signed.ts'
+import { digest } from '../crypto/symmetric.ts'
+import { fail } from '../errors.ts'
+import { checkIdentity, continues, lookUp, pinContact, pinOf } from '../identity/contacts.ts'
+import { checkPerson } from '../identity/directory.ts'
+import type { Identity } from '../identity/identity-log.ts'
+import { descendsFrom, headsOf, type Member } from '../keys/key-log.ts'
+import { Membership } from '../keys/membership.ts'
+import { type MemberChange, type NamedMember, nextKeyEntry } from '../keys/next-entry.ts'
+import { request, retryConflicts } from '../requests.ts'
+import type { DocumentEncryption, ShareOptions } from '../types.ts'
+import { Serial } from '../waiting.ts'
+import type { Bridge } from './bridge.ts'
+import { stamp } from './outbox.ts'
+import { REASONS } from './status.ts'
+
+const MEMBER_ID_BYTES = 9
+const ROLES = ['reader', 'writer', 'owner']
+
+export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, 'status' | 'subscribe'> {
+  /** The identities of members that are no longer the current ones. */
+  readonly outdated: Set<string> = new Set()
+  readonly #bridge: Bridge<S>
+  readonly #path: string
+  readonly #serial = new Serial()
+
+  constructor(bridge: Bridge<S>) {
+    this.#bridge = bridge
+    this.#path = `/docs/${encodeURIComponent(bridge.options.id)}`
+  }
+
+  share(who: string, { role: wanted, history, fingerprint }: ShareOptions = {}): Promise<void> {
+    const { keyring, compactor } = this.#bridge
+    return this.#asOwner(who, async (before) => {
+      const known = before.memberNamed(who)
+      const role = wanted ?? known?.role ?? 'writer'
+      if (!ROLES.includes(role)) refuse('CLIENT_ARGUMENT', `\`role\` must be one of ${ROLES.join(', ')}, got "${role}"`)
+      const { membersMax } = keyring.options.limits
+      if (!known && (before.head?.members.length ?? 1) >= membersMax)
+        refuse('CLIENT_ARGUMENT', `a document can have ${membersMax} members`)
+      if (history === false && !compactor.snapshot()) fail('ENCRYPTION_STATE', `${REASONS.unsupported}`)
+      const identity = await lookUp(keyring, who)
+      checkIdentity(identity, pinOf(keyring, who) ?? known, fingerprint)
+      await pinContact(keyring, identity)
+      if (known && role === 'reader') await this.#grant(who, role)
+      await this.#append((now) => {
+        const present = now.memberNamed(who)
+        // Somebody who returns gets their former id, which makes their unsent edits valid again.
+        const id = present?.id ?? now.idOf(who) ?? newMemberId()
+        const next = memberOf(identity, { id, role, history: present?.history || (history ?? !present) })
+        if (present?.role === role && present.sign === next.sign && present.history === next.history) return undefined
+        return { set: [next], kept: role === 'reader' ? this.#envelopesBy(id) : [] }
+      })
+      await this.#grant(who, role)
+    })
+  }
+
+  remove(who: string): Promise<void> {
+    return this.#asOwner(who, async () => {
+      // Revoke the role first, so that this device has all the person's acknowledged edits when it signs the entry.
+      await this.#grant(who, undefined)
+      await this.#append((now) => {
+        const id = now.memberNamed(who)?.id
+        return id === undefined ? undefined : { remove: [id], kept: this.#envelopesBy(id) }
+      })
+    })
+  }
+
+  async waiting(): Promise<readonly string[]> {
+    const { options, keyring, carrier } = this.#bridge
+    const membership = await this.#online()
+    if (carrier.doc.version().size === 0) return []
+    await this.#saved()
+    const { grants } = await request<{ grants: { who: string }[] }>(options.context, 'GET', `${this.#path}/access`)
+    const people = grants.map(({ who }) => who).filter((who) => /^(user|node):/.test(who))
+    return people.filter((who) => who !== keyring.device?.who && !membership.memberNamed(who))
+  }
+
+  async accept({ privateEdits }: Parameters<DocumentEncryption['accept']>[0] = {}): Promise<void> {
+    const { inbox, outbox, keyring, carrier } = this.#bridge
+    const shown = inbox.decision?.offer
+    await this.#online()
+    if (inbox.state === 'ready') return
+    // Accept what the person has seen, even if the server has sent another log since.
+    const { membership, inviter } = shown ?? inbox.decision?.offer ?? this.#refuseState()
+    if (inbox.state === 'conflict') {
+      if (privateEdits === 'discard') outbox.remove(inbox.accepted)
+      else if (privateEdits !== 'share') fail('ENCRYPTION_STATE', 'pass `privateEdits` to share or discard your edits')
+      else if (membership.self?.role === 'reader') fail('ENCRYPTION_STATE', 'a reader cannot share private edits')
+      else for (const envelope of inbox.accepted) outbox.write(envelope.part, [envelope], membership.sealer)
+    }
+    // A changed identity is accepted for this document only: replacing a pin takes a fingerprint.
+    if (inviter && !pinOf(keyring, inviter.who)) await pinContact(keyring, inviter)
+    inbox.trust.follow(membership.head, carrier.doc.incarnation)
+    await this.#reread()
+  }
+
+  resolveFork(): Promise<void> {
+    const { inbox, carrier } = this.#bridge
+    return this.#serial.run(async () => {
+      const { held, head } = await this.#online()
+      if (inbox.state !== 'forked') return
+      const heads = headsOf(held.log)
+      if (heads.length > 1) {
+        const own = heads.find((each) => head && descendsFrom(each, head.hash))
+        if (own === undefined) fail('ENCRYPTION_STATE', 'resolve the fork on a device that had the document before')
+        const overrides = heads.filter((each) => each !== own).map(({ hash }) => hash)
+        await this.#post(new Membership(held, own), { overrides })
+      } else inbox.trust.follow(undefined, carrier.doc.incarnation)
+      await this.#reread()
+    })
+  }
+
+  discardRejected(): Promise<void> {
+    const { inbox, outbox } = this.#bridge
+    return this.#asOwner(undefined, async () => {
+      outbox.remove(
+        [...inbox.envelopes.values()].filter(({ verdict }) => verdict === 'invalid' || verdict === 'unauthorized'),
+      )
+      await this.#saved()
+    })
+  }
+
+  /** On an owner's device, notes changed identities, and starts an epoch if a member has removed a device. */
+  async checkMembers(): Promise<void> {
+    const { state, membership, keyring, carrier, changed } = this.#bridge
+    const isOwner = membership?.self?.role === 'owner' && carrier.access?.role === 'owner'
+    if (!isOwner || state !== 'ready' || keyring.state !== 'ready' || !carrier.isLive) return
+    const renewed = await this.#renewed(membership)
+    changed.emit()
+    if (renewed.length === 0) return
+    await this.#asOwner(undefined, () =>
+      this.#append(async (now) => {
+        const set = await this.#renewed(now)
+        return set.length > 0 ? { set } : undefined
+      }),
+    )
+  }
+
+  /** Returns the members who have a newer key, with that key. */
+  async #renewed({ head, names, self }: Membership): Promise<NamedMember[]> {
+    const { keyring } = this.#bridge
+    const renewed: NamedMember[] = []
+    for (const member of head?.members ?? []) {
+      const who = names.get(member.id) ?? ''
+      const identity = member === self ? keyring.identity : (await keyring.directory.recent(who)).identities.at(-1)
+      if (identity?.root === member.identity) this.outdated.delete(member.identity)
+      else this.outdated.add(member.identity)
+      const isNewer = identity?.key.sign !== member.sign && (member === self || continues(identity, member))
+      if (identity && isNewer) renewed.push(memberOf(identity, member))
+    }
+    return renewed
+  }
+
+  #asOwner(who: string | undefined, task: (membership: Membership) => Promise<void>): Promise<void> {
+    return this.#serial.run(async () => {
+      if (who !== undefined) checkPerson(who)
+      const membership = this.#requireOwner(await this.#online())
+      if (who === this.#bridge.keyring.identity.who)
+        refuse('CLIENT_ARGUMENT', 'only another owner can change your own role')
+      await task(membership)
+    })
+  }
+
+  #requireOwner(membership: Membership): Membership {
+    if (this.#bridge.state !== 'ready') this.#refuseState()
+    if (membership.head && membership.self?.role !== 'owner')
+      fail('ENCRYPTION_NOT_OWNER', 'you are not an owner of this document')
+    return membership
+  }
+
+  #refuseState(): never {
+    return fail('ENCRYPTION_STATE', REASONS[this.#bridge.state] ?? 'the document is not loaded')
+  }
+
+  /** Appends the entry that `plan` derives from the latest log, and then moves the content to its key. */
+  async #append(
+    plan: (now: Membership) => MemberChange | undefined | Promise<MemberChange | undefined>,
+  ): Promise<void> {
+    await retryConflicts(async () => {
+      const now = this.#requireOwner(await this.#catchUp())
+      const change = await plan(now)
+      if (change !== undefined) await this.#post(now, change)
+    })
+    await this.#bridge.compact()
+    await this.#saved()
+    await this.#bridge.savePin()
+  }
+
+  async #post(now: Membership, change: MemberChange): Promise<void> {
+    const { keyring, options, carrier } = this.#bridge
+    const founder = now.head
+      ? undefined
+      : memberOf(keyring.identity, { id: newMemberId(), role: 'owner', history: true })
+    const self = founder ?? now.self
+    const pair = self?.role === 'owner' && now.pairOf(self)
+    if (!pair) fail('ENCRYPTION_NOT_OWNER', 'you are not an owner of this document')
+    const set = [...(founder ? [founder] : []), ...(change.set ?? [])]
+    const entry = await nextKeyEntry(now, { ...change, set }, { id: self.id, pair })
+    const [previous, hash] = [now.head?.hash ?? '', hashOfRecord(entry)]
+    await request(options.context, 'POST', `${this.#path}/keys`, { previous, hash, entry })
+    await this.#online(() => carrier.doc.root[KEYS].has(`${previous}.${hash}`))
+  }
+
+  /** Waits for everything that the server has stored. It sends that before it acknowledges a later change. */
+  async #catchUp(): Promise<Membership> {
+    const { carrier, outbox } = this.#bridge
+    await this.#bridge.flush()
+    carrier.change((root) => stamp(root, outbox.sealer ?? this.#refuseState()))
+    return this.#saved()
+  }
+
+  /** Like `doc.saved()`, but rejects when the connection is lost. */
+  async #saved(): Promise<Membership> {
+    const { carrier, changed } = this.#bridge
+    let isSaved = false
+    const saving = carrier.saved().finally(() => {
+      isSaved = true
+      changed.emit()
+    })
+    return (await Promise.all([this.#online(() => isSaved), saving]))[0]
+  }
+
+  /** Waits until the document is live and `condition` holds. Rejects if the device is offline or has no access. */
+  async #online(condition: () => boolean = () => true): Promise<Membership> {
+    const bridge = this.#bridge
+    const { carrier, keyring, options } = bridge
+    const isOffline = (): boolean => !options.context.session.online && !keyring.options.isConnecting()
+    // A role may just have been granted.
+    if (carrier.contact === 'refused' && !isOffline()) await carrier.retry()
+    await bridge.until(() => isOffline() || !!carrier.refusal || (carrier.isLive && condition()))
+    if (bridge.isClosed) refuse('CLIENT_CLOSED', 'the document was closed')
+    if (isOffline()) refuse('CLIENT_OFFLINE', 'managing members needs a connection')
+    if (carrier.refusal) throw refusedError(carrier.refusal)
+    await bridge.read()
+    return bridge.membership ?? this.#refuseState()
+  }
+
+  async #reread(): Promise<void> {
+    this.#bridge.inbox.invalidate()
+    await this.#bridge.read()
+    await this.#bridge.savePin()
+  }
+
+  async #grant(who: string, role: Member['role'] | undefined): Promise<void> {
+    const path = `${this.#path}/access/${encodeURIComponent(who)}`
+    await request(this.#bridge.options.context, role ? 'PUT' : 'DELETE', path, role && { role })
+  }
+
+  #envelopesBy(member: string): string[] {
+    return this.#bridge.inbox.accepted.filter(({ sender }) => sender.member === member).map(({ text }) => digest(text))
+  }
+}
+
+function newMemberId(): string {
+  return toText(randomBytes(MEMBER_ID_BYTES))
+}
+
+function memberOf(
+  { who, root, key }: Identity,
+  { id, role, history }: Pick<Member, 'id' | 'role' | 'history'>,
+): NamedMember {
+  return { id, role, history, who, identity: root, sign: key.sign, kem: key.kem }
+}

@@ -1,0 +1,80 @@
+/** Describes the state of an encrypted document for the application. */
+import type { FieldSpecs } from '@joinery/core'
+import { fingerprintOf } from '../crypto/codes.ts'
+import { contactOf } from '../keys/trust.ts'
+import type { DocumentEncryptionStatus, DocumentMember, EncryptionProblem, EncryptionState } from '../types.ts'
+import type { Bridge } from './bridge.ts'
+
+/** Why a document cannot be used. */
+export const REASONS: Readonly<Partial<Record<EncryptionState, string>>> = {
+  locked: 'this device does not have your keys: connect, and approve it or enter your recovery code',
+  'waiting-for-key': 'waiting for an owner to share the key of this document',
+  invited: 'somebody has shared this encrypted document with you: accept it to open it',
+  conflict: 'somebody has shared a document under the same id as your private edits',
+  forked: 'the key log of this document is forked',
+  'not-encrypted': 'this document exists without encryption: copy its content to a new id',
+  unsupported: 'this document has field types that the application does not know: update it',
+}
+
+const MESSAGES: Readonly<Record<EncryptionProblem['code'], string>> = {
+  invalid: 'an envelope is damaged, or belongs to another document',
+  unauthorized: 'an envelope is from somebody who may not write',
+  'no-key': 'an envelope needs a key that this device does not have',
+  unusable: 'a member has written a change that cannot be applied',
+  missing: 'an envelope depends on one that has not arrived',
+  removed: 'an envelope has disappeared without being replaced',
+  'bad-snapshot': 'a snapshot did not match the history, and was replaced',
+  'bad-key-entry': 'a key log entry is damaged, or belongs to another document',
+}
+
+export function problemsOf<S extends FieldSpecs>({
+  inbox,
+  plaintext,
+  compactor,
+  removed,
+  membership,
+}: Bridge<S>): EncryptionProblem[] {
+  const counts: Record<EncryptionProblem['code'], number> = {
+    invalid: inbox.count('invalid'),
+    unauthorized: inbox.count('unauthorized'),
+    // An invitation has come with its key.
+    'no-key': inbox.decision?.offer ? 0 : inbox.count('no-key'),
+    unusable: plaintext.failures.size,
+    missing: plaintext.waiting.length,
+    removed,
+    'bad-snapshot': Number(compactor.hasFoundFault),
+    'bad-key-entry': membership?.held.log.rejected ?? 0,
+  }
+  const codes = Object.keys(counts) as EncryptionProblem['code'][]
+  return codes
+    .filter((code) => counts[code] > 0)
+    .map((code) => ({ code, count: counts[code], message: MESSAGES[code] }))
+}
+
+/** @param outdated the identities of members that are no longer the current ones. */
+export function statusOf<S extends FieldSpecs>(
+  bridge: Bridge<S>,
+  outdated: ReadonlySet<string>,
+): DocumentEncryptionStatus {
+  const { state, error, inbox } = bridge
+  const inviter = inbox.decision?.offer?.inviter
+  const invitedBy = inviter && contactOf(inviter)
+  return { state, members: membersOf(bridge, outdated), invitedBy, problems: problemsOf(bridge), error }
+}
+
+function membersOf<S extends FieldSpecs>(
+  { inbox, keyring, state }: Bridge<S>,
+  outdated: ReadonlySet<string>,
+): DocumentMember[] {
+  const membership = (inbox.decision?.offer ?? inbox.decision)?.membership
+  if (membership?.head === undefined) {
+    const isPrivate = state === 'ready' && keyring.state === 'ready'
+    return isPrivate ? [{ ...contactOf(keyring.identity), role: 'owner', identityChanged: false }] : []
+  }
+  return membership.head.members.map(({ id, identity, role }) => ({
+    who: membership.names.get(id) ?? '',
+    fingerprint: fingerprintOf(identity),
+    role,
+    identityChanged: outdated.has(identity),
+  }))
+}

@@ -1,0 +1,158 @@
+/**
+ * An identity is a signed chain of entries that add and remove holders: devices and a recovery code. Each holder can
+ * unwrap the person's key, which is replaced whenever a holder is removed. Documents know only the person's key.
+ */
+import { encodeUtf8 } from '@joinery/core'
+import { randomBytes } from '@noble/hashes/utils.js'
+import { toBytes, toText } from '../crypto/base64url.ts'
+import { formatCode, normalizeCode } from '../crypto/codes.ts'
+import { KeyPair, type PublicKeys, wrap } from '../crypto/key-pair.ts'
+import { arrayOf, isText, oneOf, optional, shape } from '../crypto/shapes.ts'
+import { hashOfRecord, isSignedBy, parseRecord, signRecord } from '../crypto/signed.ts'
+import { derive, KEY_BYTES, label, openJson, sealJson } from '../crypto/symmetric.ts'
+
+export interface Holder extends PublicKeys {
+  readonly kind: 'device' | 'recovery'
+  readonly name: string
+  /** Shows the holder that whoever added it knew its approval code, so that the server cannot invent the identity. */
+  readonly proof: string
+}
+
+interface PersonKey extends PublicKeys {
+  /** The seeds of the person's earlier keys, encrypted under this one. */
+  readonly earlier: string
+}
+
+interface IdentityEntry {
+  readonly previous: string
+  readonly by: string
+  readonly add?: Holder | undefined
+  readonly remove?: string | undefined
+  readonly key?: PersonKey | undefined
+  readonly wraps: readonly Wrap[]
+}
+
+export interface Wrap {
+  readonly to: string
+  readonly data: string
+}
+
+export interface Identity {
+  readonly who: string
+  /** The hash of the first entry. */
+  readonly root: string
+  /** The hash of the last entry. */
+  readonly head: string
+  /** The device that signed the first entry. */
+  readonly founder: string
+  readonly holders: readonly Holder[]
+  readonly key: PersonKey
+  /** The person's public signing keys, oldest first. */
+  readonly generations: readonly string[]
+  /** The current key, wrapped for each holder. */
+  readonly wraps: readonly Wrap[]
+}
+
+const PREFIX = 'entry:'
+const APPROVAL_CODE_LENGTH = 24
+
+const isEntry = shape({
+  previous: isText,
+  by: isText,
+  add: optional(shape({ kind: oneOf('device', 'recovery'), name: isText, sign: isText, kem: isText, proof: isText })),
+  remove: optional(isText),
+  key: optional(shape({ sign: isText, kem: isText, earlier: isText })),
+  wraps: arrayOf(shape({ to: isText, data: isText })),
+})
+
+/** Returns the identities in a person's list, the current one last. Invalid entries have no effect. */
+export async function readIdentities(who: string, list: readonly string[]): Promise<Identity[]> {
+  const byHead = new Map<string, Identity>()
+  const seen = new Set<string>()
+  for (const record of itemsOf(PREFIX, list)) {
+    const entry = parseRecord<IdentityEntry>(record, isEntry)
+    const next = entry && extend(who, byHead.get(entry.previous), entry, hashOfRecord(record))
+    if (!next || seen.has(next.head) || !(await isSignedBy(entry.by, label('identity', who), record))) continue
+    seen.add(next.head)
+    byHead.delete(entry.previous)
+    byHead.set(next.head, next)
+  }
+  return [...byHead.values()]
+}
+
+/** Returns the items of one kind in a person's list, without their prefix. */
+export function itemsOf(prefix: string, list: readonly string[]): string[] {
+  return list.filter((item) => item.startsWith(prefix)).map((item) => item.slice(prefix.length))
+}
+
+function extend(who: string, before: Identity | undefined, entry: IdentityEntry, head: string): Identity | undefined {
+  const { previous, by, add, remove, key, wraps } = entry
+  if (before === undefined) {
+    if (previous !== '' || add?.sign !== by || key === undefined) return undefined
+    return { who, root: head, head, founder: by, holders: [add], key, generations: [key.sign], wraps }
+  }
+  if (!before.holders.some(({ sign }) => sign === by) || (remove !== undefined && key === undefined)) return undefined
+  const keys = key
+    ? { key, generations: [...before.generations, key.sign], wraps }
+    : { wraps: [...wraps, ...before.wraps] }
+  return { ...before, head, holders: holdersAfter(before, entry), ...keys }
+}
+
+function holdersAfter(before: Identity | undefined, { add, remove }: IdentityChange): Holder[] {
+  const kept = before?.holders.filter(({ sign }) => sign !== remove && sign !== add?.sign) ?? []
+  return add ? [...kept, add] : kept
+}
+
+export type IdentityChange = Pick<IdentityEntry, 'add' | 'remove'>
+
+/**
+ * Creates the entry after `before`, or the first entry of a new identity.
+ * @param keys the person's keys, the current one last.
+ */
+export async function nextIdentityEntry(
+  who: string,
+  before: Identity | undefined,
+  change: IdentityChange,
+  { signer, keys }: { readonly signer: KeyPair; readonly keys: readonly KeyPair[] },
+): Promise<string> {
+  const kept = before && change.remove === undefined ? keys.at(-1) : undefined
+  const pair = kept ?? new KeyPair(randomBytes(KEY_BYTES))
+  const seeds = keys.map(({ seed }) => toText(seed))
+  const key = kept ? undefined : { ...(await pair.publicKeys()), earlier: sealJson(pair.seed, 'earlier', seeds) }
+  const wraps: Wrap[] = []
+  for (const holder of holdersAfter(kept ? undefined : before, change)) {
+    wraps.push({ to: holder.sign, data: await wrap(pair.seed, holder, label('person key', who, pair.sign)) })
+  }
+  const entry: IdentityEntry = { previous: before?.head ?? '', by: signer.sign, ...change, key, wraps }
+  return PREFIX + signRecord(signer, label('identity', who), entry)
+}
+
+/** Returns the person's keys, the current one last, or none if `holder` does not belong to the identity. */
+export async function unlock(identity: Identity, holder: KeyPair): Promise<KeyPair[]> {
+  const { who, root, founder, holders, key, wraps } = identity
+  const proof = holders.find(({ sign }) => sign === holder.sign)?.proof
+  if (founder !== holder.sign && proof !== proofOf(approvalCodeOf(holder), root)) return []
+  const wrapped = wraps.find(({ to }) => to === holder.sign)
+  const seed = wrapped && (await holder.unwrap(wrapped.data, label('person key', who, key.sign)))
+  const current = seed && new KeyPair(seed)
+  if (current?.sign !== key.sign) return []
+  const earlier = openJson<string[]>(current.seed, 'earlier', key.earlier, arrayOf(isText)) ?? []
+  return [...earlier.map((text) => new KeyPair(toBytes(text))), current]
+}
+
+export function approvalCodeOf(holder: KeyPair): string {
+  return formatCode(derive(holder.seed, 'approval code').subarray(0, APPROVAL_CODE_LENGTH))
+}
+
+/** Authenticates `subject` with an approval code. */
+export function proofOf(code: string, ...subject: string[]): string {
+  return toText(derive(encodeUtf8(normalizeCode(code)), 'proof', ...subject))
+}
+
+export async function holderOf(pair: KeyPair, kind: Holder['kind'], name: string, root: string): Promise<Holder> {
+  return { kind, name, ...(await pair.publicKeys()), proof: proofOf(approvalCodeOf(pair), root) }
+}
+
+export function recoveryKeyOf(code: string): KeyPair {
+  return new KeyPair(derive(encodeUtf8(normalizeCode(code)), 'recovery'))
+}

@@ -1,0 +1,59 @@
+/** Creates the key log entry for a change of members. */
+import { concatBytes, randomBytes } from '@noble/hashes/utils.js'
+import { type KeyPair, wrap } from '../crypto/key-pair.ts'
+import { signRecord } from '../crypto/signed.ts'
+import { KEY_BYTES, label, sealJson } from '../crypto/symmetric.ts'
+import type { Wrap } from '../identity/identity-log.ts'
+import { epochOf, wrapInfo } from './document-keys.ts'
+import { dropsKey, type KeyEntry, type Member, membersAfter } from './key-log.ts'
+import type { Membership } from './membership.ts'
+
+export interface NamedMember extends Member {
+  readonly who: string
+}
+
+export interface MemberChange extends Partial<Pick<KeyEntry, 'remove' | 'kept' | 'overrides'>> {
+  readonly set?: readonly NamedMember[]
+}
+
+export async function nextKeyEntry(
+  { held, head, chain, names, sealer, origin }: Membership,
+  { set: named = [], remove = [], kept = [], overrides = [] }: MemberChange,
+  signer: { readonly id: string; readonly pair: KeyPair },
+): Promise<string> {
+  const previous = head?.hash ?? ''
+  const set = named.map(({ who: _, ...member }) => member)
+  const members = membersAfter(head, { set, remove })
+  const joining = set.filter((member) => !head?.members.some((known) => hasSameKeys(known, member)))
+  const rotates = !head || overrides.length > 0 || dropsKey(head, members) || joining.some(({ history }) => !history)
+  const key = rotates || !sealer ? randomBytes(KEY_BYTES) : sealer.key
+
+  const unshared = head ? [] : held.own.map(({ epoch, pair }) => ({ epoch, sign: pair.sign }))
+  const epochs = [...unshared, ...chain.flatMap(({ entry }) => [...entry.private, entry])].map(({ epoch }) => epoch)
+  // Somebody else's log could name this person's private epochs in order to obtain their keys.
+  const shared = epochs.filter((epoch) => !origin || !held.own.some((own) => own.epoch === epoch))
+  const allKeys = concatBytes(key, ...[...new Set(shared)].flatMap((epoch) => held.byEpoch.get(epoch) ?? []))
+  const info = wrapInfo(held.document, previous, signer.pair.sign)
+  const wraps: Wrap[] = []
+  for (const member of rotates ? members : joining) {
+    wraps.push({
+      to: member.id,
+      data: await wrap(member.history && joining.includes(member) ? allKeys : key, member, info),
+    })
+  }
+
+  const whoIs = (id: string) => named.find((member) => member.id === id)?.who ?? names.get(id) ?? ''
+  const sealedNames = sealJson(
+    key,
+    'names',
+    (rotates ? members : set).map(({ id }) => ({ id, who: whoIs(id) })),
+  )
+  const change = { previous, by: signer.id, set, remove, kept, overrides }
+  const entry: KeyEntry = { ...change, epoch: epochOf(key), names: sealedNames, wraps, private: unshared }
+  return signRecord(signer.pair, label('key log', held.document), entry)
+}
+
+/** A newer key of the same identity opens everything that the older ones did. */
+function hasSameKeys(a: Member, b: Member): boolean {
+  return a.id === b.id && a.identity === b.identity && a.history === b.history
+}

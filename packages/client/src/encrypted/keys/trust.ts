@@ -1,0 +1,123 @@
+/**
+ * Decides which key log a device follows. A valid log proves little by itself, because anybody, including the server,
+ * can start one and name this person as a member. So the device pins the last entry that it has accepted.
+ */
+import { fingerprintOf } from '../crypto/codes.ts'
+import { continues, pinOf } from '../identity/contacts.ts'
+import type { Identity } from '../identity/identity-log.ts'
+import type { Keyring } from '../identity/keyring.ts'
+import { isOffline } from '../requests.ts'
+import type { Contact, EncryptionState } from '../types.ts'
+import type { HeldKeys } from './document-keys.ts'
+import { chainOf, descendsFrom, headsOf, type LogNode } from './key-log.ts'
+import { Membership } from './membership.ts'
+
+interface Pin {
+  readonly incarnation: string
+  readonly first: string
+  readonly head: string
+}
+
+export interface Decision {
+  readonly state: EncryptionState
+  readonly membership: Membership
+  /** The log that the person has yet to accept, and who added them to it. */
+  readonly offer?: { readonly membership: Membership; readonly inviter: Identity | undefined }
+}
+
+export function contactOf({ who, root }: Identity): Contact {
+  return { who, fingerprint: fingerprintOf(root) }
+}
+
+export class Trust {
+  readonly #keyring: Keyring
+  readonly #record: string
+  #pin: Pin | undefined
+  #stored: Pin | undefined
+
+  constructor(keyring: Keyring, document: string) {
+    this.#keyring = keyring
+    this.#record = `log/${document}`
+  }
+
+  async decide(held: HeldKeys, incarnation: string, hasPrivateEdits: boolean): Promise<Decision> {
+    if (held.pairs.length === 0) return { state: 'locked', membership: new Membership(held, undefined) }
+    await this.#load()
+    const { nodes } = held.log
+    const pin = this.#pin
+    // A document that was deleted and created again has neither the incarnation nor the log of the pin.
+    const isPinned =
+      pin !== undefined && (pin.incarnation === incarnation || nodes.some(({ hash }) => hash === pin.first))
+    const [head, rival] = headsOf(held.log)
+    if (rival !== undefined || (isPinned && !(head && descendsFrom(head, pin.head)))) {
+      return {
+        state: 'forked',
+        membership: new Membership(
+          held,
+          nodes.find(({ hash }) => hash === pin?.head),
+        ),
+      }
+    }
+    const membership = new Membership(held, head)
+    const isAccepted = isPinned || membership.chain.some(({ signer }) => membership.pairOf(signer))
+    if (membership.origin && (hasPrivateEdits || !isAccepted)) {
+      const unshared = new Membership(held, undefined)
+      if (!membership.sealer) return { state: 'waiting-for-key', membership: unshared }
+      const offer = { membership, inviter: await this.#inviterIn(membership) }
+      if (hasPrivateEdits) return { state: 'conflict', membership: unshared, offer }
+      if (!this.#accepts(offer.inviter, held.document)) return { state: 'invited', membership: unshared, offer }
+    }
+    if (head) this.follow(head, incarnation)
+    return { state: membership.sealer ? 'ready' : 'waiting-for-key', membership }
+  }
+
+  /** Pins an entry in memory. Without one, the device forgets which log it followed. */
+  follow(head: LogNode | undefined, incarnation: string): void {
+    if (head?.hash === this.#pin?.head && incarnation === this.#pin?.incarnation) return
+    this.#pin = head && { incarnation, first: chainOf(head)[0]?.hash ?? '', head: head.hash }
+  }
+
+  /** @param written resolves when the pinned entry is stored. Otherwise a crash would look like a rollback. */
+  async save(written: () => Promise<void>): Promise<void> {
+    const pin = this.#pin
+    if (pin === this.#stored) return
+    await written()
+    await this.#keyring.device?.vault.write(this.#record, pin)
+    this.#stored = pin
+  }
+
+  /** Reads the pin until there is one, because another tab may accept an invitation. */
+  async #load(): Promise<void> {
+    if (this.#pin ?? this.#stored) return
+    this.#stored = await this.#keyring.device?.vault.read<Pin>(this.#record)
+    this.#pin ??= this.#stored
+  }
+
+  async #inviterIn({ chain, self, names }: Membership): Promise<Identity | undefined> {
+    // Any owner who has signed an entry since then vouches for the whole log. The first one that is known is named.
+    const joined = chain.findLastIndex(({ parent }) => !parent?.members.some(({ id }) => id === self?.id))
+    for (const { signer } of chain.slice(joined)) {
+      const who = names.get(signer.id)
+      const identity = (who ? await this.#identitiesOf(who) : []).find((each) => continues(each, signer))
+      if (identity !== undefined) return identity
+    }
+    return undefined
+  }
+
+  async #identitiesOf(who: string): Promise<readonly Identity[]> {
+    try {
+      return (await this.#keyring.directory.read(who)).identities
+    } catch (error) {
+      // The decision is made again when the device is online.
+      if (isOffline(error)) return []
+      throw error
+    }
+  }
+
+  #accepts(inviter: Identity | undefined, document: string): boolean {
+    // Always ask if the log replaces one that this device knew.
+    if (inviter === undefined || this.#pin !== undefined) return false
+    const known = pinOf(this.#keyring, inviter.who)
+    return known ? continues(inviter, known) : this.#keyring.options.acceptFrom?.(contactOf(inviter), document) === true
+  }
+}

@@ -1,0 +1,24 @@
+/** Default limits for encrypted documents. */
+export const defaultEncryptionLimits = {
+  /** Edits made within this time share an envelope, because a signature costs far more than a keystroke. */
+  envelopeMsMin: 50,
+  /** The number of small envelopes at which a device packs them into one. Bounds the signatures to verify on load. */
+  looseEnvelopesMax: 200,
+  /** A snapshot is written when the changes since the last one exceed both this size and twice the document's. */
+  changeBytesMax: 262_144,
+  /** A device compacts after a random delay of up to this time, so that others rarely do the same work. */
+  compactionDelayMsMax: 3_000,
+  /** If no other device has checked a snapshot within this time, its author does. */
+  uncheckedSnapshotMsMax: 2_592_000_000,
+  /** Interval at which a device checks identities for new keys. */
+  identityCheckMs: 60_000,
+  /** The same interval while the device waits for approval, or after a failure. */
+  identityRetryMs: 1_000,
+  /** How long `doc.ready` waits for the server if the device has no copy, and so cannot know the document's key. */
+  firstCopyMsMax: 5_000,
+  /** Maximum members of a document. Removing one stores about 1.6 kB for each of the others. */
+  membersMax: 250,
+} as const
+
+/** The limits for encrypted documents. `defaultEncryptionLimits` describes them and has the defaults. */
+export type EncryptionLimits = { readonly [Name in keyof typeof defaultEncryptionLimits]: number }
