@@ -81,6 +81,7 @@ test('examples import what applications install', () => {
     'README.md',
     'docs/guides/client.md',
     'docs/guides/cluster.md',
+    'docs/guides/encryption.md',
     'docs/guides/files.md',
     'docs/guides/library.md',
     'docs/guides/react.md',

@@ -76,6 +76,7 @@ describe('programs', () => {
     'docs/guides/getting-started.md',
     'docs/guides/importing.md',
     'docs/guides/client.md',
+    'docs/guides/encryption.md',
     'docs/guides/files.md',
     'docs/guides/library.md',
     'docs/guides/modelling.md',

@@ -96,6 +96,8 @@ export type EncryptionState =
   | 'ready'
   /** This device does not have the person's keys. */
   | 'locked'
+  /** The server gives this person no role, for example after their removal. */
+  | 'no-access'
   /** No owner has shared the current key with this person. */
   | 'waiting-for-key'
   /** A stranger has shared the document. Call `accept` to open it. */

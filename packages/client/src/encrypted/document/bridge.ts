@@ -81,6 +81,10 @@ export class Bridge<S extends FieldSpecs> {
   }
 
   get state(): EncryptionState {
+    const { access, refusal } = this.carrier
+    if (access?.role === 'none') return 'no-access'
+    // The server, or the carrier itself, has found fields that do not belong in a carrier.
+    if (refusal?.code === 'schema_mismatch') return 'not-encrypted'
     const isUnsupported = [...this.plaintext.failures.values()].some(({ code }) => code === 'CORE_FORMAT_UNSUPPORTED')
     return isUnsupported ? 'unsupported' : this.inbox.state
   }

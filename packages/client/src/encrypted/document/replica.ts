@@ -59,7 +59,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   get refusal(): SessionRefusal | undefined {
-    return this.bridge.carrier.refusal ?? this.#denial
+    return this.#denial ?? this.bridge.carrier.refusal
   }
 
   get pending(): number {

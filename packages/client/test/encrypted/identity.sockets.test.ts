@@ -1,0 +1,65 @@
+/** A person's devices and recovery code. */
+import { expect, it } from 'vitest'
+import { documentEncryption } from '../../src/encrypted.ts'
+import { addDevice, expectBody, expectState, startDevice, startPeople, startShared, write } from './support.ts'
+
+it('locks a second device until the first approves its code', async () => {
+  const at = await startPeople()
+  const laptop = await startDevice(at, 'ann')
+  await write(await laptop.open(), 'one')
+  const phone = await startDevice(at, 'ann')
+  const doc = await phone.open()
+  expect([phone.keys.status.state, documentEncryption(doc).status.state]).toEqual(['locked', 'locked'])
+  expect(() => doc.change(({ title }) => title.set('x'))).toThrow('does not have your keys')
+  await expect(doc.loaded).rejects.toThrow('does not have your keys')
+
+  const code = await phone.keys.requestApproval()
+  await expect(laptop.keys.approveDevice(code.slice(1))).rejects.toMatchObject({ code: 'ENCRYPTION_WRONG_CODE' })
+  await laptop.keys.approveDevice(code.toLowerCase().replaceAll('-', ' '))
+  await expectBody(doc, 'one')
+  await doc.loaded
+  expect(phone.keys.status.fingerprint).toBe(laptop.keys.status.fingerprint)
+  expect(phone.keys.status.devices.map(({ isCurrent }) => isCurrent)).toEqual([false, true])
+})
+
+it('recovers private and shared documents with the latest recovery code only', async () => {
+  const { at, ben } = await startShared()
+  await write(await ben.open('private/own'), 'mine')
+  const [old, code] = [await ben.keys.createRecoveryCode(), await ben.keys.createRecoveryCode()]
+  await ben.client.close()
+  const next = await startDevice(at, 'ben')
+  const [own, shared] = [await next.open('private/own'), await next.open()]
+  await expect(next.keys.recover(old)).rejects.toMatchObject({ code: 'ENCRYPTION_WRONG_CODE' })
+  await next.keys.recover(code)
+  expect([own.toJSON().body, shared.toJSON().body]).toEqual(['mine', 'one'])
+})
+
+it('keeps later edits from a removed device, in private and shared documents', async () => {
+  const { at, ann, anns, bens } = await startShared()
+  const own = await ann.open('private/own')
+  await write(own, 'mine')
+  const phone = await addDevice(at, 'ann', ann)
+  const stolen = [await phone.open(), await phone.open('private/own')]
+  await ann.keys.removeDevice(ann.keys.status.devices[1]!.id)
+  await write(anns, ' two')
+  await write(own, ' still')
+  await expectBody(bens, 'one two')
+  for (const doc of stolen) await expectState(doc, 'locked')
+  expect(JSON.stringify(stolen)).not.toMatch(/two|still/)
+})
+
+it('reports a changed identity, and shares with it only by fingerprint', async () => {
+  const { at, anns } = await startShared({ limits: { identityCheckMs: 100 } })
+  const ben = await startDevice(at, 'ben')
+  await ben.keys.resetIdentity()
+  const [bens, sharing] = [await ben.open(), documentEncryption(anns)]
+  await expectState(bens, 'waiting-for-key')
+  await expect.poll(() => sharing.status.members.map((each) => each.identityChanged)).toEqual([false, true])
+  for (const options of [{}, { fingerprint: 'ABCD' }]) {
+    await expect(sharing.share('user:ben', options)).rejects.toMatchObject({ code: 'ENCRYPTION_IDENTITY_CHANGED' })
+  }
+  await sharing.share('user:ben', { fingerprint: ben.keys.status.fingerprint! })
+  await expectState(bens, 'invited')
+  await documentEncryption(bens).accept()
+  await expectBody(bens, 'one')
+})
