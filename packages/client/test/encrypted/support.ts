@@ -11,7 +11,7 @@ import {
   type EncryptionState,
   openEncryption,
 } from '../../src/encrypted.ts'
-import type { Client, DocOf } from '../../src/index.ts'
+import type { Client, ClientOptions, DocOf } from '../../src/index.ts'
 import { until } from '../live/support.ts'
 import { startProxy } from '../support/proxy.ts'
 
@@ -39,13 +39,15 @@ export async function startDevice(
   at: PeopleServer,
   user: string,
   options: Partial<EncryptionOptions> = {},
+  more?: (medium: MemoryMedium) => Partial<ClientOptions>,
 ): Promise<Device> {
   const line = await startProxy(Number(new URL(at.url).port))
   onTestFinished(() => line.close())
   const [medium, deviceKey, nodeId] = [memoryMedium(), randomBytes(32), `${user}-${count++}`]
   function start() {
     const quick = { connectRetryMsMin: 20, connectRetryMsMax: 200, markDelayMs: 20 }
-    const client = at.client(user, { url: line.url, nodeId, storage: memoryStore({ medium }), limits: quick })
+    const { storage = memoryStore({ medium }), ...rest } = more?.(medium) ?? {}
+    const client = at.client(user, { url: line.url, nodeId, storage, limits: quick, ...rest })
     const limits = { compactionDelayMsMax: 60, identityRetryMs: 50, ...options.limits }
     return { client, keys: openEncryption(client, { documents: 'private/', deviceKey, ...options, limits }) }
   }
