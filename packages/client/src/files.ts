@@ -151,8 +151,9 @@ class ClientFiles implements Files {
     const turn = turnOfEdits(this.#parts, idOf(document))
     const scope = await this.#owner.scope()
     const origin = await presentOrigin(this.#parts, idOf(document))
+    const sealed = await this.#parts.cipher?.(idOf(document))?.seal(blob, fileBytesMax)
     // A blob may be backed by a disk file that can change or vanish, so store the very bytes that are hashed.
-    const bytes = await blob.arrayBuffer()
+    const bytes = sealed?.bytes ?? (await blob.arrayBuffer())
     const hash = await hashOf(bytes)
     if (turn.isOver) throw turnOverError()
     const file = { hash, size: blob.size, type: blob.type || 'application/octet-stream', name, ...details }
@@ -165,7 +166,7 @@ class ClientFiles implements Files {
           const storeId = kept?.incarnation === origin?.incarnation ? kept?.storeId : undefined
           return {
             ...key,
-            file,
+            file: sealed?.stored(hash) ?? file,
             seen: {},
             ...origin,
             ...(storeId && { storeId }),
@@ -182,7 +183,7 @@ class ClientFiles implements Files {
     await this.#uploads.changed()
     // Fail after a user switch. Otherwise the caller would write the file reference into the new user's copy.
     if (turn.isOver) throw turnOverError()
-    return file
+    return sealed?.value(hash, file) ?? file
   }
 
   read(document: DocumentOfFile, value: FileValue, options?: ReadOptions): Promise<Blob> {
@@ -193,8 +194,12 @@ class ClientFiles implements Files {
     this.#requireOpen()
     const file = checkFile(value)
     const key = { scope: await this.#owner.scope(), document: idOf(document), hash: file.hash }
-    const content =
-      (await this.#kept(key)) ?? (await this.#keptBefore(key)) ?? (await this.#download(key, file, options))
+    const read = async (stored: FileValue, reading: ReadOptions): Promise<Blob> =>
+      (await this.#kept(key)) ?? (await this.#keptBefore(key)) ?? this.#download(key, stored, reading)
+    const cipher = this.#parts.cipher?.(key.document)
+    if (!cipher && /^joinery-file/.test(`${value.encryption}`))
+      refuse('CLIENT_ARGUMENT', 'the file is from an encrypted document')
+    const content = await (cipher?.open(value, options, read) ?? read(file, options))
     return content.slice(0, content.size, harmlessType(file))
   }
 

@@ -6,6 +6,7 @@ import { unproxied } from '@joinery/http-client/internal'
 import type { Listed } from '@joinery/sync'
 import type { Documents } from '../document/documents.ts'
 import type { ClientContext } from './context.ts'
+import type { FileCipher } from './file-cipher.ts'
 import type { Listeners } from './listeners.ts'
 import type { Client } from './types.ts'
 
@@ -18,6 +19,8 @@ export interface ClientParts {
   readonly key: () => string
   /** Sends an HTTP request with the client's credentials. */
   readonly request: <A>(send: (options: DocumentRequestOptions) => Promise<A>) => Promise<A>
+  /** Set by `openEncryption`. Returns undefined for a plain document. */
+  cipher?: (document: string) => FileCipher | undefined
 }
 
 const parts = new WeakMap<object, ClientParts>()

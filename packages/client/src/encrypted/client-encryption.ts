@@ -11,6 +11,7 @@ import { browserDeviceKey } from './browser-device-key.ts'
 import { carrierMigration } from './document/migrate.ts'
 import { EncryptedReplica } from './document/replica.ts'
 import { SIGNAL_OVERHEAD_BYTES } from './document/signals.ts'
+import { fileCipher } from './files/file-cipher.ts'
 import { Keyring, type KeyringOptions } from './identity/keyring.ts'
 import { defaultEncryptionLimits } from './limits.ts'
 import { encryptedShelf } from './shelf.ts'
@@ -45,6 +46,7 @@ export class ClientEncryption {
       isConnecting: () => !context.session.online && client.status.lastError === undefined,
     }
     this.#decorate(context)
+    this.#parts.cipher = (id) => (this.isEncrypted(id) ? fileCipher(id, replicaOfDocument) : undefined)
     client.onStatus(() => this.keyring.touch())
     void documents.closing.then(() => this.keyring.close())
     this.keyring.touch()

@@ -12,6 +12,7 @@ import {
   replicaOf,
 } from '@joinery/core'
 import { blocksOf } from '@joinery/sync'
+import type { SyncedDocument } from '../client/file-cipher.ts'
 import type { ClientParts } from '../client/parts.ts'
 import type { Document } from '../document/documents.ts'
 import type { DocRecord } from '../local/records.ts'
@@ -34,12 +35,17 @@ export function openDocument({ documents }: ClientParts, id: string): Document |
   return [...documents.living].findLast((each) => each.id === id && each.isReady)
 }
 
+function syncedDocument(parts: ClientParts, id: string): SyncedDocument | undefined {
+  const open = openDocument(parts, id)
+  return open && (parts.cipher?.(id)?.carrier(open) ?? open)
+}
+
 /** Returns the `Origin` for a file added now. Undefined before the first sync, as the incarnation can still change. */
 export async function presentOrigin(parts: ClientParts, id: string): Promise<Origin | undefined> {
   const { context } = parts
   const isForeign = ([actor]: Dot): boolean => replicaOf(actor) !== context.nodeId
   const record = await storedRecord(context, id)
-  const open = openDocument(parts, id)
+  const open = syncedDocument(parts, id)
   if (open?.incarnation !== undefined) {
     const dots = dotsIn(open.snapshot())
     const stored =
@@ -55,7 +61,7 @@ export async function presentOrigin(parts: ClientParts, id: string): Promise<Ori
 
 /** Returns whether the local copy contains all `seen` changes, and so can resend them if the server lost them. */
 export async function isInCopy(parts: ClientParts, id: string, { incarnation, seen }: Origin): Promise<boolean> {
-  const open = openDocument(parts, id)
+  const open = syncedDocument(parts, id)
   const copy = open?.incarnation === undefined ? await storedCopy(parts.context, id) : undefined
   if ((copy?.head.incarnation ?? open?.incarnation) !== incarnation) return false
   const dots = [...shownDots(open, incarnation), ...(copy === undefined ? [] : blocksOf(copy).flatMap(dotsIn))]
@@ -102,7 +108,7 @@ function ownDots(record: DocRecord | undefined): Dot[] {
   return record === undefined ? [] : [record, ...record.former].map(({ actor, stored }) => [actor, stored])
 }
 
-function shownDots(open: Document | undefined, incarnation: string): Dot[] {
+function shownDots(open: SyncedDocument | undefined, incarnation: string): Dot[] {
   return open?.shown.incarnation === incarnation ? [...open.shown.version().entries()] : []
 }
 

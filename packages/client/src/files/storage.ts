@@ -101,6 +101,8 @@ export type FileValue = {
   readonly type: string
   /** The file name, or an empty string. */
   readonly name: string
+  /** The secret key, if the document is encrypted. `hash` is then that of the encrypted content. */
+  readonly encryption?: string
 }
 
 export function nameOfKey(key: FileKey): string {

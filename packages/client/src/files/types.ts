@@ -89,7 +89,7 @@ export interface Uploads {
 export interface Upload {
   /** The id of the document that the file belongs to. */
   readonly document: string
-  /** The reference that `files.add` returned. */
+  /** The reference that `files.add` returned. For an encrypted document, it has the same `hash` but no name or key. */
   readonly file: FileValue
   /** The number of bytes that the server has received. */
   readonly sent: number

@@ -12,6 +12,7 @@ import { refuse } from '@joinery/http-client/common'
 import { carrierSchema, ENVELOPES, piecesOf } from '../content/carrier.ts'
 import { INCARNATION } from '../content/parts.ts'
 import { digest } from '../crypto/symmetric.ts'
+import { listFiles } from '../files/references.ts'
 import type { Bridge } from './bridge.ts'
 import { sealPart, stamp } from './outbox.ts'
 
@@ -27,6 +28,7 @@ export async function carrierMigration<S extends FieldSpecs>(
   const name = digest(JSON.stringify([options.id, replicaOf(change.header.actor)]))
   return defineMigration({ name, from: carrierSchema, to: carrierSchema }, (root) => {
     for (const piece of pieces) root[ENVELOPES].setLww(...piece)
+    listFiles(root, options.id, { kind: 'changes', records })
     stamp(root, sealer)
   }).change(carrier.doc.snapshot())
 }

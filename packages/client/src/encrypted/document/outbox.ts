@@ -15,6 +15,7 @@ import { type Sealer, sealEnvelope } from '../content/envelope.ts'
 import { encodePart, type Part } from '../content/parts.ts'
 import { toText } from '../crypto/base64url.ts'
 import { fail } from '../errors.ts'
+import { listFiles } from '../files/references.ts'
 
 interface OutboxOptions {
   readonly host: Host
@@ -22,9 +23,6 @@ interface OutboxOptions {
   readonly carrier: () => DocReplica<CarrierFields>
   readonly onSealed: (text: string, part: Part, sealer: Sealer) => void
 }
-
-/** Gives a change with a message its own entry in the server's history. */
-const HAS_MESSAGE = { message: 'encrypted' }
 
 export function sealPart(sealer: Sealer, part: Part): string {
   return toText(sealEnvelope(sealer, part.kind, encodePart(part)))
@@ -96,9 +94,11 @@ export class Outbox {
         root[ENVELOPES].setLww(...piece)
         if (!isLast) return
         for (const { id } of replaced) removeEnvelope(root, id)
+        listFiles(root, sealer.document, part)
         stamp(root, sealer)
       }
-      this.#options.carrier().doc.change(put, isLast && hasMessage ? HAS_MESSAGE : undefined)
+      // A unique message gives the change its own entry in the server's history.
+      this.#options.carrier().doc.change(put, isLast && hasMessage ? { message: piece[0] } : undefined)
     }
   }
 

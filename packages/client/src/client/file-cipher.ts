@@ -1,0 +1,23 @@
+/** The interface between files and encryption, so that neither loads the other. */
+import type { Document } from '../document/documents.ts'
+
+type Value = Readonly<{ hash: string; size: number; type: string; name: string; encryption?: string }>
+type Progress = { readonly onProgress?: (received: number) => void }
+
+/** An open document in the form that the server stores. */
+export type SyncedDocument = Pick<Document, 'incarnation' | 'status' | 'shown' | 'snapshot'>
+
+interface SealedFile {
+  readonly bytes: ArrayBuffer
+  /** Describes `bytes` for the storage and the server. */
+  stored(hash: string): Value
+  /** Returns the reference for the application, which has the key. */
+  value(hash: string, details: Value): Value
+}
+
+/** Encrypts the files of one document. */
+export interface FileCipher {
+  seal(content: Blob, bytesMax: number): Promise<SealedFile>
+  open(value: Value, options: Progress, read: (stored: Value, options: Progress) => Promise<Blob>): Promise<Blob>
+  carrier(document: Document): SyncedDocument
+}
