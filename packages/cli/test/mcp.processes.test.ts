@@ -59,6 +59,23 @@ test('an agent edits a record without reverting a concurrent edit', async () => 
   await expect(call('read_document', { id: '..' })).rejects.toThrow('not a document id')
 })
 
+test('an agent cannot edit one version twice, nor a record that was removed from a map', async () => {
+  const { url, write } = await startServer('Pay 100')
+  const ann = { path: ['people', 'ann'], of: 'record', type: 'set' }
+  await write(id, { ...ann, values: { age: 1, city: 'Rome' } }, { ...ann, path: ['people', 'ben'], values: { age: 1 } })
+  const { call } = await connect(url)
+  const { version: since, storeId } = await call('read_document', { id })
+  const edit = (op: object) => call('edit_document', { id, since, storeId, ops: [op] })
+  await write(id, { path: ['people'], of: 'ormap', type: 'remove', key: 'ann' })
+  await expect(edit({ ...ann, values: { age: 2 } })).rejects.toThrow('was removed')
+  await expect(edit({ path: ['people'], of: 'ormap', type: 'merge', value: { ann: { age: 2 } } })).rejects.toThrow(
+    'was removed',
+  )
+  const pay = { path: ['body'], of: 'richtext', type: 'set', markdown: 'Pay 250' }
+  await Promise.all([edit(pay), expect(edit(pay)).rejects.toThrow('read it again')])
+  expect((await call('read_text', { id, path: ['body'] })).text).toBe('Pay 250\n')
+})
+
 test('in suggest mode, an agent proposes all of its changes or none, and cannot edit', async () => {
   const { call, tools } = await connect((await startServer()).url, ['--mode', 'suggest', '--author', 'Proofreader'])
   expect(await tools()).toEqual(['list_documents', 'read_document', 'read_text', 'suggest_edits'])
@@ -150,8 +167,11 @@ test('an operation of the wrong type cannot hide a value, even with an outdated 
   const paths = [['tags'], ['meta', 'tags']]
   await write(id, ...paths.map((path) => ({ path, of: 'lww', set: ['a'] })))
   const { call } = await connect(url)
-  const { version: since, storeId } = await call('read_document', { id })
-  const edit = (op: object) => call('edit_document', { id, since, storeId, ops: [op] })
+  const edit = async (op: object) => {
+    const { version: since, storeId } = await call('read_document', { id })
+    await write(id, { path: ['visits'], of: 'gcounter', type: 'increment', by: 1 })
+    return call('edit_document', { id, since, storeId, ops: [op] })
+  }
   const wrong = [
     { of: 'rga', type: 'insert', index: 0, values: ['b'] },
     { of: 'text', type: 'insert', index: 0, text: 'b' },
@@ -180,8 +200,11 @@ test('new values get the types of their siblings', async () => {
   const card = { path: ['cards'], of: 'rga', type: 'create' }
   await write(id, { path: ['plain', 'a'], of: 'lww', set: 1 }, { ...insert, path: ['texts', 'a'] }, card)
   const { call } = await connect(url)
-  const { version: since, storeId } = await call('read_document', { id })
-  const edit = (op: object, from = since) => call('edit_document', { id, since: from, storeId, ops: [op] })
+  let read = await call('read_document', { id })
+  const edit = async (op: object) => {
+    await call('edit_document', { id, since: read.version, storeId: read.storeId, ops: [op] })
+    read = await call('read_document', { id })
+  }
   await expect(edit({ path: ['cards', 1, 'title'], of: 'lww', set: 'Tea' })).rejects.toThrow('have the type "text"')
   await expect(edit({ ...card, type: 'insert', index: 0, values: ['Tea'] })).rejects.toThrow('holds records')
   await expect(edit({ ...insert, path: ['cards', 1, 'done'] })).rejects.toThrow('have the type "lww"')
@@ -192,9 +215,8 @@ test('new values get the types of their siblings', async () => {
   for (const key of ['b', 'c']) {
     await edit({ path: ['plain'], of: 'ormap', type: 'merge', value: { [key]: [1] } })
     await edit({ path: ['texts'], of: 'ormap', type: 'merge', value: { [key]: 'x' } })
-    const { version } = await call('read_document', { id })
-    await expect(edit({ ...insert, path: ['plain', key] }, version)).rejects.toThrow('has the type "lww"')
-    await expect(edit({ path: ['texts', key], of: 'lww', set: 1 }, version)).rejects.toThrow('has the type "text"')
+    await expect(edit({ ...insert, path: ['plain', key] })).rejects.toThrow('has the type "lww"')
+    await expect(edit({ path: ['texts', key], of: 'lww', set: 1 })).rejects.toThrow('has the type "text"')
   }
 })
 

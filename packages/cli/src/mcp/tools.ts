@@ -1,4 +1,5 @@
 /** The MCP tools. Each makes one request, which the sync server validates and authorizes. */
+import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import type { McpServer } from '@modelcontextprotocol/server'
 import { z } from 'zod'
 import type { HostApi } from '../host-api.ts'
@@ -20,6 +21,8 @@ interface Versioned<Value = unknown> {
   readonly value: Value
 }
 
+type Written = Pick<Versioned, 'version' | 'storeId'> & { readonly createdIds?: string[] }
+
 // A URL cannot express these ids: they would select another route.
 const id = z.string().refine((text) => !['', '.', '..'].includes(text), 'is not a document id')
 const path = z.array(z.string()).min(1).describe('A field, then keys or record ids: ["body"], ["cards", ID, "notes"]')
@@ -30,6 +33,7 @@ const paging = {
 const isPinned = (page: { offset: number; version?: number | undefined }): boolean =>
   page.offset === 0 || page.version !== undefined
 const UNPINNED = '`offset` requires the `version` of the previous page'
+const STALE = 'nothing was stored, because you have edited the document since this version: read it again'
 const readOnly = { readOnlyHint: true, openWorldHint: false }
 
 const routeOf = (document: string): string => `/v1/docs/${encodeURIComponent(document)}`
@@ -43,7 +47,7 @@ export function addTools(server: McpServer, api: HostApi, { mode, author }: Tool
 }
 
 function addListDocuments(server: McpServer, api: HostApi): void {
-  const description = 'Lists the documents that you may read. If the result has a `cursor`, pass it to get more.'
+  const description = 'Lists the documents that you may read. For more, pass its `cursor` with the same `prefix`.'
   const inputSchema = z.strictObject({ prefix: z.string().optional(), cursor: z.string().optional() })
   const list = async (query: z.output<typeof inputSchema>) => {
     const { documents, cursor } = await api.get<{ documents: Versioned[]; cursor?: string }>('/v1/docs', query)
@@ -83,9 +87,9 @@ To insert, repeat the neighbouring words in both strings. One edit cannot span s
   const edit = z.strictObject({ find: z.string().min(1).describe('Must occur exactly once'), replace: z.string() })
   const inputSchema = z.strictObject({ id, path, edits: z.array(edit).min(1) })
   const annotations = { destructiveHint: false, openWorldHint: false }
-  const suggest = ({ id, path, edits }: z.output<typeof inputSchema>) => {
+  const suggest = async ({ id, path, edits }: z.output<typeof inputSchema>) => {
     const ops = edits.map((each) => ({ path, of: 'richtext', type: 'suggest', by, ...each }))
-    return write(api, id, { type: 'doc', ops })
+    return storedResult(await write(api, id, { type: 'doc', ops }))
   }
   server.registerTool('suggest_edits', { description, inputSchema, annotations }, suggest)
 }
@@ -126,13 +130,24 @@ function addEditDocument(server: McpServer, api: HostApi): void {
     ops: z.array(z.looseObject({})).min(1),
   })
   const annotations = { destructiveHint: true, openWorldHint: false }
+  const turns = new KeyedMutex()
+  const written = new Map<string, Written>()
   const edit = ({ id, ops, ...body }: z.output<typeof inputSchema>) =>
-    write(api, id, { ...body, ops: ops.map((op) => ('path' in op ? { ...op, strict: true } : op)) })
+    turns.run(id, async () => {
+      // Two edits of one version would merge like those of two people, and so insert the same text twice.
+      const last = written.get(id)
+      if (last?.storeId === body.storeId && body.since < last.version) throw new Error(STALE)
+      const strict = ops.map((op) => ('path' in op ? { ...op, strict: true } : op))
+      const answer = await write(api, id, { ...body, ops: strict })
+      written.set(id, answer)
+      return storedResult(answer)
+    })
   server.registerTool('edit_document', { description: EDIT_DESCRIPTION, inputSchema, annotations }, edit)
 }
 
-/** Omits the new version: used as `since`, it would claim concurrent edits that the agent has not read. */
-async function write(api: HostApi, id: string, body: object) {
-  const { createdIds } = await api.send<{ createdIds?: string[] }>('POST', `${routeOf(id)}/ops?snapshot=false`, body)
-  return jsonResult({ stored: true, createdIds })
+function write(api: HostApi, id: string, body: object): Promise<Written> {
+  return api.send('POST', `${routeOf(id)}/ops?snapshot=false`, body)
 }
+
+/** Omits the new version: used as `since`, it would claim concurrent edits that the agent has not read. */
+const storedResult = ({ createdIds }: Written) => jsonResult({ stored: true, createdIds })

@@ -156,6 +156,7 @@ function changeCopy(caller: Caller, doc: Doc, copy: OfflineCopy, task: Task, mom
     // Makes the log record element ids instead of indices.
     ...(!isPatch(op) && { seenIds: (sequence) => ({ ids: new IdList(sequence) }) }),
     onRights: refuseRights,
+    present: doc,
   }
   const made = copy.attempt((earlier) => applyTo(earlier, type, rest, context), noteOf(moment))
   if ('result' in made) return { change: made.change, effective: tests === undefined ? made.result : op }

@@ -1,4 +1,4 @@
-import type { Container } from '@joinery/core'
+import type { Container, Doc } from '@joinery/core'
 import { type OperationContext, OperationError, type OperationErrorCode } from '@joinery/sync'
 import type { Converters } from '../rich-text/load.ts'
 import type { Examples } from './examples.ts'
@@ -9,6 +9,8 @@ export interface WriteContext extends OperationContext {
   readonly examples: Examples
   /** The document as of the request's `since` version. Set only if the operation is applied to a later version. */
   readonly past: Past | undefined
+  /** The current document, if the operation is applied to a copy at version `since`. */
+  readonly present?: Doc
   /** Whether a scalar under a new map key is stored as a plain value instead of taking the type of its siblings. */
   readonly addsPlain?: boolean
   /** Set for an operation with `strict`, whose new map values follow the types of their siblings. */
