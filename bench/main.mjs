@@ -22,6 +22,7 @@ const suites = {
   client: './client/suite.mjs',
   cluster: './cluster/suite.mjs',
   core: './core/suite.mjs',
+  encrypted: './encrypted/suite.mjs',
   engines: './engines/suite.mjs',
   history: './history/suite.mjs',
   large: './large/suite.mjs',

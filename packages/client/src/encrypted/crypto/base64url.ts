@@ -2,6 +2,15 @@
 
 const CHUNK = 8_190
 
+type Decode<Option> = (text: string, option: Option) => Uint8Array<ArrayBuffer>
+
+/** Current browsers have the first function, and Node.js the second. */
+function decodeNatively(text: string): Uint8Array<ArrayBuffer> | undefined {
+  const { fromBase64 } = Uint8Array as { fromBase64?: Decode<object> }
+  const { Buffer } = globalThis as { Buffer?: { from: Decode<string> } }
+  return fromBase64?.(text, { alphabet: 'base64url' }) ?? (Buffer && new Uint8Array(Buffer.from(text, 'base64')))
+}
+
 export function toText(bytes: Uint8Array): string {
   let text = ''
   for (let at = 0; at < bytes.length; at += CHUNK) {
@@ -13,6 +22,8 @@ export function toText(bytes: Uint8Array): string {
 /** Returns no bytes for malformed text. Nothing that is decoded may be empty, so it then fails verification. */
 export function toBytes(text: string): Uint8Array<ArrayBuffer> {
   if (text.length % 4 === 1 || /[^\w-]/.test(text)) return new Uint8Array()
+  const decoded = decodeNatively(text)
+  if (decoded) return decoded
   const binary = atob(text.replaceAll('-', '+').replaceAll('_', '/'))
   const bytes = new Uint8Array(binary.length)
   for (let i = 0; i < bytes.length; i += 1) bytes[i] = binary.charCodeAt(i)
