@@ -8,6 +8,7 @@ import type { EventFrame } from '@joinery/sync/internal'
 import type { Turn } from '../connection/device-user.ts'
 import type { ServerClock } from '../connection/server-clock.ts'
 import type { LiveDocEvent } from '../document/types.ts'
+import type { DeviceLists } from '../lists/device-lists.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
 import type { PageWriteAhead } from '../local/write-behind.ts'
 import type { LiveLimits } from './limits.ts'
@@ -40,6 +41,7 @@ export interface ClientContext {
   /** Returns the next session to try when `full` cannot take more documents, or undefined at the connection limit. */
   readonly sessionAfter: (full: Session) => Session | undefined
   readonly replica: <S extends FieldSpecs>(options: ReplicaOptions<S>) => DocReplica<S>
+  readonly lists?: DeviceLists
   readonly host: Host
   readonly limits: LiveLimits
   readonly clock: Pick<ServerClock, 'isKnown' | 'firstOffsetMs' | 'nowMs' | 'observe'>

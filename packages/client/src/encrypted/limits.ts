@@ -16,6 +16,10 @@ export const defaultEncryptionLimits = {
   identityRetryMs: 1_000,
   /** How long `doc.ready` waits for the server if the device has no copy, and so cannot know the document's key. */
   firstCopyMsMax: 5_000,
+  /** Maximum documents that a collection opens at once to read their listed fields. */
+  listReadsMax: 8,
+  /** Interval at which a collection rereads a closed document that keeps changing, and stores its rows. */
+  listRefreshMsMin: 1_000,
   /** Maximum members of a document. Removing one stores about 1.6 kB for each of the others. */
   membersMax: 250,
 } as const

@@ -1,12 +1,14 @@
 /** Implements `openEncryption`: the person's keys and devices. */
 import { refuse } from '@joinery/http-client/common'
 import { unproxied } from '@joinery/http-client/internal'
+import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import { ClientEncryption } from './client-encryption.ts'
 import { fingerprintOf } from './crypto/codes.ts'
 import { lookUp } from './identity/contacts.ts'
 import { approveDevice, createRecoveryCode, recover, removeDevice, requestApproval } from './identity/devices.ts'
 import type { Keyring } from './identity/keyring.ts'
+import { encryptedLists } from './lists/encrypted-lists.ts'
 import { isOffline } from './requests.ts'
 import { watchStatus } from './stable.ts'
 import type { Encryption, EncryptionOptions, IdentityStatus } from './types.ts'
@@ -26,7 +28,10 @@ export function openEncryption(client: Client, options?: EncryptionOptions): Enc
   const known = opened.get(own)
   if (options === undefined) return known ?? refuse('CLIENT_ARGUMENT', 'pass `documents` to select what is encrypted')
   if (known !== undefined) refuse('CLIENT_ARGUMENT', 'openEncryption() takes options only once per client')
-  const encryption = facadeOf(new ClientEncryption(own, options))
+  const attached = new ClientEncryption(own, options)
+  const { context, documents } = partsOf(own)
+  Object.assign(context, { lists: encryptedLists(attached, documents, options.documents) })
+  const encryption = facadeOf(attached)
   opened.set(own, encryption)
   return encryption
 }

@@ -77,6 +77,11 @@ export interface ListItem<S extends FieldSpecs, K extends PlainField<S>> {
   readonly id: string
   /** The values of the fields that the list selects. */
   readonly fields: ShownFields<S, K>
+  /**
+   * The state of an encrypted document that this device cannot read, such as `invited` or `locked`. Such items have no
+   * field values, ignore `where`, and come last.
+   */
+  readonly unreadable?: string
 }
 
 /** A filtered, sorted list of documents that the server keeps up to date. */

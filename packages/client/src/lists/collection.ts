@@ -13,10 +13,10 @@ import type { ClientContext } from '../client/context.ts'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import type { OpenDoc, OpenOptions } from '../document/types.ts'
-import type { Collection, CollectionOptions, PlainField } from './collection-types.ts'
+import type { Collection, CollectionOptions, DocumentList, PlainField } from './collection-types.ts'
 import { KeptDocuments } from './kept-documents.ts'
 import { ListSource, type ListSourceOptions } from './list-source.ts'
-import { LiveList } from './live-list.ts'
+import { LiveList, queryOf } from './live-list.ts'
 
 /** Creates a collection for an id prefix, such as `card/`. Throws `CLIENT_ARGUMENT` for an invalid client. */
 export function collection<S extends FieldSpecs, K extends PlainField<S>>(
@@ -31,8 +31,10 @@ export function collection<S extends FieldSpecs, K extends PlainField<S>>(
     find({ keep = false, ...asked } = {}) {
       const source = sourceFor(unproxied(client), schema, { prefix, fields: shown, open })
       const kept = keep ? new KeptDocuments(open) : undefined
-      const list = new LiveList<S, K>(source, { fields: shown, ...asked } as ListQuery, kept)
-      return facadeOf(list, ['items', 'isLive', 'refusal', 'loaded', 'subscribe', 'close'])
+      const query = { fields: shown, ...asked } as ListQuery
+      const askServer = (sent: ListQuery, held?: KeptDocuments) => new LiveList<FieldSpecs, never>(source, sent, held)
+      const list = context.lists?.find({ prefix, query, kept, open, queryOf, askServer }) ?? askServer(query, kept)
+      return facadeOf(list as DocumentList<S, K>, ['items', 'isLive', 'refusal', 'loaded', 'subscribe', 'close'])
     },
     open: (name, options) => open(prefix + name, options),
   }

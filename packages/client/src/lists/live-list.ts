@@ -222,7 +222,7 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
   }
 }
 
-function queryOf({ where, sort, locale, limit }: ListQuery): LiveQuery<Shown> {
+export function queryOf({ where, sort, locale, limit }: ListQuery): LiveQuery<Shown> {
   try {
     return new LiveQuery<Shown>({ where: where as Where<Shown>, sort, locale, limit })
   } catch (error) {

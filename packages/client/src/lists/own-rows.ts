@@ -8,7 +8,7 @@ import { type Shown, shownDocument } from './shown-fields.ts'
 import { merged, mergingFields, uneditedRow } from './stale-copy.ts'
 
 export interface OwnRowsOptions {
-  readonly context: Pick<ClientContext, 'scope'>
+  readonly context: Pick<ClientContext, 'scope' | 'lists'>
   readonly documents: Documents
   readonly prefix: string
   readonly fields: ListQuery['fields']
@@ -84,7 +84,7 @@ export class OwnRows {
   }
 
   #watch(document: Document): void {
-    if (!document.id.startsWith(this.#options.prefix)) return
+    if (!document.id.startsWith(this.#options.prefix) || this.#options.context.lists?.hides(document.id)) return
     const changed = new Set<string>()
     this.#changed.set(document, changed)
     let isDue = false

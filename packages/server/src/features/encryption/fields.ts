@@ -6,8 +6,9 @@ import { ContentError } from '../../documents/errors.ts'
 import type { Incoming } from '../../documents/hooks.ts'
 
 export const KEYS = 'joinery:keys'
+export const REVISION = 'joinery:revision'
 
-const FIELDS = ['joinery:envelopes', KEYS, 'joinery:salts', 'joinery:files', 'joinery:revision']
+const FIELDS = ['joinery:envelopes', KEYS, 'joinery:salts', 'joinery:files', REVISION]
 const PATHS = FIELDS.map((name) => [name])
 
 const isReserved = ({ name }: { readonly name: string }): boolean => FIELDS.includes(name)

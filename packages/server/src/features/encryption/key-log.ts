@@ -1,5 +1,5 @@
 /** Appends to the key log of an encrypted document, so that every entry has at most one successor. */
-import { orMap } from '@joinery/core'
+import { gCounter, orMap } from '@joinery/core'
 import type { DocumentHead } from '@joinery/sync'
 import { mapErrors } from '@joinery/sync/internal'
 import type { ServiceParts } from '../../api/assemble.ts'
@@ -11,7 +11,7 @@ import { ServerError } from '../../errors.ts'
 import { denial } from '../../permissions/permission.ts'
 import { requireNone } from '../../permissions/require.ts'
 import type { Caller, DocumentState } from '../../types.ts'
-import { isEncrypted, KEYS } from './fields.ts'
+import { isEncrypted, KEYS, REVISION } from './fields.ts'
 import { keyEntryBytesMax, requireSize } from './limits.ts'
 import type { KeyLogAppend } from './types.ts'
 
@@ -43,7 +43,13 @@ export async function appendKey(
     const excess = await hooks.beforeCommit(caller.tenant, { documents: 0, bytes: Buffer.byteLength(key + entry) }, id)
     if (excess !== undefined) throw excessError(excess)
     const moment = { nowMs: nowMs(), driftMsMax: limits.clockDriftMsMax }
-    return { ...outcome, entries: [entryOf(caller, doc, op, moment, () => mapErrors(() => log.set(key, entry)))] }
+    const revision = doc.field(REVISION, gCounter())
+    const append = (): void => {
+      log.set(key, entry)
+      // Tells lists that the document may have become readable.
+      revision.increment()
+    }
+    return { ...outcome, entries: [entryOf(caller, doc, op, moment, () => mapErrors(append))] }
   })
 }
 

@@ -1,0 +1,38 @@
+/** Takes over the lists of a client that may include encrypted documents. */
+import type { Documents } from '../../document/documents.ts'
+import type { DeviceLists, ListRequest } from '../../lists/device-lists.ts'
+import type { ClientEncryption } from '../client-encryption.ts'
+import type { EncryptionOptions } from '../types.ts'
+import { BackgroundReader } from './background-reader.ts'
+import { DeviceList } from './device-list.ts'
+import { RowSource } from './row-source.ts'
+
+export function encryptedLists(
+  encryption: ClientEncryption,
+  documents: Documents,
+  selected: EncryptionOptions['documents'],
+): DeviceLists {
+  const { isEncrypted } = encryption
+  const reader = new BackgroundReader(documents)
+  const sources = new Map<string, RowSource>()
+
+  function sourceFor(request: ListRequest): RowSource {
+    const { keyring } = encryption
+    const name = JSON.stringify([request.prefix, request.query.fields])
+    let source = sources.get(name)
+    if (source?.keyring !== keyring)
+      source = new RowSource({ ...request, name, documents, reader, isEncrypted }, keyring)
+    sources.set(name, source)
+    return source
+  }
+
+  return {
+    hides: isEncrypted,
+    find(request) {
+      const isPrefix = typeof selected === 'string'
+      const hasPlain = !isPrefix || !request.prefix.startsWith(selected)
+      if (isPrefix && hasPlain && !selected.startsWith(request.prefix)) return undefined
+      return new DeviceList({ ...request, encryption, hasPlain, source: () => sourceFor(request) })
+    },
+  }
+}

@@ -1,0 +1,28 @@
+/** The hook through which a feature answers lists that the server cannot. */
+import type { FieldSpecs } from '@joinery/core'
+import type { LiveQuery } from '@joinery/query'
+import type { ListQuery } from '@joinery/sync'
+import type { OpenDoc } from '../document/types.ts'
+import type { DocumentList } from './collection-types.ts'
+import type { KeptDocuments } from './kept-documents.ts'
+import type { Shown } from './shown-fields.ts'
+
+/** A list of any schema. */
+export type AnyList = DocumentList<FieldSpecs, never>
+
+/** The functions are passed in, so that a page without lists does not load them. */
+export interface ListRequest {
+  readonly prefix: string
+  readonly query: ListQuery
+  readonly kept: KeptDocuments | undefined
+  readonly open: (id: string) => Pick<OpenDoc, 'close'>
+  readonly queryOf: (query: ListQuery) => LiveQuery<Shown>
+  readonly askServer: (query: ListQuery) => AnyList
+}
+
+export interface DeviceLists {
+  /** Whether the values of a document must stay out of ordinary lists and their cache. */
+  hides(id: string): boolean
+  /** Returns undefined if the server can answer the request. */
+  find(request: ListRequest): AnyList | undefined
+}
