@@ -20,7 +20,8 @@ export interface Address {
 }
 
 export interface Header extends Address {
-  readonly kind: Kind
+  /** An authentic envelope of an unknown kind is from a later format. */
+  readonly kind: Kind | 'unknown'
 }
 
 export interface EnvelopeKey {
@@ -59,9 +60,9 @@ export function readHeader(envelope: Uint8Array | string): Header | undefined {
   const bytes = typeof envelope === 'string' ? toBytes(envelope.slice(0, (HEADER_BYTES / 3) * 4)) : envelope
   if (bytes.length < HEADER_BYTES) return undefined
   const view = new DataView(bytes.buffer, bytes.byteOffset)
-  const kind = KINDS[view.getUint8(NONCE_BYTES) - 1]
+  const kind = KINDS[view.getUint8(NONCE_BYTES) - 1] ?? 'unknown'
   const reference = toText(bytes.subarray(REFERENCE_AT, POSITION_AT))
-  return kind && { kind, reference, position: view.getUint16(POSITION_AT) }
+  return { kind, reference, position: view.getUint16(POSITION_AT) }
 }
 
 /** Returns the body, or undefined if the envelope is not authentic. */

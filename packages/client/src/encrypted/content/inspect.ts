@@ -20,8 +20,8 @@ export interface Opened<P extends Part = Part> extends Stored {
 }
 
 interface Unopened extends Stored {
-  /** `withheld` if the envelope is from before this person joined without history. */
-  readonly verdict: 'no-key' | 'withheld' | 'invalid'
+  /** `withheld` if the envelope is from before this person joined without history, `unsupported` if too new. */
+  readonly verdict: 'no-key' | 'withheld' | 'invalid' | 'unsupported'
   readonly sender?: Sender
   readonly part?: undefined
 }
@@ -45,14 +45,15 @@ export async function inspect(membership: Membership, text: string, earlier?: In
   if (part === undefined) return { ...stored, verdict: 'invalid' }
   const mayWrite = (membership.roleOf(sender) ?? 'reader') !== 'reader'
   const counts = sender.couldWrite && (mayWrite || membership.kept.has(digest(text)))
+  if (part === 'unsupported') return { ...stored, verdict: counts ? part : 'invalid' }
   return { ...stored, sender, part, verdict: counts ? 'accepted' : 'unauthorized' }
 }
 
-function partOf(kind: Part['kind'], body: Uint8Array | undefined): Part | undefined {
+function partOf(kind: Part['kind'] | 'unknown', body: Uint8Array | undefined): Part | 'unsupported' | undefined {
   try {
-    return body && decodePart(kind, body)
+    return body && (kind === 'unknown' ? 'unsupported' : decodePart(kind, body))
   } catch (error) {
-    if (error instanceof CoreError) return undefined
+    if (error instanceof CoreError) return error.code === 'CORE_FORMAT_UNSUPPORTED' ? 'unsupported' : undefined
     throw error
   }
 }

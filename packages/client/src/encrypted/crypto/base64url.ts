@@ -27,5 +27,6 @@ export function toBytes(text: string): Uint8Array<ArrayBuffer> {
   const binary = atob(text.replaceAll('-', '+').replaceAll('_', '/'))
   const bytes = new Uint8Array(binary.length)
   for (let i = 0; i < bytes.length; i += 1) bytes[i] = binary.charCodeAt(i)
-  return bytes
+  // Unused bits must be zero, or one key or envelope would have several texts.
+  return text.endsWith(toText(bytes.subarray(bytes.length - (bytes.length % 3)))) ? bytes : new Uint8Array()
 }

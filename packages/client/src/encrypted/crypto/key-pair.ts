@@ -1,10 +1,11 @@
 /** Public-key operations: Ed25519 signatures, and HPKE (RFC 9180) with X-Wing. Public keys are base64url strings. */
-import { Aes256Gcm, CipherSuite, HkdfSha256, HpkeError } from '@hpke/core'
+import { Aes256Gcm, CipherSuite, DeserializeError, EncapError, HkdfSha256, HpkeError } from '@hpke/core'
 import { XWing } from '@hpke/hybridkem-x-wing'
 import { ed25519 } from '@noble/curves/ed25519.js'
 import { concatBytes } from '@noble/hashes/utils.js'
 import { EncryptionError } from '../errors.ts'
 import { toBytes, toText } from './base64url.ts'
+import type { Check } from './shapes.ts'
 import { derive } from './symmetric.ts'
 
 export const SIGNATURE_BYTES = 64
@@ -14,6 +15,8 @@ export interface PublicKeys {
   readonly sign: string
   readonly kem: string
 }
+
+export const isKemKey: Check = (value) => typeof value === 'string' && toBytes(value).length === kem.publicKeySize
 
 const kem = new XWing()
 const suite = new CipherSuite({ kem, kdf: new HkdfSha256(), aead: new Aes256Gcm() })
@@ -55,10 +58,16 @@ export class KeyPair {
   }
 }
 
+/** Returns an empty string for a malformed key. Its owner gets no secret, and cannot block a change of keys. */
 export async function wrap(secret: Uint8Array, recipient: PublicKeys, info: Uint8Array): Promise<string> {
-  const recipientPublicKey = await kem.deserializePublicKey(toBytes(recipient.kem))
-  const { enc, ct } = await suite.seal({ recipientPublicKey, info }, secret)
-  return toText(concatBytes(new Uint8Array(enc), new Uint8Array(ct)))
+  try {
+    const recipientPublicKey = await kem.deserializePublicKey(toBytes(recipient.kem))
+    const { enc, ct } = await suite.seal({ recipientPublicKey, info }, secret)
+    return toText(concatBytes(new Uint8Array(enc), new Uint8Array(ct)))
+  } catch (error) {
+    if (error instanceof DeserializeError || error instanceof EncapError) return ''
+    throw error
+  }
 }
 
 const imported = new Map<string, Promise<CryptoKey | undefined>>()

@@ -13,14 +13,15 @@ export function signRecord(signer: KeyPair, context: Uint8Array, value: object):
   return toText(signer.signature(concatBytes(context, encodeUtf8(json)))) + json
 }
 
-/** Leaves out the signature, so that encoding it differently does not create another record. */
+/** Leaves out the signature, so that signing again does not create another record. */
 export function hashOfRecord(record: string): string {
   return digest(record.slice(SIGNATURE_LENGTH))
 }
 
 /** Parses a record without verifying it. */
 export function parseRecord<T>(record: string, check: Check): T | undefined {
-  return parseJson<T>(record.slice(SIGNATURE_LENGTH), check)
+  // A lone surrogate has no UTF-8 form to hash or verify.
+  return /\p{Surrogate}/u.test(record) ? undefined : parseJson<T>(record.slice(SIGNATURE_LENGTH), check)
 }
 
 export function isSignedBy(signer: string, context: Uint8Array, record: string): Promise<boolean> {

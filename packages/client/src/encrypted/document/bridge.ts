@@ -86,7 +86,7 @@ export class Bridge<S extends FieldSpecs> {
     // The server, or the carrier itself, has found fields that do not belong in a carrier.
     if (refusal?.code === 'schema_mismatch') return 'not-encrypted'
     const isUnsupported = [...this.plaintext.failures.values()].some(({ code }) => code === 'CORE_FORMAT_UNSUPPORTED')
-    return isUnsupported ? 'unsupported' : this.inbox.state
+    return isUnsupported || this.inbox.count('unsupported') > 0 ? 'unsupported' : this.inbox.state
   }
 
   /** The carrier's connection as of the content that the document shows, which lags behind during a pass. */

@@ -8,7 +8,7 @@ import { toText } from '../crypto/base64url.ts'
 import { hashOfRecord } from '../crypto/signed.ts'
 import { digest } from '../crypto/symmetric.ts'
 import { fail } from '../errors.ts'
-import { checkIdentity, continues, lookUp, pinContact, pinOf } from '../identity/contacts.ts'
+import { advancePin, checkIdentity, continues, lookUp, pinContact, pinOf } from '../identity/contacts.ts'
 import { checkPerson } from '../identity/directory.ts'
 import type { Identity } from '../identity/identity-log.ts'
 import { descendsFrom, headsOf, type Member } from '../keys/key-log.ts'
@@ -48,6 +48,7 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
       if (history === false && !compactor.snapshot()) fail('ENCRYPTION_STATE', `${REASONS.unsupported}`)
       const identity = await lookUp(keyring, who)
       checkIdentity(identity, pinOf(keyring, who) ?? known, fingerprint)
+      if (known?.identity === identity.root) checkIdentity(identity, known, fingerprint)
       await pinContact(keyring, identity)
       if (known && role === 'reader') await this.#grant(who, role)
       await this.#append((now) => {
@@ -154,7 +155,7 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
       if (identity?.root === member.identity) this.outdated.delete(member.identity)
       else this.outdated.add(member.identity)
       const isNewer = identity?.key.sign !== member.sign && (member === self || continues(identity, member))
-      if (identity && isNewer) renewed.push(memberOf(identity, member))
+      if (identity && isNewer && (await advancePin(keyring, identity))) renewed.push(memberOf(identity, member))
     }
     return renewed
   }

@@ -13,7 +13,7 @@ export const REASONS: Readonly<Partial<Record<EncryptionState, string>>> = {
   conflict: 'somebody has shared a document under the same id as your private edits',
   forked: 'the key log of this document is forked',
   'not-encrypted': 'this document exists without encryption: copy its content to a new id',
-  unsupported: 'this document has field types that the application does not know: update it',
+  unsupported: 'this document has a format or field types that the application does not know: update it',
 }
 
 const MESSAGES: Readonly<Record<EncryptionProblem['code'], string>> = {

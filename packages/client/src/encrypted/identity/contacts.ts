@@ -43,6 +43,15 @@ export function pinContact(keyring: Keyring, { who, root, key }: Identity): Prom
   })
 }
 
+/** Moves an existing pin to the identity's current key. Returns false if the identity lacks the pinned key. */
+export async function advancePin(keyring: Keyring, identity: Identity): Promise<boolean> {
+  const known = pinOf(keyring, identity.who)
+  if (known?.identity !== identity.root || known.sign === identity.key.sign) return true
+  if (!continues(identity, known)) return false
+  await pinContact(keyring, identity)
+  return true
+}
+
 /** Fetches a person's current identity. Throws `ENCRYPTION_NO_IDENTITY`. */
 export async function lookUp(keyring: Keyring, who: string): Promise<Identity> {
   await keyring.update()

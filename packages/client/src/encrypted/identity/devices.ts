@@ -2,6 +2,7 @@
 import { refuse } from '@joinery/http-client/common'
 import { randomBytes } from '@noble/hashes/utils.js'
 import { formatCode } from '../crypto/codes.ts'
+import { isKemKey } from '../crypto/key-pair.ts'
 import { isText, parseJson, shape } from '../crypto/shapes.ts'
 import { fail } from '../errors.ts'
 import {
@@ -23,7 +24,7 @@ type Request = Omit<Holder, 'kind'>
 
 const REQUEST = 'request:'
 const RECOVERY_CODE_LENGTH = 32
-const isRequest = shape({ name: isText, sign: isText, kem: isText, proof: isText })
+const isRequest = shape({ name: isText, sign: isText, kem: isKemKey, proof: isText })
 
 function change(
   keyring: Keyring,
@@ -64,7 +65,7 @@ export async function requestApproval(keyring: Keyring): Promise<string> {
   let code = ''
   await keyring.update(async ({ name, pair }) => {
     if (keyring.state !== 'locked') fail('ENCRYPTION_STATE', 'this device is not locked')
-    code = approvalCodeOf(pair)
+    code = approvalCodeOf(pair, keyring.listing.identities.at(-1)?.root ?? '')
     const { sign, kem } = await pair.publicKeys()
     const item = REQUEST + JSON.stringify({ name, sign, kem, proof: proofOf(code, name, sign, kem) } satisfies Request)
     return keyring.listing.list.includes(item) ? undefined : item

@@ -10,7 +10,7 @@ import { retryConflicts } from '../requests.ts'
 import type { EncryptionOptions, IdentityStatus } from '../types.ts'
 import { Serial, until } from '../waiting.ts'
 import { Directory, type Listing } from './directory.ts'
-import { holderOf, type Identity, nextIdentityEntry, readIdentities, unlock } from './identity-log.ts'
+import { holderOf, type Identity, nextIdentityEntry, readIdentities, supersedes, unlock } from './identity-log.ts'
 import { Vault } from './vault.ts'
 
 export interface KeyringOptions extends Pick<EncryptionOptions, 'person' | 'deviceName' | 'acceptFrom'> {
@@ -49,8 +49,8 @@ export class Keyring {
   keys: readonly KeyPair[] = []
   isClosed = false
   readonly #serial = new Serial()
-  /** Whether this device belongs to the current identity. */
-  #isHolder = false
+  /** The state that follows from the keys alone. */
+  #keyState: IdentityStatus['state'] = 'locked'
   #wasOnline = false
   /** Whether a check is waiting for its turn, which makes another one pointless. */
   #isDue = false
@@ -197,14 +197,18 @@ export class Keyring {
     const headsOf = ({ identities }: Listing): string => identities.map(({ head }) => head).join()
     const isUpdated = headsOf(listing) !== headsOf(this.listing)
     if (isUpdated) {
-      const unlocked = await Promise.all(listing.identities.map((each) => unlock(each, device.pair)))
-      const keys = unlocked.flat()
+      const unlocked = await Promise.all(
+        listing.identities.map(async (identity) => ({ identity, keys: await unlock(identity, device.pair) })),
+      )
+      const superseded = unlocked.filter((each) => unlocked.some((other) => supersedes(other, each)))
+      const keys = [...new Set([...superseded, ...unlocked])].flatMap((each) => each.keys)
+      const current = unlocked.at(-1)
       this.keys = keys.filter((key, i) => keys.findLastIndex(({ sign }) => sign === key.sign) === i)
-      this.#isHolder = Boolean(unlocked.at(-1)?.length)
+      this.#keyState = !current?.keys.length ? 'locked' : superseded.includes(current) ? 'forked' : 'ready'
     }
     this.device = device
     this.listing = listing
-    this.state = isForked ? 'forked' : this.#isHolder ? 'ready' : 'locked'
+    this.state = isForked ? 'forked' : this.#keyState
     if (isUpdated) this.updated.emit()
     this.changed.emit()
   }

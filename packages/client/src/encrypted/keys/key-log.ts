@@ -123,8 +123,8 @@ export function membersAfter(parent: LogNode | undefined, { set, remove }: Pick<
 
 /** Returns whether a member is removed or gets another key, which requires a new epoch. */
 export function dropsKey(parent: LogNode | undefined, members: readonly Member[]): boolean {
-  const keys = new Set(members.map(({ sign }) => sign))
-  return parent?.members.some(({ sign }) => !keys.has(sign)) === true
+  const keys = new Map(members.map((member) => [member.id, member]))
+  return parent?.members.some(({ id, sign, kem }) => keys.get(id)?.sign !== sign || keys.get(id)?.kem !== kem) === true
 }
 
 /** Returns the entries up to `head`, oldest first. */
