@@ -4,7 +4,13 @@ import { CoreError, SchemaDoc } from '@joinery/core'
 import { seededRandom } from '@joinery/testing'
 import { expect, it } from 'vitest'
 import { carrierSchema, envelopeAt, envelopeIds, keyRecords, saltsOf } from '../../src/encrypted/content/carrier.ts'
-import { type EnvelopeKey, type Header, type Kind, openEnvelope, readHeader } from '../../src/encrypted/content/envelope.ts'
+import {
+  type EnvelopeKey,
+  type Header,
+  type Kind,
+  openEnvelope,
+  readHeader,
+} from '../../src/encrypted/content/envelope.ts'
 import { inspect, isAccepted } from '../../src/encrypted/content/inspect.ts'
 import { decodePart } from '../../src/encrypted/content/parts.ts'
 import { replay } from '../../src/encrypted/content/replay.ts'
@@ -23,7 +29,12 @@ const golden = JSON.parse(readFileSync(new URL('format-1.golden.json', import.me
 const envelopes: { kind: Kind; text: string; body: string }[] = golden.envelopes
 const identity = await currentOf(golden.identity)
 const keys = await unlock(identity, recoveryKeyOf(golden.recoveryCode))
-const carrier = new SchemaDoc({ actor: actorOf('reader'), schema: carrierSchema, copies: true, incarnation: 'life-1' }).resume(toBytes(golden.carrierSnapshot)).root
+const carrier = new SchemaDoc({
+  actor: actorOf('reader'),
+  schema: carrierSchema,
+  copies: true,
+  incarnation: 'life-1',
+}).resume(toBytes(golden.carrierSnapshot)).root
 const stored = envelopeIds(carrier).map((id) => envelopeAt(carrier, id) ?? '')
 const held = await new DocumentKeys(golden.document).read(keyRecords(carrier), saltsOf(carrier), keys)
 const membership = new Membership(held, headsOf(held.log)[0])
@@ -32,8 +43,12 @@ const membership = new Membership(held, headsOf(held.log)[0])
 function mutationsOf(text: string): string[] {
   const { below } = seededRandom(text.length)
   const splice = (at: number, count: number, inserted = '') => text.slice(0, at) + inserted + text.slice(at + count)
-  const ends = [...Array(92).keys(), text.length - 1].map((at) => splice(at, 1, String.fromCharCode(text.charCodeAt(at) + 1)))
-  const random = Array.from({ length: RUNS }, () => splice(below(text.length), below(3) ** below(12), 'Az0_"{, é\ud800'[below(12)]))
+  const ends = [...Array(92).keys(), text.length - 1].map((at) =>
+    splice(at, 1, String.fromCharCode(text.charCodeAt(at) + 1)),
+  )
+  const random = Array.from({ length: RUNS }, () =>
+    splice(below(text.length), below(3) ** below(12), 'Az0_"{, é\ud800'[below(12)]),
+  )
   return [...ends, ...random].filter((each) => each !== text)
 }
 
@@ -51,7 +66,11 @@ it('decrypts the carrier', async () => {
   expect(accepted.map(({ sender }) => membership.nameOf(sender)).sort()).toEqual(['user:ann', 'user:ann', 'user:ben'])
   const { steps } = replay(accepted.map(({ part }) => part))
   expect(steps.map(({ part }) => part.kind)).toEqual(['pack', 'pack', 'changes', 'snapshot'])
-  expect(newAuthor('reader').doc.resume(steps.map(({ bytes }) => bytes)).toJSON()).toEqual(golden.content)
+  expect(
+    newAuthor('reader')
+      .doc.resume(steps.map(({ bytes }) => bytes))
+      .toJSON(),
+  ).toEqual(golden.content)
 })
 
 it.each(envelopes)('opens an envelope of the kind $kind, in its own document only', async ({ kind, text, body }) => {

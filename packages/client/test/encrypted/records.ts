@@ -2,14 +2,25 @@
 import { type ChangeRecord, defineSchema, HybridClock, parseActorId, SchemaDoc, text } from '@joinery/core'
 import { INCARNATION } from '../../src/encrypted/content/parts.ts'
 import { KeyPair } from '../../src/encrypted/crypto/key-pair.ts'
-import { holderOf, type Identity, type IdentityChange, nextIdentityEntry, readIdentities, unlock } from '../../src/encrypted/identity/identity-log.ts'
+import {
+  holderOf,
+  type Identity,
+  type IdentityChange,
+  nextIdentityEntry,
+  readIdentities,
+  unlock,
+} from '../../src/encrypted/identity/identity-log.ts'
 
 export const ANN = 'user:ann'
 const schema = defineSchema({ body: text() })
 
 export const pairOf = (seed: number) => new KeyPair(new Uint8Array(32).fill(seed))
-export const actorOf = (name: string) => ({ id: parseActorId(`${name}~0000000000000000`), clock: new HybridClock(() => 1_000) })
-export const currentOf = async (list: readonly string[], who = ANN) => (await readIdentities(who, list)).at(-1) as Identity
+export const actorOf = (name: string) => ({
+  id: parseActorId(`${name}~0000000000000000`),
+  clock: new HybridClock(() => 1_000),
+})
+export const currentOf = async (list: readonly string[], who = ANN) =>
+  (await readIdentities(who, list)).at(-1) as Identity
 
 export async function newIdentity(signer: KeyPair, who = ANN): Promise<string[]> {
   const add = await holderOf(signer, 'device', 'laptop', '')

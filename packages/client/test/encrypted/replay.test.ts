@@ -15,7 +15,8 @@ function historyOf(random: SeededRandom): Part[] {
       for (const other of random.some(authors, 1, 3)) doc.apply(other.doc.snapshot())
       write(`${parts.length}`)
       parts.push({ kind: 'pack', records: records.slice(-1 - random.below(2)) })
-      if (random.below(5) === 0) parts.push({ kind: 'snapshot', device: '', madeAtMs: 0, bytes: doc.snapshot(), version: doc.version() })
+      if (random.below(5) === 0)
+        parts.push({ kind: 'snapshot', device: '', madeAtMs: 0, bytes: doc.snapshot(), version: doc.version() })
     }
   }
   return parts

@@ -1,6 +1,8 @@
 /** Base64url without padding. It uses the platform's codec, which is far faster on snapshots than that of `core`. */
 
 const CHUNK = 8_190
+/** What may follow the last group of four. Unused bits must be zero, or the same bytes would have several texts. */
+const TAIL = /^(|.[AQgw]|..[AEIMQUYcgkosw048])$/
 
 type Decode<Option> = (text: string, option: Option) => Uint8Array<ArrayBuffer>
 
@@ -21,12 +23,11 @@ export function toText(bytes: Uint8Array): string {
 
 /** Returns no bytes for malformed text. Nothing that is decoded may be empty, so it then fails verification. */
 export function toBytes(text: string): Uint8Array<ArrayBuffer> {
-  if (text.length % 4 === 1 || /[^\w-]/.test(text)) return new Uint8Array()
+  if (!TAIL.test(text.slice(text.length - (text.length % 4))) || /[^\w-]/.test(text)) return new Uint8Array()
   const decoded = decodeNatively(text)
   if (decoded) return decoded
   const binary = atob(text.replaceAll('-', '+').replaceAll('_', '/'))
   const bytes = new Uint8Array(binary.length)
   for (let i = 0; i < bytes.length; i += 1) bytes[i] = binary.charCodeAt(i)
-  // Unused bits must be zero, or one key or envelope would have several texts.
-  return text.endsWith(toText(bytes.subarray(bytes.length - (bytes.length % 3)))) ? bytes : new Uint8Array()
+  return bytes
 }
