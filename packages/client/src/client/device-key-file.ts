@@ -8,8 +8,8 @@ import { refuse } from '@joinery/http-client/common'
 const KEY_BYTES = 32
 
 /**
- * Returns a `deviceKey` for `openEncryption`. Creates the file on first use, readable only by its owner. Whoever has the
- * file can decrypt the device's storage. Rejects with `CLIENT_STORAGE_DAMAGED` if the file has other content.
+ * Returns a `deviceKey` for `openEncryption`. Creates the file on first use, readable only by its owner. Whoever has
+ * it can decrypt the device's storage. Rejects with `CLIENT_STORAGE_DAMAGED` if the file has other content.
  */
 export async function deviceKeyFile(path: string): Promise<Uint8Array> {
   if (!existsSync(path)) await create(path)

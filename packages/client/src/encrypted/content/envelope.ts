@@ -55,7 +55,7 @@ export function sealEnvelope(sealer: Sealer, kind: Kind, body: Uint8Array): Uint
   return concatBytes(header, ciphertext, pair.signature(concatBytes(context, ciphertext)))
 }
 
-/** Reads the header of an envelope or its base64url text, without verifying it. Returns undefined if it is malformed. */
+/** Reads the header of an envelope or its base64url text, without verifying it. Returns undefined if too short. */
 export function readHeader(envelope: Uint8Array | string): Header | undefined {
   const bytes = typeof envelope === 'string' ? toBytes(envelope.slice(0, (HEADER_BYTES / 3) * 4)) : envelope
   if (bytes.length < HEADER_BYTES) return undefined

@@ -162,7 +162,7 @@ interface Unlocked {
   readonly keys: readonly KeyPair[]
 }
 
-/** Returns whether `a` has taken over from `b` in a reset or recovery. Only its keys can show that, not its position. */
+/** Returns whether `a` has taken over from `b` in a reset or recovery. Only its keys show that, not its position. */
 export function supersedes(a: Unlocked, b: Unlocked): boolean {
   const inherits = (heir: Unlocked, signs: readonly string[]) => heir.keys.some(({ sign }) => signs.includes(sign))
   if (a === b) return false
