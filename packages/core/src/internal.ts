@@ -19,6 +19,7 @@ export { storedMigration } from './document/migration.ts'
 export { planOf } from './document/migration-plan.ts'
 export { separatorOf } from './document/seed.ts'
 export { standAloneField } from './document/stand-alone.ts'
+export { idRangesOf, joinPatches } from './document/summary.ts'
 export { dropLog, trimLog } from './document/trim-log.ts'
 export type { GestureUndoManager } from './document/undo-manager.ts'
 export {

@@ -46,6 +46,8 @@ export interface ClientContext {
   readonly limits: LiveLimits
   readonly clock: Pick<ServerClock, 'isKnown' | 'firstOffsetMs' | 'nowMs' | 'observe'>
   readonly readHistory: (id: string, query: HistoryQuery) => Promise<HistoryPage>
+  /** Set by `openEncryption`. Decrypts an earlier snapshot of a document, or returns undefined for a plain one. */
+  readonly decrypt?: (id: string, snapshot: Uint8Array) => Promise<Uint8Array | undefined>
   /** Submits a migration. Resolves once it, or another one with the same name, has been applied. */
   readonly migrate: (id: string, change: Uint8Array) => Promise<void>
   /** Sends an HTTP request. */

@@ -24,9 +24,10 @@ export async function readVersion<S extends FieldSpecs, J extends JsonValue>(
   checkVersion(version)
   const { context, schema, types } = partsOfDocument(doc)
   const bytes = await fetchVersion(doc.id, version, (wire) => request(doc, wire))
+  const plain = (await context.decrypt?.(doc.id, bytes)) ?? bytes
   // A dummy actor suffices, since this copy is never edited.
   const actor = { id: context.drawActorId(), clock: new HybridClock(() => 0) }
-  return SchemaDoc.load(bytes, { schema, actor, ...(types && { types }) }).toJSON() as J
+  return SchemaDoc.load(plain, { schema, actor, ...(types && { types }) }).toJSON() as J
 }
 
 /** A person or device that edited or named a version. */

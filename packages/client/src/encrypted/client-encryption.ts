@@ -12,6 +12,8 @@ import { carrierMigration } from './document/migrate.ts'
 import { EncryptedReplica } from './document/replica.ts'
 import { SIGNAL_OVERHEAD_BYTES } from './document/signals.ts'
 import { fileCipher } from './files/file-cipher.ts'
+import { Past } from './history/past.ts'
+import { decryptHistory } from './history/read-history.ts'
 import { Keyring, type KeyringOptions } from './identity/keyring.ts'
 import { defaultEncryptionLimits } from './limits.ts'
 import { encryptedShelf } from './shelf.ts'
@@ -90,7 +92,7 @@ export class ClientEncryption {
   }
 
   #decorate(context: ClientContext): void {
-    const { replica, migrate, shelf, limits } = context
+    const { replica, readHistory, migrate, shelf, limits } = context
     const { isEncrypted } = this
     Object.assign(limits, { presenceBytesMax: limits.presenceBytesMax - SIGNAL_OVERHEAD_BYTES })
     Object.assign(context, {
@@ -100,6 +102,10 @@ export class ClientEncryption {
           : replica(options),
       migrate: async (id, change) =>
         migrate(id, isEncrypted(id) ? await carrierMigration(this.replicaOf(id).bridge, change) : change),
+      readHistory: async (id, query) =>
+        isEncrypted(id) ? decryptHistory(this.replicaOf(id), readHistory, query) : readHistory(id, query),
+      decrypt: async (id, bytes) =>
+        isEncrypted(id) ? (await Past.load(this.replicaOf(id), bytes)).snapshot() : undefined,
       shelf: () => shelf().then((plain) => plain && encryptedShelf(plain, this.#options.deviceKey, isEncrypted)),
     } satisfies Partial<ClientContext>)
   }

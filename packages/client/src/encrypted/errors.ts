@@ -7,6 +7,7 @@ const table = {
   ENCRYPTION_NO_IDENTITY: 'The person has no keys yet: they must open the application once.',
   ENCRYPTION_IDENTITY_CHANGED: 'The person has unexpected keys: compare fingerprints, and pass `fingerprint`.',
   ENCRYPTION_NOT_OWNER: 'Only an owner in the key log can change the members.',
+  ENCRYPTION_NO_HISTORY: 'This device cannot decrypt that version: choose one that `doc.history()` lists.',
   ENCRYPTION_STATE: 'The operation is not possible in the current state: see `status.state`.',
   ENCRYPTION_UNSUPPORTED: 'The platform lacks Web Crypto with Ed25519: use HTTPS and a current browser.',
 } as const

@@ -6,6 +6,7 @@ import { memoryStore } from '@joinery/storage/memory'
 import { expect, test } from 'vitest'
 import { fileServer, namesIn } from '../../../server/test/files/file-server.ts'
 import { partsOf } from '../../src/client/parts.ts'
+import { nameVersion, readVersion } from '../../src/document/versions.ts'
 import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
 import { documentEncryption, openEncryption } from '../../src/encrypted.ts'
 import { presentOrigin } from '../../src/files/origin.ts'
@@ -65,6 +66,7 @@ test('the collector keeps files that were ever referenced, and removes the other
   // A hash alone is content like any other, which the server must not see.
   doc.change(({ other }) => other.set(unused.hash))
   await Promise.all([doc.saved(), files.saved()])
+  const { version } = await nameVersion(doc, 'with cover')
   const { undo } = doc
   doc.change(({ cover }) => cover.set(null))
   await doc.saved()
@@ -75,7 +77,9 @@ test('the collector keeps files that were ever referenced, and removes the other
 
   undo.undo()
   const fresh = openFiles((await addDevice(at, 'ann', ann)).client)
-  for (const each of [doc.root.cover.value, inText]) expect(await (await fresh.read(ID, each!)).text()).toBe(CONTENT)
+  const named = await readVersion(doc, version)
+  for (const each of [doc.root.cover.value, named.cover, inText])
+    expect(await (await fresh.read(ID, each!)).text()).toBe(CONTENT)
 })
 
 test('a file added offline to a closed document is uploaded after a restart', async () => {

@@ -1,5 +1,6 @@
 /** Groups log entries into history entries for display. An author's edits under a minute apart form one entry. */
-import { isReservedActor, isSameJson, isSnapshot, openChange, type Patch } from '@joinery/core'
+import { isReservedActor, isSnapshot, openChange } from '@joinery/core'
+import { idRangesOf } from '@joinery/core/internal'
 import type { LogEntry } from '@joinery/sync'
 import { authorOf } from '../../documents/attributes.ts'
 import { hasAuthor } from './thinning.ts'
@@ -94,39 +95,5 @@ function belongsTo(before: Shown, { who, node, message, time }: Shown): boolean 
 
 /** Returns the id ranges that the changes used. Recovered snapshots are skipped. */
 export function idsOf(log: readonly LogEntry[]): readonly IdRange[] {
-  const ranges: IdRange[] = []
-  for (const { change } of log) {
-    if (isSnapshot(change)) continue
-    const { actor, first, length } = openChange(change).header
-    const before = ranges.at(-1)
-    const isNext = before?.actor === actor && before.last + 1 === first
-    if (isNext) ranges.pop()
-    ranges.push({ actor, first: isNext ? before.first : first, last: first + length - 1 })
-  }
-  return ranges
-}
-
-/** Merges adjacent patches where one continues the other, such as typed characters. */
-export function joinPatches(patches: readonly Patch[]): readonly Patch[] {
-  const joined: Patch[] = []
-  for (const patch of patches) {
-    const last = joined.at(-1)
-    const both = last?.type === patch.type && isSameJson(last.path, patch.path) ? join(last, patch) : undefined
-    if (both === undefined) joined.push(patch)
-    else joined[joined.length - 1] = both
-  }
-  return joined
-}
-
-function join(first: Patch, second: Patch): Patch | undefined {
-  if (second.type === 'set') return second
-  if (first.type === 'delete' && second.type === 'delete') {
-    const isNext = second.index === first.index || second.index + second.count === first.index
-    return isNext ? { ...second, count: first.count + second.count } : undefined
-  }
-  if (first.type !== 'insert' || second.type !== 'insert') return undefined
-  const [before, typed] = [first.value, second.value]
-  const isTyped =
-    typeof before === 'string' && typeof typed === 'string' && second.index === first.index + before.length
-  return isTyped ? { ...first, value: before + typed } : undefined
+  return idRangesOf(log.flatMap(({ change }) => (isSnapshot(change) ? [] : openChange(change).header)))
 }

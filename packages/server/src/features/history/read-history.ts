@@ -1,10 +1,11 @@
 /** Reads a document's edit history, newest first. */
 import type { Patch } from '@joinery/core'
+import { joinPatches } from '@joinery/core/internal'
 import { type DocumentHead, type LogEntry, readLog, type Store } from '@joinery/sync'
 import type { StoredReading } from '../../api/read-stored.ts'
 import { documentAttributes, stateOf } from '../../documents/attributes.ts'
 import { yieldToEventLoop } from '../../documents/yield-to-event-loop.ts'
-import { type EntryGroup, groupEntries, idsOf, joinPatches } from './entries.ts'
+import { type EntryGroup, groupEntries, idsOf } from './entries.ts'
 import type { HistoryAnswer, HistoryEntry, HistoryQuery } from './types.ts'
 
 /** The initial and maximum number of versions read per page. An entry is split only if it exceeds the maximum. */
