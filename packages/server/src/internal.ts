@@ -1,4 +1,6 @@
 /** Server internals that the CLI needs. They are not part of the published API. */
+
+export { loadStored } from './api/document-shown.ts'
 export { ImportGuard } from './damage/import-guard.ts'
 export { type LeftOut, leftOutValue, withLeftOut } from './damage/left-out.ts'
 export { documentsAmong, markLostGrants } from './damage/lost-grants.ts'
@@ -6,6 +8,8 @@ export { withMissingSettings } from './damage/missing-settings.ts'
 export { carryMissingWrites, missingWritesNote } from './damage/missing-writes.ts'
 export { forgetUnnamed, isUnnamedMark, markUnnamed, unnamedMarksOf } from './damage/unnamed-documents.ts'
 export { acceptLoss, type Finding, type Verified, type VerifyOptions, verifyStore } from './damage/verify.ts'
+export { isEncrypted } from './features/encryption/fields.ts'
+export { identityEntries } from './features/encryption/identities.ts'
 export { type DocumentDeletion, documentDeletions } from './features/files/deletions.ts'
 export {
   adoptEntries,

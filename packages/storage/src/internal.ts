@@ -5,6 +5,7 @@ import type { Store } from '@joinery/sync'
 import type { DamagedCopy } from './common/damaged-copy.ts'
 import type { StoreUrl } from './url.ts'
 
+export { openArchive } from './archive/decode-archive.ts'
 export { requireImportable } from './archive/import-archive.ts'
 export { readDocument } from './archive/read-document.ts'
 export { warnOfMissingWrites } from './common/missing-writes.ts'

@@ -8,6 +8,7 @@ import { STDOUT } from '../options.ts'
 import { type Opened, openOrRunning } from '../running.ts'
 import { requireNew, writeArchive } from './archive-file.ts'
 import { adviseToStop, DamagedDataError, openDespiteDamage } from './damage.ts'
+import type { DecryptFlags } from './decrypt.ts'
 import { DocumentFiles, type FilesFlag } from './document-files.ts'
 import { filesKnownTo } from './files-source.ts'
 import { interruption } from './interruption.ts'
@@ -23,7 +24,7 @@ export interface BackupOptions extends ReportFlags, FilesFlag {
   readonly gzip: boolean
 }
 
-export interface ExportOptions extends BackupOptions {
+export interface ExportOptions extends BackupOptions, DecryptFlags {
   readonly scope: Scope
 }
 
@@ -39,11 +40,11 @@ export function backupStore(options: BackupOptions, environment: Environment): P
 }
 
 export function exportDocuments({ scope, ...options }: ExportOptions, environment: Environment): Promise<void> {
-  return write(options, { content: 'documents', scope, values: true }, environment)
+  return write(options, { content: 'documents', scope, values: options.decryptAs === undefined }, environment)
 }
 
 async function write(
-  { file, gzip, ...options }: BackupOptions,
+  { file, gzip, ...options }: BackupOptions & DecryptFlags,
   selection: Selection,
   environment: Environment,
 ): Promise<void> {
@@ -62,12 +63,14 @@ async function write(
   const opened = await openOrRunning(url, environment.stderr, open)
   const files = new DocumentFiles({ environment, shown, signal })
   try {
+    const decryption = await decryptionFor(opened, { ...options, ...selection.scope }, environment)
     const known = await filesKnownTo(opened)
     await files.openFrom(url, { ...options, ...known }, selection.scope)
     if (selection.content === 'everything') await files.nameOmitted(known)
     if (options.files === false) environment.stderr.write('Files are skipped; joinery copy-files saves them.\n')
     if (selection.content === 'everything') environment.stderr.write(await webhooksLeftOut(opened))
-    const { total, chunks } = await archiveOf(opened, { ...selection, damage }, environment)
+    const { total, chunks: stored } = await archiveOf(opened, { ...selection, damage }, environment)
+    const chunks = decryption?.rewrite(stored) ?? stored
     const all = (await files.areThere(selection.scope)) ? archiveWithFiles(chunks, files.read(selection.scope)) : chunks
     let done = 0
     const onDocument: typeof said.onHash = (key, hash) => {
@@ -85,12 +88,19 @@ async function write(
         'All undamaged data was written. Run joinery verify for recovery steps.',
       )
     }
+    decryption?.requireComplete()
   } catch (error) {
     throw adviseToStop(opened, error)
   } finally {
     await files.close()
     if ('store' in opened) await opened.store.close()
   }
+}
+
+/** Loads the cryptography only if it is asked for. */
+async function decryptionFor(opened: Opened, flags: DecryptFlags & Scope, environment: Environment) {
+  if (flags.decryptAs === undefined && flags.recoveryCodeFile === undefined) return undefined
+  return (await import('./decrypt.ts')).openDecryption(opened, flags, environment)
 }
 
 interface Source {

@@ -45,6 +45,11 @@ export function addData(program: Command, environment: Environment): void {
   filesFlag(scopeFlags(gzipFlag(hashFlags(storeFlag(program.command('export'), SOURCE)))), FILES_SOURCE)
     .description('export documents as JSON Lines, with human-readable values')
     .argument('[file]', `the file to create (compressed if it ends in .gz), or ${STDOUT} for standard output`, STDOUT)
+    .option('--decrypt-as <who>', 'decrypt the documents that this person can read, such as user:ann; needs --tenant')
+    .option(
+      '--recovery-code-file <path>',
+      'their recovery code, or - for standard input (or set JOINERY_RECOVERY_CODE)',
+    )
     .action(async (file: string, flags: FileFlags) => {
       const scope = scopeOf(flags)
       const { exportDocuments } = await import('./backup.ts')

@@ -28,6 +28,8 @@ export interface ControlClient {
   countWebhooks?(): Promise<ReadonlyMap<string, number> | undefined>
   /** Runs `missingWrites` on the server's store. Also returns undefined if the server does not support it. */
   missingWrites?(): Promise<number | undefined>
+  /** Returns the entries of a person's identity, which encrypted documents use. */
+  identity?(tenant: string, who: string): Promise<readonly string[]>
   /** Returns the location of the server's file storage, as recorded in its store. */
   filesPlace(): Promise<string | undefined>
   /** Runs `filesOwner` on the server's store. Returns undefined if the server does not support it. */
@@ -156,6 +158,7 @@ function controlClient(begin: (request: ControlRequest) => Promise<Readable>): C
       })
       return typeof steps === 'number' ? steps : undefined
     },
+    identity: async (tenant, who) => (await ask({ command: 'identity', tenant, who })) as string[],
     filesPlace: async () => ((await ask({ command: 'files' })) ?? undefined) as string | undefined,
     filesOwner: async () =>
       (await ask({ command: 'files.owner' }).catch(() => {

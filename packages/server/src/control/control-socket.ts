@@ -16,6 +16,7 @@ import { withLeftOut } from '../damage/left-out.ts'
 import { missingWrites, missingWritesNote } from '../damage/missing-writes.ts'
 import { verifyStore } from '../damage/verify.ts'
 import type { DocumentService } from '../document-service.ts'
+import { identityEntries } from '../features/encryption/identities.ts'
 import { documentDeletions } from '../features/files/deletions.ts'
 import { expectedFiles, listedFiles } from '../features/files/expected-files.ts'
 import { filesOwner } from '../features/files/ownership.ts'
@@ -124,6 +125,8 @@ async function carryOut(request: ControlRequest, output: Output, context: Contex
       return send(output, { answer: [...(await countWebhooks(store))] })
     case 'missing-writes':
       return send(output, { answer: (await missingWrites(store)) ?? null })
+    case 'identity':
+      return send(output, { answer: await identityEntries(store, request.tenant, request.who) })
     case 'read':
       return await sendArchive(output, request, context)
     case 'verify':

@@ -56,6 +56,7 @@ export type ControlRequest =
   | { readonly command: 'limits.list' }
   | (TenantChange & { readonly command: 'limits.set' })
   | { readonly command: 'limits.show'; readonly tenant: string }
+  | { readonly command: 'identity'; readonly tenant: string; readonly who: string }
   | ReadRequest
   | CompactRequest
   | VerifyRequest
@@ -79,6 +80,7 @@ const schema: z.ZodType<ControlRequest> = z.union([
   }),
   z.strictObject({ command: z.literal(['files.listed', 'files.expected', 'files.deletions']), ...part }).refine(isPart),
   z.strictObject({ command: z.literal('limits.show'), tenant }),
+  z.strictObject({ command: z.literal('identity'), tenant, who: z.string() }),
   z.strictObject({
     command: z.literal('keys.create'),
     tenant: z.string().max(128),

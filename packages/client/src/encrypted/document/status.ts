@@ -16,7 +16,7 @@ export const REASONS: Readonly<Partial<Record<EncryptionState, string>>> = {
   unsupported: 'this document has a format or field types that the application does not know: update it',
 }
 
-const MESSAGES: Readonly<Record<EncryptionProblem['code'], string>> = {
+export const MESSAGES: Readonly<Record<EncryptionProblem['code'], string>> = {
   invalid: 'an envelope is damaged, or belongs to another document',
   unauthorized: 'an envelope is from somebody who may not write',
   'no-key': 'an envelope needs a key that this device does not have',

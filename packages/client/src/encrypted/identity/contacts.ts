@@ -27,7 +27,7 @@ export function continues(identity: Identity | undefined, known: KnownKey | unde
   return known !== undefined && identity?.root === known.identity && identity.generations.includes(known.sign)
 }
 
-export function pinOf({ listing, keys }: Keyring, who: string): Pin | undefined {
+export function pinOf({ listing, keys }: Pick<Keyring, 'listing' | 'keys'>, who: string): Pin | undefined {
   return itemsOf(CONTACT, listing.list)
     .flatMap((text) => keys.flatMap(({ seed }) => openJson<Pin>(seed, 'contact', text) ?? []))
     .filter((pin) => pin.who === who)

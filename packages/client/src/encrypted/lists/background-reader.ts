@@ -5,7 +5,6 @@ import type { ListRequest } from '../../lists/device-lists.ts'
 import { replicaOfDocument } from '../client-encryption.ts'
 import type { Bridge } from '../document/bridge.ts'
 
-
 export class BackgroundReader {
   readonly #documents: Documents
   readonly #held = new Map<string, ReturnType<ListRequest['open']>>()

@@ -1,5 +1,5 @@
 /** Stores each person's identity as one value in the store. */
-import type { Principal } from '@joinery/sync'
+import type { Principal, Store } from '@joinery/sync'
 import { missedTurn } from '@joinery/sync/internal'
 import { requireAdmitted } from '../../access/admission.ts'
 import type { ServiceParts } from '../../api/assemble.ts'
@@ -40,8 +40,8 @@ export class StoredIdentities implements Identities {
     return at + entries.length
   }
 
-  async entriesOf(tenant: string, who: string): Promise<readonly string[]> {
-    return JSON.parse((await this.#parts.store.value(valueName(tenant, who))) ?? '[]') as string[]
+  entriesOf(tenant: string, who: string): Promise<readonly string[]> {
+    return identityEntries(this.#parts.store, tenant, who)
   }
 
   erase(tenant: string, who: string): Promise<void> {
@@ -65,6 +65,15 @@ export class StoredIdentities implements Identities {
       }
     })
   }
+}
+
+/** Reads a person's identity from a store. The list of an unknown person is empty. */
+export async function identityEntries(
+  store: Pick<Store, 'value'>,
+  tenant: string,
+  who: string,
+): Promise<readonly string[]> {
+  return JSON.parse((await store.value(valueName(tenant, who))) ?? '[]') as string[]
 }
 
 /** The person's name is hashed, because value names appear in logs and damage reports. */
