@@ -22,7 +22,7 @@ const browserId = await deviceId('pages-device')
 export const nodeId: string = account === undefined ? browserId : `${account.id}/${browserId}`
 
 /** Documents are kept in IndexedDB, which all tabs share. */
-export function openClient(): Client {
+export function openClient(encrypt?: (client: Client) => void): Client {
   const client = createClient({
     url: location.origin,
     tenant: account === undefined ? 'todo' : 'people',
@@ -31,6 +31,7 @@ export function openClient(): Client {
     storage: browserStorage({ name: account === undefined ? 'joinery-pages' : `joinery-pages-${account.id}` }),
     limits: { connectRetryMsMax: 8000 },
   })
+  encrypt?.(client)
   // Sends pictures of earlier visits, too.
   openFiles(client)
   return client

@@ -21,5 +21,9 @@ export type Page = DocOf<typeof pageSchema>
 /** The ids of the documents of pages begin with it. */
 export const PREFIX = 'page-'
 
-export const documentOf = (page: string): string => PREFIX + page
-export const pageOf = (document: string): string => document.slice(PREFIX.length)
+/** Private pages are encrypted, and form a tree of their own. Each has the same id as its document. */
+export const PRIVATE = 'private-'
+
+export const isPrivate = (id: string): boolean => id.startsWith(PRIVATE)
+export const documentOf = (page: string): string => (isPrivate(page) ? page : PREFIX + page)
+export const pageOf = (document: string): string => (isPrivate(document) ? document : document.slice(PREFIX.length))

@@ -43,7 +43,8 @@ export function NewComment({ editor, onDone }: NewCommentProps): ReactElement {
         <textarea
           ref={focus}
           aria-label="Your comment"
-          placeholder="Your comment"
+          autoComplete="off"
+placeholder="Your comment"
           rows={3}
           value={text}
           onChange={(event) => setText(event.target.value)}

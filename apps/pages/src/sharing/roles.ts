@@ -4,7 +4,7 @@ import { useSharedDocuments } from '@joinery/client/react'
 import { useMemo } from 'react'
 import { account } from '../../../todo/src/account.ts'
 import { firstPages } from '../first-pages.ts'
-import { documentOf } from '../model.ts'
+import { documentOf, PRIVATE } from '../model.ts'
 
 export type RoleOf = (page: string) => SharedDocument['role']
 
@@ -12,7 +12,8 @@ export type RoleOf = (page: string) => SharedDocument['role']
 export const isForAll = (page: string): boolean => account === undefined || firstPages.some(({ id }) => id === page)
 
 /** A person owns the pages whose ids begin with their own. */
-export const isOwn = (page: string): boolean => account !== undefined && page.startsWith(`${account.id}-`)
+export const isOwn = (page: string): boolean =>
+  account !== undefined && ['', PRIVATE].some((prefix) => page.startsWith(`${prefix}${account?.id}-`))
 
 const everything: RoleOf = () => 'writer'
 

@@ -14,22 +14,22 @@ export const shown = { schema: pageSchema, fields: ['title', 'parent', 'order', 
 /** Of pages without a place, which older versions have made offline. */
 const LAST = 'zzzz'
 
-interface ShownOutline {
+export interface ShownOutline {
   readonly outline: Outline
   /** Why the server gives no list of pages. */
   readonly refusal: string | undefined
 }
 
-export function useOutline(): ShownOutline {
-  const { items, refusal } = useCollection(PREFIX, shown)
+export function useOutline(prefix: string): ShownOutline {
+  const { items, refusal } = useCollection(prefix, shown)
   const outline = useMemo(() => {
-    const pages = new Map(firstPages.map((page) => [page.id, page]))
+    const pages = new Map((prefix === PREFIX ? firstPages : []).map((page) => [page.id, page]))
     for (const { id, fields } of items) {
       const { title = '', parent, order = LAST, deletedAtMs } = fields
       const page = pageOf(id)
       pages.set(page, { id: page, title, parent: parent ?? undefined, order, deletedAtMs: deletedAtMs ?? undefined })
     }
     return new Outline([...pages.values()])
-  }, [items])
+  }, [items, prefix])
   return { outline, refusal }
 }

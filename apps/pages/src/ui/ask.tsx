@@ -57,7 +57,14 @@ function QuestionDialog({ title, placeholder, action, answer }: Open): ReactElem
   return (
     <Dialog title={title} onClose={() => answer(undefined)}>
       <form className="question" onSubmit={send}>
-        <input name="answer" aria-label={title} placeholder={placeholder} required ref={focusFirst} />
+        <input
+          name="answer"
+          aria-label={title}
+          placeholder={placeholder}
+          autoComplete="off"
+          required
+          ref={focusFirst}
+        />
         <button type="submit" className="primary">
           {action}
         </button>

@@ -11,13 +11,12 @@ import { useMayEdit } from '../sharing/roles.ts'
 import { deletePages } from '../tree/changes.ts'
 import type { Outline } from '../tree/outline.ts'
 import { MoveDialog } from './move-dialog.tsx'
-import { ShareButton } from './share-button.tsx'
 
 interface PageHeadProps {
   readonly id: string
   readonly doc: Page
   readonly outline: Outline
-  /** The buttons of the panel. */
+  /** The buttons for the panel and for sharing. */
   readonly children: ReactNode
 }
 
@@ -48,7 +47,6 @@ export function PageHead({ id, doc, outline, children }: PageHeadProps): ReactEl
         {describe(status)}
       </p>
       {children}
-      <ShareButton id={id} doc={doc} outline={outline} />
       <Menu
         label="More"
         entries={[

@@ -1,7 +1,7 @@
 import { selectedText } from '@joinery/prosemirror'
 import { EditorContent } from '@tiptap/react'
 import { History } from 'lucide-react'
-import type { ReactElement } from 'react'
+import type { ReactElement, ReactNode } from 'react'
 import { useAccess } from '../../../todo/src/ui/use-access.ts'
 import { perform } from '../editor/actions.ts'
 import { usePageEditor } from '../editor/use-page-editor.ts'
@@ -21,9 +21,10 @@ import { Title } from './title.tsx'
 interface PageViewProps {
   readonly id: string
   readonly outline: Outline
+  readonly shareButton: ReactNode
 }
 
-export function PageView({ id, outline }: PageViewProps): ReactElement {
+export function PageView({ id, outline, shareButton }: PageViewProps): ReactElement {
   const doc = usePage(id)
   const { canEdit, canComment } = useAccess(doc, 'body')
   const editor = usePageEditor(doc, outline, canEdit)
@@ -43,6 +44,7 @@ export function PageView({ id, outline }: PageViewProps): ReactElement {
           aria-expanded={panel.shows === 'history'}
           onClick={() => toggle('history')}
         />
+        {shareButton}
       </PageHead>
       {canEdit ? (
         <Toolbar editor={editor} onComment={comment} onAuthors={showAuthors} />

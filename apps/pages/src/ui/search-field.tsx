@@ -21,7 +21,8 @@ export function SearchField({ value, onChange }: SearchFieldProps): ReactElement
     <input
       ref={ref}
       type="search"
-      placeholder="Search"
+      autoComplete="off"
+placeholder="Search"
       aria-label="Search"
       aria-keyshortcuts="Control+K"
       title="Ctrl+K"

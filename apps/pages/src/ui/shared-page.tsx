@@ -2,21 +2,25 @@
 import { useClient, useStatus, useValue } from '@joinery/client/react'
 import { type ReactElement, type ReactNode, useEffect } from 'react'
 import { useAccess } from '../../../todo/src/ui/use-access.ts'
-import type { Page } from '../model.ts'
+import { isPrivate, type Page } from '../model.ts'
 import { usePage } from '../sharing/use-page.ts'
 import { restorePages } from '../tree/changes.ts'
 import type { Outline } from '../tree/outline.ts'
+import { Notice } from './notice.tsx'
 import { PageView } from './page-view.tsx'
 import { Refusals } from './refusals.tsx'
+import { ShareButton } from './share-button.tsx'
 
 interface SharedPageProps {
   readonly id: string
   readonly outline: Outline
   /** Why an invitation to it was not accepted. */
-  readonly problem: string | undefined
+  readonly problem?: string | undefined
+  /** Replaces the button that gives roles. */
+  readonly shareButton?: ReactNode
 }
 
-export function SharedPage({ id, outline, problem }: SharedPageProps): ReactElement {
+export function SharedPage({ id, outline, problem, shareButton }: SharedPageProps): ReactElement {
   const doc = usePage(id)
   const { role } = useAccess(doc, 'body')
   const { known, connection } = useStatus(doc)
@@ -37,7 +41,10 @@ export function SharedPage({ id, outline, problem }: SharedPageProps): ReactElem
   }
   if (isDeleted) return <DeletedPage id={id} outline={outline} doc={doc} />
   // Before, the text would seem to be empty.
-  if (isMade && doc.isReady) return <PageView id={id} outline={outline} />
+  if (isMade && doc.isReady) {
+    const button = shareButton ?? <ShareButton id={id} doc={doc} outline={outline} />
+    return <PageView id={id} outline={outline} shareButton={button} />
+  }
   // Whether there is one is not known before.
   const isComing = !doc.isReady || known === false
   if (!isComing) return <Notice heading="There is no such page" />
@@ -66,18 +73,10 @@ function DeletedPage({ id, outline, doc }: Omit<SharedPageProps, 'problem'> & { 
   )
 }
 
-function Notice({ heading, children }: { readonly heading: string; readonly children?: ReactNode }): ReactElement {
-  return (
-    <main id="page" className="page is-gone">
-      <h1>{heading}</h1>
-      {children}
-    </main>
-  )
-}
-
 /** The title of a page that was closed to the user stays on the device, but is not shown. */
 function useDocumentTitle(doc: Page, isClosed: boolean): void {
-  const title = useValue(doc, (root) => `${root.title}`)
+  // Browsers save the title in their history, and may upload that.
+  const title = useValue(doc, (root) => (isPrivate(doc.id) ? 'Private page' : `${root.title}`))
   useEffect(() => {
     document.title = `${isClosed ? 'No access' : title || 'Untitled'} · Joinery Pages`
   }, [title, isClosed])

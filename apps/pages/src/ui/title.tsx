@@ -29,6 +29,7 @@ export function Title({ doc, canEdit, onLeave }: TitleProps): ReactElement {
       <input
         className="title"
         aria-label="Title"
+        autoComplete="off"
         placeholder="Untitled"
         defaultValue={defaultValue}
         readOnly={readOnly || !canEdit}

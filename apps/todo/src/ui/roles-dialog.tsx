@@ -122,23 +122,30 @@ function reasonOf({ name, message }: Error): string {
   return name === 'Error' ? message : 'the server cannot be reached, and sharing needs it'
 }
 
-interface RoleChoiceProps {
+interface RoleChoiceProps<Role> {
   readonly label: string
-  readonly role: SharedRole | 'none'
-  readonly roles: readonly SharedRole[]
+  readonly role: Role | 'none'
+  readonly roles: readonly Role[]
   /** What it means to have none. */
   readonly none: string
   readonly isOff: boolean
-  readonly onRole: (role: SharedRole | 'none') => void
+  readonly onRole: (role: Role | 'none') => void
 }
 
-function RoleChoice({ label, role, roles, none, isOff, onRole }: RoleChoiceProps): ReactElement {
+export function RoleChoice<Role extends SharedRole>({
+  label,
+  role,
+  roles,
+  none,
+  isOff,
+  onRole,
+}: RoleChoiceProps<Role>): ReactElement {
   return (
     <select
       aria-label={label}
       value={role}
       disabled={isOff}
-      onChange={(event) => onRole(event.target.value as SharedRole | 'none')}
+      onChange={(event) => onRole(event.target.value as Role | 'none')}
     >
       <option value="none">{none}</option>
       {roles.map((each) => (

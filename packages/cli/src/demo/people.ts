@@ -32,7 +32,11 @@ const common = [demoList, 'page-welcome', 'page-ideas']
 const rules: readonly Rule[] = [
   ...common.map((documents): Rule => ({ documents, who: '*', role: 'writer' })),
   ...people.flatMap(({ id }): Rule[] =>
-    [`${id}-*`, `page-${id}-*`].map((documents) => ({ documents, who: `user:${id}`, role: 'owner' })),
+    [`${id}-*`, `page-${id}-*`, `private-${id}-*`].map((documents) => ({
+      documents,
+      who: `user:${id}`,
+      role: 'owner',
+    })),
   ),
   // Commenters may also write the member fields, so that they appear among the list's participants.
   {

@@ -1,21 +1,30 @@
 /** Implements `documentEncryption`: the state and members of one document. */
 import type { FieldSpecs } from '@joinery/core'
 import { unproxied } from '@joinery/http-client/internal'
+import { isInert } from '../binding/inert.ts'
 import type { LiveDoc } from '../document/types.ts'
 import { replicaOfDocument } from './client-encryption.ts'
 import type { EncryptedReplica } from './document/replica.ts'
 import { statusOf } from './document/status.ts'
 import { watchStatus } from './stable.ts'
-import type { DocumentEncryption } from './types.ts'
+import type { DocumentEncryption, DocumentEncryptionStatus } from './types.ts'
 
 /** Any open document, whatever its schema. */
-type Document = Pick<LiveDoc, 'subscribe' | 'ready'>
+type Document = Pick<LiveDoc, 'id' | 'subscribe' | 'ready'>
+
+const LOADING: DocumentEncryptionStatus = {
+  state: 'loading',
+  members: [],
+  invitedBy: undefined,
+  problems: [],
+  error: undefined,
+}
 
 const known = new WeakMap<Document, DocumentEncryption>()
 
 /**
  * Returns the state and members of an encrypted document. Repeated calls return the same object. Throws
- * `CLIENT_ARGUMENT` for a plain document.
+ * `CLIENT_ARGUMENT` for a plain document. During server rendering, the state is `loading`.
  */
 export function documentEncryption(doc: Document): DocumentEncryption {
   const own = unproxied(doc)
@@ -27,6 +36,7 @@ export function documentEncryption(doc: Document): DocumentEncryption {
 function facadeOf(doc: Document): DocumentEncryption {
   let watched: EncryptedReplica<FieldSpecs> | undefined
   const status = watchStatus(() => {
+    if (isInert(doc)) return LOADING
     // The handle gets another replica when another user signs in.
     const replica = replicaOfDocument(doc)
     if (replica !== watched) replica.bridge.changed.add((): void => status.touch())

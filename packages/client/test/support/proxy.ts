@@ -20,7 +20,8 @@ export interface CuttableLine {
   close(): Promise<void>
 }
 
-export async function startProxy(targetPort: number): Promise<CuttableLine> {
+/** @param onData sees the bytes of both directions. */
+export async function startProxy(targetPort: number, onData?: (chunk: Buffer) => void): Promise<CuttableLine> {
   const sockets = new Set<Socket>()
   /** Makes each connection a dead one. */
   const lines = new Set<() => void>()
@@ -48,6 +49,7 @@ export async function startProxy(targetPort: number): Promise<CuttableLine> {
     })
     for (const one of [socket, upstream]) {
       sockets.add(one)
+      if (onData) one.on('data', onData)
       one.on('close', () => sockets.delete(one))
       one.on('error', () => undefined)
     }

@@ -6,6 +6,8 @@ export interface ServerProcess {
   readonly url: string
   readonly port: number
   readonly isRunning: boolean
+  /** What it has written to stdout and stderr. */
+  readonly output: readonly Buffer[]
   /** Ends it as an operator would, and waits. */
   stop(): Promise<void>
   /** Ends it as a crash would, and waits. */
@@ -26,6 +28,8 @@ export async function startServer(
   const child = spawn(process.execPath, [joineryCommand(), 'serve', '--addr', address, '--store', store, ...flags], {
     stdio: ['ignore', 'pipe', 'pipe'],
   })
+  const output: Buffer[] = []
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => output.push(chunk))
   const url = await announced(child)
   const end = (signal: 'SIGTERM' | 'SIGKILL'): Promise<void> =>
     new Promise((resolve) => {
@@ -35,6 +39,7 @@ export async function startServer(
     })
   return {
     url,
+    output,
     port: Number(new URL(url).port),
     get isRunning() {
       return child.exitCode === null && child.signalCode === null
