@@ -22,6 +22,7 @@ export default defineConfig({
     modulePreload: { polyfill: false },
     // One script, which the service worker keeps.
     chunkSizeWarningLimit: 1600,
-    rolldownOptions: { checks: { bundlerTimings: false } },
+    // `mlkem` imports `crypto` only in old versions of Node.js.
+    rolldownOptions: { external: ['crypto'], checks: { bundlerTimings: false } },
   },
 })

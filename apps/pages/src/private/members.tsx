@@ -39,7 +39,7 @@ function Members({ doc }: { readonly doc: Page }): ReactElement {
   const encryption = useEncryption(doc)
   const [people, setPeople] = useState<readonly Person[]>([])
   const { run, outcome } = useTask()
-  useEffect(() => run(() => readOthers(keys).then(setPeople)), [run, keys])
+  useEffect(() => run(async () => setPeople(await readOthers(keys))), [run, keys])
   const isOwner = doc.access.role === 'owner'
   return (
     <>

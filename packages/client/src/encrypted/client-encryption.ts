@@ -8,6 +8,7 @@ import type { Client } from '../client/types.ts'
 import type { Turn } from '../connection/device-user.ts'
 import { partsOfDocument } from '../document/parts.ts'
 import { browserDeviceKey } from './browser-device-key.ts'
+import { carrierSchema } from './content/carrier.ts'
 import { carrierMigration } from './document/migrate.ts'
 import { EncryptedReplica } from './document/replica.ts'
 import { SIGNAL_OVERHEAD_BYTES } from './document/signals.ts'
@@ -97,7 +98,8 @@ export class ClientEncryption {
     Object.assign(limits, { presenceBytesMax: limits.presenceBytesMax - SIGNAL_OVERHEAD_BYTES })
     Object.assign(context, {
       replica: <S extends FieldSpecs>(options: ReplicaOptions<S>) =>
-        isEncrypted(options.id)
+        // The lazy client opens the carrier again once its code has loaded.
+        isEncrypted(options.id) && !Object.is(options.schema, carrierSchema)
           ? new EncryptedReplica(options, this.#keyringOf(options.context), replica)
           : replica(options),
       migrate: async (id, change) =>

@@ -25,7 +25,7 @@ const described = new WeakMap<LocalChange, { readonly first: LocalChange; readon
 
 export function unsentRows(doc: OpenDoc): Rows {
   const { state } = partsOfDocument(doc).replica
-  if (!state?.pending.length) return [{ name: '', text: 'Made in another tab.' }]
+  if (!state?.pending.length) return [{ name: '', text: 'Made in another tab, or encrypted.' }]
   const [, edits] = splitSeed(state.pending)
   return rowsOf(runsOf(edits), (run) => unsentRow(state, run))
 }
