@@ -163,6 +163,21 @@ async function shareAndTakeBack(ann: Page): Promise<void> {
   await ben.context().close()
 }
 
+/** Ben has lost his device. Although he is no longer a member, Ann remembers his earlier keys. */
+async function shareWithNewIdentity(ann: Page): Promise<void> {
+  const ben = await signIn('ben')
+  await click(ben, 'Unlock this device')
+  await ben.getByText('Start over with new keys').click()
+  await click(ben, 'Replace my keys')
+  const fingerprint = await ben.getByRole('dialog').locator('code').innerText()
+  await ben.context().close()
+  await click(ann, 'Share')
+  await ann.getByText('Ben has new keys').getByText(fingerprint).waitFor()
+  await click(ann, 'It matches: share')
+  await ann.getByText('Ben: can read').waitFor()
+  await click(ann, 'Close')
+}
+
 async function unlockDevice(ann: Page, unlock: (device: Page) => Promise<void>): Promise<void> {
   const device = await signIn('ann', ann.url())
   await heading(device, 'This device is locked')
@@ -198,6 +213,7 @@ test('a private page is edited, shared and taken back, and its words are never s
   expect(await ann.title()).toBe('Private page · Joinery Pages')
   await editOffline(ann)
   await shareAndTakeBack(ann)
+  await shareWithNewIdentity(ann)
   await ann.getByRole('searchbox').fill(`${SECRET}Text`)
   await ann.getByRole('navigation').getByText(`${SECRET}Ben`).waitFor()
 

@@ -33,8 +33,7 @@ function Ready({ keys }: KeysProps): ReactElement {
   }
   const createCode = async () => (
     <>
-      Keep it in a safe place. It is shown only once.{' '}
-      <code className="key-code">{await keys.createRecoveryCode()}</code>
+      <strong>Keep this code secret</strong> and safe. It is shown only once. <code className="key-code is-secret">{await keys.createRecoveryCode()}</code>
     </>
   )
   return (

@@ -7,6 +7,7 @@ import { roleNames } from '../../../todo/src/sharing.ts'
 import { Avatar } from '../../../todo/src/ui/avatar.tsx'
 import { Dialog } from '../../../todo/src/ui/dialog.tsx'
 import { RoleChoice } from '../../../todo/src/ui/roles-dialog.tsx'
+import { useAccess } from '../../../todo/src/ui/use-access.ts'
 import type { Page } from '../model.ts'
 import { useTask } from './task.tsx'
 import { useEncryption, useKeys } from './use-encryption.ts'
@@ -40,7 +41,7 @@ function Members({ doc }: { readonly doc: Page }): ReactElement {
   const [people, setPeople] = useState<readonly Person[]>([])
   const { run, outcome } = useTask()
   useEffect(() => run(async () => setPeople(await readOthers(keys))), [run, keys])
-  const isOwner = doc.access.role === 'owner'
+  const isOwner = useAccess(doc, 'body').role === 'owner'
   return (
     <>
       <p>
@@ -82,7 +83,8 @@ function Member({ person, encryption, isOwner }: MemberProps): ReactElement {
   const { run, isBusy, outcome } = useTask()
   const who = `user:${person.id}`
   const member = encryption.status.members.find((each) => each.who === who)
-  const shown = member?.fingerprint ?? person.fingerprint
+  const known = useKeys().knownFingerprintOf(who)
+  const shown = member?.fingerprint ?? known ?? person.fingerprint
   const give = (role: MemberRole | 'none', fingerprint = shown ?? '') =>
     run(async () => {
       await (role === 'none' ? encryption.remove(who) : encryption.share(who, { role, fingerprint }))
@@ -102,12 +104,12 @@ function Member({ person, encryption, isOwner }: MemberProps): ReactElement {
         isOff={!isOwner || isBusy || shown === undefined}
         onRole={give}
       />
-      {isOwner && member && person.fingerprint && person.fingerprint !== shown && (
+      {isOwner && person.fingerprint && person.fingerprint !== shown && (
         <div className="banner">
           {person.name} has new keys. Ask whether this is their fingerprint:
           <code>{person.fingerprint}</code>
-          <button type="button" disabled={isBusy} onClick={() => give(member.role, person.fingerprint)}>
-            It matches: share again
+          <button type="button" disabled={isBusy} onClick={() => give(member?.role ?? 'reader', person.fingerprint)}>
+            It matches: share
           </button>
         </div>
       )}

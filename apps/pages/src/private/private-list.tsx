@@ -1,13 +1,10 @@
 /** The private pages in the sidebar. Their tree is separate, so that plain pages never offer their titles as links. */
-import { useSharedDocuments } from '@joinery/client/react'
 import { Lock } from 'lucide-react'
 import { type ReactElement, useState } from 'react'
 import { Dialog } from '../../../todo/src/ui/dialog.tsx'
-import { isPrivate, PRIVATE } from '../model.ts'
-import { isOwn } from '../sharing/roles.ts'
+import { PRIVATE } from '../model.ts'
 import { useCreatePage } from '../tree/use-create-page.ts'
 import { useOutline } from '../tree/use-outline.ts'
-import { PageLink } from '../ui/page-link.tsx'
 import { DeletedPages, type ListProps, PageList } from '../ui/page-list.tsx'
 import { Keys } from './keys.tsx'
 import { useKeys } from './use-encryption.ts'
@@ -47,15 +44,9 @@ export function PrivateList(props: ListProps): ReactElement {
 function Pages({ page, words }: ListProps): ReactElement {
   const { outline, refusal } = useOutline(PRIVATE)
   const createPage = useCreatePage(outline, true)
-  const unopened = useSharedDocuments().filter(({ id }) => isPrivate(id) && !isOwn(id) && !outline.has(id))
   return (
     <>
       <PageList outline={outline} refusal={refusal} page={page} words={words} />
-      {unopened.map(({ id }) => (
-        <div key={id} className="leaf">
-          <PageLink id={id} title="Shared with you" isCurrent={id === page} />
-        </div>
-      ))}
       <button type="button" className="new" onClick={() => void createPage()}>
         + New private page
       </button>

@@ -36,7 +36,7 @@ export function placeNew(outline: Outline, parent: string | undefined): (root: P
 
 export async function movePage(client: Client, outline: Outline, id: string, place: Place): Promise<void> {
   // Dragging a page into the other tree would neither encrypt nor decrypt it.
-  if (!outline.has(id)) return
+  if (outline.get(id) === undefined) return
   // A page cannot stand below itself.
   if (place.parent === id || outline.below(id).some((page) => page.id === place.parent)) return
   const order = orderAt(outline, place, id)

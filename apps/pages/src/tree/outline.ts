@@ -38,11 +38,6 @@ export class Outline {
     return this.#shown.values()
   }
 
-  /** Whether a page is listed, even as deleted. */
-  has(id: string): boolean {
-    return this.#pages.has(id)
-  }
-
   get(id: string): PageNode | undefined {
     return this.#shown.get(id)
   }

@@ -14,6 +14,12 @@ export const shown = { schema: pageSchema, fields: ['title', 'parent', 'order', 
 /** Of pages without a place, which older versions have made offline. */
 const LAST = 'zzzz'
 
+/** Stands for the title of a private page that this device cannot decrypt. */
+function placeholderOf(unreadable: string | undefined): string {
+  if (unreadable === undefined) return ''
+  return unreadable === 'invited' ? 'Shared with you' : 'Locked page'
+}
+
 export interface ShownOutline {
   readonly outline: Outline
   /** Why the server gives no list of pages. */
@@ -24,8 +30,9 @@ export function useOutline(prefix: string): ShownOutline {
   const { items, refusal } = useCollection(prefix, shown)
   const outline = useMemo(() => {
     const pages = new Map((prefix === PREFIX ? firstPages : []).map((page) => [page.id, page]))
-    for (const { id, fields } of items) {
-      const { title = '', parent, order = LAST, deletedAtMs } = fields
+    for (const { id, fields, unreadable } of items) {
+      if (unreadable === 'no-access') continue
+      const { title = placeholderOf(unreadable), parent, order = LAST, deletedAtMs } = fields
       const page = pageOf(id)
       pages.set(page, { id: page, title, parent: parent ?? undefined, order, deletedAtMs: deletedAtMs ?? undefined })
     }

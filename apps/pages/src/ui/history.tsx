@@ -9,7 +9,7 @@ import { useAccess } from '../../../todo/src/ui/use-access.ts'
 import { pictureViews } from '../editor/pictures.ts'
 import { type PastPage, restore } from '../history/restore.ts'
 import { addWriterName, nameOfAuthor } from '../history/writers.ts'
-import type { Page } from '../model.ts'
+import { isPrivate, type Page } from '../model.ts'
 import { useAsk } from './ask.tsx'
 
 async function readPage(doc: Page, version: number): Promise<PastPage> {
@@ -47,7 +47,8 @@ function NameVersion({ doc, onNamed }: { readonly doc: Page; readonly onNamed: (
   const [problem, setProblem] = useState('')
   const askAndName = async (): Promise<void> => {
     setProblem('')
-    const name = await ask({ title: 'Name this version', placeholder: 'Such as “Sent to the printer”', action: 'Save' })
+    const title = isPrivate(doc.id) ? 'Name this version (the server can read the name)' : 'Name this version'
+    const name = await ask({ title, placeholder: 'Such as “Sent to the printer”', action: 'Save' })
     if (!name) return
     // The list shows who named it. This also sends a page that has only its seed, and is not on the server yet.
     addWriterName(doc)

@@ -5,7 +5,7 @@ import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import { ClientEncryption } from './client-encryption.ts'
 import { fingerprintOf } from './crypto/codes.ts'
-import { lookUp } from './identity/contacts.ts'
+import { lookUp, pinOf } from './identity/contacts.ts'
 import { approveDevice, createRecoveryCode, recover, removeDevice, requestApproval } from './identity/devices.ts'
 import type { Keyring } from './identity/keyring.ts'
 import { encryptedLists } from './lists/encrypted-lists.ts'
@@ -54,6 +54,10 @@ function facadeOf(client: ClientEncryption): Encryption {
     removeDevice: (id) => client.thenRead(removeDevice(client.keyring, id)),
     resetIdentity: () => client.thenRead(client.keyring.reset()),
     fingerprintOf: async (who) => fingerprintOf((await lookUp(client.keyring, who)).root),
+    knownFingerprintOf(who) {
+      const pin = pinOf(client.keyring, who)
+      return pin && fingerprintOf(pin.identity)
+    },
   }
 }
 

@@ -77,6 +77,8 @@ export interface Encryption {
   resetIdentity(): Promise<void>
   /** Returns the fingerprint that the server shows for a person. Rejects with `ENCRYPTION_NO_IDENTITY`. */
   fingerprintOf(who: string): Promise<string>
+  /** Returns the fingerprint that is remembered from sharing with a person or accepting from them, if any. */
+  knownFingerprintOf(who: string): string | undefined
 }
 
 /** What a member may do. Only owners can change the members. */
