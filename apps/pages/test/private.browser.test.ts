@@ -20,7 +20,12 @@ const STORED = ['Title', 'Text', 'Comment', 'FileName']
 const directory = mkdtempSync(join(tmpdir(), 'joinery-private-'))
 const place = ['--files', `folder:${directory}/files`]
 const store = `sqlite:${directory}/store/pages.sqlite`
-const seen: Record<'http' | 'frames' | 'webStorage' | 'indexedDb', Buffer[]> = { http: [], frames: [], webStorage: [], indexedDb: [] }
+const seen: Record<'http' | 'frames' | 'webStorage' | 'indexedDb', Buffer[]> = {
+  http: [],
+  frames: [],
+  webStorage: [],
+  indexedDb: [],
+}
 const errors: Error[] = []
 let browser: TestBrowser
 let server: ServerProcess
@@ -46,7 +51,8 @@ const click = (page: Page, name: string) => page.getByRole('button', { name, exa
 const heading = (page: Page, name: string) => page.getByRole('heading', { name }).waitFor()
 const saved = (page: Page) => page.getByRole('status').getByText('Saved').waitFor()
 const shownCode = (page: Page) => page.getByRole('status').locator('code').innerText()
-const pictureWidth = (page: Page) => expect.poll(() => page.locator('img.picture').evaluate((image: HTMLImageElement) => image.naturalWidth))
+const pictureWidth = (page: Page) =>
+  expect.poll(() => page.locator('img.picture').evaluate((image: HTMLImageElement) => image.naturalWidth))
 
 /** Signs in on a new device. The name in presence is a marker, which depends on the page that the tab loads first. */
 async function signIn(id: string, url = `${line.url}/pages/`): Promise<Page> {
@@ -187,7 +193,14 @@ async function unlockDevice(ann: Page, unlock: (device: Page) => Promise<void>):
 }
 
 async function expectNoSecret(page: string): Promise<void> {
-  await promisify(execFile)(process.execPath, [joineryCommand(), 'backup', '--store', store, ...place, `${directory}/backup/all.jsonl.gz`])
+  await promisify(execFile)(process.execPath, [
+    joineryCommand(),
+    'backup',
+    '--store',
+    store,
+    ...place,
+    `${directory}/backup/all.jsonl.gz`,
+  ])
   const plain = (...kinds: string[]) => kinds.map((kind) => PLAIN + kind)
   const places: [name: string, items: Buffer[], controls: string[]][] = [
     ['store', filesIn(`${directory}/store`), plain(...STORED)],

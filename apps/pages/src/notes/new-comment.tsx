@@ -44,7 +44,7 @@ export function NewComment({ editor, onDone }: NewCommentProps): ReactElement {
           ref={focus}
           aria-label="Your comment"
           autoComplete="off"
-placeholder="Your comment"
+          placeholder="Your comment"
           rows={3}
           value={text}
           onChange={(event) => setText(event.target.value)}

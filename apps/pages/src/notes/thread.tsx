@@ -54,7 +54,13 @@ function Reply({ onSend }: { readonly onSend: (text: string) => void }): ReactEl
   }
   return (
     <form onSubmit={send}>
-      <input aria-label="Reply" placeholder="Reply" autoComplete="off" value={text} onChange={(event) => setText(event.target.value)} />
+      <input
+        aria-label="Reply"
+        placeholder="Reply"
+        autoComplete="off"
+        value={text}
+        onChange={(event) => setText(event.target.value)}
+      />
     </form>
   )
 }

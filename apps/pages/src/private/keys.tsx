@@ -33,7 +33,8 @@ function Ready({ keys }: KeysProps): ReactElement {
   }
   const createCode = async () => (
     <>
-      <strong>Keep this code secret</strong> and safe. It is shown only once. <code className="key-code is-secret">{await keys.createRecoveryCode()}</code>
+      <strong>Keep this code secret</strong> and safe. It is shown only once.{' '}
+      <code className="key-code is-secret">{await keys.createRecoveryCode()}</code>
     </>
   )
   return (

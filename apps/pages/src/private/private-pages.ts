@@ -2,8 +2,8 @@
 import './private.css'
 import type { Client } from '@joinery/client'
 import { openEncryption } from '@joinery/client/encrypted'
-import { PRIVATE } from '../model.ts'
 import { openClient } from '../device.ts'
+import { PRIVATE } from '../model.ts'
 import { PrivateList } from './private-list.tsx'
 import { PrivatePage } from './private-page.tsx'
 

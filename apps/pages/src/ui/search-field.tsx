@@ -22,7 +22,7 @@ export function SearchField({ value, onChange }: SearchFieldProps): ReactElement
       ref={ref}
       type="search"
       autoComplete="off"
-placeholder="Search"
+      placeholder="Search"
       aria-label="Search"
       aria-keyshortcuts="Control+K"
       title="Ctrl+K"

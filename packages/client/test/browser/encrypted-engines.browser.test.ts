@@ -16,7 +16,11 @@ it.each(['firefox', 'webkit'] as const)(
     onTestFinished(() => engine.remove())
     const append = async (word: string, isLazy: boolean) => {
       await engine.goto(pages.url)
-      return engine.evaluate((its) => (globalThis as unknown as { visit: typeof visit }).visit(its), { url: at.url, word, isLazy })
+      return engine.evaluate((its) => (globalThis as unknown as { visit: typeof visit }).visit(its), {
+        url: at.url,
+        word,
+        isLazy,
+      })
     }
     expect(await append('a', true)).toBe('a')
     expect(await append('b', false)).toBe('ab')
