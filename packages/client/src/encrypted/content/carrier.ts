@@ -51,6 +51,8 @@ export function piecesOf(text: string): [key: string, value: string][] {
 /** Returns the text of an envelope, or undefined if there is none. If a piece is missing, the text is not authentic. */
 export function envelopeAt(carrier: Carrier, id: string): string | undefined {
   if (!carrier[ENVELOPES].has(id)) return undefined
+  // A shorter key could give a copy the id of its original.
+  if (id.length < ID_LENGTH) return id
   for (let text = id, i = 0; ; i += 1) {
     const piece = textAt(carrier[ENVELOPES], keyOf(id, i))
     if (!piece.endsWith(MORE)) return text + piece

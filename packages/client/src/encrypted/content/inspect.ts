@@ -44,7 +44,7 @@ export async function inspect(membership: Membership, text: string, earlier?: In
   const part = (isKnown && earlier.part) || partOf(header.kind, await openEnvelope({ ...sender, key }, toBytes(text)))
   if (part === undefined) return { ...stored, verdict: 'invalid' }
   const mayWrite = (membership.roleOf(sender) ?? 'reader') !== 'reader'
-  const counts = sender.couldWrite && (mayWrite || membership.kept.has(digest(text)))
+  const counts = (sender.couldWrite && mayWrite) || membership.kept.has(digest(text))
   if (part === 'unsupported') return { ...stored, verdict: counts ? part : 'invalid' }
   return { ...stored, sender, part, verdict: counts ? 'accepted' : 'unauthorized' }
 }

@@ -9,13 +9,15 @@ import type { DocReplica } from '../../client/storage-provider.ts'
 import { mayWrite } from '../../document/access.ts'
 import type { LiveDocEvent } from '../../document/types.ts'
 import { type CarrierFields, carrierSchema } from '../content/carrier.ts'
-import { type Inspected, isAccepted } from '../content/inspect.ts'
+import { type Inspected, isAccepted, type Opened } from '../content/inspect.ts'
 import { INCARNATION, type Part } from '../content/parts.ts'
 import { includes, replay, versionBefore } from '../content/replay.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import type { Membership } from '../keys/membership.ts'
 import type { EncryptionState } from '../types.ts'
 import { Serial, until } from '../waiting.ts'
+import { ActorRecord } from './actor-record.ts'
+import { isOffline } from '../requests.ts'
 import { Compactor } from './compactor.ts'
 import { Inbox, type Reading } from './inbox.ts'
 import { Outbox } from './outbox.ts'
@@ -47,16 +49,17 @@ export class Bridge<S extends FieldSpecs> {
   #progress: Progress = { isLive: false, contact: 'none' }
   /** The number of passes that are waiting or running. */
   #reads = 0
-  /** The carrier's actor, if the document writes under it. That keeps version vectors as short as in plain ones. */
-  #borrowed: ActorId | undefined
-  /** The carrier's actor that has last been written under, and so cannot be borrowed again. */
-  #spent: ActorId | undefined
+  readonly #actors: ActorRecord
+  /** The carrier's actor when the document was built. The right to the document's actor goes with it. */
+  #carrierActor: ActorId | undefined
+  #hadPending = false
   #cancelCompaction: (() => void) | undefined
 
   constructor(options: ReplicaOptions<S>, keyring: Keyring, openCarrier: ClientContext['replica']) {
     this.options = options
     this.keyring = keyring
     this.#seed = options.seed
+    this.#actors = new ActorRecord(keyring, options.id)
     this.inbox = new Inbox(keyring, options.id)
     this.plaintext = new Plaintext(options, (event, source) => this.#onEvent(event, source))
     this.outbox = new Outbox({
@@ -72,7 +75,7 @@ export class Bridge<S extends FieldSpecs> {
       types: undefined,
       seed: undefined,
       onChange: (event) => this.#onCarrierEvent(event),
-      onStatus: () => this.changed.emit(),
+      onStatus: () => this.#onCarrierStatus(),
     })
   }
 
@@ -97,9 +100,15 @@ export class Bridge<S extends FieldSpecs> {
     return this.#progress
   }
 
-  start(): Promise<void> {
-    this.#isStarted = true
-    return this.read()
+  get isOffline(): boolean {
+    return !this.options.context.session.online && !this.keyring.options.isConnecting()
+  }
+
+  async start(): Promise<void> {
+    if (!this.isClosed) await this.#actors.load()
+    this.#isStarted = !this.isClosed
+    await this.read()
+    this.#onCarrierStatus()
   }
 
   /** Resolves when the document shows what the carrier has now. */
@@ -130,13 +139,33 @@ export class Bridge<S extends FieldSpecs> {
     return until(this.changed, () => this.isClosed || condition())
   }
 
+  /** Like `until`, for something that the server may be about to send. Gives up when offline, or after a while. */
+  async expect(condition: () => boolean): Promise<void> {
+    let isOverdue = false
+    const cancel = this.options.context.host.setTimer(this.keyring.options.limits.firstCopyMsMax, () => {
+      isOverdue = true
+      this.changed.emit()
+    })
+    await this.until(() => isOverdue || this.isOffline || condition())
+    cancel()
+  }
+
+  /** Waits for a task, but no longer than until `givesUp` holds. */
+  async waitFor(task: Promise<void>, givesUp: () => boolean): Promise<void> {
+    let isSettled = false
+    await Promise.race([task, until(this.changed, () => isSettled || givesUp())]).finally(() => {
+      isSettled = true
+    })
+  }
+
   /** Reports a failure of the task in the status. */
   inBackground(task: Promise<unknown>): void {
     task.catch((error: Error) => this.report(error))
   }
 
   report(error: Error): void {
-    this.error = error
+    // Being offline is no failure: the work is repeated on the next connection.
+    if (!isOffline(error)) this.error = error
     this.changed.emit()
   }
 
@@ -147,7 +176,7 @@ export class Bridge<S extends FieldSpecs> {
     if (this.isClosed || !isLive || refusal || held || (access && !mayWrite(access))) return
     if (this.state !== 'ready' || this.membership?.self?.role === 'reader' || this.outbox.isHeld) return
     this.outbox.flush()
-    this.compactor.step()
+    if (!this.refusals.hasWithdrawn) this.compactor.step()
   }
 
   compactSoon(): void {
@@ -157,7 +186,7 @@ export class Bridge<S extends FieldSpecs> {
       (this.keyring.options.limits.compactionDelayMsMax * (1 + 2 * host.random())) / 3,
       () => {
         this.#cancelCompaction = undefined
-        this.inBackground(this.compact())
+        this.inBackground(this.compact().then(() => this.#saveActor()))
       },
     )
   }
@@ -183,11 +212,29 @@ export class Bridge<S extends FieldSpecs> {
     this.changed.emit()
     try {
       await this.flush()
-      this.outbox.close()
     } finally {
+      this.outbox.close()
       await this.carrier.close()
     }
-    await this.inbox.trust.save(async () => {})
+    // Both records are optional, so a failing storage must not keep the client from closing.
+    await Promise.all([this.inbox.trust.save(async () => {}), this.#saveActor()]).catch((error) => this.report(error))
+  }
+
+  async #saveActor(): Promise<void> {
+    if (this.#carrierActor === this.carrier.doc.actor.id) await this.#actors.save(this.carrier.doc, this.plaintext.doc)
+  }
+
+  #onCarrierStatus(): void {
+    if (this.#isStarted && !this.isClosed) {
+      const { pending, refusedCount } = this.carrier
+      if (this.#hadPending && pending === 0) {
+        this.outbox.noteSaved()
+        this.compactSoon()
+      }
+      this.#hadPending = pending > 0
+      if (refusedCount > 0) this.inBackground(this.refusals.withdraw())
+    }
+    this.changed.emit()
   }
 
   #readSoon(): void {
@@ -213,34 +260,56 @@ export class Bridge<S extends FieldSpecs> {
 
   #take(reading: Reading): void {
     const { inbox, outbox, plaintext } = this
-    const { membership } = reading.decision
     const [before, stateBefore, wasReset] = [this.membership, inbox.state, outbox.isHeld]
+    const isOtherLog = this.#isOtherLog(reading)
     const gone = this.#dropped(reading)
     const isLost = gone > 0 && !this.#isCovered(reading)
-    if (isLost && wasReset) {
-      this.inBackground(this.refusals.park())
-      outbox.unsealed = []
-    }
-    outbox.isHeld = false
-    const isOther = before === undefined || before.origin !== membership.origin
-    if (isOther) outbox.flush()
-    inbox.commit(reading)
-    if (inbox.state === 'ready' && membership.self?.role !== 'reader') outbox.sealer = membership.sealer
-    if (wasReset) outbox.flush()
-    if (isLost && !wasReset && !isOther && inbox.count('no-key') === 0) this.removed += gone
-
-    const added = [...reading.envelopes.values()].flatMap((each) => (each && isAccepted(each) ? each : []))
-    for (const { part, sender } of added)
-      this.#authors.set(part, membership.head ? membership.nameOf(sender) : this.keyring.device?.who)
-    const isLate = added.some(({ sender }) => sender.epoch !== membership.sealer?.epoch)
-    this.compactor.mayBeIncomplete ||= isLate || gone > 0 || before !== membership
-    if (before !== membership) this.inBackground(this.savePin())
+    // A reset gives content up on purpose. Any other loss is the server's doing.
+    const isGivenUp = isLost && wasReset
+    if (isGivenUp) this.#parkEdits()
+    const added = this.#commit(reading, isOtherLog)
+    if (isLost && !wasReset && !isOtherLog && inbox.count('no-key') === 0) this.removed += gone
+    if (gone > 0 || before !== this.membership) this.compactor.mayBeIncomplete = true
+    if (before !== this.membership) this.inBackground(this.savePin())
 
     const isFilled = plaintext.isBlank && (added.length > 0 || inbox.state !== stateBefore)
-    const hasLostActor = this.#borrowed !== undefined && this.#borrowed !== this.carrier.doc.actor.id
-    if (isOther || isFilled || hasLostActor || (isLost && wasReset)) this.#rebuild(isOther ? added : undefined)
+    if (isOtherLog) this.#rebuild(added)
+    else if (isGivenUp || isFilled || this.#carrierActor !== this.carrier.doc.actor.id) this.#rebuild()
     else plaintext.apply(added.map(({ part }) => part))
     this.#nameIncarnation()
+  }
+
+  /** Whether the log does not continue the one followed so far, so that the content shown must not move into it. */
+  #isOtherLog({ decision: { membership, state } }: Reading): boolean {
+    const before = this.inbox.decision
+    if (before === undefined || before.membership.origin !== membership.origin) return true
+    if (state === 'forked') return false
+    const { head } = before.membership
+    return head ? !membership.chain.includes(head) : before.state === 'forked'
+  }
+
+  #parkEdits(): void {
+    this.inBackground(this.refusals.park())
+    this.outbox.unsealed = []
+  }
+
+  /** Switches the inbox and the outbox to the keys of a reading, and returns its accepted envelopes. */
+  #commit(reading: Reading, isOtherLog: boolean): Opened[] {
+    const { inbox, outbox } = this
+    const { membership } = reading.decision
+    const wasHeld = outbox.isHeld
+    outbox.isHeld = false
+    // Edits stay with the log under which they were made.
+    if (isOtherLog) outbox.flush()
+    inbox.commit(reading)
+    if (inbox.state === 'ready' && membership.self?.role !== 'reader') outbox.sealer = membership.sealer
+    if (wasHeld) outbox.flush()
+    const added = [...reading.envelopes.values()].flatMap((each) => (each && isAccepted(each) ? each : []))
+    for (const { part, sender } of added) {
+      this.#authors.set(part, membership.head ? membership.nameOf(sender) : this.keyring.device?.who)
+      if (sender.epoch !== membership.sealer?.epoch) this.compactor.mayBeIncomplete = true
+    }
+    return added
   }
 
   /** Forgets the parts that no longer count, and returns how many of their envelopes were removed or altered. */
@@ -263,15 +332,14 @@ export class Bridge<S extends FieldSpecs> {
     return isBlank || includes(replay(parts).known, versionBefore(doc.version(), this.outbox.unsealed))
   }
 
-  /** @param only the envelopes to use, if those sealed in the meantime belong to another origin. */
-  #rebuild(only: readonly { readonly part: Part }[] | undefined): void {
+  /** @param only the envelopes to use, if those sealed in the meantime belong to another log. */
+  #rebuild(only?: readonly Opened[]): void {
     const { inbox, plaintext } = this
-    const { id } = this.carrier.doc.actor
     this.outbox.flush()
     const parts = (only ?? inbox.accepted).map(({ part }) => part)
     const isComplete = inbox.state === 'ready' && parts.length === inbox.envelopes.size
-    plaintext.rebuild(parts, isComplete ? this.#seed : undefined, isComplete && id !== this.#spent ? id : undefined)
-    this.#borrowed = plaintext.doc.actor.id === id ? id : undefined
+    plaintext.rebuild(parts, isComplete ? this.#seed : undefined, this.#actors.lastDot(this.carrier.doc))
+    this.#carrierActor = this.carrier.doc.actor.id
     this.#nameIncarnation()
     this.options.onChange({ origin: 'reset', patches: [] })
   }
@@ -288,7 +356,6 @@ export class Bridge<S extends FieldSpecs> {
       if (plaintext.isBlank && seed && plaintext.known(seed.actor) > 0)
         outbox.add(readChangeRecord(seed.change(INCARNATION)))
       plaintext.isBlank = false
-      this.#spent = this.#borrowed ?? this.#spent
       outbox.add(record)
     }
     const remote = source?.kind === 'changes' ? this.#authors.get(source) : undefined

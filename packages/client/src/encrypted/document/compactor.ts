@@ -27,6 +27,8 @@ const isSnapshot = (envelope: Opened): envelope is Opened<Snapshot> => envelope.
 const partsOf = (envelopes: readonly Opened[]): Part[] => envelopes.map(({ part }) => part)
 const recordsOf = (envelopes: readonly Opened[]) =>
   envelopes.flatMap(({ part }) => (part.kind === 'snapshot' ? [] : part.records))
+const replacedBy = (snapshot: Opened<Snapshot>, all: readonly Opened[]): Opened[] =>
+  all.filter((each) => each !== snapshot && includesPart((actor) => snapshot.part.version.get(actor), each.part))
 
 export class Compactor<S extends FieldSpecs> {
   /** Set if the envelopes of the current epoch may not contain the whole document. */
@@ -44,13 +46,14 @@ export class Compactor<S extends FieldSpecs> {
   step(): void {
     const { inbox, outbox, plaintext } = this.#parts
     if (plaintext.isBlank) return
-    const all = inbox.accepted.filter(({ part }) => !plaintext.failures.has(part) && !plaintext.waiting.includes(part))
+    const waiting = new Set(plaintext.waiting)
+    const all = inbox.accepted.filter(({ part }) => !plaintext.failures.has(part) && !waiting.has(part))
     const current = all.filter(({ sender }) => sender.epoch === outbox.sealer?.epoch)
     // All devices order snapshots alike, so two cannot each remove the one that the other keeps.
     const [latest] = current
       .filter(isSnapshot)
       .sort((a, b) => weightOf(b.part) - weightOf(a.part) || (a.id < b.id ? 1 : -1))
-    void (this.#complete(all, current) || this.#check(all, latest) || this.#shrink(all, latest) || this.#pack(current))
+    void (this.#complete(all, current) || this.#check(all, latest) || this.#shrink(all, latest) || this.#pack(outbox.savedOf(current)))
   }
 
   /** Returns a snapshot of the document, or undefined if it has types that this application does not know. */
@@ -82,20 +85,22 @@ export class Compactor<S extends FieldSpecs> {
   /** Makes the whole document readable with the current key: after a new epoch, a late edit or a loss. */
   #complete(all: readonly Opened[], current: readonly Opened[]): boolean {
     if (!this.mayBeIncomplete) return false
-    this.mayBeIncomplete = false
+    // A waiting part may be from an earlier epoch, and can apply at any time.
+    this.mayBeIncomplete = this.#parts.plaintext.waiting.length > 0
     if (includes(replay(partsOf(current)).known, this.#parts.plaintext.doc.version())) return false
     return this.#write(this.snapshot(), all)
   }
 
   /** Removes the envelopes that the latest snapshot replaces, if they lead to the same bytes. */
   #check(all: readonly Opened[], latest: Opened<Snapshot> | undefined): boolean {
-    const { keyring, options, outbox } = this.#parts
+    const { inbox, keyring, options, outbox } = this.#parts
     if (latest === undefined || this.hasFoundFault) return false
-    const { device, madeAtMs, version } = latest.part
+    const { device, madeAtMs } = latest.part
     const isOverdue = options.context.clock.nowMs() - madeAtMs >= keyring.options.limits.uncheckedSnapshotMsMax
-    if (device === this.#device && !isOverdue) return false
+    // A member without history would rely on an earlier snapshot that nobody has checked.
+    if ((device === this.#device || inbox.count('withheld') > 0) && !isOverdue) return false
     const others = all.filter((envelope) => envelope !== latest)
-    const replaced = others.filter(({ part }) => includesPart((actor) => version.get(actor), part))
+    const replaced = replacedBy(latest, all)
     const own = replaced.length > 0 ? this.snapshot() : undefined
     if (own === undefined) return false
     this.hasFoundFault = !this.#agrees(latest.part, partsOf(others))
@@ -120,6 +125,8 @@ export class Compactor<S extends FieldSpecs> {
 
   /** Writes a snapshot if the changes since the latest one are much larger than the document. */
   #shrink(all: readonly Opened[], latest: Opened<Snapshot> | undefined): boolean {
+    // Replacing an unchecked snapshot would postpone its check.
+    if (latest && replacedBy(latest, all).length > 0) return false
     const later = recordsOf(all).filter(({ header }) => lastOf(header) > (latest?.part.version.get(header.actor) ?? 0))
     const bytes = later.reduce((sum, record) => sum + record.bytes.length, 0)
     const isDue = (): boolean =>

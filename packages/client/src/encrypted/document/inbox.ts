@@ -45,6 +45,7 @@ export class Inbox {
   readonly #changed = new Set<string>()
   /** The unknown references for which the identity has been checked. */
   readonly #searched = new Set<string | undefined>()
+  readonly #snapshots = new Set<string>()
   #isStale = true
   /** The salt for a carrier that has none yet. */
   #salt: string | undefined
@@ -116,12 +117,14 @@ export class Inbox {
     if (envelope) this.#counts.set(envelope.verdict, this.count(envelope.verdict) + 1)
     if (envelope) this.envelopes.set(id, envelope)
     else this.envelopes.delete(id)
+    if (envelope?.verdict === 'accepted' && envelope.part.kind === 'snapshot') this.#snapshots.add(id)
+    else this.#snapshots.delete(id)
   }
 
   /** Whether the document has content, but none that this person can start from. */
   #lacksContent({ membership }: Decision): boolean {
     if (!membership.head) return this.count('no-key') > 0 && this.count('accepted') === 0
-    return this.count('withheld') > 0 && !this.accepted.some(({ part }) => part.kind === 'snapshot')
+    return this.count('withheld') > 0 && this.#snapshots.size === 0
   }
 
   /** Checks the identity once, because another device may have replaced the person's key. */

@@ -6,6 +6,7 @@ import {
   type Carrier,
   type CarrierFields,
   ENVELOPES,
+  idOf,
   piecesOf,
   REVISION,
   removeEnvelope,
@@ -46,17 +47,34 @@ export class Outbox {
   #place: string | undefined
   /** Counts edits as people do: consecutive changes to one text or value are one. */
   #edits = 0
-  /** The number of the first edit in each recent envelope. */
-  #firstEdits: number[] = []
+  /** The number of the first edit in `unsealed`. */
+  #firstEdit = 0
+  /** The changes of the carrier since it was last saved. Those of compaction contain no edit. */
+  #written: { readonly id?: string; readonly firstEdit?: number }[] = []
 
   constructor(options: OutboxOptions) {
     this.#options = options
   }
 
+  /** The number of edits that the server has not stored. A change from another run or tab counts as one. */
   get unsaved(): number {
-    const envelopes = this.#options.carrier().pending + Math.sign(this.unsealed.length)
-    const counted = Math.min(envelopes, this.#firstEdits.length)
-    return envelopes - counted + (counted && this.#edits - (this.#firstEdits.at(-counted) as number) + 1)
+    const saved = this.#written.length - this.#options.carrier().pending
+    let first: number | undefined
+    for (let i = Math.max(0, saved); i < this.#written.length && !first; i += 1) first = this.#written[i]?.firstEdit
+    if (this.unsealed.length > 0) first ??= this.#firstEdit
+    return Math.max(0, -saved) + (first ? this.#edits - first + 1 : 0)
+  }
+
+  /** Returns those of the envelopes that the server is known to have stored. */
+  savedOf<T extends { readonly id: string }>(envelopes: readonly T[]): T[] {
+    const saved = this.#written.length - this.#options.carrier().pending
+    const unsaved = new Set(this.#written.slice(saved).map(({ id }) => id))
+    return saved < 0 ? [] : envelopes.filter(({ id }) => !unsaved.has(id))
+  }
+
+  /** Called when the server has stored all changes of the carrier. */
+  noteSaved(): void {
+    this.#written = []
   }
 
   /** Seals the first change after a pause within the same task, and later ones once per interval. */
@@ -88,7 +106,9 @@ export class Outbox {
     const pieces = piecesOf(text)
     const hasMessage = part.kind === 'changes' && part.records.some(({ header }) => header.message !== undefined)
     this.#options.onSealed(text, part, sealer)
+    const written = { id: idOf(text), ...(part.kind === 'changes' && { firstEdit: this.#firstEdit }) }
     for (const piece of pieces) {
+      this.#written.push(written)
       const isLast = piece === pieces.at(-1)
       const put = (root: Carrier): void => {
         root[ENVELOPES].setLww(...piece)
@@ -103,14 +123,27 @@ export class Outbox {
   }
 
   remove(envelopes: readonly { readonly id: string }[]): void {
-    this.#options.carrier().change((root) => {
+    this.#maintain((root) => {
       for (const { id } of envelopes) removeEnvelope(root, id)
     })
+  }
+
+  /** Makes a change without content, for the server to acknowledge. */
+  touch(): void {
+    const sealer = this.#requireSealer()
+    this.#maintain((root) => stamp(root, sealer))
   }
 
   close(): void {
     this.flush()
     this.#cancel?.()
+  }
+
+  #maintain(mutate: (root: Carrier) => void): void {
+    const carrier = this.#options.carrier()
+    carrier.requireWritable()
+    this.#written.push({})
+    if (!carrier.change(mutate)) this.#written.pop()
   }
 
   #requireSealer(): Sealer {
@@ -122,8 +155,6 @@ export class Outbox {
     const place = isSeed ? undefined : editedPlace(record)
     if (!isSeed && (place === undefined || place !== this.#place)) this.#edits += 1
     this.#place = place
-    if (this.unsealed.length > 0) return
-    if (this.#options.carrier().pending === 0) this.#firstEdits = []
-    this.#firstEdits.push(isSeed ? this.#edits + 1 : this.#edits)
+    if (this.unsealed.length === 0) this.#firstEdit = isSeed ? this.#edits + 1 : this.#edits
   }
 }

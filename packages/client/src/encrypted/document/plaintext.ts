@@ -11,6 +11,7 @@ import {
 import type { ReplicaOptions } from '../../client/context.ts'
 import { INCARNATION, type Part } from '../content/parts.ts'
 import { includesPart, type Known, replay } from '../content/replay.ts'
+import type { LastDot } from './actor-record.ts'
 
 export type DocSettings<S extends FieldSpecs> = Pick<ReplicaOptions<S>, 'schema' | 'types' | 'context'>
 
@@ -56,15 +57,15 @@ export class Plaintext<S extends FieldSpecs> {
 
   /**
    * Replaces the document without emitting events.
-   * @param actor continued only if all parts apply, since it could otherwise use a dot twice.
+   * @param last its actor is continued only if the parts reach it, since it would otherwise use a dot twice.
    */
-  rebuild(parts: readonly Part[], seed: Seed | undefined, actor: ActorId | undefined): void {
+  rebuild(parts: readonly Part[], seed: Seed | undefined, last: LastDot | undefined): void {
     this.#unsubscribe?.()
     this.failures.clear()
     const { steps, known } = replay(parts)
     this.waiting = parts.filter((part) => !includesPart(known, part))
     try {
-      this.doc = loadDoc(this.#settings, steps, this.waiting.length === 0 ? actor : undefined)
+      this.doc = loadDoc(this.#settings, steps, last && known(last.actor) === last.counter ? last.actor : undefined)
     } catch (error) {
       if (!(error instanceof CoreError)) throw error
       // Apply the steps one by one, which finds and records the faulty part.

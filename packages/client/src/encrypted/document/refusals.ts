@@ -4,10 +4,12 @@
  */
 import { encodeBundle, type FieldSpecs, type JsonValue, type Patch } from '@joinery/core'
 import { toBase64 } from '@joinery/core/base64'
-import { refuse } from '@joinery/http-client/common'
+import { ClientError, refuse } from '@joinery/http-client/common'
 import type { DocReplica } from '../../client/storage-provider.ts'
 import type { ParkedEdit } from '../../local/records.ts'
-import { type CarrierFields, envelopeIdsIn } from '../content/carrier.ts'
+import { type CarrierFields, ENVELOPES, envelopeAt, envelopeIdsIn, idOf, REVISION } from '../content/carrier.ts'
+import { readHeader } from '../content/envelope.ts'
+import { mayWrite } from '../../document/access.ts'
 import { replay, versionBefore } from '../content/replay.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import type { Inbox } from './inbox.ts'
@@ -35,7 +37,12 @@ const NONE: readonly ParkedEdit[] = []
 const DISCARDED = { code: 'behind', message: 'depends on content that is no longer in the document' } as const
 
 export class Refusals<S extends FieldSpecs> {
+  /** Set while a refused compaction is being undone. */
+  withdrawal: Promise<void> | undefined
+  /** Pauses compaction, which the server would refuse again, until the next regular check. */
+  hasWithdrawn = false
   readonly #parts: RefusalParts<S>
+  #withdrawn: string | undefined
   #shown: { readonly of: readonly ParkedEdit[]; readonly list: readonly ParkedEdit[] } | undefined
 
   constructor(parts: RefusalParts<S>) {
@@ -49,9 +56,35 @@ export class Refusals<S extends FieldSpecs> {
     if (this.#shown?.of !== of) {
       const { groups, rest } = this.#split()
       const list = groups.map(({ edit }) => edit)
-      this.#shown = { of, list: rest[0] ? [...list, this.#describe(rest[0], rest)] : list }
+      this.#shown = { of, list: rest[0] && !rest.every((edit) => this.#isCompaction(edit)) ? [...list, this.#describe(rest[0], rest)] : list }
     }
     return this.#shown.list
+  }
+
+  /** Undoes a refused compaction, which the user has not made, and which would block their later edits. */
+  async withdraw(): Promise<void> {
+    const { carrier } = this.#parts
+    while (carrier.refusedCount > 0 && !this.withdrawal) {
+      const { rest } = this.#split()
+      const isWriter = carrier.access === undefined || mayWrite(carrier.access)
+      if (!rest[0] || !(isWriter ? [rest[0]] : rest).every((edit) => this.#isCompaction(edit))) return
+      if (rest[0].id === this.#withdrawn) return
+      this.#withdrawn = rest[0].id
+      this.hasWithdrawn ||= isWriter
+      this.withdrawal = this.#withdrawOne(rest[0].id)
+      await this.withdrawal
+    }
+  }
+
+  async #withdrawOne(id: string): Promise<void> {
+    try {
+      await this.#parts.carrier.discard(id)
+    } catch (error) {
+      // The id is unknown if another tab was faster.
+      if (!(error instanceof ClientError && error.code === 'CLIENT_ARGUMENT')) throw error
+    } finally {
+      this.withdrawal = undefined
+    }
   }
 
   /** Keeps the edits that the carrier has given up, while their keys and the document are still in memory. */
@@ -82,6 +115,17 @@ export class Refusals<S extends FieldSpecs> {
     await carrier.park?.(others)
   }
 
+  #isCompaction({ patches }: ParkedEdit): boolean {
+    const addsNothing = (patch: Patch): boolean => {
+      const [field, key] = patch.path
+      if (field !== ENVELOPES) return field === REVISION
+      if (!('value' in patch)) return true
+      const text = envelopeAt(this.#parts.carrier.doc.root, idOf(`${key}`)) ?? `${key}${patch.value}`
+      return (readHeader(text)?.kind ?? 'changes') !== 'changes'
+    }
+    return patches.length > 0 && patches.every(addsNothing)
+  }
+
   #split(): { readonly groups: readonly Group[]; readonly rest: readonly ParkedEdit[] } {
     const {
       carrier: { refused },
@@ -101,7 +145,7 @@ export class Refusals<S extends FieldSpecs> {
     const ids = new Set(refused.flatMap(({ patches }) => envelopeIdsIn(patches)))
     const parts = [...ids].map((each) => inbox.envelopes.get(each)?.part)
     const records = [...parts.flatMap((part) => (part?.kind === 'changes' ? part.records : [])), ...outbox.unsealed]
-    const all = inbox.accepted.map(({ part }) => part).filter((part) => !plaintext.failures.has(part))
+    const all = [...inbox.envelopes.values()].flatMap(({ id, part, verdict }) => (part && (verdict === 'accepted' || ids.has(id)) ? part : [])).filter((part) => !plaintext.failures.has(part))
     const base = replay(all, { upTo: versionBefore(plaintext.doc.version(), records) })
     const doc = loadDoc(options, base.steps)
     const patches: (readonly Patch[])[] = []

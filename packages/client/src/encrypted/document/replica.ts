@@ -63,7 +63,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   get pending(): number {
-    return this.bridge.carrier.pending + this.bridge.outbox.unsealed.length
+    return this.unsaved && this.bridge.carrier.pending + this.bridge.outbox.unsealed.length
   }
 
   get unsaved(): number {
@@ -107,11 +107,25 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   async saved(): Promise<void> {
     const { bridge } = this
     await bridge.flush()
-    await bridge.carrier.saved()
+    await this.#editsSaved()
     await bridge.read()
     if (!bridge.compactor.mayBeIncomplete || bridge.isClosed) return
     await bridge.compact()
-    if (!bridge.isClosed) await bridge.carrier.saved()
+    if (!bridge.isClosed) await this.#editsSaved()
+  }
+
+  /** Like `saved()` of the carrier, but unaffected by a compaction that cannot be stored. */
+  async #editsSaved(): Promise<void> {
+    const { bridge } = this
+    const { carrier, refusals } = bridge
+    const isStuck = (): boolean => carrier.pending > 0 && (!carrier.isLive || carrier.held !== undefined)
+    try {
+      await bridge.waitFor(carrier.saved(), () => isStuck() && this.unsaved === 0)
+    } catch (error) {
+      if (refusals.withdrawal === undefined) throw error
+      await refusals.withdrawal
+      await this.#editsSaved()
+    }
   }
 
   async durable(): Promise<void> {
@@ -183,25 +197,11 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
     const { bridge } = this
     await bridge.carrier.loaded
     await bridge.keyring.settled()
-    await this.#firstCopy()
+    // Wait for a document that this device lacks, because edits made without it would be private.
+    await bridge.expect(() => bridge.carrier.doc.version().size > 0 || bridge.carrier.contact !== 'none')
     await bridge.start()
     this.isReady = true
     bridge.changed.emit()
-  }
-
-  /** Waits briefly for a document that this device lacks. Edits made without it would be private. */
-  async #firstCopy(): Promise<void> {
-    const { carrier, changed, keyring } = this.bridge
-    const { context, isConnecting, limits } = keyring.options
-    let isOverdue = carrier.doc.version().size > 0
-    const cancel = context.host.setTimer(limits.firstCopyMsMax, () => {
-      isOverdue = true
-      changed.emit()
-    })
-    await this.bridge.until(
-      () => isOverdue || carrier.contact !== 'none' || !(context.session.online || isConnecting()),
-    )
-    cancel()
   }
 
   /** Opens signals in order, each after the changes that arrived before it, to which a cursor may refer. */
@@ -216,7 +216,8 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
 
   #checkKeys(): void {
     const { bridge } = this
-    if (bridge.error || bridge.state === 'invited') bridge.refresh()
+    if (bridge.error || bridge.inbox.decision?.offer || bridge.refusals.hasWithdrawn) bridge.refresh()
+    bridge.refusals.hasWithdrawn = false
     bridge.error = undefined
     bridge.inBackground(this.sharing.checkMembers())
   }

@@ -1,6 +1,6 @@
 /** Changes the members of a document: in the key log, which devices enforce, and in the server's roles. */
 import type { FieldSpecs } from '@joinery/core'
-import { refuse } from '@joinery/http-client/common'
+import { ClientError, quotaError, refuse } from '@joinery/http-client/common'
 import { randomBytes } from '@noble/hashes/utils.js'
 import { refusedError } from '../../recovery/refused-error.ts'
 import { KEYS } from '../content/carrier.ts'
@@ -18,10 +18,11 @@ import { request, retryConflicts } from '../requests.ts'
 import type { DocumentEncryption, ShareOptions } from '../types.ts'
 import { Serial } from '../waiting.ts'
 import type { Bridge } from './bridge.ts'
-import { stamp } from './outbox.ts'
+import { abandon, isByOwners } from './forks.ts'
 import { REASONS } from './status.ts'
 
 const MEMBER_ID_BYTES = 9
+const OFFLINE = 'managing members needs a connection'
 const ROLES = ['reader', 'writer', 'owner']
 
 export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, 'status' | 'subscribe'> {
@@ -88,6 +89,12 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
     const { inbox, outbox, keyring, carrier } = this.#bridge
     const shown = inbox.decision?.offer
     await this.#online()
+    // The invitation may still be on its way.
+    await this.#bridge.expect(() => {
+      const isEmpty = inbox.state === 'ready' && inbox.envelopes.size === 0 && !this.#bridge.membership?.head
+      return !!carrier.refusal || (inbox.state !== 'waiting-for-key' && !isEmpty)
+    })
+    await this.#online()
     if (inbox.state === 'ready') return
     // Accept what the person has seen, even if the server has sent another log since.
     const { membership, inviter } = shown ?? inbox.decision?.offer ?? this.#refuseState()
@@ -109,12 +116,15 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
       const { held, head } = await this.#online()
       if (inbox.state !== 'forked') return
       const heads = headsOf(held.log)
-      if (heads.length > 1) {
-        const own = heads.find((each) => head && descendsFrom(each, head.hash))
-        if (own === undefined) fail('ENCRYPTION_STATE', 'resolve the fork on a device that had the document before')
-        const overrides = heads.filter((each) => each !== own).map(({ hash }) => hash)
-        await this.#post(new Membership(held, own), { overrides })
-      } else inbox.trust.follow(undefined, carrier.doc.incarnation)
+      // Parents come first, so this is the end of the device's branch, even if another branch has abandoned it.
+      const tip = [...held.log.nodes, ...heads].findLast((each) => head && descendsFrom(each, head.hash))
+      const own = new Membership(held, tip)
+      const others = heads.filter((each) => each !== tip)
+      if (heads.length > 1 || (tip && !others.every((each) => isByOwners(each, own)))) {
+        if (tip === undefined) fail('ENCRYPTION_STATE', 'resolve the fork on a device that had the document before')
+        const change = await abandon(others, own, [...inbox.envelopes.values()])
+        await this.#post(own, { ...change, set: await this.#renewed(own) })
+      } else inbox.trust.follow(tip && heads[0], carrier.doc.incarnation)
       await this.#reread()
     })
   }
@@ -212,33 +222,35 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
 
   /** Waits for everything that the server has stored. It sends that before it acknowledges a later change. */
   async #catchUp(): Promise<Membership> {
-    const { carrier, outbox } = this.#bridge
     await this.#bridge.flush()
-    carrier.change((root) => stamp(root, outbox.sealer ?? this.#refuseState()))
+    this.#bridge.outbox.touch()
     return this.#saved()
   }
 
-  /** Like `doc.saved()`, but rejects when the connection is lost. */
+  /** Like `doc.saved()`, but rejects when the connection is lost or a quota is exhausted. */
   async #saved(): Promise<Membership> {
-    const { carrier, changed } = this.#bridge
-    let isSaved = false
-    const saving = carrier.saved().finally(() => {
-      isSaved = true
-      changed.emit()
+    const { carrier } = this.#bridge
+    let failure: Error | undefined
+    await this.#bridge.waitFor(carrier.saved(), () => {
+      if (this.#bridge.isOffline) failure = new ClientError('CLIENT_OFFLINE', OFFLINE)
+      else if (carrier.held) failure = quotaError(carrier.held)
+      return failure !== undefined
     })
-    return (await Promise.all([this.#online(() => isSaved), saving]))[0]
+    if (failure) throw failure
+    return this.#online()
   }
 
   /** Waits until the document is live and `condition` holds. Rejects if the device is offline or has no access. */
   async #online(condition: () => boolean = () => true): Promise<Membership> {
     const bridge = this.#bridge
-    const { carrier, keyring, options } = bridge
-    const isOffline = (): boolean => !options.context.session.online && !keyring.options.isConnecting()
+    const { carrier } = bridge
+    const isOffline = (): boolean => bridge.isOffline
     // A role may just have been granted.
-    if (carrier.contact === 'refused' && !isOffline()) await carrier.retry()
+    const isDenied = carrier.contact === 'refused' || carrier.access?.role === 'none'
+    if (isDenied && !isOffline() && !bridge.isClosed) await bridge.waitFor(carrier.retry(), isOffline)
     await bridge.until(() => isOffline() || !!carrier.refusal || (carrier.isLive && condition()))
     if (bridge.isClosed) refuse('CLIENT_CLOSED', 'the document was closed')
-    if (isOffline()) refuse('CLIENT_OFFLINE', 'managing members needs a connection')
+    if (isOffline()) refuse('CLIENT_OFFLINE', OFFLINE)
     if (carrier.refusal) throw refusedError(carrier.refusal)
     await bridge.read()
     return bridge.membership ?? this.#refuseState()

@@ -6,7 +6,7 @@ import { fingerprintOf } from '../crypto/codes.ts'
 import { continues, pinOf } from '../identity/contacts.ts'
 import type { Identity } from '../identity/identity-log.ts'
 import type { Keyring } from '../identity/keyring.ts'
-import { isOffline } from '../requests.ts'
+import { ClientError } from '@joinery/http-client/common'
 import type { Contact, EncryptionState } from '../types.ts'
 import type { HeldKeys } from './document-keys.ts'
 import { chainOf, descendsFrom, headsOf, type LogNode } from './key-log.ts'
@@ -34,15 +34,21 @@ export class Trust {
   readonly #record: string
   #pin: Pin | undefined
   #stored: Pin | undefined
+  readonly #privateRecord: string
+  /** Whether this device has seen private edits. The server could delete them to have a log accepted silently. */
+  #wasPrivate = false
+  #isPrivateStored = false
 
   constructor(keyring: Keyring, document: string) {
     this.#keyring = keyring
     this.#record = `log/${document}`
+    this.#privateRecord = `private/${document}`
   }
 
   async decide(held: HeldKeys, incarnation: string, hasPrivateEdits: boolean): Promise<Decision> {
     if (held.pairs.length === 0) return { state: 'locked', membership: new Membership(held, undefined) }
     await this.#load()
+    this.#wasPrivate ||= hasPrivateEdits || this.#isPrivateStored
     const { nodes } = held.log
     const pin = this.#pin
     // A document that was deleted and created again has neither the incarnation nor the log of the pin.
@@ -80,6 +86,10 @@ export class Trust {
   /** @param written resolves when the pinned entry is stored. Otherwise a crash would look like a rollback. */
   async save(written: () => Promise<void>): Promise<void> {
     const pin = this.#pin
+    if (this.#wasPrivate && !this.#isPrivateStored && !pin) {
+      await this.#keyring.device?.vault.write(this.#privateRecord, true)
+      this.#isPrivateStored = true
+    }
     if (pin === this.#stored) return
     await written()
     await this.#keyring.device?.vault.write(this.#record, pin)
@@ -91,6 +101,7 @@ export class Trust {
     if (this.#pin ?? this.#stored) return
     this.#stored = await this.#keyring.device?.vault.read<Pin>(this.#record)
     this.#pin ??= this.#stored
+    this.#isPrivateStored ||= (await this.#keyring.device?.vault.read(this.#privateRecord)) === true
   }
 
   async #inviterIn({ chain, self, names }: Membership): Promise<Identity | undefined> {
@@ -108,15 +119,15 @@ export class Trust {
     try {
       return (await this.#keyring.directory.read(who)).identities
     } catch (error) {
-      // The decision is made again when the device is online.
-      if (isOffline(error)) return []
+      // The name may be invalid, or the server unavailable. The inviter shows as unverified until the next check.
+      if (error instanceof ClientError) return []
       throw error
     }
   }
 
   #accepts(inviter: Identity | undefined, document: string): boolean {
-    // Always ask if the log replaces one that this device knew.
-    if (inviter === undefined || this.#pin !== undefined) return false
+    // Always ask if the log replaces a private document, or a log that this device knew.
+    if (inviter === undefined || this.#wasPrivate || (this.#pin ?? this.#stored)) return false
     const known = pinOf(this.#keyring, inviter.who)
     return known ? continues(inviter, known) : this.#keyring.options.acceptFrom?.(contactOf(inviter), document) === true
   }

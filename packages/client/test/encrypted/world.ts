@@ -1,0 +1,99 @@
+/** A server that can be restored from a backup, and browsers whose tabs have one encrypted document open. */
+import { randomBytes } from 'node:crypto'
+import { migrate } from '@joinery/storage/archive'
+import { memoryStore } from '@joinery/storage/memory'
+import type { Store } from '@joinery/sync'
+import { onTestFinished } from 'vitest'
+import { documentEncryption, type EncryptionOptions, openEncryption } from '../../src/encrypted.ts'
+import { newOrigin } from '../live/origin.ts'
+import { startProxy } from '../support/proxy.ts'
+import { ID, schema, startPeople, until } from './support.ts'
+
+const portOf = ({ url }: { url: string }): number => Number(new URL(url).port)
+
+async function copyOf(from: Store): Promise<Store> {
+  const to = memoryStore()
+  await migrate({ from, to, nowMs: Date.now() })
+  for (const { name, value } of await from.values('identity/')) await to.setValue(name, value)
+  return to
+}
+
+async function startBrowser(port: number, user: string, limits: EncryptionOptions['limits']) {
+  const line = await startProxy(port)
+  const [origin, deviceKey] = [newOrigin(line.url), randomBytes(32)]
+  onTestFinished(() => origin.close().then(line.close))
+  async function openTab() {
+    const client = origin.openTab({ auth: user, nodeId: user })
+    const options = { deviceKey, acceptFrom: () => true, limits: { identityRetryMs: 50, ...limits } }
+    const keys = openEncryption(client, { documents: 'private/', ...options })
+    await keys.loaded
+    const doc = client.open(ID, schema)
+    await doc.ready
+    return { client, keys, doc, sharing: documentEncryption(doc) }
+  }
+  const tabs = [await openTab()]
+  return {
+    user,
+    line,
+    tabs,
+    isOnline: true,
+    get tab() {
+      return tabs.at(-1)!
+    },
+    /** Opens a second tab, or closes the first of two. */
+    async toggleTab() {
+      if (tabs.length > 1) await tabs.shift()?.client.close()
+      else tabs.push(await openTab())
+    },
+    async close() {
+      for (const { client } of tabs.splice(0).reverse()) await client.close()
+    },
+    async restart() {
+      await this.close()
+      tabs.push(await openTab())
+    },
+    async setOnline(isOnline: boolean) {
+      this.isOnline = isOnline
+      line[isOnline ? 'restore' : 'cut']()
+      await until(() => tabs.every(({ client }) => client.status.online === isOnline))
+    },
+  }
+}
+
+export type Browser = Awaited<ReturnType<typeof startBrowser>>
+export type World = Awaited<ReturnType<typeof startWorld>>
+
+export async function startWorld(limits: EncryptionOptions['limits']) {
+  let [store, backup] = [memoryStore(), memoryStore()]
+  const start = () => startPeople({ store, sessionLimits: { retryAfterMs: 10 } })
+  let server = await start()
+  const browsers: Browser[] = []
+  return {
+    browsers,
+    /** Starts a browser. The person's first one, which must be online, approves it. */
+    async add(user: string): Promise<Browser> {
+      const browser = await startBrowser(portOf(server), user, limits)
+      const { keys } = browser.tab
+      await browsers.find((each) => each.user === user)?.tab.keys.approveDevice(await keys.requestApproval())
+      await until(() => keys.status.state === 'ready')
+      browsers.push(browser)
+      return browser
+    },
+    async backUp() {
+      backup = await copyOf(store)
+    },
+    /** Leaves all browsers offline. */
+    async restore() {
+      await Promise.all(browsers.map((browser) => browser.setOnline(false)))
+      await server.sync.close()
+      store = await copyOf(backup)
+      server = await start()
+      for (const { line } of browsers) line.redirect(portOf(server))
+    },
+    /** Sets a role on the server, as an operator does after a restore. */
+    async grant(user: string, role: string | undefined) {
+      const path = `docs/${encodeURIComponent(ID)}/access/user:${user}`
+      await server.call('backend', role ? 'PUT' : 'DELETE', path, role ? { role } : undefined)
+    },
+  }
+}
