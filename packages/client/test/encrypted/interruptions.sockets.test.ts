@@ -49,6 +49,8 @@ it.each(['close', 'user switch'])('settles every call and leaves no timer after 
     }
     await ann.client.close()
     for (const call of await calls) if (call.status === 'rejected') expect(call.reason.code).toMatch(/^(CLIENT|ENCRYPTION)_/)
+    // A request that is under way keeps its timeout until it is answered.
+    await until(() => ![...timers].join().includes('abort'))
     expect([...timers].join()).toBe('')
     user = 'ann'
     await ann.restart()
@@ -57,15 +59,26 @@ it.each(['close', 'user switch'])('settles every call and leaves no timer after 
 
 it('reports a pin that cannot be stored, keeps editing, and stores it later', async () => {
   const { ann, anns, bens } = await startShared({ limits: { identityCheckMs: 200 } })
-  const { store } = (await bridgeOf(bens).options.context.storage())!
-  const setValue = vi.spyOn(store, 'setValue').mockRejectedValue(new Error('disk full'))
+  const store = vi.spyOn(bridgeOf(bens).keyring.device!.vault, 'write').mockRejectedValue(new Error('disk full'))
   await documentEncryption(anns).share('user:ben', { role: 'owner' })
   await until(() => documentEncryption(bens).status.error?.message === 'disk full')
   await write(bens, ' two')
-  setValue.mockReset()
-  await until(() => setValue.mock.calls.some(([name]) => name.includes('/log/')))
+  store.mockReset()
+  await until(() => store.mock.calls.some(([name]) => name.startsWith('log/')))
   await until(() => documentEncryption(bens).status.error === undefined)
   await expectBody(await ann.open(), 'one two')
+})
+
+it('keeps edits while the storage fails, and sends them afterwards', async () => {
+  const { ben, anns, bens } = await startShared()
+  const { store } = (await bridgeOf(bens).options.context.storage())!
+  const commit = vi.spyOn(store, 'commit').mockRejectedValue(new Error('disk full'))
+  bens.change(({ body }) => body.insert(3, ' two'))
+  await until(() => ben.client.status.lastError !== undefined)
+  expect(bens.status.durable).toBe(1)
+  commit.mockRestore()
+  await bens.saved()
+  await expectBody(anns, 'one two')
 })
 
 it('does not open a document whose pin cannot be read', async () => {

@@ -145,7 +145,7 @@ class History {
         ].flatMap((what) => (what ? `${user}: ${what}` : [])),
       )
     }
-    await expect.poll(deviations).toEqual([])
+    await expect.poll(async () => (await deviations()).join()).toBe('')
   }
 
   /** The laptop sends its copy, and the operator makes the roles match its key log. */
@@ -203,7 +203,7 @@ it.for(Array.from({ length: SEEDS }, (_, i) => FIRST + i))('history %i', async (
   }
   const names = Object.entries(steps).flatMap(([name, [weight]]) => Array<string>(weight).fill(name))
   const taken: string[] = []
-  onTestFailed(() => void process.stderr.write(`history ${seed}: ${taken.join(' ')}\n`))
+  onTestFailed(({task}) => void process.stderr.write(`history ${seed}: ${JSON.stringify(task.result?.errors?.map(e=>[e.actual,e.stack]))} ${taken.join(' ')}\n`))
   while (taken.length < STEPS) {
     taken.push(history.pick(names))
     await steps[taken.at(-1)!]![1](history.pick(world.browsers))

@@ -126,6 +126,7 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
         await this.#post(own, { ...change, set: await this.#renewed(own) })
       } else inbox.trust.follow(tip && heads[0], carrier.doc.incarnation)
       await this.#reread()
+      await this.#bridge.compact()
     })
   }
 
