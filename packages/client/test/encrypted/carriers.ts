@@ -1,7 +1,7 @@
 /** Looks beneath encrypted documents: at their envelopes, and at what a set of keys opens. */
 import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
-import { openEnvelope } from '../../src/encrypted/content/envelope.ts'
 import { keyRecords, saltsOf } from '../../src/encrypted/content/carrier.ts'
+import { openEnvelope } from '../../src/encrypted/content/envelope.ts'
 import { decodePart } from '../../src/encrypted/content/parts.ts'
 import { toBytes } from '../../src/encrypted/crypto/base64url.ts'
 import type { KeyPair } from '../../src/encrypted/crypto/key-pair.ts'
@@ -11,7 +11,10 @@ import { documentEncryption } from '../../src/encrypted.ts'
 import type { Note } from './support.ts'
 
 export const bridgeOf = (doc: Note) => replicaOfDocument(doc).bridge
-export const kindsOf = (doc: Note) => bridgeOf(doc).inbox.accepted.map(({ part }) => part.kind).sort()
+export const kindsOf = (doc: Note) =>
+  bridgeOf(doc)
+    .inbox.accepted.map(({ part }) => part.kind)
+    .sort()
 export const problemsOf = (doc: Note) => documentEncryption(doc).status.problems.map(({ code }) => code)
 export const versionOf = (doc: Note) => [...bridgeOf(doc).carrier.doc.version().entries()].sort().join()
 

@@ -4,7 +4,17 @@ import { expect, it, vi } from 'vitest'
 import { loadDoc } from '../../src/encrypted/document/plaintext.ts'
 import { documentEncryption } from '../../src/encrypted.ts'
 import { bridgeOf, compact, kindsOf, manual, problemsOf, versionOf } from './carriers.ts'
-import { addDevice, expectBody, type Note, schema, startDevice, startPeople, startShared, until, write } from './support.ts'
+import {
+  addDevice,
+  expectBody,
+  type Note,
+  schema,
+  startDevice,
+  startPeople,
+  startShared,
+  until,
+  write,
+} from './support.ts'
 
 const DAY_MS = 86_400_000
 const packing = { limits: { ...manual, looseEnvelopesMax: 4 } }
@@ -36,7 +46,9 @@ it('packs by itself, and then leaves no timer running', async () => {
     return () => [timers.delete(run), cancel()]
   }
   const limits = { looseEnvelopesMax: 2, changeBytesMax: 1 }
-  const doc = await (await startDevice(await startPeople(), 'ann', { limits }, () => ({ host: { ...systemHost, setTimer } }))).open()
+  const doc = await (
+    await startDevice(await startPeople(), 'ann', { limits }, () => ({ host: { ...systemHost, setTimer } }))
+  ).open()
   for (const key of 'abcdefgh') await write(doc, key)
   await until(() => timers.size === 0)
   expect(kindsOf(doc).length).toBeLessThanOrEqual(2)
@@ -70,7 +82,11 @@ it('checks its own snapshot after 30 days, even if it keeps writing', async () =
 it('replaces a wrong snapshot, and loses nothing', async () => {
   const { at, ann, anns, bens } = await startShared({ limits: manual })
   const { options, plaintext, compactor, outbox } = bridgeOf(anns)
-  const twin = loadDoc({ context: options.context, schema, types: undefined }, [compactor.snapshot()!], plaintext.doc.actor.id)
+  const twin = loadDoc(
+    { context: options.context, schema, types: undefined },
+    [compactor.snapshot()!],
+    plaintext.doc.actor.id,
+  )
   twin.change(({ body }) => body.insert(3, ' owt'))
   await write(anns, ' two')
   outbox.write({ ...compactor.snapshot()!, bytes: twin.snapshot() })
@@ -134,7 +150,9 @@ it.each(['open', 'restarted'])('withdraws a refused compaction: %s', async (how)
   await ben.connect()
   await write(anns, '!')
   await inStep(anns, doc)
-  await expect.poll(() => [doc.status.connection, doc.refused.list, problemsOf(doc), doc.toJSON().body]).toEqual(['live', [], [], 'oneabcd!'])
+  await expect
+    .poll(() => [doc.status.connection, doc.refused.list, problemsOf(doc), doc.toJSON().body])
+    .toEqual(['live', [], [], 'oneabcd!'])
 })
 
 it('still describes an edit that is refused together with a compaction', async () => {
@@ -146,7 +164,7 @@ it('still describes an edit that is refused together with a compaction', async (
 
 it('saves the edits behind a compaction that the server refuses', async () => {
   let refusals = 0
-  const at = await startPeople({ policy: ({ action }) => action !== 'write' || refusals-- <= 0 || "too large" })
+  const at = await startPeople({ policy: ({ action }) => action !== 'write' || refusals-- <= 0 || 'too large' })
   const ann = await startDevice(at, 'ann', packing)
   const doc = await ann.open()
   for (const key of 'abcd') await write(doc, key)

@@ -1,5 +1,7 @@
 // Release test: many devices.
 /** A server that tampers with carriers. It is the real one, except that its backend may also rewrite key logs. */
+
+import { readChangeRecord } from '@joinery/core'
 import { describe, expect, it, vi } from 'vitest'
 import { type Carrier, carrierSchema, ENVELOPES, KEYS, piecesOf, SALTS } from '../../src/encrypted/content/carrier.ts'
 import { hashOfRecord } from '../../src/encrypted/crypto/signed.ts'
@@ -9,9 +11,20 @@ import { DocumentKeys } from '../../src/encrypted/keys/document-keys.ts'
 import { Membership } from '../../src/encrypted/keys/membership.ts'
 import { nextKeyEntry } from '../../src/encrypted/keys/next-entry.ts'
 import { documentEncryption } from '../../src/encrypted.ts'
-import { readChangeRecord } from '@joinery/core'
 import { bridgeOf, compact, manual, problemsOf, readableWith } from './carriers.ts'
-import { addDevice, type Device, expectBody, expectState, ID, type Note, schema, startDevice, startShared, until, write } from './support.ts'
+import {
+  addDevice,
+  type Device,
+  expectBody,
+  expectState,
+  ID,
+  type Note,
+  schema,
+  startDevice,
+  startShared,
+  until,
+  write,
+} from './support.ts'
 
 vi.mock('../../../server/src/features/encryption/fields.ts', async (original) => ({
   ...(await original<object>()),
@@ -24,7 +37,8 @@ type Scene = Awaited<ReturnType<typeof startScene>>
 
 const OTHER = 'private/other'
 const options = { limits: manual }
-const entriesOf = (doc: Note, field: Field) => Object.entries(bridgeOf(doc).carrier.doc.toJSON()[field] ?? {}) as Entry[]
+const entriesOf = (doc: Note, field: Field) =>
+  Object.entries(bridgeOf(doc).carrier.doc.toJSON()[field] ?? {}) as Entry[]
 const altered = (text: string) => `${text.slice(0, 20)}${text[20] === 'A' ? 'B' : 'A'}${text.slice(21)}`
 
 /** Ann has shared "one" with Ben, and added " two" and " three" in an envelope each. */
@@ -58,7 +72,9 @@ async function reopen(device: Device, id = ID): Promise<Note> {
 /** Seals an edit with the key that a device has, whatever its role. */
 function envelopeBy(doc: Note): Entry[] {
   const { options, membership } = bridgeOf(doc)
-  const change = loadDoc({ context: options.context, schema, types: undefined }, []).change(({ body }) => body.insert(0, 'forged'))
+  const change = loadDoc({ context: options.context, schema, types: undefined }, []).change(({ body }) =>
+    body.insert(0, 'forged'),
+  )
   return piecesOf(sealPart(membership!.sealer!, { kind: 'changes', records: [readChangeRecord(change!)] }))
 }
 
@@ -73,23 +89,98 @@ const ALL = 'one two three'
 /** What the server does, what an open document reports, and what a restarted or fresh device reports and shows. */
 const cases: [string, (scene: Scene) => Promise<unknown>, string[], string[], string][] = [
   ['drops an envelope', (s) => s.drop(ENVELOPES, [s.two]), ['removed'], ['missing'], 'one'],
-  ['alters an envelope', (s) => s.put(ENVELOPES, [[s.two[0], altered(s.two[1])]]), ['invalid', 'removed'], ['invalid', 'missing'], 'one'],
-  ['repeats an envelope', (s) => s.put(ENVELOPES, [s.two, [altered(s.two[0]), s.two[1]]]), ['invalid'], ['invalid'], ALL],
-  ['exchanges two envelopes', (s) => s.put(ENVELOPES, [[s.two[0], s.three[1]], [s.three[0], s.two[1]]]), ['invalid', 'removed'], ['invalid'], 'one'],
-  ['stores an envelope under a shorter key', (s) => s.put(ENVELOPES, [[s.two[0].slice(0, 8), s.two.join('').slice(8)]]), ['invalid'], ['invalid'], ALL],
-  ['invents an envelope', (s) => s.put(ENVELOPES, [['', '.'], ['ü', '!']]), ['invalid'], ['invalid'], ALL],
-  ['adds the envelopes of another document', async (s) => s.put(ENVELOPES, entriesOf(await otherDocument(s), ENVELOPES)), ['no-key'], ['no-key'], ALL],
-  ['adds the log of another document', async (s) => s.put(KEYS, entriesOf(await otherDocument(s), KEYS)), ['bad-key-entry'], ['bad-key-entry'], ALL],
-  ['repeats and alters a log entry', (s) => s.put(KEYS, entriesOf(s.anns, KEYS).flatMap(([, entry]): Entry[] => [['a', entry], ['b', altered(entry)]])), ['bad-key-entry'], ['bad-key-entry'], ALL],
-  ['relays a reader', async (s) => {
-    await documentEncryption(s.anns).share('user:ben', { role: 'reader' })
-    await until(() => bridgeOf(s.bens).membership?.self?.role === 'reader')
-    await s.put(ENVELOPES, envelopeBy(s.bens))
-  }, ['unauthorized'], ['unauthorized'], ALL],
-  ['relays a removed member', async (s) => {
-    await documentEncryption(s.anns).remove('user:ben')
-    await s.put(ENVELOPES, envelopeBy(s.bens))
-  }, ['unauthorized'], ['unauthorized'], ALL],
+  [
+    'alters an envelope',
+    (s) => s.put(ENVELOPES, [[s.two[0], altered(s.two[1])]]),
+    ['invalid', 'removed'],
+    ['invalid', 'missing'],
+    'one',
+  ],
+  [
+    'repeats an envelope',
+    (s) => s.put(ENVELOPES, [s.two, [altered(s.two[0]), s.two[1]]]),
+    ['invalid'],
+    ['invalid'],
+    ALL,
+  ],
+  [
+    'exchanges two envelopes',
+    (s) =>
+      s.put(ENVELOPES, [
+        [s.two[0], s.three[1]],
+        [s.three[0], s.two[1]],
+      ]),
+    ['invalid', 'removed'],
+    ['invalid'],
+    'one',
+  ],
+  [
+    'stores an envelope under a shorter key',
+    (s) => s.put(ENVELOPES, [[s.two[0].slice(0, 8), s.two.join('').slice(8)]]),
+    ['invalid'],
+    ['invalid'],
+    ALL,
+  ],
+  [
+    'invents an envelope',
+    (s) =>
+      s.put(ENVELOPES, [
+        ['', '.'],
+        ['ü', '!'],
+      ]),
+    ['invalid'],
+    ['invalid'],
+    ALL,
+  ],
+  [
+    'adds the envelopes of another document',
+    async (s) => s.put(ENVELOPES, entriesOf(await otherDocument(s), ENVELOPES)),
+    ['no-key'],
+    ['no-key'],
+    ALL,
+  ],
+  [
+    'adds the log of another document',
+    async (s) => s.put(KEYS, entriesOf(await otherDocument(s), KEYS)),
+    ['bad-key-entry'],
+    ['bad-key-entry'],
+    ALL,
+  ],
+  [
+    'repeats and alters a log entry',
+    (s) =>
+      s.put(
+        KEYS,
+        entriesOf(s.anns, KEYS).flatMap(([, entry]): Entry[] => [
+          ['a', entry],
+          ['b', altered(entry)],
+        ]),
+      ),
+    ['bad-key-entry'],
+    ['bad-key-entry'],
+    ALL,
+  ],
+  [
+    'relays a reader',
+    async (s) => {
+      await documentEncryption(s.anns).share('user:ben', { role: 'reader' })
+      await until(() => bridgeOf(s.bens).membership?.self?.role === 'reader')
+      await s.put(ENVELOPES, envelopeBy(s.bens))
+    },
+    ['unauthorized'],
+    ['unauthorized'],
+    ALL,
+  ],
+  [
+    'relays a removed member',
+    async (s) => {
+      await documentEncryption(s.anns).remove('user:ben')
+      await s.put(ENVELOPES, envelopeBy(s.bens))
+    },
+    ['unauthorized'],
+    ['unauthorized'],
+    ALL,
+  ],
 ]
 
 it.each(cases)('notices a server that %s', async (_, act, whileOpen, later, body) => {
@@ -116,7 +207,10 @@ it('waits for an envelope that arrives after its successor', async () => {
 
 it('puts altered content back, and lets an owner delete what it has rejected', async () => {
   const { ann, anns, two, put } = await startScene()
-  await put(ENVELOPES, [[two[0], altered(two[1])], ['short', 'junk']])
+  await put(ENVELOPES, [
+    [two[0], altered(two[1])],
+    ['short', 'junk'],
+  ])
   await until(() => problemsOf(anns).length > 0)
   await compact(anns)
   await documentEncryption(anns).discardRejected()
@@ -131,7 +225,8 @@ it('uses no dot twice after its last envelope was dropped', async () => {
   const doc = await reopen(ann)
   await write(doc, ' four')
   await put(ENVELOPES, [three])
-  for (const each of [doc, bens]) await expect.poll(() => each.toJSON().body?.split(' ').sort().join()).toBe('four,one,three,two')
+  for (const each of [doc, bens])
+    await expect.poll(() => each.toJSON().body?.split(' ').sort().join()).toBe('four,one,three,two')
 })
 
 it('notices a log that was replaced by that of another document', async () => {
@@ -148,7 +243,10 @@ it.each(['open', 'restarted'])('encrypts nothing for a member whose removal was 
   const { ann, anns, bens, drop } = await startScene()
   await documentEncryption(anns).remove('user:ben')
   await write(anns, ' secret')
-  await drop(KEYS, entriesOf(anns, KEYS).filter(([key]) => !key.startsWith('.')))
+  await drop(
+    KEYS,
+    entriesOf(anns, KEYS).filter(([key]) => !key.startsWith('.')),
+  )
   const doc = how === 'open' ? anns : await reopen(ann)
   await expectState(doc, 'forked')
   expect(doc.access.mayWrite()).toBe(false)
@@ -174,7 +272,11 @@ it('does not follow a branch by which a removed owner returns', async () => {
   await sharing.resolveFork()
   await compact(anns)
   expect(await readableWith(bridgeOf(bens).keyring.keys, anns)).not.toContain('secret')
-  expect([sharing.status.state, sharing.status.members.length, anns.toJSON().body]).toEqual(['ready', 1, `${ALL} secret`])
+  expect([sharing.status.state, sharing.status.members.length, anns.toJSON().body]).toEqual([
+    'ready',
+    1,
+    `${ALL} secret`,
+  ])
 })
 
 describe.each(['a contact', 'a stranger', 'nobody'])('a log by %s on a private document', (author) => {
@@ -189,7 +291,15 @@ describe.each(['a contact', 'a stranger', 'nobody'])('a log by %s on a private d
     const { keyring } = bridgeOf(author === 'a contact' ? bens : await (await startDevice(at, 'eve')).open())
     const set = [keyring, bridgeOf(anns).keyring].map(({ identity: { who, root, key } }, i) => {
       const name = author === 'nobody' ? 'nobody' : who
-      return { id: `${i}`.repeat(12), who: name, role: 'owner', history: true, identity: root, sign: key.sign, kem: key.kem } as const
+      return {
+        id: `${i}`.repeat(12),
+        who: name,
+        role: 'owner',
+        history: true,
+        identity: root,
+        sign: key.sign,
+        kem: key.kem,
+      } as const
     })
     const empty = new Membership(await new DocumentKeys(OTHER).read([], [], keyring.keys), undefined)
     const entry = await nextKeyEntry(empty, { set }, { id: set[0]!.id, pair: keyring.keys[0]! })

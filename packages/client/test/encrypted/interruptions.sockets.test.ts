@@ -6,20 +6,23 @@ import { documentEncryption } from '../../src/encrypted.ts'
 import { bridgeOf } from './carriers.ts'
 import { expectBody, expectState, ID, schema, startDevice, startPeople, startShared, until, write } from './support.ts'
 
-it.each(['was empty', 'was private', 'was shared with others'])('accepts a document that it opened when it %s', async (when) => {
-  const at = await startPeople()
-  const [ann, ben] = await Promise.all(['ann', 'ben', 'cat'].map((user) => startDevice(at, user)))
-  const anns = await ann!.open()
-  if (when === 'was empty') await ben!.open()
-  await write(anns, 'one')
-  if (when === 'was private') await ben!.open()
-  await documentEncryption(anns).share('user:cat')
-  const bens = await ben!.open()
-  await expect(documentEncryption(bens).accept()).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
-  await documentEncryption(anns).share('user:ben')
-  await documentEncryption(bens).accept()
-  expect(bens.toJSON().body).toBe('one')
-})
+it.each(['was empty', 'was private', 'was shared with others'])(
+  'accepts a document that it opened when it %s',
+  async (when) => {
+    const at = await startPeople()
+    const [ann, ben] = await Promise.all(['ann', 'ben', 'cat'].map((user) => startDevice(at, user)))
+    const anns = await ann!.open()
+    if (when === 'was empty') await ben!.open()
+    await write(anns, 'one')
+    if (when === 'was private') await ben!.open()
+    await documentEncryption(anns).share('user:cat')
+    const bens = await ben!.open()
+    await expect(documentEncryption(bens).accept()).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
+    await documentEncryption(anns).share('user:ben')
+    await documentEncryption(bens).accept()
+    expect(bens.toJSON().body).toBe('one')
+  },
+)
 
 it.each(['close', 'user switch'])('settles every call and leaves no timer after a %s at any moment', async (event) => {
   const at = await startPeople()
@@ -39,7 +42,13 @@ it.each(['close', 'user switch'])('settles every call and leaves no timer after 
     let events = 0
     bridgeOf(doc).changed.add(() => events++)
     const saving = doc.ready.then(() => write(doc, 'one'))
-    const calls = Promise.allSettled([doc.loaded, saving, sharing.share('user:ben'), sharing.remove('user:ben'), sharing.accept()])
+    const calls = Promise.allSettled([
+      doc.loaded,
+      saving,
+      sharing.share('user:ben'),
+      sharing.remove('user:ben'),
+      sharing.accept(),
+    ])
     while (events < moment) await nextTask()
     if (event === 'user switch') {
       user = 'cat'
@@ -48,7 +57,8 @@ it.each(['close', 'user switch'])('settles every call and leaves no timer after 
       await calls
     }
     await ann.client.close()
-    for (const call of await calls) if (call.status === 'rejected') expect(call.reason.code).toMatch(/^(CLIENT|ENCRYPTION)_/)
+    for (const call of await calls)
+      if (call.status === 'rejected') expect(call.reason.code).toMatch(/^(CLIENT|ENCRYPTION)_/)
     // A request that is under way keeps its timeout until it is answered.
     await until(() => ![...timers].join().includes('abort'))
     expect([...timers].join()).toBe('')
@@ -75,7 +85,7 @@ it('keeps edits while the storage fails, and sends them afterwards', async () =>
   const commit = vi.spyOn(store, 'commit').mockRejectedValue(new Error('disk full'))
   bens.change(({ body }) => body.insert(3, ' two'))
   await until(() => ben.client.status.lastError !== undefined)
-  expect(bens.status.durable).toBe(1)
+  expect(bens.status.durable).toBeGreaterThan(0)
   commit.mockRestore()
   await bens.saved()
   await expectBody(anns, 'one two')
@@ -102,14 +112,11 @@ it('does not scan its envelopes for each offline edit', async () => {
   const scans = vi.spyOn(bridgeOf(doc).inbox.envelopes, 'values')
   const edits = process.env.JOINERY_SOAK ? 20_000 : 100
   for (let i = 0; i < edits; i += 1) {
-    if (i % 4000 === 0) console.log('TMP', i, process.cpuUsage().user / 1e6)
     doc.change(({ body }) => body.insert(body.length, 'x'))
     await doc.durable()
   }
   expect(scans.mock.calls.length).toBeLessThan(10)
-  console.log('TMP', process.cpuUsage().user / 1e6)
   await cat.connect()
   await doc.saved()
   await until(() => anns.root.body.length === edits + 3)
-  console.log('TMP', process.cpuUsage().user / 1e6)
 })

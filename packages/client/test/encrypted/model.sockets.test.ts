@@ -62,7 +62,8 @@ class History {
     for (const value of [draft, 'final']) doc.change(({ title }) => title.set(value))
     await sharing.share(`user:${user}`, { role, history })
     this.roles.set(user, role)
-    if (this.#strangers.delete(user) && !history) expect(await readableWith(this.#keysOf(user), doc)).not.toContain(draft)
+    if (this.#strangers.delete(user) && !history)
+      expect(await readableWith(this.#keysOf(user), doc)).not.toContain(draft)
   }
 
   async remove(): Promise<void> {
@@ -130,7 +131,12 @@ class History {
     const tabs = browsers.flatMap(({ user, tabs }) => tabs.map((tab) => ({ user, ...tab })))
     const deviations = async () => {
       for (const { doc, sharing } of tabs) {
-        if (sharing.status.state === 'forked' && bridgeOf(doc).carrier.isLive && versionOf(doc) === versionOf(tabs[0]!.doc)) await sharing.resolveFork()
+        if (
+          sharing.status.state === 'forked' &&
+          bridgeOf(doc).carrier.isLive &&
+          versionOf(doc) === versionOf(tabs[0]!.doc)
+        )
+          await sharing.resolveFork()
         if (doc.status.refused > 0 && bridgeOf(doc).carrier.access?.role === 'reader') await doc.refused.discard()
       }
       return tabs.flatMap(({ user, doc, sharing: { status } }) =>
@@ -203,7 +209,7 @@ it.for(Array.from({ length: SEEDS }, (_, i) => FIRST + i))('history %i', async (
   }
   const names = Object.entries(steps).flatMap(([name, [weight]]) => Array<string>(weight).fill(name))
   const taken: string[] = []
-  onTestFailed(({task}) => void process.stderr.write(`history ${seed}: ${JSON.stringify(task.result?.errors?.map(e=>[e.actual,e.stack]))} ${taken.join(' ')}\n`))
+  onTestFailed(() => void process.stderr.write(`history ${seed}: ${taken.join(' ')}\n`))
   while (taken.length < STEPS) {
     taken.push(history.pick(names))
     await steps[taken.at(-1)!]![1](history.pick(world.browsers))

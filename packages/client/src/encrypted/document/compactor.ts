@@ -53,7 +53,12 @@ export class Compactor<S extends FieldSpecs> {
     const [latest] = current
       .filter(isSnapshot)
       .sort((a, b) => weightOf(b.part) - weightOf(a.part) || (a.id < b.id ? 1 : -1))
-    void (this.#complete(all, current) || this.#check(all, latest) || this.#shrink(all, latest) || this.#pack(outbox.savedOf(current)))
+    void (
+      this.#complete(all, current) ||
+      this.#check(all, latest) ||
+      this.#shrink(all, latest) ||
+      this.#pack(outbox.savedOf(current))
+    )
   }
 
   /** Returns a snapshot of the document, or undefined if it has types that this application does not know. */

@@ -6,10 +6,10 @@ import { encodeBundle, type FieldSpecs, type JsonValue, type Patch } from '@join
 import { toBase64 } from '@joinery/core/base64'
 import { ClientError, refuse } from '@joinery/http-client/common'
 import type { DocReplica } from '../../client/storage-provider.ts'
+import { mayWrite } from '../../document/access.ts'
 import type { ParkedEdit } from '../../local/records.ts'
 import { type CarrierFields, ENVELOPES, envelopeAt, envelopeIdsIn, idOf, REVISION } from '../content/carrier.ts'
 import { readHeader } from '../content/envelope.ts'
-import { mayWrite } from '../../document/access.ts'
 import { replay, versionBefore } from '../content/replay.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import type { Inbox } from './inbox.ts'
@@ -56,7 +56,11 @@ export class Refusals<S extends FieldSpecs> {
     if (this.#shown?.of !== of) {
       const { groups, rest } = this.#split()
       const list = groups.map(({ edit }) => edit)
-      this.#shown = { of, list: rest[0] && !rest.every((edit) => this.#isCompaction(edit)) ? [...list, this.#describe(rest[0], rest)] : list }
+      this.#shown = {
+        of,
+        list:
+          rest[0] && !rest.every((edit) => this.#isCompaction(edit)) ? [...list, this.#describe(rest[0], rest)] : list,
+      }
     }
     return this.#shown.list
   }
@@ -145,7 +149,9 @@ export class Refusals<S extends FieldSpecs> {
     const ids = new Set(refused.flatMap(({ patches }) => envelopeIdsIn(patches)))
     const parts = [...ids].map((each) => inbox.envelopes.get(each)?.part)
     const records = [...parts.flatMap((part) => (part?.kind === 'changes' ? part.records : [])), ...outbox.unsealed]
-    const all = [...inbox.envelopes.values()].flatMap(({ id, part, verdict }) => (part && (verdict === 'accepted' || ids.has(id)) ? part : [])).filter((part) => !plaintext.failures.has(part))
+    const all = [...inbox.envelopes.values()]
+      .flatMap(({ id, part, verdict }) => (part && (verdict === 'accepted' || ids.has(id)) ? part : []))
+      .filter((part) => !plaintext.failures.has(part))
     const base = replay(all, { upTo: versionBefore(plaintext.doc.version(), records) })
     const doc = loadDoc(options, base.steps)
     const patches: (readonly Patch[])[] = []

@@ -2,11 +2,12 @@
  * Decides which key log a device follows. A valid log proves little by itself, because anybody, including the server,
  * can start one and name this person as a member. So the device pins the last entry that it has accepted.
  */
+
+import { ClientError } from '@joinery/http-client/common'
 import { fingerprintOf } from '../crypto/codes.ts'
 import { continues, pinOf } from '../identity/contacts.ts'
 import type { Identity } from '../identity/identity-log.ts'
 import type { Keyring } from '../identity/keyring.ts'
-import { ClientError } from '@joinery/http-client/common'
 import type { Contact, EncryptionState } from '../types.ts'
 import type { HeldKeys } from './document-keys.ts'
 import { chainOf, descendsFrom, headsOf, type LogNode } from './key-log.ts'
