@@ -63,14 +63,27 @@ test('an agent cannot edit one version twice, nor a record that was removed from
   const { url, write } = await startServer('Pay 100')
   const ann = { path: ['people', 'ann'], of: 'record', type: 'set' }
   await write(id, { ...ann, values: { age: 1, city: 'Rome' } }, { ...ann, path: ['people', 'ben'], values: { age: 1 } })
+  const nested = ['cards', 0, 'cooks']
+  await write(id, { path: nested, of: 'ormap', type: 'merge', value: { ann: { age: 1, city: 'Rome' } } })
   const { call } = await connect(url)
   const { version: since, storeId } = await call('read_document', { id })
   const edit = (op: object) => call('edit_document', { id, since, storeId, ops: [op] })
   await write(id, { path: ['people'], of: 'ormap', type: 'remove', key: 'ann' })
-  await expect(edit({ ...ann, values: { age: 2 } })).rejects.toThrow('was removed')
-  await expect(edit({ path: ['people'], of: 'ormap', type: 'merge', value: { ann: { age: 2 } } })).rejects.toThrow(
-    'was removed',
-  )
+  await write(id, { path: nested, of: 'ormap', type: 'remove', key: 'ann' })
+  const [people, older] = [
+    { path: ['people'], of: 'ormap' },
+    { age: 2, city: 'Rome' },
+  ]
+  for (const op of [
+    { ...ann, values: { age: 2 } },
+    { path: ['people', 'ann', 'age'], of: 'lww', set: 2 },
+    { ...people, type: 'merge', value: { ann: { age: 2 } } },
+    { ...people, type: 'set', key: 'ann', value: older },
+    { ...people, type: 'patch', patch: [{ op: 'replace', path: '/ann/age', value: 2 }] },
+    { path: ['cards', 0], of: 'record', type: 'set', values: { cooks: { ann: older } } },
+  ]) {
+    await expect(edit(op), JSON.stringify(op)).rejects.toThrow(/was removed|no value at/)
+  }
   const pay = { path: ['body'], of: 'richtext', type: 'set', markdown: 'Pay 250' }
   await Promise.all([edit(pay), expect(edit(pay)).rejects.toThrow('read it again')])
   expect((await call('read_text', { id, path: ['body'] })).text).toBe('Pay 250\n')

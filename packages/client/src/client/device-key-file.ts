@@ -1,7 +1,7 @@
 /** Keeps the device key for encrypted documents in a file, for Node.js. */
 import { randomBytes, randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { link, mkdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { link, mkdir, open, readFile, rm, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { refuse } from '@joinery/http-client/common'
 
@@ -25,9 +25,17 @@ async function create(path: string): Promise<void> {
   try {
     await writeFile(temporary, `${randomBytes(KEY_BYTES).toString('hex')}\n`, { mode: 0o600, flush: true })
     await link(temporary, path)
+    await flushDirectory(dirname(path))
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
   } finally {
     await rm(temporary, { force: true })
   }
+}
+
+/** Makes a new file survive a power failure. Windows cannot flush a directory. */
+async function flushDirectory(path: string): Promise<void> {
+  if (process.platform === 'win32') return
+  const directory = await open(path)
+  await directory.sync().finally(() => directory.close())
 }

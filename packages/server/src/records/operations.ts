@@ -23,6 +23,7 @@ import { applyToMap } from './map-operations.ts'
 import { mergeRecord, patchRecord, patchRichText } from './patch.ts'
 import { recordIdOf } from './record-ids.ts'
 import { removedBy } from './removed-by.ts'
+import { keepingRemoved } from './removed-keys.ts'
 import { requireFieldOfNode, requireShown } from './require-shown.ts'
 import { Shape } from './shape.ts'
 import { checkStrict } from './strict.ts'
@@ -68,7 +69,8 @@ export function applyTo(doc: Doc, type: DocumentType, op: Operation, context: Wr
       if (strict !== true) return apply(target, named, rest, context)
       checkStrict(target, named, op, context)
       // A JSON Patch also reads `strict`, to refuse missing parents.
-      return apply(target, named, op.type === 'patch' ? op : rest, { ...context, isStrict: true })
+      const edit = () => apply(target, named, op.type === 'patch' ? op : rest, { ...context, isStrict: true })
+      return keepingRemoved(target, op, context, edit)
     }
     if (op.path !== undefined) refuse('OP_INVALID', '"path" is only valid for documents of type "doc"')
     return apply(rootOf(doc, type), type, op, context)

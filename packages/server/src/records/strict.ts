@@ -1,17 +1,6 @@
 /** The checks of an operation with `strict`, for callers that do not know the application's schema. */
-import { type Container, counterpart, type JsonValue, OrMap, Rga, Struct, Tree } from '@joinery/core'
-import {
-  below,
-  childOf,
-  isArray,
-  isObject,
-  isSameJson,
-  isUnwritten,
-  type JsonObject,
-  jsonOf,
-  placeOf,
-  tagOf,
-} from '@joinery/core/internal'
+import { type Container, type JsonValue, OrMap, Rga, Struct, Tree } from '@joinery/core'
+import { childOf, isArray, isObject, isUnwritten, type JsonObject, placeOf, tagOf } from '@joinery/core/internal'
 import type { Operation } from '@joinery/sync'
 import { isContent } from '../rich-text/content.ts'
 import { mayBeRichText } from '../rich-text/stored.ts'
@@ -22,7 +11,6 @@ import { type ContentType, specFor, storedType, takes, typeOf } from './types.ts
 
 /** Throws `OP_INVALID` if the operation would hide a value, or create a record where the schema may have none. */
 export function checkStrict(target: Container, type: ContentType, op: Operation, context: WriteContext): void {
-  requireNotRemoved(target, op.type === 'merge' ? op.value : undefined, context)
   requireSameType(target, type)
   requireTypeOfSiblings(target, type, context)
   if (target instanceof Rga && op.type === 'insert') requireElements(target, op, context)
@@ -33,25 +21,6 @@ export function checkStrict(target: Container, type: ContentType, op: Operation,
   if (isObject(op.types)) requireStoredTypes(target, op.types, context)
   if (target instanceof OrMap && op.type === 'merge') requireContainersKept(target, op.value)
   if (target instanceof OrMap && op.type === 'set') requireContainersKept(target, { [`${op.key}`]: op.value ?? null })
-}
-
-/** Refuses to edit a map value that was removed after the caller's read, which would restore only the edited part. */
-function requireNotRemoved(target: Container, merged: JsonValue | undefined, context: WriteContext): void {
-  const { past, present } = context
-  const seen = (container: Container) => (present ? container : past?.find(container))
-  const hasKey = (map: Container | undefined, key: string): boolean => map instanceof OrMap && map.has(key)
-  const requireKey = (map: Container, key: string): void => {
-    if (!(map instanceof OrMap) || hasKey(present ? counterpart(map, present) : map, key) || !hasKey(seen(map), key))
-      return
-    refuse('OP_INVALID', `the key ${JSON.stringify(key)} was removed after your read: read the document again`)
-  }
-  for (let at = placeOf(target); at.parent !== undefined; at = placeOf(at.parent)) requireKey(at.parent, `${at.step}`)
-  for (const [key, value] of Object.entries(isObject(merged) ? merged : {})) {
-    if (!isObject(value)) continue
-    if (!isSameJson(jsonOf(below(seen(target), key)), value)) requireKey(target, key)
-    const child = childOf(target, key)
-    if (child !== undefined) requireNotRemoved(child, value, context)
-  }
 }
 
 /** Compares declared field types with the record's own fields, and with those of other records. */
