@@ -1,4 +1,4 @@
-/** The replica behind the handle of an encrypted document. Its carrier does the storing, syncing and sharing among tabs. */
+/** The replica behind the handle of an encrypted document. Its carrier stores, syncs and shares it among tabs. */
 import type { ChangeNote, FieldSpecs, JsonValue, SchemaDoc, Seed } from '@joinery/core'
 import { refuse, refuseReadOnly } from '@joinery/http-client/common'
 import { type AccessState, SessionRefusal } from '@joinery/sync'
