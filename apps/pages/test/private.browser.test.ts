@@ -112,11 +112,18 @@ async function writePage(page: Page, button: string, marker: string): Promise<vo
   }, marker)
   await pictureWidth(page).toBe(40)
   await saved(page)
-  // In one task, so that the edit cannot reach IndexedDB or the server first.
+  // A transaction keeps IndexedDB busy, so that the edit is not stored before the reload on any machine.
   const reloaded = page.waitForEvent('load')
   await page.evaluate((text) => {
-    document.execCommand('insertText', false, text)
-    location.reload()
+    const opening = indexedDB.open('joinery-pages-ann')
+    opening.onsuccess = () => {
+      const names = Array.from(opening.result.objectStoreNames)
+      const busy = opening.result.transaction(names, 'readwrite').objectStore(`${names[0]}`)
+      const hold = (): void => busy.count().addEventListener('success', hold)
+      hold()
+      document.execCommand('insertText', false, text)
+      location.reload()
+    }
   }, ` ${marker}Hasty`)
   await reloaded
   await textOf(page).toContain(`${marker}Hasty`)
