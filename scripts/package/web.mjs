@@ -2,7 +2,7 @@
  * `@joinery/web`: the part of `joinery` that runs in pages, without dependencies. Applications install it under the
  * name `joinery`, so their imports are the same with either package, and a project has only one of the two.
  */
-import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { buildSync } from 'esbuild'
 import { exportsOf, entries as published } from './entries.mjs'
@@ -95,13 +95,18 @@ function optionalPeers(names) {
   }
 }
 
-/**
- * Blanks doc comments, which the declarations and source maps also have. Line numbers stay the same for the maps.
- * @param {string} file
- */
-function blankDocComments(file) {
+/** Line numbers stay the same, for the source maps. @param {string} code */
+function withoutDocComments(code) {
   const blank = (/** @type {string} */ comment) => (/[@#]__/.test(comment) ? comment : comment.replace(/.+/g, ''))
-  writeFileSync(file, readFileSync(file, 'utf8').replace(/^ *\/\*\*(?:(?!\*\/).)*\*\/$/gms, blank))
+  return code.replace(/^ *\/\*\*(?:(?!\*\/).)*\*\/$/gms, blank)
+}
+
+/** Keeps a module's doc comments only in its declarations or, if it has none, in its map. @param {string} file */
+function blankDocComments(file) {
+  writeFileSync(file, withoutDocComments(readFileSync(file, 'utf8')))
+  if (![file.replace(/js$/, 'd.ts'), `${file}.map`].every(existsSync)) return
+  const map = JSON.parse(readFileSync(`${file}.map`, 'utf8'))
+  writeFileSync(`${file}.map`, JSON.stringify({ ...map, sourcesContent: map.sourcesContent.map(withoutDocComments) }))
 }
 
 /** Writes the package from `lib/`. @param {string} folder @returns {string} the folder */

@@ -82,7 +82,8 @@ A field that does not exist is empty.`
 
 function addSuggestEdits(server: McpServer, api: HostApi, by: string): void {
   const description = `Proposes changes to a rich text field, which people then accept or reject. All are stored, or none.
-Use plain text without Markdown syntax or escapes, and a single \\n between paragraphs. Formatting is kept.
+Use plain text without Markdown syntax or escapes, and a single \\n between paragraphs.
+New text takes the formatting at its start. A passage that already has an open suggestion is refused.
 To insert, repeat the neighbouring words in both strings. One edit cannot span several list items or table cells.`
   const edit = z.strictObject({ find: z.string().min(1).describe('Must occur exactly once'), replace: z.string() })
   const inputSchema = z.strictObject({ id, path, edits: z.array(edit).min(1) })

@@ -37,7 +37,8 @@ function change(
 }
 
 export async function createRecoveryCode(keyring: Keyring): Promise<string> {
-  const code = formatCode(randomBytes(RECOVERY_CODE_LENGTH))
+  // Without the prefix, it would look like a fingerprint, which people read out to each other.
+  const code = `SECRET-${formatCode(randomBytes(RECOVERY_CODE_LENGTH))}`
   await change(keyring, async ({ root, holders }) => ({
     add: await holderOf(recoveryKeyOf(code), 'recovery', '', root),
     remove: holders.find(({ kind }) => kind === 'recovery')?.sign,

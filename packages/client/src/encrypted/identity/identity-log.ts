@@ -184,5 +184,5 @@ export async function holderOf(pair: KeyPair, kind: Holder['kind'], name: string
 }
 
 export function recoveryKeyOf(code: string): KeyPair {
-  return new KeyPair(derive(encodeUtf8(normalizeCode(code)), 'recovery'))
+  return new KeyPair(derive(encodeUtf8(normalizeCode(code).replace(/^SECRET(?=.{32}$)/, '')), 'recovery'))
 }
