@@ -146,3 +146,16 @@ it('refuses options that would leave documents unencrypted', async () => {
   client.open(ID, schema)
   expect(() => openEncryption(client, { documents: 'private/', deviceKey })).toThrow('before opening')
 })
+
+it('is read-only while it loads', async () => {
+  const doc = (await startDevice(await startPeople(), 'ann')).client.open(ID, schema)
+  const seen = [doc.access.mayWrite()]
+  doc.access.subscribe(() => seen.push(doc.access.mayWrite()))
+  await expect.poll(() => [...new Set(seen)]).toEqual([false, true])
+})
+
+it('says why the keys cannot be loaded', async () => {
+  const client = (await startPeople()).client('backend')
+  openEncryption(client, { documents: '', deviceKey: randomBytes(32) })
+  await expect(client.open(ID, schema).loaded).rejects.toThrow('pass `person`')
+})

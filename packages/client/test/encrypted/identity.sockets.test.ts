@@ -63,3 +63,17 @@ it('reports a changed identity, and shares with it only by fingerprint', async (
   await documentEncryption(bens).accept()
   await expectBody(bens, 'one')
 })
+
+it('writes nothing with the keys of an abandoned identity, and passes them on when approved', async () => {
+  const at = await startPeople()
+  const old = await startDevice(at, 'ann', { limits: { identityCheckMs: 100 } })
+  const doc = await old.open()
+  await write(doc, 'one')
+  await doc.close()
+  const next = await startDevice(at, 'ann', { limits: { identityCheckMs: 100 } })
+  await next.keys.resetIdentity()
+  await expect.poll(() => old.keys.status.state).toBe('locked')
+  await expect(write(await old.open('private/new'), 'lost')).rejects.toMatchObject({ code: 'CLIENT_READ_ONLY' })
+  await next.keys.approveDevice(await old.keys.requestApproval())
+  await expectBody(await next.open(), 'one')
+})

@@ -88,6 +88,8 @@ export class Bridge<S extends FieldSpecs> {
     if (access?.role === 'none') return 'no-access'
     // The server, or the carrier itself, has found fields that do not belong in a carrier.
     if (refusal?.code === 'schema_mismatch') return 'not-encrypted'
+    // Keys of an abandoned identity still read, but the person's other devices could not open what they write.
+    if (this.keyring.state === 'locked' && this.inbox.decision) return 'locked'
     const isUnsupported = [...this.plaintext.failures.values()].some(({ code }) => code === 'CORE_FORMAT_UNSUPPORTED')
     return isUnsupported || this.inbox.count('unsupported') > 0 ? 'unsupported' : this.inbox.state
   }

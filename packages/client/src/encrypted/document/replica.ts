@@ -14,9 +14,11 @@ import { Serial } from '../waiting.ts'
 import { Bridge } from './bridge.ts'
 import { Sharing } from './sharing.ts'
 import { openEvent, openPeers, sealSignal } from './signals.ts'
-import { problemsOf, REASONS } from './status.ts'
+import { problemsOf, reasonOf } from './status.ts'
 
 const NO_FIELDS: AccessState['fields'] = []
+/** Loading may wait for the server, and editors would discard what is typed meanwhile. */
+const LOADING: AccessState = { role: 'reader', fields: NO_FIELDS, reason: 'the document is loading' }
 
 export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   readonly bridge: Bridge<S>
@@ -24,7 +26,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   readonly loaded: Promise<void>
   isReady = false
   isLive = false
-  access: AccessState | undefined
+  access: AccessState = LOADING
   readonly #signals = new Serial()
   readonly #stops: (() => void)[]
   /** Reports a state other than `ready` as a missing role, which applications already handle. */
@@ -223,9 +225,10 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   #access(): AccessState {
-    const { carrier, state, membership } = this.bridge
+    if (!this.isReady) return LOADING
+    const { carrier, membership } = this.bridge
     const granted = carrier.access ?? everythingAllowed
-    const [reason, role] = [REASONS[state], membership?.self?.role ?? 'owner']
+    const [reason, role] = [reasonOf(this.bridge), membership?.self?.role ?? 'owner']
     if (granted.role === 'none') return granted
     if (reason !== undefined) return { role: 'reader', fields: NO_FIELDS, reason }
     const limited = !includesRole(role, granted.role) && { role, reason: `the key log gives you the role ${role}` }
@@ -240,7 +243,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   #update(): void {
     const { bridge } = this
     const { state } = bridge
-    const [reason, wasLive, access] = [REASONS[state], this.isLive, this.#access()]
+    const [reason, wasLive, access] = [reasonOf(bridge), this.isLive, this.#access()]
     if (reason !== this.#denial?.message)
       this.#denial = reason ? new SessionRefusal('permission_denied', reason) : undefined
     if (JSON.stringify(access) !== JSON.stringify(this.access)) this.access = access

@@ -16,6 +16,11 @@ export const REASONS: Readonly<Partial<Record<EncryptionState, string>>> = {
   unsupported: 'this document has a format or field types that the application does not know: update it',
 }
 
+export function reasonOf<S extends FieldSpecs>({ state, keyring }: Bridge<S>): string | undefined {
+  const failure = state === 'locked' && keyring.state === 'loading' ? keyring.error : undefined
+  return failure ? `cannot load your keys: ${failure.message}` : REASONS[state]
+}
+
 export const MESSAGES: Readonly<Record<EncryptionProblem['code'], string>> = {
   invalid: 'an envelope is damaged, or belongs to another document',
   unauthorized: 'an envelope is from somebody who may not write',

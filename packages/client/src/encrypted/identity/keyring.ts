@@ -51,6 +51,8 @@ export class Keyring {
   readonly #serial = new Serial()
   /** The state that follows from the keys alone. */
   #keyState: IdentityStatus['state'] = 'locked'
+  /** Whether this device has keys that the current identity lacks. */
+  #hasOtherKeys = false
   #wasOnline = false
   /** Whether a check is waiting for its turn, which makes another one pointless. */
   #isDue = false
@@ -123,7 +125,7 @@ export class Keyring {
       await this.#serial.run(async () => {
         this.#isDue = false
       })
-      await this.update()
+      await this.update((device) => this.#passOnKeys(device))
       this.error = undefined
       this.directory.expire()
       this.checked.emit()
@@ -137,6 +139,13 @@ export class Keyring {
     const retryMs = Math.min(limits.identityRetryMs * 1.02 ** this.#retries++, limits.identityCheckMs)
     const waitMs = this.error || this.state === 'locked' ? retryMs : limits.identityCheckMs
     this.#cancel = context.host.setTimer(waitMs, () => void this.#check())
+  }
+
+  /** Passes an earlier identity's keys to the current one, by replacing this device and thus the person's key. */
+  async #passOnKeys({ who, name, pair }: Device): Promise<string | undefined> {
+    if (this.state !== 'ready' || !this.#hasOtherKeys) return undefined
+    const add = await holderOf(pair, 'device', name, this.identity.root)
+    return nextIdentityEntry(who, this.identity, { add, remove: pair.sign }, { signer: pair, keys: this.keys })
   }
 
   /** Loads the stored keys as soon as the person is known, and then requires a connection. */
@@ -204,6 +213,7 @@ export class Keyring {
       const keys = [...new Set([...superseded, ...unlocked])].flatMap((each) => each.keys)
       const current = unlocked.at(-1)
       this.keys = keys.filter((key, i) => keys.findLastIndex(({ sign }) => sign === key.sign) === i)
+      this.#hasOtherKeys = this.keys.length > (current?.keys.length ?? 0)
       this.#keyState = !current?.keys.length ? 'locked' : superseded.includes(current) ? 'forked' : 'ready'
     }
     this.device = device
