@@ -1,7 +1,11 @@
 /** Adding and removing the members of a document. */
+import { randomBytes } from 'node:crypto'
+import type { WebSocketLike } from '@joinery/transport/websocket'
 import { expect, it } from 'vitest'
-import { documentEncryption } from '../../src/encrypted.ts'
-import { expectBody, expectState, ID, startDevice, startPeople, startShared, until, write } from './support.ts'
+import { WebSocket } from 'ws'
+import { decodeAnyServerFrame } from '../../../sync/src/session/wire/frame-codec.ts'
+import { documentEncryption, openEncryption } from '../../src/encrypted.ts'
+import { expectBody, expectState, ID, schema, startDevice, startPeople, startShared, until, write } from './support.ts'
 
 const trusting = { acceptFrom: () => true }
 
@@ -108,4 +112,52 @@ it('rejects changes of members while offline', async () => {
   const { ann, anns } = await startShared()
   await ann.disconnect()
   await expect(documentEncryption(anns).remove('user:ben')).rejects.toMatchObject({ code: 'CLIENT_OFFLINE' })
+})
+
+it('keeps the last edit of a removed member although acknowledgements overtake it', async () => {
+  const at = await startPeople()
+  let held: (() => void)[] | undefined
+  class LaggingSocket extends WebSocket {
+    override emit(event: string, ...args: [ArrayBuffer]): boolean {
+      const deliver = () => super.emit(event, ...args)
+      const isUpdate = event === 'message' && decodeAnyServerFrame(new Uint8Array(args[0]))?.kind === 'update'
+      return isUpdate && held ? held.push(deliver) > 0 : deliver()
+    }
+  }
+  const ann = at.client('ann', { openSocket: (url) => new LaggingSocket(url) as unknown as WebSocketLike })
+  openEncryption(ann, { documents: '', deviceKey: randomBytes(32) })
+  const [anns, ben] = [ann.open(ID, schema), await startDevice(at, 'ben', trusting)]
+  await documentEncryption(anns).share('user:ben')
+  const [bens, late] = [await ben.open(), [] as (() => void)[]]
+  held = late
+  await write(bens, 'last')
+  const removing = documentEncryption(anns).remove('user:ben')
+  const stored = () => at.call('ann', 'GET', `docs/${encodeURIComponent(ID)}?bytes=true`)
+  await until(async () => Object.keys((await stored()).json.value['joinery:keys']).length > 1)
+  held = undefined
+  for (const deliver of late) deliver()
+  await removing
+  expect([anns.toJSON().body, documentEncryption(anns).status.problems]).toEqual(['last', []])
+})
+
+it.each(['open', 'closed'])(
+  'makes an offline edit readable without history while the document is %s',
+  async (state) => {
+    const { at, ben, anns, bens } = await startShared({ limits: { compactionDelayMsMax: 3_600_000 } })
+    const cat = await startDevice(at, 'cat', trusting)
+    await ben.disconnect()
+    bens.change(({ body }) => body.insert(3, ' two'))
+    await (state === 'open' ? bens.durable() : bens.close())
+    await documentEncryption(anns).share('user:cat', { history: false })
+    await Promise.all([ben.connect(), state === 'open' ? bens.saved() : until(() => ben.client.status.pending === 0)])
+    await ben.client.close()
+    expect((await cat.open()).toJSON().body).toBe('one two')
+  },
+)
+
+it('refuses options of `share` that would give more than was meant', async () => {
+  const sharing = documentEncryption((await startShared()).anns)
+  for (const options of ['reader', { history: 'none' }, { roles: 'reader' }]) {
+    await expect(sharing.share('user:ben', options as never)).rejects.toMatchObject({ code: 'CLIENT_ARGUMENT' })
+  }
 })

@@ -32,6 +32,8 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   /** Reports a state other than `ready` as a missing role, which applications already handle. */
   #denial: SessionRefusal | undefined
   #membership: Membership | undefined
+  /** Set from an offline edit until it is readable with the current key. It counts as unsaved meanwhile. */
+  #lateEdits: 'unsent' | Promise<void> | undefined
   #presence: Uint8Array | undefined
 
   constructor(options: ReplicaOptions<S>, keyring: Keyring, openCarrier: ClientContext['replica']) {
@@ -65,11 +67,11 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   get pending(): number {
-    return this.unsaved && this.bridge.carrier.pending + this.bridge.outbox.unsealed.length
+    return this.bridge.outbox.unsaved && this.bridge.carrier.pending + this.bridge.outbox.unsealed.length
   }
 
   get unsaved(): number {
-    return this.bridge.outbox.unsaved
+    return this.bridge.outbox.unsaved || Number(this.#lateEdits !== undefined)
   }
 
   get undurable(): number {
@@ -110,10 +112,32 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
     const { bridge } = this
     await bridge.flush()
     await this.#editsSaved()
+    this.#watchLateEdits()
+    await (this.#lateEdits instanceof Promise ? this.#lateEdits : this.#moveToCurrentKey())
+  }
+
+  async #moveToCurrentKey(): Promise<void> {
+    const { bridge } = this
     await bridge.read()
     if (!bridge.compactor.mayBeIncomplete || bridge.isClosed) return
     await bridge.compact()
     if (!bridge.isClosed) await this.#editsSaved()
+  }
+
+  /** Offline edits are acknowledged before the device has caught up, and so before it can know of a new key. */
+  #watchLateEdits(): void {
+    const { bridge } = this
+    const { carrier, outbox } = bridge
+    if (!carrier.isLive && outbox.unsaved > 0) this.#lateEdits ??= 'unsent'
+    if (!this.isReady || this.#lateEdits !== 'unsent' || outbox.unsaved > 0) return
+    this.#lateEdits = bridge
+      .expect(() => carrier.isLive || carrier.refusal !== undefined)
+      .then(() => this.#moveToCurrentKey())
+      .catch((error: Error) => bridge.report(error))
+      .then(() => {
+        this.#lateEdits = undefined
+        bridge.changed.emit()
+      })
   }
 
   /** Like `saved()` of the carrier, but unaffected by a compaction that cannot be stored. */
@@ -122,7 +146,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
     const { carrier, refusals } = bridge
     const isStuck = (): boolean => carrier.pending > 0 && (!carrier.isLive || carrier.held !== undefined)
     try {
-      await bridge.waitFor(carrier.saved(), () => isStuck() && this.unsaved === 0)
+      await bridge.waitFor(carrier.saved(), () => isStuck() && bridge.outbox.unsaved === 0)
     } catch (error) {
       if (refusals.withdrawal === undefined) throw error
       await refusals.withdrawal
@@ -254,6 +278,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
       bridge.compactSoon()
       bridge.inBackground(this.sharing.checkMembers())
     } else if (this.isLive && this.#presence && before !== this.#membership) this.present(this.#presence)
+    this.#watchLateEdits()
     bridge.options.onStatus()
   }
 }

@@ -5,6 +5,7 @@ import { randomBytes } from '@noble/hashes/utils.js'
 import { refusedError } from '../../recovery/refused-error.ts'
 import { KEYS } from '../content/carrier.ts'
 import { toText } from '../crypto/base64url.ts'
+import { oneOf, optional, shape } from '../crypto/shapes.ts'
 import { hashOfRecord } from '../crypto/signed.ts'
 import { digest } from '../crypto/symmetric.ts'
 import { fail } from '../errors.ts'
@@ -23,7 +24,7 @@ import { REASONS } from './status.ts'
 
 const MEMBER_ID_BYTES = 9
 const OFFLINE = 'managing members needs a connection'
-const ROLES = ['reader', 'writer', 'owner']
+const isOptions = shape({ role: optional(oneOf('reader', 'writer', 'owner')), history: optional(oneOf(true, false)) })
 
 export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, 'status' | 'subscribe'> {
   /** The identities of members that are no longer the current ones. */
@@ -37,12 +38,12 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
     this.#path = `/docs/${encodeURIComponent(bridge.options.id)}`
   }
 
-  share(who: string, { role: wanted, history, fingerprint }: ShareOptions = {}): Promise<void> {
+  share(who: string, options: ShareOptions = {}): Promise<void> {
+    const { role: wanted, history, fingerprint } = checkOptions(options)
     const { keyring, compactor } = this.#bridge
     return this.#asOwner(who, async (before) => {
       const known = before.memberNamed(who)
       const role = wanted ?? known?.role ?? 'writer'
-      if (!ROLES.includes(role)) refuse('CLIENT_ARGUMENT', `\`role\` must be one of ${ROLES.join(', ')}, got "${role}"`)
       const { membersMax } = keyring.options.limits
       if (!known && (before.head?.members.length ?? 1) >= membersMax)
         refuse('CLIENT_ARGUMENT', `a document can have ${membersMax} members`)
@@ -51,7 +52,7 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
       checkIdentity(identity, pinOf(keyring, who) ?? known, fingerprint)
       if (known?.identity === identity.root) checkIdentity(identity, known, fingerprint)
       await pinContact(keyring, identity)
-      if (known && role === 'reader') await this.#grant(who, role)
+      if (known && role === 'reader') await this.#stopWriting(who, role)
       await this.#append((now) => {
         const present = now.memberNamed(who)
         // Somebody who returns gets their former id, which makes their unsent edits valid again.
@@ -66,8 +67,7 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
 
   remove(who: string): Promise<void> {
     return this.#asOwner(who, async () => {
-      // Revoke the role first, so that this device has all the person's acknowledged edits when it signs the entry.
-      await this.#grant(who, undefined)
+      await this.#stopWriting(who, undefined)
       await this.#append((now) => {
         const id = now.memberNamed(who)?.id
         return id === undefined ? undefined : { remove: [id], kept: this.#envelopesBy(id) }
@@ -197,7 +197,7 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
     plan: (now: Membership) => MemberChange | undefined | Promise<MemberChange | undefined>,
   ): Promise<void> {
     await retryConflicts(async () => {
-      const now = this.#requireOwner(await this.#catchUp())
+      const now = this.#requireOwner(await this.#send())
       const change = await plan(now)
       if (change !== undefined) await this.#post(now, change)
     })
@@ -221,8 +221,8 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
     await this.#online(() => carrier.doc.root[KEYS].has(`${previous}.${hash}`))
   }
 
-  /** Waits for everything that the server has stored. It sends that before it acknowledges a later change. */
-  async #catchUp(): Promise<Membership> {
+  /** Sends local edits, and creates the document on the server if it is new. */
+  async #send(): Promise<Membership> {
     await this.#bridge.flush()
     this.#bridge.outbox.touch()
     return this.#saved()
@@ -263,6 +263,15 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
     await this.#bridge.savePin()
   }
 
+  /**
+   * Lowers a person's role, and waits for all their acknowledged edits, which the next entry must list. An empty entry
+   * marks that point, because it arrives after them. An acknowledgement could overtake them.
+   */
+  async #stopWriting(who: string, role: 'reader' | undefined): Promise<void> {
+    await this.#grant(who, role)
+    await this.#append((now) => (now.head && now.memberNamed(who)?.role !== 'reader' ? {} : undefined))
+  }
+
   async #grant(who: string, role: Member['role'] | undefined): Promise<void> {
     const path = `${this.#path}/access/${encodeURIComponent(who)}`
     await request(this.#bridge.options.context, role ? 'PUT' : 'DELETE', path, role && { role })
@@ -271,6 +280,16 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
   #envelopesBy(member: string): string[] {
     return this.#bridge.inbox.accepted.filter(({ sender }) => sender.member === member).map(({ text }) => digest(text))
   }
+}
+
+/** Ignoring a mistaken option would give a person more than was meant. */
+function checkOptions(options: ShareOptions): ShareOptions {
+  const isKnown = (name: string): boolean => ['role', 'history', 'fingerprint'].includes(name)
+  if (isOptions(options) && Object.keys(options).every(isKnown)) return options
+  return refuse(
+    'CLIENT_ARGUMENT',
+    'expected the options { role: "reader" | "writer" | "owner", history: boolean, fingerprint }',
+  )
 }
 
 function newMemberId(): string {
