@@ -32,6 +32,7 @@ test('the main entry imports nothing of Node', () => {
     '@joinery/sync',
     '@joinery/sync/backoff',
     '@joinery/core/internal',
+    '@joinery/core/internal/forward-rounds',
     '@joinery/core/internal/narrow-reads',
     '@joinery/http-client/internal',
     '@joinery/http-client/internal/send',

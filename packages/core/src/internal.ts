@@ -40,7 +40,8 @@ export {
   unwrite,
 } from './engine-access.ts'
 export { type Forwarded, forwardEdits } from './forward/forward.ts'
-export { isDropped, isReplaced, listName, watchLists } from './forward/watch.ts'
+export { inTurns } from './forward/in-turns.ts'
+export { listName, watchCopies } from './forward/watch.ts'
 export { siftDown, siftUp } from './heap.ts'
 export { unrecorded } from './kernel/container.ts'
 export { matchElements, type Origin, unmoved } from './kernel/lists/match-elements.ts'

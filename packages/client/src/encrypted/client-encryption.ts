@@ -17,6 +17,7 @@ import { Past } from './history/past.ts'
 import { decryptHistory } from './history/read-history.ts'
 import { Keyring, type KeyringOptions } from './identity/keyring.ts'
 import { defaultEncryptionLimits } from './limits.ts'
+import { Repairer } from './repair/repairer.ts'
 import { encryptedShelf } from './shelf.ts'
 import type { EncryptionOptions } from './types.ts'
 
@@ -100,7 +101,11 @@ export class ClientEncryption {
       replica: <S extends FieldSpecs>(options: ReplicaOptions<S>) =>
         // The lazy client opens the carrier again once its code has loaded.
         isEncrypted(options.id) && !Object.is(options.schema, carrierSchema)
-          ? new EncryptedReplica(options, this.#keyringOf(options.context), replica)
+          ? new EncryptedReplica(
+              { ...options, repairerOf: (bridge) => new Repairer(bridge, migrate) },
+              this.#keyringOf(options.context),
+              replica,
+            )
           : replica(options),
       migrate: async (id, change) =>
         migrate(id, isEncrypted(id) ? await carrierMigration(this.replicaOf(id).bridge, change) : change),

@@ -91,7 +91,8 @@ export class Branch {
   }
 }
 
-function pastIn(headers: readonly ChangeHeader[], last: number): Set<number> {
+/** Returns the indices of a change and its causal past, in descending order. */
+export function pastIn(headers: readonly ChangeHeader[], last: number): Set<number> {
   const known = new Map<ActorId, number>()
   const past = new Set<number>()
   for (let index = last; index >= 0; index -= 1) {

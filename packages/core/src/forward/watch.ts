@@ -37,6 +37,25 @@ export function watchLists(doc: Pick<SchemaDoc, 'find'>, listener: ListListener)
   }
 }
 
+interface CopyListener {
+  restored(): void
+  /** Called when an element that a copy supersedes is edited or assigned. */
+  superseded(list: Rga): void
+}
+
+/** Reports the incoming changes after which a copy may lack edits. Replaces the document's list listener. */
+export function watchCopies(doc: Pick<SchemaDoc, 'find'>, listener: CopyListener): void {
+  watchLists(doc, {
+    edited(list, element) {
+      if (isReplaced(list, element)) listener.superseded(list)
+    },
+    copied(list, { first, isAssignment }) {
+      if (!isAssignment) listener.restored()
+      else if (isDropped(list, first)) listener.superseded(list)
+    },
+  })
+}
+
 /** Returns the copied run that a marker describes. `written` holds the ids that the change deleted or inserted. */
 function announcedBy(mark: Run, written: readonly (readonly Ids[])[]): CopiedRun {
   const { count, placement } = mark

@@ -1,6 +1,6 @@
 /** Detects restored list elements that may be missing edits. Confirming this requires replaying the log. */
 import type { ChangeHeader, Doc, Head, Rga } from '@joinery/core'
-import { type Forwarded, isDropped, isReplaced, listName, watchLists } from '@joinery/core/internal'
+import { type Forwarded, listName, watchCopies } from '@joinery/core/internal'
 import { revisionOf } from '../documents/revision.ts'
 
 export class CopyWatch {
@@ -15,16 +15,12 @@ export class CopyWatch {
 
   constructor(doc: Doc) {
     this.#doc = doc
-    watchLists(doc, {
-      edited: (list, element) => {
-        if (isReplaced(list, element)) this.#lists.add(list)
+    watchCopies(doc, {
+      restored: () => {
+        this.#heads ??= doc.heads()
+        this.#restored = undefined
       },
-      copied: (list, { first, isAssignment }) => {
-        if (!isAssignment) {
-          this.#heads ??= doc.heads()
-          this.#restored = undefined
-        } else if (isDropped(list, first)) this.#lists.add(list)
-      },
+      superseded: (list) => this.#lists.add(list),
     })
   }
 

@@ -1,6 +1,6 @@
 /** Reapplies a deleted list element's edits to its concurrently restored copy, by adding a repair to the commit. */
 import { Doc, isSnapshot } from '@joinery/core'
-import { forwardEdits } from '@joinery/core/internal'
+import { forwardEdits, inTurns } from '@joinery/core/internal'
 import { type DocumentHead, type LogEntry, type NewEntry, readLog, type Store } from '@joinery/sync'
 import { documentAttributes } from '../documents/attributes.ts'
 import { labelOf } from '../documents/document-name.ts'
@@ -14,8 +14,6 @@ import { isRepair, withRepairs } from './entries.ts'
 
 /** The maximum number of attempts to read the log, since a compaction may replace the snapshot during a read. */
 const READS_MAX = 3
-/** How long a replay runs before it yields to the event loop. */
-const TURN_MS = 10
 
 export interface ForwardedEditsOptions {
   readonly store: Pick<Store, 'log' | 'snapshot'>
@@ -79,21 +77,11 @@ export class ForwardedEdits implements Repairs {
         onChange: (change) => repairs.push(change),
         onError,
       })
-      watch.noteReplay(await inTurns(work, nowMs))
+      watch.noteReplay(await inTurns(work, nowMs, yieldToEventLoop))
     } catch (error) {
       onError(error)
     }
     return withRepairs(outcome, repairs, nowMs())
-  }
-}
-
-async function inTurns<T>(work: Generator<void, T>, nowMs: () => number): Promise<T> {
-  for (let sinceMs = nowMs(); ; ) {
-    const step = work.next()
-    if (step.done) return step.value
-    if (nowMs() - sinceMs < TURN_MS) continue
-    await yieldToEventLoop()
-    sinceMs = nowMs()
   }
 }
 

@@ -2,7 +2,15 @@
  * Keeps a decrypted document and its carrier in step. Sealing is synchronous. Opening is not, so it runs in passes:
  * each reads what has changed in the carrier, and then updates the document at once.
  */
-import { type ActorId, type DocEvent, type FieldSpecs, readChangeRecord, replicaOf, type Seed } from '@joinery/core'
+import {
+  type ActorId,
+  type DocEvent,
+  type FieldSpecs,
+  readChangeRecord,
+  replicaOf,
+  type SchemaDoc,
+  type Seed,
+} from '@joinery/core'
 import type { ClientContext, ReplicaOptions } from '../../client/context.ts'
 import { Listeners } from '../../client/listeners.ts'
 import type { DocReplica } from '../../client/storage-provider.ts'
@@ -26,14 +34,26 @@ import { Refusals } from './refusals.ts'
 
 type Progress = Required<Pick<DocReplica<CarrierFields>, 'isLive' | 'contact'>>
 
+/** Work that needs the history, and so precedes compaction. */
+export interface Repairs {
+  readonly isDue: boolean
+  watch(doc: Pick<SchemaDoc, 'find'>): void
+  run(): Promise<void>
+}
+
+export interface BridgeOptions<S extends FieldSpecs> extends ReplicaOptions<S> {
+  readonly repairerOf: (bridge: Bridge<S>) => Repairs
+}
+
 export class Bridge<S extends FieldSpecs> {
-  readonly options: ReplicaOptions<S>
+  readonly options: BridgeOptions<S>
   readonly keyring: Keyring
   readonly carrier: DocReplica<CarrierFields>
   readonly inbox: Inbox
   readonly outbox: Outbox
   readonly plaintext: Plaintext<S>
   readonly compactor: Compactor<S> = new Compactor(this)
+  readonly repairer: Repairs
   readonly refusals: Refusals<S> = new Refusals(this)
   /** Emitted when the status of the carrier or of the document may have changed. */
   readonly changed: Listeners<[]> = new Listeners()
@@ -55,13 +75,18 @@ export class Bridge<S extends FieldSpecs> {
   #hadPending = false
   #cancelCompaction: (() => void) | undefined
 
-  constructor(options: ReplicaOptions<S>, keyring: Keyring, openCarrier: ClientContext['replica']) {
+  constructor(options: BridgeOptions<S>, keyring: Keyring, openCarrier: ClientContext['replica']) {
     this.options = options
     this.keyring = keyring
+    this.repairer = options.repairerOf(this)
     this.#seed = options.seed
     this.#actors = new ActorRecord(keyring, options.id)
     this.inbox = new Inbox(keyring, options.id)
-    this.plaintext = new Plaintext(options, (event, source) => this.#onEvent(event, source))
+    this.plaintext = new Plaintext(
+      options,
+      (event, source) => this.#onEvent(event, source),
+      (doc) => this.repairer.watch(doc),
+    )
     this.outbox = new Outbox({
       host: options.context.host,
       intervalMs: keyring.options.limits.envelopeMsMin,
@@ -171,12 +196,18 @@ export class Bridge<S extends FieldSpecs> {
     this.changed.emit()
   }
 
-  /** Takes one step of compaction, if the server would store it now. */
-  async compact(): Promise<void> {
-    await this.read()
+  /** Whether the server would store a repair or a compaction now. */
+  get canMaintain(): boolean {
     const { isLive, refusal, held, access } = this.carrier
-    if (this.isClosed || !isLive || refusal || held || (access && !mayWrite(access))) return
-    if (this.state !== 'ready' || this.membership?.self?.role === 'reader' || this.outbox.isHeld) return
+    if (this.isClosed || !isLive || refusal || held || (access && !mayWrite(access))) return false
+    return this.state === 'ready' && this.membership?.self?.role !== 'reader' && !this.outbox.isHeld
+  }
+
+  /** Makes any due repair, and then takes one step of compaction. */
+  async compact(): Promise<void> {
+    if (this.repairer.isDue) await this.repairer.run()
+    await this.read()
+    if (!this.canMaintain) return
     this.outbox.flush()
     if (!this.refusals.hasWithdrawn) this.compactor.step()
   }

@@ -18,6 +18,7 @@ interface CompactorParts<S extends FieldSpecs> {
   readonly inbox: Inbox
   readonly outbox: Outbox
   readonly plaintext: Plaintext<S>
+  readonly repairer: { readonly isDue: boolean }
 }
 
 /** Larger envelopes are not packed again, which bounds how often a change is rewritten. */
@@ -99,7 +100,7 @@ export class Compactor<S extends FieldSpecs> {
   /** Removes the envelopes that the latest snapshot replaces, if they lead to the same bytes. */
   #check(all: readonly Opened[], latest: Opened<Snapshot> | undefined): boolean {
     const { inbox, keyring, options, outbox } = this.#parts
-    if (latest === undefined || this.hasFoundFault) return false
+    if (latest === undefined || this.hasFoundFault || this.#parts.repairer.isDue) return false
     const { device, madeAtMs } = latest.part
     const isOverdue = options.context.clock.nowMs() - madeAtMs >= keyring.options.limits.uncheckedSnapshotMsMax
     // A member without history would rely on an earlier snapshot that nobody has checked.

@@ -1,7 +1,9 @@
 /** Only the server can accept a migration once per name, so a migration of the carrier delivers its envelope. */
 import {
+  type ChangeRecord,
   defineMigration,
   type FieldSpecs,
+  type Migration,
   openChange,
   readChangeRecord,
   replicaOf,
@@ -9,7 +11,8 @@ import {
 } from '@joinery/core'
 import { storedMigration } from '@joinery/core/internal'
 import { refuse } from '@joinery/http-client/common'
-import { carrierSchema, ENVELOPES, piecesOf } from '../content/carrier.ts'
+import { type CarrierFields, carrierSchema, ENVELOPES, piecesOf } from '../content/carrier.ts'
+import type { Sealer } from '../content/envelope.ts'
 import { INCARNATION } from '../content/parts.ts'
 import { digest } from '../crypto/symmetric.ts'
 import { listFiles } from '../files/references.ts'
@@ -17,18 +20,27 @@ import type { Bridge } from './bridge.ts'
 import { sealPart, stamp } from './outbox.ts'
 
 export async function carrierMigration<S extends FieldSpecs>(
-  { carrier, outbox, options }: Bridge<S>,
+  { carrier, outbox }: Bridge<S>,
   migration: Uint8Array,
 ): Promise<Uint8Array> {
   while (carrier.pending > 0) await carrier.saved()
   const sealer = outbox.sealer ?? refuse('CLIENT_REFUSED', 'this device has no key for the document')
   const change = openChange(migration)
   const records = restampChanges([storedMigration(change).bytes], { incarnation: INCARNATION }).map(readChangeRecord)
+  return envelopeMigration(sealer, replicaOf(change.header.actor), records).change(carrier.doc.snapshot())
+}
+
+/** @param key the replica id of the application's migration, or the number of a repair round. */
+export function envelopeMigration(
+  sealer: Sealer,
+  key: string | number,
+  records: readonly ChangeRecord[],
+): Migration<CarrierFields> {
   const pieces = piecesOf(sealPart(sealer, { kind: 'changes', records }))
-  const name = digest(JSON.stringify([options.id, replicaOf(change.header.actor)]))
+  const name = digest(JSON.stringify([sealer.document, key]))
   return defineMigration({ name, from: carrierSchema, to: carrierSchema }, (root) => {
     for (const piece of pieces) root[ENVELOPES].setLww(...piece)
-    listFiles(root, options.id, { kind: 'changes', records })
+    listFiles(root, sealer.document, { kind: 'changes', records })
     stamp(root, sealer)
-  }).change(carrier.doc.snapshot())
+  })
 }

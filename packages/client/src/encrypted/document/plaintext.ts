@@ -29,9 +29,11 @@ export function loadDoc<S extends FieldSpecs>(
   { schema, types, context }: DocSettings<S>,
   steps: readonly { readonly bytes: Uint8Array }[],
   id: ActorId = context.drawActorId(),
+  onCreated?: (doc: InnerDoc<S>) => void,
 ): InnerDoc<S> {
   const actor = { id, clock: new HybridClock(context.clock.nowMs) }
   const doc = new InnerDoc<S>({ actor, schema, copies: true, incarnation: INCARNATION, ...(types && { types }) })
+  onCreated?.(doc)
   return doc.resume(steps.map(({ bytes }) => bytes))
 }
 
@@ -46,10 +48,16 @@ export class Plaintext<S extends FieldSpecs> {
   readonly known: Known = (actor) => this.doc.known(actor)
   readonly #settings: DocSettings<S>
   readonly #onEvent: (event: DocEvent, source: Part | undefined) => void
+  readonly #onCreated: (doc: InnerDoc<S>) => void
   #source: Part | undefined
   #unsubscribe: (() => void) | undefined
 
-  constructor(settings: DocSettings<S>, onEvent: (event: DocEvent, source: Part | undefined) => void) {
+  constructor(
+    settings: DocSettings<S>,
+    onEvent: (event: DocEvent, source: Part | undefined) => void,
+    onCreated: (doc: InnerDoc<S>) => void,
+  ) {
+    this.#onCreated = onCreated
     this.#settings = settings
     this.#onEvent = onEvent
     this.doc = loadDoc(settings, [])
@@ -65,11 +73,12 @@ export class Plaintext<S extends FieldSpecs> {
     const { steps, known } = replay(parts)
     this.waiting = parts.filter((part) => !includesPart(known, part))
     try {
-      this.doc = loadDoc(this.#settings, steps, last && known(last.actor) === last.counter ? last.actor : undefined)
+      const actor = last && known(last.actor) === last.counter ? last.actor : undefined
+      this.doc = loadDoc(this.#settings, steps, actor, this.#onCreated)
     } catch (error) {
       if (!(error instanceof CoreError)) throw error
       // Apply the steps one by one, which finds and records the faulty part.
-      this.doc = loadDoc(this.#settings, [])
+      this.doc = loadDoc(this.#settings, [], undefined, this.#onCreated)
       this.apply(parts)
     }
     this.isBlank = parts.length === 0

@@ -11,7 +11,7 @@ import type { ParkedEdit } from '../../local/records.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import type { Membership } from '../keys/membership.ts'
 import { Serial } from '../waiting.ts'
-import { Bridge } from './bridge.ts'
+import { Bridge, type BridgeOptions } from './bridge.ts'
 import { Sharing } from './sharing.ts'
 import { openEvent, openPeers, sealSignal } from './signals.ts'
 import { problemsOf, reasonOf } from './status.ts'
@@ -36,7 +36,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   #lateEdits: 'unsent' | Promise<void> | undefined
   #presence: Uint8Array | undefined
 
-  constructor(options: ReplicaOptions<S>, keyring: Keyring, openCarrier: ClientContext['replica']) {
+  constructor(options: BridgeOptions<S>, keyring: Keyring, openCarrier: ClientContext['replica']) {
     const receivers: Pick<ReplicaOptions<S>, 'onPeers' | 'onEvent'> = {
       onPeers: (peers) => this.#receive(async (membership) => options.onPeers(await openPeers(membership, peers))),
       onEvent: (frame) => this.#receive(async (membership) => options.onEvent?.(await openEvent(membership, frame))),
@@ -107,7 +107,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
     if (!mayWrite(access)) refuseReadOnly(access.reason)
   }
 
-  /** Also waits until edits that were sealed with an earlier key are readable with the current one. */
+  /** Also waits for a due repair, and until edits sealed with an earlier key are readable with the current one. */
   async saved(): Promise<void> {
     const { bridge } = this
     await bridge.flush()
@@ -119,7 +119,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   async #moveToCurrentKey(): Promise<void> {
     const { bridge } = this
     await bridge.read()
-    if (!bridge.compactor.mayBeIncomplete || bridge.isClosed) return
+    if (!(bridge.compactor.mayBeIncomplete || bridge.repairer.isDue) || bridge.isClosed) return
     await bridge.compact()
     if (!bridge.isClosed) await this.#editsSaved()
   }

@@ -1,0 +1,85 @@
+/**
+ * Forwards edits where no server orders the log. Repairs form numbered rounds, each by an actor of its own. A round
+ * covers its causal past, so the caller must ensure that only one round of each number takes effect.
+ */
+import { type ActorId, actorId, type ReplicaId, replicaOf } from '../causality/actor.ts'
+import type { HybridClock } from '../causality/hybrid-clock.ts'
+import { textDifference } from '../codec/difference.ts'
+import { openChange } from '../document/change.ts'
+import { Doc } from '../document/full-doc.ts'
+import { wordChanges } from '../rich/word-changes.ts'
+import { type ForwardOptions, forwardEdits } from './forward.ts'
+import type { MatchTexts } from './merging.ts'
+import { pastIn, type Work } from './replay.ts'
+
+const REPAIR = 'joinery:repair' as ReplicaId
+
+interface RoundOptions extends Pick<ForwardOptions, 'parts' | 'changes' | 'onError'> {
+  readonly incarnation: string
+  readonly clock: HybridClock
+  /** The random part of the round's actor id. */
+  readonly epoch: Uint8Array
+}
+
+export interface Round {
+  /** The number of earlier rounds. */
+  readonly number: number
+  /** Empty if no edit is missing. */
+  readonly changes: readonly Uint8Array[]
+  /** Whether a deleted copy may lack edits, so that restoring it needs another round. */
+  readonly isWaiting: boolean
+}
+
+const isRepair = (actor: ActorId): boolean => replicaOf(actor) === REPAIR
+const isByRepair = (change: Uint8Array): boolean => isRepair(openChange(change).header.actor)
+
+/** Computes the next round from `changes`, which may be in any causal order. */
+export function* nextRound(options: RoundOptions): Work<Round> {
+  const { incarnation, clock, epoch, onError } = options
+  const actor = { id: actorId(REPAIR, epoch), clock }
+  const parts = [new Doc({ actor, incarnation }).snapshot(), ...options.parts]
+  const log = orderByRounds(options.changes)
+  const doc = Doc.load(parts, { actor })
+  for (const change of log) {
+    doc.apply(change)
+    yield
+  }
+  const number = [...doc.version().entries()].filter(([id]) => isRepair(id)).length
+  const forwarded = log.map(isByRepair)
+  const firstNew = forwarded.lastIndexOf(true) + 1
+  const changes: Uint8Array[] = []
+  // `forwardEdits` requires a new change.
+  if (firstNew === log.length) return { number, changes, isWaiting: firstNew > 0 }
+  const { isWaiting } = yield* forwardEdits(doc, {
+    parts,
+    changes: log,
+    firstNew,
+    isForwarded: (index) => forwarded[index] === true,
+    matchTexts,
+    onChange: (change) => changes.push(change),
+    onError,
+  })
+  return { number, changes, isWaiting }
+}
+
+/** Puts each round directly after its causal past, where it would be in a server's log. */
+function orderByRounds(changes: readonly Uint8Array[]): Uint8Array[] {
+  const headers = changes.map((change) => openChange(change).header)
+  const order = new Set<number>()
+  for (const [index, { actor }] of headers.entries()) {
+    if (isRepair(actor)) for (const each of [...pastIn(headers, index)].reverse()) order.add(each)
+  }
+  for (const index of changes.keys()) order.add(index)
+  return Array.from(order, (index) => changes[index] as Uint8Array)
+}
+
+function* matchTexts(one: string, other: string): ReturnType<MatchTexts> {
+  let [from, to] = [0, 0]
+  for (const { at, count, inserted } of wordChanges(one, other)) {
+    const { start, end } = textDifference(one.slice(at, at + count), inserted)
+    yield { from, to, length: at - from + start }
+    to += at - from + inserted.length - end
+    from = at + count - end
+  }
+  yield { from, to, length: one.length - from }
+}
