@@ -48,14 +48,14 @@ export class Plaintext<S extends FieldSpecs> {
   readonly known: Known = (actor) => this.doc.known(actor)
   readonly #settings: DocSettings<S>
   readonly #onEvent: (event: DocEvent, source: Part | undefined) => void
-  readonly #onCreated: (doc: InnerDoc<S>) => void
+  readonly #onCreated: ((doc: InnerDoc<S>) => void) | undefined
   #source: Part | undefined
   #unsubscribe: (() => void) | undefined
 
   constructor(
     settings: DocSettings<S>,
     onEvent: (event: DocEvent, source: Part | undefined) => void,
-    onCreated: (doc: InnerDoc<S>) => void,
+    onCreated?: (doc: InnerDoc<S>) => void,
   ) {
     this.#onCreated = onCreated
     this.#settings = settings
