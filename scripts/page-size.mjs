@@ -5,13 +5,13 @@ import { withPackedProject } from './size/packed.mjs'
 import { pages } from './size/pages.mjs'
 
 const budgets = [
-  { page: 'text, no storage', bundler: 'esbuild', first: 78_450, all: 88_700 },
-  { page: 'text, storage, tabs', bundler: 'esbuild', first: 99_200, all: 109_500 },
+  { page: 'text, no storage', bundler: 'esbuild', first: 78_450, all: 88_750 },
+  { page: 'text, storage, tabs', bundler: 'esbuild', first: 99_250, all: 109_500 },
   { page: 'text, storage, tabs', bundler: 'Vite', first: 97_400, all: 107_450 },
-  { page: 'text, storage, tabs', bundler: 'webpack', first: 106_150, all: 116_500 },
-  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 65_750, all: 115_650 },
-  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 64_950, all: 113_900 },
-  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 69_350, all: 120_200 },
+  { page: 'text, storage, tabs', bundler: 'webpack', first: 106_200, all: 116_550 },
+  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 65_800, all: 115_700 },
+  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 64_950, all: 113_950 },
+  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 69_400, all: 120_250 },
 ]
 
 /** The README's page: one file, including the code that could load later. */

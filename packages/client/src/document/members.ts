@@ -16,6 +16,13 @@ export function refusedEditsOf<S extends FieldSpecs>(id: string, replicas: Repli
 }
 
 export function undoOf<S extends FieldSpecs>(history: UndoHistory, replicas: Replicas<S>): DocUndo {
+  const stepBy = (action: 'undo' | 'redo') => (): boolean => {
+    replicas.shown.requireWritable()
+    const change = history.manager?.[action]()
+    // Save the steps now, or the same one could be applied again after a crash.
+    void history.flush()
+    return change !== undefined
+  }
   return {
     get canUndo() {
       return history.manager?.canUndo ?? false
@@ -23,14 +30,8 @@ export function undoOf<S extends FieldSpecs>(history: UndoHistory, replicas: Rep
     get canRedo() {
       return history.manager?.canRedo ?? false
     },
-    undo() {
-      replicas.shown.requireWritable()
-      return history.manager?.undo() !== undefined
-    },
-    redo() {
-      replicas.shown.requireWritable()
-      return history.manager?.redo() !== undefined
-    },
+    undo: stepBy('undo'),
+    redo: stepBy('redo'),
     stopGrouping: () => history.manager?.stopGrouping(),
     group: (run) => history.group(run),
     beginStep: () => void history.begin(),
