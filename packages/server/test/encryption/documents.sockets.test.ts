@@ -69,14 +69,14 @@ test('requests that need the content are refused, after the permission check', a
   }
 })
 
-test('HTTP writes cannot add a reserved field to a plain document', async () => {
+test('a plain document can use the same field names, but HTTP cannot create an encrypted one', async () => {
   const { call } = await startPeople()
   await call('anna', 'PUT', DIARY, plain)
-  const value = { 'joinery:keys': { type: 'lww', value: 1 } }
-  const ops = [{ path: ['joinery:keys'], of: 'lww', set: 1 }]
-  expect((await call('anna', 'PUT', DIARY, { type: 'doc', value })).status).toBe(409)
-  expect((await call('anna', 'POST', `${DIARY}/ops`, { type: 'doc', ops })).status).toBe(409)
-  expect((await call('anna', 'GET', DIARY)).json.value).toEqual({ title: 'Plain' })
+  const value = { 'joinery:salts': { type: 'lww', value: 1 } }
+  const ops = [{ path: ['joinery:salts'], of: 'lww', set: 1 }]
+  expect((await call('anna', 'PUT', 'docs/other', { type: 'doc', value })).status).toBe(409)
+  await call('anna', 'POST', `${DIARY}/ops`, { type: 'doc', ops })
+  expect((await call('anna', 'GET', DIARY)).json.value).toEqual({ title: 'Plain', 'joinery:salts': 1 })
 })
 
 test('other requests work as usual', async () => {
@@ -110,7 +110,7 @@ test('other requests work as usual', async () => {
 
 test.each([
   ['diary', ['title'], 'is encrypted'],
-  ['diary', ['title', 'joinery:salts'], 'both'],
+  ['diary', ['title', 'joinery:salts'], 'is encrypted'],
   ['diary', ['joinery:keys'], 'only with POST'],
   ['plain', ['joinery:envelopes'], 'is not encrypted'],
 ])('%s refuses a change to %j', async (id, fields, reason) => {
@@ -124,7 +124,7 @@ test.each([
   }) as Uint8Array
   const code = 'schema_mismatch'
   expect(await submit(at, id, encodeBundle([change]))).toMatchObject({ code, message: expect.stringContaining(reason) })
-  if (!fields.includes('joinery:keys')) expect(await submit(at, id, doc.snapshot())).toMatchObject({ code })
+  if (fields.includes('title')) expect(await submit(at, id, doc.snapshot())).toMatchObject({ code })
   expect(await snapshotOf(at, id)).toEqual(before)
 })
 

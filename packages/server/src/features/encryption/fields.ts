@@ -8,13 +8,18 @@ import type { Incoming } from '../../documents/hooks.ts'
 export const KEYS = 'joinery:keys'
 export const REVISION = 'joinery:revision'
 
-const FIELDS = ['joinery:envelopes', KEYS, 'joinery:salts', 'joinery:files', REVISION]
-const PATHS = FIELDS.map((name) => [name])
+/** Every encrypted document has one of these fields. */
+const MARKERS = ['joinery:envelopes', 'joinery:salts']
+const FIELDS = [...MARKERS, KEYS, 'joinery:files', REVISION]
+const PATHS = MARKERS.map((name) => [name])
 
 const isReserved = ({ name }: { readonly name: string }): boolean => FIELDS.includes(name)
+const hasMarker = (doc: Doc): boolean => PATHS.some((path) => doc.find(path) !== undefined)
+const hasOtherFields = (doc: Doc): boolean => fieldsOf(doc.find([]) as Struct).some(([name]) => !isReserved({ name }))
 
+/** A document with other fields is plain, because earlier releases allowed any field name. */
 export function isEncrypted(doc: Doc): boolean {
-  return PATHS.some((path) => doc.find(path) !== undefined)
+  return hasMarker(doc) && !hasOtherFields(doc)
 }
 
 export function requirePlain(doc: Doc): void {
@@ -24,13 +29,12 @@ export function requirePlain(doc: Doc): void {
 
 /** Throws `schema_mismatch` if a client would mix plain and encrypted content, or bypass the order of the key log. */
 export function checkIncoming(doc: Doc, { fields, isRecovery }: Incoming): void {
-  if (!fields.some(isReserved)) {
-    if (fields.length > 0 && isEncrypted(doc)) refuse('the document is encrypted: open it with encryption enabled')
-    return
-  }
-  if (!fields.every(isReserved)) refuse('a document cannot have both encrypted and unencrypted fields')
-  if (fieldsOf(doc.find([]) as Struct).some(([name]) => !isReserved({ name }))) {
-    refuse('the document is not encrypted: open it without encryption, or use another id')
+  if (isEncrypted(doc)) {
+    if (!fields.every(isReserved)) refuse('the document is encrypted: open it with encryption enabled')
+  } else {
+    const startsEncrypting = fields.every(isReserved) && fields.some(({ name }) => MARKERS.includes(name))
+    if (!startsEncrypting || hasMarker(doc)) return
+    if (hasOtherFields(doc)) refuse('the document is not encrypted: open it without encryption, or use another id')
   }
   if (!isRecovery && fields.some(({ name }) => name === KEYS)) {
     refuse(`"${KEYS}" can be changed only with POST /v1/docs/{docID}/keys`)
