@@ -5,7 +5,7 @@
  */
 import { concatBytes, randomBytes } from '@noble/hashes/utils.js'
 import { toBytes, toText } from '../crypto/base64url.ts'
-import { type KeyPair, SIGNATURE_BYTES, verify } from '../crypto/key-pair.ts'
+import { type KeyPair, SIGNATURE_BYTES, verifierOf } from '../crypto/key-pair.ts'
 import { decrypt, derive, encrypt, label, NONCE_BYTES } from '../crypto/symmetric.ts'
 
 const KINDS = ['changes', 'pack', 'snapshot', 'presence', 'event'] as const
@@ -72,10 +72,13 @@ export async function openEnvelope(
 ): Promise<Uint8Array | undefined> {
   const context = concatBytes(label('envelope', document, epoch, sign), bytes.subarray(0, HEADER_BYTES))
   const ciphertext = bytes.subarray(HEADER_BYTES, -SIGNATURE_BYTES)
-  // Web Crypto verifies on another thread meanwhile.
-  const isSigned = verify(sign, concatBytes(context, ciphertext), bytes.subarray(-SIGNATURE_BYTES))
-  const body = decrypt(cipherKeyOf(key), bytes.subarray(0, NONCE_BYTES), ciphertext, context)
-  return (await isSigned) ? body : undefined
+  const verifier = await verifierOf(sign)
+  // Web Crypto can verify on another thread meanwhile.
+  const [isSigned, body] = await Promise.all([
+    verifier(concatBytes(context, ciphertext), bytes.subarray(-SIGNATURE_BYTES)),
+    decrypt({ key: cipherKeyOf(key), nonce: bytes.subarray(0, NONCE_BYTES), data: ciphertext, context }),
+  ])
+  return isSigned ? body : undefined
 }
 
 const cipherKeys = new WeakMap<Uint8Array, Uint8Array>()

@@ -72,13 +72,22 @@ export async function wrap(secret: Uint8Array, recipient: PublicKeys, info: Uint
 
 const imported = new Map<string, Promise<CryptoKey | undefined>>()
 
+type Verifier = (message: Uint8Array, signature: Uint8Array) => Promise<boolean>
+
 /** Uses Web Crypto, which is about eight times as fast as JavaScript. Throws `ENCRYPTION_UNSUPPORTED`. */
 export async function verify(signer: string, message: Uint8Array, signature: Uint8Array): Promise<boolean> {
+  return (await verifierOf(signer))(message, signature)
+}
+
+/** Imports the key first, so that a verification starts as soon as the verifier is called. */
+export async function verifierOf(signer: string): Promise<Verifier> {
   if (imported.size > CACHED_KEYS_MAX) imported.clear()
   if (!imported.has(signer)) imported.set(signer, importKey(signer))
   const key = await imported.get(signer)
-  if (key === undefined || signature.length !== SIGNATURE_BYTES) return false
-  return crypto.subtle.verify('Ed25519', key, signature as BufferSource, message as BufferSource)
+  return async (message, signature) => {
+    if (key === undefined || signature.length !== SIGNATURE_BYTES) return false
+    return crypto.subtle.verify('Ed25519', key, signature as BufferSource, message as BufferSource)
+  }
 }
 
 async function importKey(signer: string): Promise<CryptoKey | undefined> {

@@ -6,6 +6,7 @@ import { sha256 } from '@noble/hashes/sha2.js'
 import { concatBytes, randomBytes } from '@noble/hashes/utils.js'
 import { toBytes, toText } from './base64url.ts'
 import { type Check, parseJson } from './shapes.ts'
+import { decryptFastest, decryptInLibrary, type Encrypted } from './xchacha.ts'
 
 export const KEY_BYTES = 32
 export const NONCE_BYTES = 24
@@ -46,20 +47,13 @@ export function encrypt(key: Uint8Array, nonce: Uint8Array, plain: Uint8Array, c
 }
 
 /** Returns undefined if the data is not authentic. */
-export function decrypt(
-  key: Uint8Array,
-  nonce: Uint8Array,
-  data: Uint8Array,
-  context: Uint8Array,
-): Uint8Array | undefined {
-  try {
-    const padded = xchacha20poly1305(key, nonce, context).decrypt(data)
-    const end = padded.findLastIndex((byte) => byte !== 0)
-    return padded[end] === END ? padded.subarray(0, end) : undefined
-  } catch {
-    // The library throws for a wrong tag or length. Callers report the failure.
-    return undefined
-  }
+export async function decrypt(encrypted: Encrypted): Promise<Uint8Array | undefined> {
+  return unpad(await decryptFastest(encrypted))
+}
+
+function unpad(padded: Uint8Array = new Uint8Array()): Uint8Array | undefined {
+  const end = padded.findLastIndex((byte) => byte !== 0)
+  return padded[end] === END ? padded.subarray(0, end) : undefined
 }
 
 /** Encrypts a JSON value with a random nonce, under a key that is derived for `purpose`. */
@@ -73,6 +67,7 @@ export function sealJson(secret: Uint8Array, purpose: string, value: unknown): s
 export function openJson<T>(secret: Uint8Array, purpose: string, text: string, check?: Check): T | undefined {
   const bytes = toBytes(text)
   const key = derive(secret, 'json', purpose)
-  const plain = decrypt(key, bytes.subarray(0, NONCE_BYTES), bytes.subarray(NONCE_BYTES), new Uint8Array())
+  const [nonce, data] = [bytes.subarray(0, NONCE_BYTES), bytes.subarray(NONCE_BYTES)]
+  const plain = unpad(decryptInLibrary({ key, nonce, data, context: new Uint8Array() }))
   return plain && parseJson<T>(plain, check)
 }
