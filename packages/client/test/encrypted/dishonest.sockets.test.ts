@@ -65,7 +65,7 @@ async function startScene() {
 async function reopen(device: Device, id = ID): Promise<Note> {
   await device.restart()
   const doc = await device.open(id)
-  await until(() => bridgeOf(doc).progress.isLive)
+  await until(() => bridgeOf(doc).passes.progress.isLive)
   return doc
 }
 

@@ -59,7 +59,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   get contact(): ServerContact {
-    return this.#denial ? 'refused' : this.bridge.progress.contact
+    return this.#denial ? 'refused' : this.bridge.passes.progress.contact
   }
 
   get refusal(): SessionRefusal | undefined {
@@ -172,7 +172,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   sow(seed: Seed): void {
-    this.bridge.sow(seed)
+    this.bridge.edits.sow(seed)
   }
 
   present(state: Uint8Array): void {
@@ -271,7 +271,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
     if (reason !== this.#denial?.message)
       this.#denial = reason ? new SessionRefusal('permission_denied', reason) : undefined
     if (JSON.stringify(access) !== JSON.stringify(this.access)) this.access = access
-    this.isLive = this.isReady && state === 'ready' && bridge.progress.isLive
+    this.isLive = this.isReady && state === 'ready' && bridge.passes.progress.isLive
     const before = this.#membership
     this.#membership = state === 'ready' ? bridge.membership : undefined
     if (this.isLive && !wasLive) {

@@ -36,7 +36,7 @@ export function problemsOf<S extends FieldSpecs>({
   inbox,
   plaintext,
   compactor,
-  removed,
+  intake,
   membership,
 }: Bridge<S>): EncryptionProblem[] {
   const counts: Record<EncryptionProblem['code'], number> = {
@@ -46,7 +46,7 @@ export function problemsOf<S extends FieldSpecs>({
     'no-key': inbox.decision?.offer ? 0 : inbox.count('no-key'),
     unusable: plaintext.failures.size,
     missing: plaintext.waiting.length,
-    removed,
+    removed: intake.removed,
     'bad-snapshot': Number(compactor.hasFoundFault),
     'bad-key-entry': membership?.held.log.rejected ?? 0,
   }

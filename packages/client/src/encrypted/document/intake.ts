@@ -1,0 +1,146 @@
+/** Applies a reading of the carrier to the decrypted document, or builds the document again if it cannot continue. */
+import type { ActorId, FieldSpecs } from '@joinery/core'
+import type { ReplicaOptions } from '../../client/context.ts'
+import type { DocReplica } from '../../client/storage-provider.ts'
+import type { CarrierFields } from '../content/carrier.ts'
+import { type Inspected, isAccepted, type Opened } from '../content/inspect.ts'
+import { includes, replay, versionBefore } from '../content/replay.ts'
+import type { Keyring } from '../identity/keyring.ts'
+import type { Membership } from '../keys/membership.ts'
+import { ActorRecord } from './actor-record.ts'
+import type { Compactor } from './compactor.ts'
+import type { Edits } from './edits.ts'
+import type { Inbox, Reading } from './inbox.ts'
+import type { Outbox } from './outbox.ts'
+import type { Plaintext } from './plaintext.ts'
+import type { Refusals } from './refusals.ts'
+
+interface IntakeParts<S extends FieldSpecs> {
+  readonly options: ReplicaOptions<S>
+  readonly keyring: Keyring
+  readonly carrier: DocReplica<CarrierFields>
+  readonly inbox: Inbox
+  readonly outbox: Outbox
+  readonly plaintext: Plaintext<S>
+  readonly compactor: Compactor<S>
+  readonly refusals: Refusals<S>
+  readonly edits: Edits<S>
+  readonly membership: Membership | undefined
+  inBackground(task: Promise<unknown>): void
+  savePin(): Promise<void>
+}
+
+export class Intake<S extends FieldSpecs> {
+  /** The number of envelopes that have disappeared without being replaced. */
+  removed = 0
+  readonly #actors: ActorRecord
+  /** The carrier's actor when the document was built. The right to the document's actor goes with it. */
+  #carrierActor: ActorId | undefined
+  readonly #bridge: IntakeParts<S>
+
+  constructor(bridge: IntakeParts<S>) {
+    this.#bridge = bridge
+    this.#actors = new ActorRecord(bridge.keyring, bridge.options.id)
+  }
+
+  loadActor(): Promise<void> {
+    return this.#actors.load()
+  }
+
+  async saveActor(): Promise<void> {
+    const { carrier, plaintext } = this.#bridge
+    if (this.#carrierActor === carrier.doc.actor.id) await this.#actors.save(carrier.doc, plaintext.doc)
+  }
+
+  take(reading: Reading): void {
+    const { carrier, compactor, inbox, outbox, plaintext } = this.#bridge
+    const [before, stateBefore, wasReset] = [this.#bridge.membership, inbox.state, outbox.isHeld]
+    const isOtherLog = this.#isOtherLog(reading)
+    const gone = this.#dropped(reading)
+    const isLost = gone > 0 && !this.#isCovered(reading)
+    // A reset gives content up on purpose. Any other loss is the server's doing.
+    const isGivenUp = isLost && wasReset
+    if (isGivenUp) this.#parkEdits()
+    const added = this.#commit(reading, isOtherLog)
+    if (isLost && !wasReset && !isOtherLog && inbox.count('no-key') === 0) this.removed += gone
+    if (gone > 0 || before !== this.#bridge.membership) compactor.mayBeIncomplete = true
+    if (before !== this.#bridge.membership) this.#bridge.inBackground(this.#bridge.savePin())
+
+    const isFilled = plaintext.isBlank && (added.length > 0 || inbox.state !== stateBefore)
+    if (isOtherLog) this.#rebuild(added)
+    else if (isGivenUp || isFilled || this.#carrierActor !== carrier.doc.actor.id) this.#rebuild()
+    else plaintext.apply(added.map(({ part }) => part))
+    this.#nameIncarnation()
+  }
+
+  /** Whether the log does not continue the one followed so far, so that the content shown must not move into it. */
+  #isOtherLog({ decision: { membership, state } }: Reading): boolean {
+    const before = this.#bridge.inbox.decision
+    if (before === undefined || before.membership.origin !== membership.origin) return true
+    if (state === 'forked') return false
+    const { head } = before.membership
+    return head ? !membership.chain.includes(head) : before.state === 'forked'
+  }
+
+  #parkEdits(): void {
+    this.#bridge.inBackground(this.#bridge.refusals.park())
+    this.#bridge.outbox.unsealed = []
+  }
+
+  /** Switches the inbox and the outbox to the keys of a reading, and returns its accepted envelopes. */
+  #commit(reading: Reading, isOtherLog: boolean): Opened[] {
+    const { compactor, edits, inbox, keyring, outbox } = this.#bridge
+    const { membership } = reading.decision
+    const wasHeld = outbox.isHeld
+    outbox.isHeld = false
+    // Edits stay with the log under which they were made.
+    if (isOtherLog) outbox.flush()
+    inbox.commit(reading)
+    if (inbox.state === 'ready' && membership.self?.role !== 'reader') outbox.sealer = membership.sealer
+    if (wasHeld) outbox.flush()
+    const added = [...reading.envelopes.values()].flatMap((each) => (each && isAccepted(each) ? each : []))
+    for (const { part, sender } of added) {
+      edits.authors.set(part, membership.head ? membership.nameOf(sender) : keyring.device?.who)
+      if (sender.epoch !== membership.sealer?.epoch) compactor.mayBeIncomplete = true
+    }
+    return added
+  }
+
+  /** Forgets the parts that no longer count, and returns how many of their envelopes were removed or altered. */
+  #dropped({ envelopes }: Reading): number {
+    let gone = 0
+    for (const [id, now] of envelopes) {
+      const before = this.#bridge.inbox.envelopes.get(id)
+      if (before?.part === undefined || (now?.part === before.part && isAccepted(now))) continue
+      this.#bridge.plaintext.drop(before.part)
+      if (now?.text !== before.text) gone += 1
+    }
+    return gone
+  }
+
+  /** Whether the carrier still has everything that the document shows. */
+  #isCovered({ envelopes }: Reading): boolean {
+    const { doc, isBlank } = this.#bridge.plaintext
+    const left = new Map<string, Inspected | undefined>([...this.#bridge.inbox.envelopes, ...envelopes])
+    const parts = [...left.values()].flatMap((envelope) => envelope?.part ?? [])
+    return isBlank || includes(replay(parts).known, versionBefore(doc.version(), this.#bridge.outbox.unsealed))
+  }
+
+  /** @param only the envelopes to use, if those sealed in the meantime belong to another log. */
+  #rebuild(only?: readonly Opened[]): void {
+    const { carrier, edits, inbox, options, outbox, plaintext } = this.#bridge
+    outbox.flush()
+    const parts = (only ?? inbox.accepted).map(({ part }) => part)
+    const isComplete = inbox.state === 'ready' && parts.length === inbox.envelopes.size
+    plaintext.rebuild(parts, isComplete ? edits.seed : undefined, this.#actors.lastDot(carrier.doc))
+    this.#carrierActor = carrier.doc.actor.id
+    this.#nameIncarnation()
+    options.onChange({ origin: 'reset', patches: [] })
+  }
+
+  /** Not done while content is hidden, or migrations would mistake the document for a new one. */
+  #nameIncarnation(): void {
+    const { carrier, inbox, plaintext } = this.#bridge
+    if (inbox.state === 'ready') plaintext.doc.carrierIncarnation = carrier.doc.incarnation
+  }
+}

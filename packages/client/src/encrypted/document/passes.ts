@@ -1,0 +1,76 @@
+/**
+ * Opening envelopes is asynchronous, so it runs in passes, one at a time. Each reads what has changed in the carrier,
+ * and then updates the document at once.
+ */
+import type { FieldSpecs } from '@joinery/core'
+import type { Listeners } from '../../client/listeners.ts'
+import type { DocReplica } from '../../client/storage-provider.ts'
+import type { CarrierFields } from '../content/carrier.ts'
+import { Serial } from '../waiting.ts'
+import type { Inbox } from './inbox.ts'
+import type { Intake } from './intake.ts'
+
+type Progress = Required<Pick<DocReplica<CarrierFields>, 'isLive' | 'contact'>>
+
+interface PassParts<S extends FieldSpecs> {
+  readonly carrier: DocReplica<CarrierFields>
+  readonly inbox: Inbox
+  readonly intake: Intake<S>
+  readonly changed: Listeners<[]>
+  readonly isClosed: boolean
+  inBackground(task: Promise<unknown>): void
+  compactSoon(): void
+}
+
+export class Passes<S extends FieldSpecs> {
+  isStarted = false
+  #progress: Progress = { isLive: false, contact: 'none' }
+  /** The number of passes that are waiting or running. */
+  #reads = 0
+  readonly #queue = new Serial()
+  readonly #bridge: PassParts<S>
+
+  constructor(bridge: PassParts<S>) {
+    this.#bridge = bridge
+  }
+
+  /** The carrier's connection as of the content that the document shows, which lags behind during a pass. */
+  get progress(): Progress {
+    const { isLive, contact = 'none' } = this.#bridge.carrier
+    if (this.#reads === 0 && !this.#bridge.inbox.hasNews) this.#progress = { isLive, contact }
+    else if (!isLive) this.#progress = { ...this.#progress, isLive }
+    return this.#progress
+  }
+
+  read(): Promise<void> {
+    const { changed, inbox } = this.#bridge
+    this.#reads += 1
+    return this.#queue.run(async () => {
+      try {
+        while (this.isStarted && inbox.hasNews && !(await this.#pass()));
+      } catch (error) {
+        inbox.invalidate()
+        throw error
+      } finally {
+        this.#reads -= 1
+      }
+      if (inbox.hasNews) this.readSoon()
+      changed.emit()
+    })
+  }
+
+  readSoon(): void {
+    if (this.isStarted && this.#reads === 0 && !this.#bridge.isClosed) this.#bridge.inBackground(this.read())
+  }
+
+  /** Returns false if the carrier was replaced meanwhile. */
+  async #pass(): Promise<boolean> {
+    const { doc, isLive, contact = 'none' } = this.#bridge.carrier
+    const reading = await this.#bridge.inbox.read(doc)
+    if (doc !== this.#bridge.carrier.doc) return false
+    this.#bridge.intake.take(reading)
+    this.#progress = { isLive, contact }
+    this.#bridge.compactSoon()
+    return true
+  }
+}
