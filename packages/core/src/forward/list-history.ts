@@ -20,8 +20,8 @@ export interface Missed {
   /** Whether the missing edit is the assignment that created this element. */
   readonly isAssignment?: true
   /**
-   * The forwarding phase; later phases build on earlier ones. Phase 0 handles copies that have received forwarded
-   * edits, phase 1 originals, and phase 2 copies that lost to a concurrent copy.
+   * The forwarding phase; later phases build on earlier ones. Phase 0 handles copies whose missing edits include
+   * forwarded ones, phase 1 other originals, and phase 2 copies that lost to a concurrent copy.
    */
   readonly turn: 0 | 1 | 2
   /** The log index of the base version. That version lacks the edits; for an assignment, it has the assigned value. */
@@ -45,6 +45,8 @@ export class ListHistory {
   readonly #edits = new Map<number, number[]>()
   #droppedEarlier: ReadonlySet<number> = new Set()
   #waitingEarlier: ReadonlySet<number> = new Set()
+  /** Maps each edited element to its latest copy before the new changes, or to itself. */
+  readonly #recipients = new Map<number, number>()
 
   constructor(list: Rga, log: Log) {
     this.#list = list
@@ -63,10 +65,11 @@ export class ListHistory {
     for (let i = 0; i < count; i += 1) this.#copies.set(first + i, { change, isAssignment })
   }
 
-  /** Saves the `waiting()` elements and the losing copies. Must be called before the first new change is applied. */
+  /** Saves the outcome of earlier forwarding. Must be called before the first new change is applied. */
   noteEarlier(): void {
     this.#waitingEarlier = new Set(this.waiting())
     this.#droppedEarlier = new Set([...this.#copies.keys()].filter((copy) => isDropped(this.#list, copy)))
+    for (const element of this.#edits.keys()) this.#recipients.set(element, this.#list[$.standIn](element))
   }
 
   /** Returns the edited or assigned elements whose latest copy is deleted. Another undo could restore that copy. */
@@ -100,18 +103,18 @@ export class ListHistory {
   #missedEdits(element: number, edits: readonly number[]): Missed[] {
     if (isDropped(this.#list, element)) return this.#missedOfLoser(element, edits)
     const { firstNew, pastOf, isForwarded } = this.#log
-    const missed = { list: this.#list, element, turn: edits.some(isForwarded) ? 0 : 1 } as const
     const copy = this.#copies.get(this.#successorsOf(element)[0] as number) as Copy
-    if (copy.change < firstNew && !this.#waitingEarlier.has(element)) {
-      return edits.some((edit) => edit >= firstNew) ? [{ ...missed, after: firstNew - 1, isAuthors: false }] : []
-    }
-    const after = Math.max(copy.change, this.#lastForward(element))
-    return edits.every(pastOf(after)) ? [] : [{ ...missed, after, isAuthors: true }]
+    const isUpToDate = copy.change < firstNew && !this.#waitingEarlier.has(element) && !this.#hasLostRecipient(element)
+    const after = isUpToDate ? firstNew - 1 : Math.max(copy.change, this.#lastForward(element))
+    const isAuthors = !isUpToDate && after === copy.change
+    const missing = edits.filter((edit) => (isAuthors ? !pastOf(after)(edit) : edit > after))
+    if (missing.length === 0) return []
+    return [{ list: this.#list, element, turn: missing.some(isForwarded) ? 0 : 1, after, isAuthors }]
   }
 
   /**
    * Returns the edits made directly to a copy that lost to a concurrent copy. Edits that were forwarded to it are
-   * excluded, because they are forwarded again from the original.
+   * excluded, because they are forwarded again from the elements in which they were made.
    */
   #missedOfLoser(element: number, edits: readonly number[]): Missed[] {
     const own = this.#copies.get(element)
@@ -119,7 +122,8 @@ export class ListHistory {
     // Skip the individual edits to an assigned value, because the whole value is forwarded.
     if (own === undefined || (isDue && own.isAssignment)) return []
     const forwarded = this.#droppedEarlier.has(element) ? this.#lastForward(element) : -1
-    const since = isDue ? Math.max(own.change, forwarded) : this.#log.firstNew - 1
+    const isBehind = isDue || (!own.isAssignment && this.#hasLostRecipient(element))
+    const since = isBehind ? Math.max(own.change, forwarded) : this.#log.firstNew - 1
     const later = edits.filter((edit) => edit > since)
     const bounds = [since, ...later.filter(this.#log.isForwarded)]
     return bounds.flatMap((after, i): Missed[] => {
@@ -132,6 +136,12 @@ export class ListHistory {
   /** Whether a copy lost to a concurrent copy in the new changes, or lost earlier while the winner was deleted. */
   #isDue(element: number): boolean {
     return isDropped(this.#list, element) && (!this.#droppedEarlier.has(element) || this.#waitingEarlier.has(element))
+  }
+
+  /** Whether the copy that had received an element's edits lost to a concurrent copy in the new changes. */
+  #hasLostRecipient(element: number): boolean {
+    const recipient = this.#recipients.get(element)
+    return recipient !== undefined && isDropped(this.#list, recipient)
   }
 
   /** Returns the last change before `firstNew` that forwarded edits to a copy of the element, or -1. */
