@@ -1,0 +1,82 @@
+/** Collects additions and removals of statements, and writes them as edits of values, texts and lists. */
+import { refuse } from '../../errors.ts'
+import { isLocal, lastingId } from '../blank-nodes.ts'
+import { addValue, type Dataset, nodeKey, propertiesIn, renameNodes } from '../dataset.ts'
+import { without } from '../property.ts'
+import { foldLists, isCell, NIL, type Statement, statementKey, valueStatements } from '../statements.ts'
+import type { Stored } from '../stored.ts'
+import { isList } from '../terms.ts'
+import { fits, type Pattern } from './statement-index.ts'
+
+export class Pending {
+  readonly #added = new Map<string, Statement>()
+  readonly #removed = new Map<string, Statement>()
+  #isClosed = false
+
+  record(does: 'add' | 'remove', statements: readonly Statement[]): void {
+    if (this.#isClosed) refuse('CORE_NOT_IN_CHANGE', 'the transaction has ended: await every write inside it')
+    const [to, from] = does === 'add' ? [this.#added, this.#removed] : [this.#removed, this.#added]
+    for (const statement of statements) {
+      const key = statementKey(statement)
+      from.delete(key)
+      to.set(key, statement)
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true
+  }
+
+  get isEmpty(): boolean {
+    return this.#added.size + this.#removed.size === 0
+  }
+
+  /** Applies the pending writes to the stored statements that match a pattern. */
+  over(stored: Statement[], pattern: Pattern): Statement[] {
+    if (this.isEmpty) return stored
+    return [...this.#untouched(stored), ...[...this.#added.values()].filter((each) => fits(each, pattern))]
+  }
+
+  #untouched(statements: Statement[]): Statement[] {
+    return statements.filter((each) => !this.#removed.has(statementKey(each)) && !this.#added.has(statementKey(each)))
+  }
+
+  write(stored: Stored): void {
+    const removed: Dataset = new Map()
+    for (const [subject, predicate, object, graph] of this.#removed.values()) {
+      const key = nodeKey(graph.slice(1), subject.slice(1))
+      for (const term of object === NIL ? [NIL, []] : [object]) addValue(removed, key, predicate.slice(1), term)
+    }
+    let scope: string | undefined
+    const added = renameNodes(foldLists([...this.#added.values(), ...this.#unfoldLists(stored, removed)]), (id) => {
+      if (!isLocal(id)) return id
+      scope ??= stored.newBlank('')
+      return lastingId(scope + id)
+    })
+    for (const [key, predicate] of propertiesIn(removed)) {
+      if (!added.get(key)?.has(predicate)) added.set(key, (added.get(key) ?? new Map()).set(predicate, []))
+    }
+    const changes = stored.changes(added, (property, terms, key, predicate) => {
+      if (property.mode && terms.length === 1) return terms
+      return [...without(property.terms, removed.get(key)?.get(predicate) ?? []), ...terms]
+    })
+    stored.write(changes)
+  }
+
+  /** Adds the lists whose cells are mentioned to `removed`, and returns their remaining statements. */
+  #unfoldLists(stored: Stored, removed: Dataset): Statement[] {
+    const cells = new Set([...this.#added.values(), ...this.#removed.values()].flatMap((each) => each.filter(isCell)))
+    if (cells.size === 0) return []
+    const remaining: Statement[][] = []
+    for (const [key, predicate, terms] of propertiesIn(stored.dataset())) {
+      for (const [index, term] of terms.entries()) {
+        const statements = isList(term) ? valueStatements(key, predicate, term, index) : []
+        if (statements.filter(([subject]) => cells.delete(subject)).length === 0) continue
+        addValue(removed, key, predicate, term)
+        remaining.push(this.#untouched(statements))
+      }
+    }
+    if (cells.size > 0) refuse('CORE_PRECONDITION_FAILED', 'a list has changed since it was read: repeat the update')
+    return remaining.flat()
+  }
+}
