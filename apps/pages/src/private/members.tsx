@@ -10,7 +10,7 @@ import { RoleChoice } from '../../../todo/src/ui/roles-dialog.tsx'
 import { useAccess } from '../../../todo/src/ui/use-access.ts'
 import type { Page } from '../model.ts'
 import { useTask } from './task.tsx'
-import { useEncryption, useKeys } from './use-encryption.ts'
+import { nameOf, useEncryption, useKeys } from './use-encryption.ts'
 
 interface Person extends Account {
   /** What the server shows now. Undefined if the person has no keys. */
@@ -42,6 +42,10 @@ function Members({ doc }: { readonly doc: Page }): ReactElement {
   const { run, outcome } = useTask()
   useEffect(() => run(async () => setPeople(await readOthers(keys))), [run, keys])
   const isOwner = useAccess(doc, 'body').role === 'owner'
+  // The server supplies `people`, and could omit a member.
+  const unlisted = encryption.status.members.filter(
+    ({ who }) => ![account, ...people].some((each) => who === `user:${each?.id}`),
+  )
   return (
     <>
       <p>
@@ -52,6 +56,7 @@ function Members({ doc }: { readonly doc: Page }): ReactElement {
           <Member key={person.id} person={person} encryption={encryption} isOwner={isOwner} />
         ))}
       </ul>
+      {unlisted.length > 0 && <p>Shared with {unlisted.map(({ who }) => nameOf(who)).join(', ')}.</p>}
       <p>
         {isOwner
           ? 'Pages below this one are shared separately. People whom you remove may keep what they have seen.'

@@ -36,6 +36,7 @@ export function PrivatePage({ id }: { readonly id: string }): ReactElement {
         </Notice>
       )
     case 'invited':
+    case 'conflict':
       return <Invitation encryption={encryption} />
     case 'waiting-for-key':
       return (
@@ -60,9 +61,9 @@ export function PrivatePage({ id }: { readonly id: string }): ReactElement {
 }
 
 function Invitation({ encryption }: StateProps): ReactElement {
-  const { invitedBy } = encryption.status
+  const { state, invitedBy, members } = encryption.status
   return (
-    <Notice heading={`${nameOf(invitedBy?.who ?? 'Somebody')} has shared a private page with you`}>
+    <Notice heading={`${nameOf(invitedBy?.who ?? '')} has shared a private page with you`}>
       {invitedBy ? (
         <p>
           To be sure who it is, ask them for the fingerprint under “Your keys”.{' '}
@@ -71,7 +72,16 @@ function Invitation({ encryption }: StateProps): ReactElement {
       ) : (
         <p>The sender cannot be verified.</p>
       )}
-      <TaskButton label="Accept" task={() => encryption.accept()} />
+      <p>Members: {members.map(({ who }) => nameOf(who)).join(', ')}.</p>
+      {state === 'conflict' ? (
+        <>
+          <p>You have edits on this page that its members cannot read yet.</p>
+          <TaskButton label="Accept and share my edits" task={() => encryption.accept({ privateEdits: 'share' })} />
+          <TaskButton label="Accept and delete my edits" task={() => encryption.accept({ privateEdits: 'discard' })} />
+        </>
+      ) : (
+        <TaskButton label="Accept" task={() => encryption.accept()} />
+      )}
     </Notice>
   )
 }

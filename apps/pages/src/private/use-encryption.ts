@@ -15,4 +15,5 @@ export const useKeys = (): Encryption => useWatched(openEncryption(useClient() a
 export const useEncryption = (doc: Page): DocumentEncryption => useWatched(documentEncryption(doc))
 
 /** Turns `user:ann` into `Ann`. */
-export const nameOf = (who: string): string => who.replace(/^user:(.)/, (_, first: string) => first.toUpperCase())
+export const nameOf = (who: string): string =>
+  who.replace(/^user:(.)/, (_, first: string) => first.toUpperCase()) || 'Somebody'
