@@ -106,6 +106,17 @@ test('a locked device names its documents, and reads them once it is approved', 
   await expectShown(list, 'one')
 })
 
+test('a removed device lists a changed document once, as locked', async () => {
+  const { laptop, phone } = await startTwo()
+  await append(laptop, ID, 'one')
+  const list = notes(phone).find()
+  await list.loaded
+  await laptop.keys.removeDevice(laptop.keys.status.devices[1]!.id)
+  await phone.keys.fingerprintOf('user:ann')
+  await append(laptop, ID, ' two')
+  await expectShown(list, 'locked')
+})
+
 test('follows sharing, acceptance and removal', async () => {
   const at = await startPeople()
   const [ann, ben] = [await startDevice(at, 'ann'), await startDevice(at, 'ben', QUICK)]

@@ -182,7 +182,7 @@ export class RowSource {
       else this.#due.add(id)
       this.#failures.delete(id)
     } catch (error) {
-      this.#failures.set(id, `cannot read "${id}": ${(error as Error).message}`)
+      if (this.cache.rows.has(id)) this.#failures.set(id, `cannot read "${id}": ${(error as Error).message}`)
       this.#initial.delete(id)
     }
     this.#reading.delete(id)
@@ -195,7 +195,7 @@ export class RowSource {
     const listed = this.cache.rows.get(id)?.listed
     if (listed === undefined) return true
     if (this.keyring.keys.length === 0) {
-      this.cache.update(id, { state: 'locked' })
+      this.cache.update(id, { state: 'locked', fields: undefined })
       return true
     }
     let isCurrent = false
