@@ -1,17 +1,21 @@
 // Release test: many devices.
 /** A server that tampers with carriers. It is the real one, except that its backend may also rewrite key logs. */
 
-import { readChangeRecord } from '@joinery/core'
+import { Doc, readChangeRecord } from '@joinery/core'
 import { describe, expect, it, vi } from 'vitest'
 import { type Carrier, carrierSchema, ENVELOPES, KEYS, piecesOf, SALTS } from '../../src/encrypted/content/carrier.ts'
 import { hashOfRecord } from '../../src/encrypted/crypto/signed.ts'
 import { sealPart } from '../../src/encrypted/document/outbox.ts'
 import { loadDoc } from '../../src/encrypted/document/plaintext.ts'
+import { recoveredReader } from '../../src/encrypted/export/recovered-reader.ts'
+import type { Keyring } from '../../src/encrypted/identity/keyring.ts'
+import { nextPin } from '../../src/encrypted/identity/pins.ts'
 import { DocumentKeys } from '../../src/encrypted/keys/document-keys.ts'
 import { Membership } from '../../src/encrypted/keys/membership.ts'
 import { nextKeyEntry } from '../../src/encrypted/keys/next-entry.ts'
 import { documentEncryption } from '../../src/encrypted.ts'
 import { bridgeOf, compact, manual, problemsOf, readableWith } from './carriers.ts'
+import { actorOf } from './records.ts'
 import {
   addDevice,
   type Device,
@@ -83,6 +87,19 @@ async function otherDocument({ ann }: Scene): Promise<Note> {
   await write(other, 'other')
   await documentEncryption(other).share('user:ben')
   return other
+}
+
+type Keys = Pick<Keyring, 'identity' | 'keys'>
+
+/** Starts a log whose owners are `people`. The first of them signs it. */
+async function firstEntry(id: string, people: Keys[], { name = '', overrides = [] as string[] } = {}): Promise<string> {
+  const set = people.map(({ identity: { who, root, key } }, i) => {
+    const keys = { identity: root, sign: key.sign, kem: key.kem }
+    return { id: `${i}`.repeat(12), who: name || who, role: 'owner', history: true, ...keys } as const
+  })
+  const { keys } = people[0]!
+  const empty = new Membership(await new DocumentKeys(id).read([], [], keys), undefined)
+  return nextKeyEntry(empty, { set, overrides }, { id: set[0]!.id, pair: keys[0]! })
 }
 
 const ALL = 'one two three'
@@ -289,20 +306,11 @@ describe.each(['a contact', 'a stranger', 'nobody'])('a log by %s on a private d
     const diary = await ann.open(OTHER)
     await write(diary, 'secret')
     const { keyring } = bridgeOf(author === 'a contact' ? bens : await (await startDevice(at, 'eve')).open())
-    const set = [keyring, bridgeOf(anns).keyring].map(({ identity: { who, root, key } }, i) => {
-      const name = author === 'nobody' ? 'nobody' : who
-      return {
-        id: `${i}`.repeat(12),
-        who: name,
-        role: 'owner',
-        history: true,
-        identity: root,
-        sign: key.sign,
-        kem: key.kem,
-      } as const
-    })
-    const empty = new Membership(await new DocumentKeys(OTHER).read([], [], keyring.keys), undefined)
-    const entry = await nextKeyEntry(empty, { set }, { id: set[0]!.id, pair: keyring.keys[0]! })
+    const entry = await firstEntry(
+      OTHER,
+      [keyring, bridgeOf(anns).keyring],
+      author === 'nobody' ? { name: author } : {},
+    )
     await tamper((root) => {
       root[KEYS].setLww(`.${hashOfRecord(entry)}`, entry)
       if (deleted !== 'nothing') for (const key of root[deleted].keys()) root[deleted].remove(key)
@@ -317,5 +325,97 @@ describe.each(['a contact', 'a stranger', 'nobody'])('a log by %s on a private d
     await compact(doc)
     const found = await readableWith(keyring.keys, doc)
     expect([found.includes('public'), found.includes('secret')]).toEqual([true, false])
+  })
+})
+
+it('moves no content into the log of a contact that overrides the real one', async () => {
+  const { at, ann, anns, put } = await startScene()
+  const { keyring } = bridgeOf(await (await startDevice(at, 'eve')).open('private/eve'))
+  await documentEncryption(await ann.open(OTHER)).share('user:eve')
+  const overrides = [bridgeOf(anns).membership!.head!.hash]
+  await put(KEYS, [['forged', await firstEntry(ID, [keyring, bridgeOf(anns).keyring], { overrides })]])
+  const doc = await (await addDevice(at, 'ann', ann, options)).open()
+  await documentEncryption(doc).accept({ privateEdits: 'discard' })
+  await compact(doc)
+  expect([await readableWith(keyring.keys, doc), problemsOf(doc)]).toEqual(['', ['no-key']])
+})
+
+it('reports in an export that a log hides private edits', async () => {
+  const { ann, bens, tamper } = await startScene()
+  const [code, diary] = [await ann.keys.createRecoveryCode(), await ann.open(OTHER)]
+  await write(diary, 'secret')
+  const entry = await firstEntry(OTHER, [bridgeOf(bens).keyring])
+  await tamper((root) => root[KEYS].setLww('forged', entry), OTHER)
+  await expectState(diary, 'waiting-for-key')
+  const { keyring, carrier } = bridgeOf(diary)
+  const read = await recoveredReader('user:ann', code, async () => keyring.listing.list)
+  const stored = Doc.load(carrier.doc.snapshot(), { actor: actorOf('reader') })
+  expect(await read!(OTHER, stored)).toEqual({ problems: ['it has private edits that conflict with its key log'] })
+})
+
+describe('a removed device', () => {
+  /** Ann also has a private diary, and has removed a device that keeps the keys `stolen`. */
+  async function startRemoved() {
+    const scene = await startScene()
+    const { at, ann, anns } = scene
+    const diary = await ann.open(OTHER)
+    await write(diary, 'old')
+    await (await addDevice(at, 'ann', ann)).client.close()
+    const { keyring, membership } = bridgeOf(anns)
+    const stolen = { identity: keyring.identity, keys: keyring.keys, listing: keyring.listing }
+    await ann.keys.removeDevice(ann.keys.status.devices[1]!.id)
+    return { ...scene, diary, keyring, stolen, former: membership! }
+  }
+
+  it.each([
+    ['keeps', 'conflict'],
+    ['deletes', 'invited'],
+  ] as const)('cannot share a private document if the server %s later edits', async (how, state) => {
+    const { at, ann, diary, stolen, tamper } = await startRemoved()
+    await write(diary, ' secret')
+    const entry = await firstEntry(OTHER, [stolen])
+    const later = bridgeOf(diary).inbox.accepted.filter(({ sender }) => sender.sign !== stolen.identity.key.sign)
+    await tamper((root) => {
+      root[KEYS].setLww(`.${hashOfRecord(entry)}`, entry)
+      if (how === 'deletes') for (const { id } of later) root[ENVELOPES].remove(id)
+    }, OTHER)
+    await expectState(diary, state)
+    expect(documentEncryption(diary).status.invitedBy).toBeUndefined()
+    if (how === 'keeps') await expectState(await (await addDevice(at, 'ann', ann, options)).open(OTHER), state)
+    await documentEncryption(diary).accept({ privateEdits: 'discard' })
+    await compact(diary)
+    expect(diary.toJSON().body).toBe('old')
+    expect(await readableWith(stolen.keys, diary)).not.toContain('secret')
+  })
+
+  it('cannot undo the new key of a shared document by a fork', async () => {
+    const { anns, stolen, former, put } = await startRemoved()
+    await write(anns, ' secret')
+    const overrides = [bridgeOf(anns).membership!.head!.hash]
+    const entry = await nextKeyEntry(former, { overrides }, { id: former.self!.id, pair: former.sealer!.pair })
+    await put(KEYS, [[`${former.head!.hash}.${hashOfRecord(entry)}`, entry]])
+    await expectState(anns, 'forked')
+    await documentEncryption(anns).resolveFork()
+    expect([bridgeOf(anns).state, bridgeOf(anns).membership!.head!.entry.overrides]).toEqual([
+      'ready',
+      [hashOfRecord(entry)],
+    ])
+    expect(await readableWith(stolen.keys, anns)).not.toContain('secret')
+  })
+
+  it('can neither replace nor add a contact, even after another change of key', async () => {
+    const { at, ann, ben, keyring, stolen } = await startRemoved()
+    const eves = await (await startDevice(at, 'eve')).open('private/eve')
+    for (const who of ['user:ben', 'user:eve'])
+      await keyring.update(async () => nextPin(stolen, { ...bridgeOf(eves).keyring.identity, who }))
+    await ann.keys.createRecoveryCode()
+    const [code, next] = [await ann.keys.createRecoveryCode(), await startDevice(at, 'ann')]
+    await next.keys.recover(code)
+    for (const doc of [eves, await ben.open('private/ben')]) await documentEncryption(doc).share('user:ann')
+    for (const device of [ann, next]) {
+      expect(device.keys.knownFingerprintOf('user:ben')).toBe(ben.keys.status.fingerprint)
+      await expectState(await device.open('private/eve'), 'invited')
+      for (const id of [ID, OTHER, 'private/ben']) await expectState(await device.open(id), 'ready')
+    }
   })
 })

@@ -77,3 +77,26 @@ it('writes nothing with the keys of an abandoned identity, and passes them on wh
   await next.keys.approveDevice(await old.keys.requestApproval())
   await expectBody(await next.open(), 'one')
 })
+
+it('asks before it shares offline edits that were made privately with a later key', async () => {
+  const at = await startPeople()
+  const [laptop, ben] = [await startDevice(at, 'ann'), await startDevice(at, 'ben')]
+  const [phone, anns] = [await addDevice(at, 'ann', laptop), await laptop.open()]
+  await write(anns, 'one')
+  await (await phone.open()).close()
+  await documentEncryption(anns).share('user:ben')
+  for (let i = 0; i < 2; i += 1) await phone.keys.createRecoveryCode()
+  await phone.disconnect()
+  const doc = await phone.open()
+  doc.change(({ body }) => body.insert(3, ' two'))
+  await doc.durable()
+  await phone.connect()
+  for (const each of [doc, anns]) await expectState(each, 'conflict')
+  await documentEncryption(doc).accept({ privateEdits: 'share' })
+  const bens = await ben.open()
+  await documentEncryption(bens).accept()
+  for (const each of [doc, anns, bens]) {
+    await expectState(each, 'ready')
+    await expectBody(each, 'one two')
+  }
+})

@@ -5,6 +5,7 @@ import { wrap } from '../../src/encrypted/crypto/key-pair.ts'
 import { signRecord } from '../../src/encrypted/crypto/signed.ts'
 import { label } from '../../src/encrypted/crypto/symmetric.ts'
 import { approvalCodeOf, holderOf, proofOf, unlock } from '../../src/encrypted/identity/identity-log.ts'
+import { nextPin, pinOf } from '../../src/encrypted/identity/pins.ts'
 import { dropsKey, type LogNode, type Member } from '../../src/encrypted/keys/key-log.ts'
 import { ANN, currentOf, extended, newIdentity, pairOf } from './records.ts'
 
@@ -69,4 +70,14 @@ it('requires a new epoch although the signing key of a member stays in the log',
   expect(dropsKey(parent, [member, twin])).toBe(false)
   expect(dropsKey(parent, [member])).toBe(true)
   expect(dropsKey(parent, [member, { ...twin, kem: another.kem }])).toBe(true)
+})
+
+it('keeps the pins of earlier keys if the new key has no list of them', async () => {
+  const ownerOf = async (items: string[]) => {
+    const identity = await currentOf(items)
+    return { listing: { list: items, identities: [identity] }, keys: await unlock(identity, laptop) }
+  }
+  const ben = await currentOf(await newIdentity(other, 'user:ben'), 'user:ben')
+  const after = await extended([...list, nextPin(await ownerOf(list), ben) ?? ''], laptop, { remove: phone.sign })
+  expect(pinOf(await ownerOf(after), 'user:ben')).toMatchObject({ identity: ben.root, isConfirmed: true })
 })

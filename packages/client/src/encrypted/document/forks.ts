@@ -9,7 +9,7 @@ const entriesOnlyIn = (branch: LogNode, own: Membership): LogNode[] =>
   chainOf(branch).filter((node) => !own.chain.includes(node))
 
 /** Returns whether a branch was begun by somebody who is still an owner in `own`, and signed by no former owner. */
-export function isByOwners(branch: LogNode, own: Membership): boolean {
+function isByOwners(branch: LogNode, own: Membership): boolean {
   const listed = own.chain.flatMap(({ entry }) => entry.set)
   const isOwner = (id: string | undefined) => own.head?.members.some((each) => each.id === id && each.role === 'owner')
   return entriesOnlyIn(branch, own).every(({ signer }, i) => {
@@ -17,6 +17,16 @@ export function isByOwners(branch: LogNode, own: Membership): boolean {
     if (i === 0) return isOwner(listed.find(({ sign }) => sign === signer.sign)?.id)
     return isOwner(signer.id) || !listed.some(({ id, role }) => id === signer.id && role === 'owner')
   })
+}
+
+/** Returns whether to give up `own` for a branch. A removed device could have signed it with a replaced key. */
+export function mayFollow(branch: LogNode, own: Membership): boolean {
+  const entries = entriesOnlyIn(branch, own)
+  const current = own.self?.role === 'owner' ? own.generationOf(own.self) : 0
+  const isDoubtful = entries.some(({ signer }) => own.pairOf(signer) && own.generationOf(signer) < current)
+  const isChosenByOwner = ({ entry, signer }: LogNode) =>
+    entry.overrides.length > 0 && own.head?.members.some(({ role, sign }) => role === 'owner' && sign === signer.sign)
+  return isByOwners(branch, own) && (!isDoubtful || entries.some(isChosenByOwner))
 }
 
 /**

@@ -14,12 +14,12 @@ import {
   SALTS,
   saltsOf,
 } from '../content/carrier.ts'
-import { readHeader, referenceTo, type Sealer } from '../content/envelope.ts'
+import { readHeader, type Sealer } from '../content/envelope.ts'
 import { type Inspected, inspect, isAccepted, type Opened } from '../content/inspect.ts'
 import type { Part } from '../content/parts.ts'
 import { toText } from '../crypto/base64url.ts'
 import type { Keyring } from '../identity/keyring.ts'
-import { DocumentKeys } from '../keys/document-keys.ts'
+import { DocumentKeys, writtenEpochs } from '../keys/document-keys.ts'
 import { type Decision, Trust } from '../keys/trust.ts'
 import type { EncryptionState } from '../types.ts'
 
@@ -139,9 +139,7 @@ export class Inbox {
     const isPlain = salts.length === 0 && records.length === 0 && hasPlainFields(doc)
     this.#salt = salts.length > 0 ? undefined : (this.#salt ?? toText(randomBytes(SALT_BYTES)))
     const held = await this.#keys.read(records, this.#salt ? [this.#salt] : salts, this.#keyring.keys)
-    const own = new Set(held.own.map(({ epoch }) => referenceTo(epoch)))
-    const hasPrivateEdits = texts.some((text = '') => own.has(readHeader(text)?.reference ?? ''))
-    const decision = await this.trust.decide(held, doc.incarnation, hasPrivateEdits)
+    const decision = await this.trust.decide(held, doc.incarnation, writtenEpochs(held, texts))
     return isPlain ? { ...decision, state: 'not-encrypted' } : decision
   }
 }

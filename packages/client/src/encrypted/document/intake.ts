@@ -78,6 +78,7 @@ export class Intake<S extends FieldSpecs> {
     const before = this.#bridge.inbox.decision
     if (before === undefined || before.membership.origin !== membership.origin) return true
     if (state === 'forked') return false
+    if (before.offer && membership.head) return true
     const { head } = before.membership
     return head ? !membership.chain.includes(head) : before.state === 'forked'
   }

@@ -9,9 +9,10 @@ import { oneOf, optional, shape } from '../crypto/shapes.ts'
 import { hashOfRecord } from '../crypto/signed.ts'
 import { digest } from '../crypto/symmetric.ts'
 import { fail } from '../errors.ts'
-import { advancePin, checkIdentity, continues, lookUp, pinContact, pinOf } from '../identity/contacts.ts'
+import { advancePin, checkIdentity, continues, lookUp, pinContact } from '../identity/contacts.ts'
 import { checkPerson } from '../identity/directory.ts'
 import type { Identity } from '../identity/identity-log.ts'
+import { pinOf } from '../identity/pins.ts'
 import { descendsFrom, headsOf, type Member } from '../keys/key-log.ts'
 import { Membership } from '../keys/membership.ts'
 import { type MemberChange, type NamedMember, nextKeyEntry } from '../keys/next-entry.ts'
@@ -19,7 +20,7 @@ import { request, retryConflicts } from '../requests.ts'
 import type { DocumentEncryption, ShareOptions } from '../types.ts'
 import { Serial } from '../waiting.ts'
 import type { Bridge } from './bridge.ts'
-import { abandon, isByOwners } from './forks.ts'
+import { abandon, mayFollow } from './forks.ts'
 import { REASONS } from './status.ts'
 
 const MEMBER_ID_BYTES = 9
@@ -49,8 +50,9 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
         refuse('CLIENT_ARGUMENT', `a document can have ${membersMax} members`)
       if (history === false && !compactor.snapshot()) fail('ENCRYPTION_STATE', `${REASONS.unsupported}`)
       const identity = await lookUp(keyring, who)
-      checkIdentity(identity, pinOf(keyring, who) ?? known, fingerprint)
-      if (known?.identity === identity.root) checkIdentity(identity, known, fingerprint)
+      const pin = pinOf(keyring, who)
+      checkIdentity(identity, pin, fingerprint)
+      if (!pin?.isConfirmed || known?.identity === identity.root) checkIdentity(identity, known, fingerprint)
       await pinContact(keyring, identity)
       if (known && role === 'reader') await this.#stopWriting(who, role)
       await this.#append((now) => {
@@ -99,13 +101,15 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
     // Accept what the person has seen, even if the server has sent another log since.
     const { membership, inviter } = shown ?? inbox.decision?.offer ?? this.#refuseState()
     if (inbox.state === 'conflict') {
-      if (privateEdits === 'discard') outbox.remove(inbox.accepted)
+      const edits = inbox.accepted.filter(({ sender }) => membership.outside.has(sender.epoch))
+      if (privateEdits === 'discard') outbox.remove(edits)
       else if (privateEdits !== 'share') fail('ENCRYPTION_STATE', 'pass `privateEdits` to share or discard your edits')
       else if (membership.self?.role === 'reader') fail('ENCRYPTION_STATE', 'a reader cannot share private edits')
-      else for (const envelope of inbox.accepted) outbox.write(envelope.part, [envelope], membership.sealer)
+      else for (const envelope of edits) outbox.write(envelope.part, [envelope], membership.sealer)
     }
     // A changed identity is accepted for this document only: replacing a pin takes a fingerprint.
-    if (inviter && !pinOf(keyring, inviter.who)) await pinContact(keyring, inviter)
+    const pin = inviter && pinOf(keyring, inviter.who)
+    if (inviter && (!pin || (!pin.isConfirmed && continues(inviter, pin)))) await pinContact(keyring, inviter)
     inbox.trust.follow(membership.head, carrier.doc.incarnation)
     await this.#reread()
   }
@@ -120,7 +124,7 @@ export class Sharing<S extends FieldSpecs> implements Omit<DocumentEncryption, '
       const tip = [...held.log.nodes, ...heads].findLast((each) => head && descendsFrom(each, head.hash))
       const own = new Membership(held, tip)
       const others = heads.filter((each) => each !== tip)
-      if (heads.length > 1 || (tip && !others.every((each) => isByOwners(each, own)))) {
+      if (heads.length > 1 || (tip && !others.every((each) => mayFollow(each, own)))) {
         if (tip === undefined) fail('ENCRYPTION_STATE', 'resolve the fork on a device that had the document before')
         const change = await abandon(others, own, [...inbox.envelopes.values()])
         await this.#post(own, { ...change, set: await this.#renewed(own) })

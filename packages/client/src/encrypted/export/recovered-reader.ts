@@ -6,11 +6,12 @@ import { inspect, isAccepted } from '../content/inspect.ts'
 import type { Part } from '../content/parts.ts'
 import { includesPart, replay } from '../content/replay.ts'
 import { MESSAGES } from '../document/status.ts'
-import { continues, pinOf } from '../identity/contacts.ts'
+import { continues } from '../identity/contacts.ts'
 import type { Listing } from '../identity/directory.ts'
 import { readIdentities, recoveryKeyOf, unlock } from '../identity/identity-log.ts'
 import type { Keyring } from '../identity/keyring.ts'
-import { DocumentKeys } from '../keys/document-keys.ts'
+import { pinOf } from '../identity/pins.ts'
+import { DocumentKeys, writtenEpochs } from '../keys/document-keys.ts'
 import { headsOf } from '../keys/key-log.ts'
 import { Membership } from '../keys/membership.ts'
 
@@ -62,12 +63,13 @@ async function decrypt(person: Person, id: string, carrier: Doc): Promise<Decryp
   const [head, rival] = headsOf(held.log)
   if (rival) return { problems: ['the key log is forked'] }
   const membership = new Membership(held, head)
-  const envelopes = await Promise.all(
-    envelopeIds(root).map((each) => inspect(membership, envelopeAt(root, each) ?? '')),
-  )
+  const texts = envelopeIds(root).map((each) => envelopeAt(root, each) ?? '')
+  const envelopes = await Promise.all(texts.map((text) => inspect(membership, text)))
   const verdicts = new Set(envelopes.map(({ verdict }) => verdict))
   if (verdicts.has('unsupported')) return { problems: ['it has a newer format: update Joinery'] }
   const problems = held.log.rejected > 0 ? [MESSAGES['bad-key-entry']] : []
+  if (writtenEpochs(held, texts).some((epoch) => membership.outside.has(epoch)))
+    problems.push('it has private edits that conflict with its key log')
   if (!membership.self && envelopes.every(({ verdict }) => verdict === 'no-key')) return { problems }
   for (const code of ['invalid', 'unauthorized', 'no-key'] as const)
     if (verdicts.has(code)) problems.push(MESSAGES[code])
@@ -91,7 +93,7 @@ async function isVouchedFor(person: Person, membership: Membership): Promise<boo
   for (const { signer } of membership.chain) {
     if (membership.pairOf(signer)) return true
     const pin = pinOf(person, membership.names.get(signer.id) ?? '')
-    const identities = pin ? (await person.listingOf(pin.who)).identities : []
+    const identities = pin?.isConfirmed ? (await person.listingOf(pin.who)).identities : []
     if (identities.some((each) => continues(each, pin) && continues(each, signer))) return true
   }
   return membership.head === undefined

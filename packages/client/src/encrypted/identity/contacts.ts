@@ -1,46 +1,17 @@
-/**
- * Pins the identities of other people on first use. Pins are encrypted notes in the person's own list, so all their
- * devices have them, also after a recovery.
- */
+/** Pins the identities of other people on first use, and checks them later. */
 import { fingerprintOf, normalizeCode } from '../crypto/codes.ts'
-import { openJson, sealJson } from '../crypto/symmetric.ts'
 import { fail } from '../errors.ts'
-import { type Identity, itemsOf } from './identity-log.ts'
+import type { Identity } from './identity-log.ts'
 import type { Keyring } from './keyring.ts'
-
-/** An identity, and one of its keys. */
-export interface KnownKey {
-  readonly identity: string
-  readonly sign: string
-}
-
-interface Pin extends KnownKey {
-  readonly who: string
-  /** Counts the pins of this person, so that the server cannot reorder them. */
-  readonly number: number
-}
-
-const CONTACT = 'contact:'
+import { type KnownKey, nextPin, pinOf } from './pins.ts'
 
 /** Returns whether `identity` is the known one, and has not been rolled back to an earlier key. */
 export function continues(identity: Identity | undefined, known: KnownKey | undefined): boolean {
   return known !== undefined && identity?.root === known.identity && identity.generations.includes(known.sign)
 }
 
-export function pinOf({ listing, keys }: Pick<Keyring, 'listing' | 'keys'>, who: string): Pin | undefined {
-  return itemsOf(CONTACT, listing.list)
-    .flatMap((text) => keys.flatMap(({ seed }) => openJson<Pin>(seed, 'contact', text) ?? []))
-    .filter((pin) => pin.who === who)
-    .sort((a, b) => b.number - a.number)[0]
-}
-
-export function pinContact(keyring: Keyring, { who, root, key }: Identity): Promise<void> {
-  return keyring.update(async () => {
-    const [known, own] = [pinOf(keyring, who), keyring.keys.at(-1)]
-    if (own === undefined || (known?.identity === root && known.sign === key.sign)) return undefined
-    const pin: Pin = { who, identity: root, sign: key.sign, number: (known?.number ?? 0) + 1 }
-    return CONTACT + sealJson(own.seed, 'contact', pin)
-  })
+export function pinContact(keyring: Keyring, identity: Identity): Promise<void> {
+  return keyring.update(async () => nextPin(keyring, identity))
 }
 
 /** Moves an existing pin to the identity's current key. Returns false if the identity lacks the pinned key. */
@@ -48,7 +19,7 @@ export async function advancePin(keyring: Keyring, identity: Identity): Promise<
   const known = pinOf(keyring, identity.who)
   if (known?.identity !== identity.root || known.sign === identity.key.sign) return true
   if (!continues(identity, known)) return false
-  await pinContact(keyring, identity)
+  if (known.isConfirmed) await pinContact(keyring, identity)
   return true
 }
 

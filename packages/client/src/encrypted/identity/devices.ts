@@ -18,6 +18,7 @@ import {
   unlock,
 } from './identity-log.ts'
 import type { Keyring } from './keyring.ts'
+import { confirmedPins } from './pins.ts'
 
 /** A device's request to join. Its `proof` authenticates the other fields. */
 type Request = Omit<Holder, 'kind'>
@@ -32,7 +33,11 @@ function change(
 ): Promise<void> {
   return keyring.update(async ({ who, pair }) => {
     const { identity, keys } = keyring
-    return nextIdentityEntry(who, identity, await create(identity), { signer: pair, keys })
+    return nextIdentityEntry(who, identity, await create(identity), {
+      signer: pair,
+      keys,
+      pins: confirmedPins(keyring),
+    })
   })
 }
 
@@ -56,7 +61,9 @@ export function recover(keyring: Keyring, code: string): Promise<void> {
       // After a reset, the device has keys that the code lacks. Replacing the device creates a key that inherits both.
       const others = keyring.keys.filter((own) => !keys.some(({ sign }) => sign === own.sign))
       const remove = others.length > 0 ? pair.sign : undefined
-      return nextIdentityEntry(who, identity, { add, remove }, { signer, keys: [...others, ...keys] })
+      const all = [...others, ...keys]
+      const pins = confirmedPins({ listing: keyring.listing, keys: all })
+      return nextIdentityEntry(who, identity, { add, remove }, { signer, keys: all, pins })
     }
     return fail('ENCRYPTION_WRONG_CODE', `this is not the current recovery code of ${who}`)
   })

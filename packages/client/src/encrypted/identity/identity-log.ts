@@ -21,6 +21,8 @@ export interface Holder extends PublicKeys {
 interface PersonKey extends PublicKeys {
   /** The seeds of the person's earlier keys, encrypted under this one. */
   readonly earlier: string
+  /** The ids of the pins that this key takes over, encrypted. An entry is valid whatever this holds. */
+  readonly contacts?: unknown
   /** Made with this key, so that nobody can claim another person's key and be mistaken for them. */
   readonly signature: string
 }
@@ -119,22 +121,28 @@ function holdersAfter(before: Identity | undefined, { add, remove }: IdentityCha
 
 export type IdentityChange = Pick<IdentityEntry, 'add' | 'remove'>
 
-/**
- * Creates the entry after `before`, or the first entry of a new identity.
- * @param keys the person's keys, the current one last.
- */
+interface Author {
+  readonly signer: KeyPair
+  /** The person's keys, the current one last. */
+  readonly keys: readonly KeyPair[]
+  /** The ids of the pins that a new key takes over. */
+  readonly pins?: readonly string[]
+}
+
+/** Creates the entry after `before`, or the first entry of a new identity. */
 export async function nextIdentityEntry(
   who: string,
   before: Identity | undefined,
   change: IdentityChange,
-  { signer, keys }: { readonly signer: KeyPair; readonly keys: readonly KeyPair[] },
+  { signer, keys, pins }: Author,
 ): Promise<string> {
   const kept = before && change.remove === undefined ? keys.at(-1) : undefined
   const pair = kept ?? new KeyPair(randomBytes(KEY_BYTES))
   const seeds = keys.map(({ seed }) => toText(seed))
   const [previous, { sign, kem }] = [before?.head ?? '', await pair.publicKeys()]
   const signature = toText(pair.signature(label('possession', who, previous, signer.sign, kem)))
-  const key = kept ? undefined : { sign, kem, earlier: sealJson(pair.seed, 'earlier', seeds), signature }
+  const contacts = pins && sealJson(pair.seed, 'contacts', pins)
+  const key = kept ? undefined : { sign, kem, earlier: sealJson(pair.seed, 'earlier', seeds), contacts, signature }
   const wraps: Wrap[] = []
   for (const holder of holdersAfter(kept ? undefined : before, change)) {
     wraps.push({ to: holder.sign, data: await wrap(pair.seed, holder, label('person key', who, pair.sign)) })
@@ -152,8 +160,11 @@ export async function unlock(identity: Identity, holder: KeyPair): Promise<KeyPa
   const seed = wrapped && (await holder.unwrap(wrapped.data, label('person key', who, key.sign)))
   const current = seed && new KeyPair(seed)
   if (current?.sign !== key.sign) return []
-  const earlier = openJson<string[]>(current.seed, 'earlier', key.earlier, arrayOf(isText)) ?? []
-  return [...earlier.map((text) => new KeyPair(toBytes(text))), current]
+  return [...earlierSeeds(current, key).map((text) => new KeyPair(toBytes(text))), current]
+}
+
+export function earlierSeeds({ seed }: KeyPair, { earlier }: PersonKey): string[] {
+  return openJson<string[]>(seed, 'earlier', earlier, arrayOf(isText)) ?? []
 }
 
 /** An identity, and the result of `unlock`. */

@@ -11,6 +11,7 @@ import type { EncryptionOptions, IdentityStatus } from '../types.ts'
 import { Serial, until } from '../waiting.ts'
 import { Directory, type Listing } from './directory.ts'
 import { holderOf, type Identity, nextIdentityEntry, readIdentities, supersedes, unlock } from './identity-log.ts'
+import { confirmedPins } from './pins.ts'
 import { Vault } from './vault.ts'
 
 export interface KeyringOptions extends Pick<EncryptionOptions, 'person' | 'deviceName' | 'acceptFrom'> {
@@ -109,7 +110,7 @@ export class Keyring {
   /** Returns the first entry of a new identity, which inherits the keys that this device has. */
   async #firstEntry({ who, name, pair }: Device): Promise<string> {
     const add = await holderOf(pair, 'device', name, '')
-    return nextIdentityEntry(who, undefined, { add }, { signer: pair, keys: this.keys })
+    return nextIdentityEntry(who, undefined, { add }, { signer: pair, keys: this.keys, pins: confirmedPins(this) })
   }
 
   close(): void {
@@ -145,7 +146,8 @@ export class Keyring {
   async #passOnKeys({ who, name, pair }: Device): Promise<string | undefined> {
     if (this.state !== 'ready' || !this.#hasOtherKeys) return undefined
     const add = await holderOf(pair, 'device', name, this.identity.root)
-    return nextIdentityEntry(who, this.identity, { add, remove: pair.sign }, { signer: pair, keys: this.keys })
+    const author = { signer: pair, keys: this.keys, pins: confirmedPins(this) }
+    return nextIdentityEntry(who, this.identity, { add, remove: pair.sign }, author)
   }
 
   /** Loads the stored keys as soon as the person is known, and then requires a connection. */

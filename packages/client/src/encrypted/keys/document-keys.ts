@@ -1,4 +1,5 @@
 /** Finds the keys that a person has for a document. It caches the results of public-key operations. */
+import { readHeader, referenceTo } from '../content/envelope.ts'
 import { toText } from '../crypto/base64url.ts'
 import type { KeyPair } from '../crypto/key-pair.ts'
 import { derive, label, splitKeys } from '../crypto/symmetric.ts'
@@ -23,6 +24,12 @@ export interface HeldKeys {
 
 export function epochOf(key: Uint8Array): string {
   return toText(derive(key, 'epoch'))
+}
+
+/** Returns the person's private epochs to which any of the envelopes refers. */
+export function writtenEpochs({ own }: HeldKeys, texts: readonly (string | undefined)[]): string[] {
+  const references = new Set(texts.map((text = '') => readHeader(text)?.reference))
+  return own.map(({ epoch }) => epoch).filter((epoch) => references.has(referenceTo(epoch)))
 }
 
 /** Binds wrapped keys to their place, so that they cannot be copied into another log. */

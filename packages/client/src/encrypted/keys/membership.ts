@@ -36,6 +36,8 @@ export class Membership {
   /** The key for new envelopes, if this person has it. */
   readonly sealer: Sealer | undefined
   readonly kept: ReadonlySet<string>
+  /** The epochs that do not belong to this log, even if it names them in order to obtain their keys. */
+  readonly outside: ReadonlySet<string>
   readonly #nodes: ReadonlyMap<string, LogNode>
   readonly #private = new Map<string, Sender>()
   /** Member ids by signing key. */
@@ -50,10 +52,14 @@ export class Membership {
     this.self = head?.members.find((member) => this.pairOf(member))
     this.origin = first && !this.pairOf(first.signer) ? first.hash : undefined
     this.kept = new Set(chain.flatMap(({ entry }) => entry.kept))
-    this.#nodes = new Map(head && held.log.nodes.map((node) => [referenceTo(node.hash), node]))
+    const related = this.#relatedTo(first)
+    this.#nodes = new Map([...related].map((node) => [referenceTo(node.hash), node]))
     this.#ids = new Map(chain.flatMap(({ entry }) => entry.set.map(({ sign, id }) => [sign, id])))
-    const own = this.origin ? [] : held.own.map(({ epoch, pair }) => ({ epoch, sign: pair.sign }))
-    for (const { epoch, sign } of [...(first?.entry.private ?? []), ...own]) {
+    const own = held.own.filter(({ epoch, pair }) => this.#takesOver(epoch, pair))
+    const unrelated = held.log.nodes.filter((node) => !related.has(node)).map(({ entry }) => entry)
+    this.outside = new Set([...held.own.filter((each) => !own.includes(each)), ...unrelated].map(({ epoch }) => epoch))
+    const named = first?.entry.private ?? []
+    for (const { epoch, sign } of [...named, ...own.map(({ epoch, pair }) => ({ epoch, sign: pair.sign }))]) {
       this.#private.set(referenceTo(epoch), this.#sender(epoch, sign, first?.signer.id, true))
     }
     for (const { entry } of chain) {
@@ -67,6 +73,11 @@ export class Membership {
   /** Returns this person's key pair if the member is this person. */
   pairOf(member: Member): KeyPair | undefined {
     return this.held.pairs.find(({ sign }) => sign === member.sign)
+  }
+
+  /** Returns the position of a key among this person's keys, oldest first, or -1. */
+  generationOf({ sign }: Pick<Member, 'sign'>): number {
+    return this.held.pairs.findIndex((pair) => pair.sign === sign)
   }
 
   /** Returns the id of a current or former member. */
@@ -94,6 +105,23 @@ export class Membership {
   /** Returns the sender's role now, or undefined if they are no longer a member. */
   roleOf({ member }: Sender): Member['role'] | undefined {
     return this.head ? this.head.members.find(({ id }) => id === member)?.role : 'owner'
+  }
+
+  /** Whether a private epoch is part of this log. A key from before that epoch may be on a removed device. */
+  #takesOver(epoch: string, pair: KeyPair): boolean {
+    const [first] = this.chain
+    if (first === undefined || this.generationOf(pair) <= this.generationOf(first.signer)) return true
+    return !this.origin && first.entry.private.some((each) => each.epoch === epoch)
+  }
+
+  /** Returns the entries of all logs by the same founder. Anybody else could override a log to take its content. */
+  #relatedTo(first: LogNode | undefined): Set<LogNode> {
+    const related = new Set<LogNode>()
+    const isFounder = (signer: Member) => (this.origin ? signer.sign === first?.signer.sign : this.pairOf(signer))
+    for (const node of first ? this.held.log.nodes : []) {
+      if (node.parent ? related.has(node.parent) : isFounder(node.signer)) related.add(node)
+    }
+    return related
   }
 
   #sender(epoch: string, sign: string, member: string | undefined, couldWrite: boolean): Sender {

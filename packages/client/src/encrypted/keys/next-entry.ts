@@ -17,7 +17,7 @@ export interface MemberChange extends Partial<Pick<KeyEntry, 'remove' | 'kept' |
 }
 
 export async function nextKeyEntry(
-  { held, head, chain, names, sealer, origin }: Membership,
+  { held, head, chain, names, sealer, outside }: Membership,
   { set: named = [], remove = [], kept = [], overrides = [] }: MemberChange,
   signer: { readonly id: string; readonly pair: KeyPair },
 ): Promise<string> {
@@ -25,13 +25,13 @@ export async function nextKeyEntry(
   const set = named.map(({ who: _, ...member }) => member)
   const members = membersAfter(head, { set, remove })
   const joining = set.filter((member) => !head?.members.some((known) => hasSameKeys(known, member)))
-  const rotates = !head || overrides.length > 0 || dropsKey(head, members) || joining.some(({ history }) => !history)
+  const isUnfit = !head || outside.has(head.entry.epoch)
+  const rotates = isUnfit || overrides.length > 0 || dropsKey(head, members) || joining.some(({ history }) => !history)
   const key = rotates || !sealer ? randomBytes(KEY_BYTES) : sealer.key
 
   const unshared = head ? [] : held.own.map(({ epoch, pair }) => ({ epoch, sign: pair.sign }))
   const epochs = [...unshared, ...chain.flatMap(({ entry }) => [...entry.private, entry])].map(({ epoch }) => epoch)
-  // Somebody else's log could name this person's private epochs in order to obtain their keys.
-  const shared = epochs.filter((epoch) => !origin || !held.own.some((own) => own.epoch === epoch))
+  const shared = epochs.filter((epoch) => !outside.has(epoch))
   const allKeys = concatBytes(key, ...[...new Set(shared)].flatMap((epoch) => held.byEpoch.get(epoch) ?? []))
   const info = wrapInfo(held.document, previous, signer.pair.sign)
   const wraps: Wrap[] = []

@@ -5,9 +5,10 @@
 
 import { ClientError } from '@joinery/http-client/common'
 import { fingerprintOf } from '../crypto/codes.ts'
-import { continues, pinOf } from '../identity/contacts.ts'
+import { continues } from '../identity/contacts.ts'
 import type { Identity } from '../identity/identity-log.ts'
 import type { Keyring } from '../identity/keyring.ts'
+import { pinOf } from '../identity/pins.ts'
 import type { Contact, EncryptionState } from '../types.ts'
 import type { HeldKeys } from './document-keys.ts'
 import { chainOf, descendsFrom, headsOf, type LogNode } from './key-log.ts'
@@ -46,16 +47,19 @@ export class Trust {
     this.#privateRecord = `private/${document}`
   }
 
-  async decide(held: HeldKeys, incarnation: string, hasPrivateEdits: boolean): Promise<Decision> {
+  /** @param written the person's private epochs that have envelopes. */
+  async decide(held: HeldKeys, incarnation: string, written: readonly string[]): Promise<Decision> {
     if (held.pairs.length === 0) return { state: 'locked', membership: new Membership(held, undefined) }
     await this.#load()
-    this.#wasPrivate ||= hasPrivateEdits || this.#isPrivateStored
     const { nodes } = held.log
     const pin = this.#pin
     // A document that was deleted and created again has neither the incarnation nor the log of the pin.
     const isPinned =
       pin !== undefined && (pin.incarnation === incarnation || nodes.some(({ hash }) => hash === pin.first))
     const [head, rival] = headsOf(held.log)
+    const membership = new Membership(held, head)
+    const hasPrivateEdits = written.some((epoch) => !head || membership.outside.has(epoch))
+    this.#wasPrivate ||= hasPrivateEdits || this.#isPrivateStored
     if (rival !== undefined || (isPinned && !(head && descendsFrom(head, pin.head)))) {
       return {
         state: 'forked',
@@ -65,9 +69,7 @@ export class Trust {
         ),
       }
     }
-    const membership = new Membership(held, head)
-    const isAccepted = isPinned || membership.chain.some(({ signer }) => membership.pairOf(signer))
-    if (membership.origin && (hasPrivateEdits || !isAccepted)) {
+    if (head && (hasPrivateEdits || !(isPinned || this.#hasSigned(membership)))) {
       const unshared = new Membership(held, undefined)
       if (!membership.sealer) return { state: 'waiting-for-key', membership: unshared }
       const offer = { membership, inviter: await this.#inviterIn(membership) }
@@ -105,11 +107,24 @@ export class Trust {
     this.#isPrivateStored ||= (await this.#keyring.device?.vault.read(this.#privateRecord)) === true
   }
 
-  async #inviterIn({ chain, self, names }: Membership): Promise<Identity | undefined> {
+  /** Whether a log that is not pinned replaces a private document, or a log that this device knew. */
+  get #isReplacement(): boolean {
+    return this.#wasPrivate || (this.#pin ?? this.#stored) !== undefined
+  }
+
+  /** Whether the person has signed the log. A replacement needs the current key, which no removed device has. */
+  #hasSigned(membership: Membership): boolean {
+    // Only the first signature counts, because devices renew keys without asking.
+    const [pair] = membership.chain.flatMap(({ signer }) => membership.pairOf(signer) ?? [])
+    return pair !== undefined && (!this.#isReplacement || pair === membership.held.pairs.at(-1))
+  }
+
+  async #inviterIn(membership: Membership): Promise<Identity | undefined> {
+    const { chain, self, names } = membership
     // Any owner who has signed an entry since then vouches for the whole log. The first one that is known is named.
     const joined = chain.findLastIndex(({ parent }) => !parent?.members.some(({ id }) => id === self?.id))
     for (const { signer } of chain.slice(joined)) {
-      const who = names.get(signer.id)
+      const who = !membership.pairOf(signer) && names.get(signer.id)
       const identity = (who ? await this.#identitiesOf(who) : []).find((each) => continues(each, signer))
       if (identity !== undefined) return identity
     }
@@ -127,9 +142,9 @@ export class Trust {
   }
 
   #accepts(inviter: Identity | undefined, document: string): boolean {
-    // Always ask if the log replaces a private document, or a log that this device knew.
-    if (inviter === undefined || this.#wasPrivate || (this.#pin ?? this.#stored)) return false
+    if (inviter === undefined || this.#isReplacement) return false
     const known = pinOf(this.#keyring, inviter.who)
-    return known ? continues(inviter, known) : this.#keyring.options.acceptFrom?.(contactOf(inviter), document) === true
+    if (known && !continues(inviter, known)) return false
+    return known?.isConfirmed || this.#keyring.options.acceptFrom?.(contactOf(inviter), document) === true
   }
 }
