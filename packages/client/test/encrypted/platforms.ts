@@ -2,6 +2,7 @@
 import { xchacha20poly1305 } from '@noble/ciphers/chacha.js'
 import { equalBytes } from '@noble/ciphers/utils.js'
 import { toBytes, toText } from '../../src/encrypted/crypto/base64url.ts'
+import { KeyPair, verify } from '../../src/encrypted/crypto/key-pair.ts'
 import { decryptFastest } from '../../src/encrypted/crypto/xchacha.ts'
 
 /** Returns bytes at an odd offset, as in an envelope. */
@@ -20,6 +21,17 @@ export async function cipherFaults(): Promise<string[]> {
     }
     const result = await decryptFastest(encrypted)
     if (result?.constructor !== Uint8Array || !equalBytes(result, plain)) faults.push(`${length} bytes: wrong result`)
+  }
+  return faults
+}
+
+export async function signatureFaults(): Promise<string[]> {
+  const pair = new KeyPair(series(32))
+  const faults: string[] = []
+  for (const message of [60_000, 65_535, 200_000].map(series)) {
+    const signature = pair.signature(message)
+    if (!(await verify(pair.sign, message, signature))) faults.push(`${message.length} bytes: rejects the signature`)
+    if (await verify(pair.sign, message.with(0, 0), signature)) faults.push(`${message.length} bytes: accepts a change`)
   }
   return faults
 }

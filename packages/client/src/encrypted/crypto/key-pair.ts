@@ -10,6 +10,7 @@ import { derive } from './symmetric.ts'
 
 export const SIGNATURE_BYTES = 64
 const CACHED_KEYS_MAX = 1_000
+const WEBKIT_MESSAGE_BYTES_MAX = 60_000
 
 export interface PublicKeys {
   readonly sign: string
@@ -86,8 +87,15 @@ export async function verifierOf(signer: string): Promise<Verifier> {
   const key = await imported.get(signer)
   return async (message, signature) => {
     if (key === undefined || signature.length !== SIGNATURE_BYTES) return false
+    if (isTooLongForWebCrypto(message)) return ed25519.verify(signature, message, toBytes(signer), { zip215: false })
     return crypto.subtle.verify('Ed25519', key, signature as BufferSource, message as BufferSource)
   }
+}
+
+/** WebKit on Linux fails at about 64 KiB in a way that a script cannot catch, so the fault cannot be probed for. */
+function isTooLongForWebCrypto({ length }: Uint8Array): boolean {
+  if (length <= WEBKIT_MESSAGE_BYTES_MAX) return false
+  return globalThis.navigator?.vendor === 'Apple Computer, Inc.' && !/^(Mac|iP)/.test(navigator.platform)
 }
 
 async function importKey(signer: string): Promise<CryptoKey | undefined> {
