@@ -142,6 +142,18 @@ it('does not count an unsent compaction as an edit', async () => {
   await bens.saved()
 })
 
+it('tells an unsent compaction from an edit after a restart', async () => {
+  const { ben } = await startInterrupted()
+  await ben.restart()
+  const doc = await ben.open()
+  expect([bridgeOf(doc).carrier.pending, doc.status.pending, ben.client.status.pending]).toEqual([1, 0, 0])
+  await doc.saved()
+  doc.change(({ title }) => title.set('late'))
+  expect(doc.status.pending).toBeGreaterThan(0)
+  await ben.restart()
+  expect((await ben.open()).status.pending).toBeGreaterThan(0)
+})
+
 it.each(['open', 'restarted'])('withdraws a refused compaction: %s', async (how) => {
   const { ben, anns, bens } = await startInterrupted()
   await documentEncryption(anns).share('user:ben', { role: 'reader' })

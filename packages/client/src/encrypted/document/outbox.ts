@@ -17,6 +17,7 @@ import { encodePart, type Part } from '../content/parts.ts'
 import { toText } from '../crypto/base64url.ts'
 import { fail } from '../errors.ts'
 import { listFiles } from '../files/references.ts'
+import { onlyCompactionIsUnsent } from './compaction-changes.ts'
 
 interface OutboxOptions {
   readonly host: Host
@@ -59,6 +60,7 @@ export class Outbox {
   /** The number of edits that the server has not stored. A change from another run or tab counts as one. */
   get unsaved(): number {
     const saved = this.#written.length - this.#options.carrier().pending
+    if (saved < 0 && this.unsealed.length === 0 && onlyCompactionIsUnsent(this.#options.carrier())) return 0
     let first: number | undefined
     for (let i = Math.max(0, saved); i < this.#written.length && !first; i += 1) first = this.#written[i]?.firstEdit
     if (this.unsealed.length > 0) first ??= this.#firstEdit

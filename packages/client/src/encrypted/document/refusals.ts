@@ -8,10 +8,10 @@ import { ClientError, refuse } from '@joinery/http-client/common'
 import type { DocReplica } from '../../client/storage-provider.ts'
 import { mayWrite } from '../../document/access.ts'
 import type { ParkedEdit } from '../../local/records.ts'
-import { type CarrierFields, ENVELOPES, envelopeAt, envelopeIdsIn, idOf, REVISION } from '../content/carrier.ts'
-import { readHeader } from '../content/envelope.ts'
+import { type CarrierFields, envelopeIdsIn } from '../content/carrier.ts'
 import { replay, versionBefore } from '../content/replay.ts'
 import type { Keyring } from '../identity/keyring.ts'
+import { isCompaction } from './compaction-changes.ts'
 import type { Inbox } from './inbox.ts'
 import type { Outbox } from './outbox.ts'
 import { type DocSettings, loadDoc, type Plaintext } from './plaintext.ts'
@@ -120,14 +120,7 @@ export class Refusals<S extends FieldSpecs> {
   }
 
   #isCompaction({ patches }: ParkedEdit): boolean {
-    const addsNothing = (patch: Patch): boolean => {
-      const [field, key] = patch.path
-      if (field !== ENVELOPES) return field === REVISION
-      if (!('value' in patch)) return true
-      const text = envelopeAt(this.#parts.carrier.doc.root, idOf(`${key}`)) ?? `${key}${patch.value}`
-      return (readHeader(text)?.kind ?? 'changes') !== 'changes'
-    }
-    return patches.length > 0 && patches.every(addsNothing)
+    return isCompaction(this.#parts.carrier.doc.root, patches)
   }
 
   #split(): { readonly groups: readonly Group[]; readonly rest: readonly ParkedEdit[] } {

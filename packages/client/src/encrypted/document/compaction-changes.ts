@@ -1,0 +1,41 @@
+/** Recognizes the changes of a carrier that only compact it, and so are nobody's edits. */
+import { CoreError, type Patch } from '@joinery/core'
+import type { DocReplica } from '../../client/storage-provider.ts'
+import { type Contents, storedVersion } from '../../local/replica-state.ts'
+import { type Carrier, type CarrierFields, ENVELOPES, envelopeAt, idOf, REVISION } from '../content/carrier.ts'
+import { readHeader } from '../content/envelope.ts'
+
+export function isCompaction(carrier: Carrier, patches: readonly Patch[]): boolean {
+  const addsNothing = (patch: Patch): boolean => {
+    const [field, key] = patch.path
+    if (field !== ENVELOPES) return field === REVISION
+    if (!('value' in patch)) return true
+    const text = envelopeAt(carrier, idOf(`${key}`)) ?? `${key}${patch.value}`
+    return (readHeader(text)?.kind ?? 'changes') !== 'changes'
+  }
+  return patches.length > 0 && patches.every(addsNothing)
+}
+
+const verdicts = new WeakMap<Uint8Array, boolean>()
+
+/** Whether all unsent changes are known to be compaction. Only the tab that writes the storage has them all. */
+export function onlyCompactionIsUnsent({ state, pending, isLive, held }: DocReplica<CarrierFields>): boolean {
+  if (state?.pending.length !== pending) return false
+  // Finding a change's patches replays the history, which is not worthwhile just before an acknowledgement.
+  const isStuck = !isLive || held !== undefined
+  return state.pending.every(({ bytes }, index) => {
+    if (isStuck && !verdicts.has(bytes)) verdicts.set(bytes, isCompactionAt(state, index))
+    return verdicts.get(bytes)
+  })
+}
+
+function isCompactionAt({ doc, pending }: Contents<CarrierFields>, index: number): boolean {
+  const before = (at: number) => storedVersion({ doc, pending: pending.slice(at) })
+  try {
+    return isCompaction(doc.root, doc.diff(before(index), before(index + 1)))
+  } catch (error) {
+    // The history does not go back far enough, so the change may be an edit.
+    if (error instanceof CoreError) return false
+    throw error
+  }
+}
