@@ -97,7 +97,7 @@ function isTupleEdit(before: JsonArray, after: JsonArray): boolean {
 }
 
 /** The old and new indices of the unpaired elements that lie between two paired elements. */
-type Gap = readonly [from: readonly number[], to: readonly number[]]
+export type Gap = readonly [from: readonly number[], to: readonly number[]]
 
 class Matching {
   readonly origins: (Origin | undefined)[]
@@ -183,14 +183,14 @@ class Matching {
   }
 }
 
-const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, i) => from + i)
+export const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, i) => from + i)
 
 const isPoint = (value: JsonValue): boolean =>
   !isScalar(value) && Object.values(value as object).every((member) => typeof member === 'number')
 
-function indicesBy(
-  values: JsonArray,
-  keyOf: (value: JsonValue, index: number) => string | undefined,
+export function indicesBy<T>(
+  values: readonly T[],
+  keyOf: (value: T, index: number) => string | undefined,
 ): Map<string, number[]> {
   const indices = new Map<string, number[]>()
   for (const [index, value] of values.entries()) {

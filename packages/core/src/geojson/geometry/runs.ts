@@ -1,0 +1,61 @@
+/**
+ * Orders the vertices or parts of a shape. The original items form one run. Each insertion is another run, anchored to
+ * the left or right of an item as in Fugue (Weidner and Kleppmann 2023), so concurrent insertions never interleave.
+ */
+import { pushTo } from '../../lists.ts'
+import type { Offset } from './shape.ts'
+
+export interface Run<T> {
+  /** Empty for the original items. */
+  readonly id: string
+  /** `<` or `>`, and the id of an item. `>` alone is the beginning. */
+  readonly anchor: string
+  /** The squared distance from the preceding vertex. Putting the nearer run first avoids most zigzags. */
+  readonly distance: number
+  /** How far the shape had been dragged when the run was written. */
+  readonly offset: Offset
+  readonly items: readonly T[]
+}
+
+export interface Slot<T> {
+  readonly id: string
+  readonly run: Run<T>
+  readonly item: T
+}
+
+export const itemId = (run: string, index: number): string => (run === '' ? `${index}` : `${run}_${index}`)
+
+export class Runs<T> {
+  /** All items in order, including deleted ones. */
+  readonly slots: Slot<T>[] = []
+  readonly #anchored = new Map<string, Run<T>[]>()
+
+  constructor(original: Run<T>, inserted: readonly Run<T>[]) {
+    const sorted = inserted.toSorted((a, b) => a.distance - b.distance || (a.id < b.id ? -1 : 1))
+    for (const run of sorted) pushTo(this.#anchored, run.anchor, run)
+    // A track that grows by one vertex at a time is a deep tree, so this does not recurse.
+    const stack: (Run<T> | Slot<T>)[] = [original]
+    const pushRuns = (anchor: string): void => {
+      for (const run of this.#anchored.get(anchor)?.toReversed() ?? []) stack.push(run)
+    }
+    pushRuns('>')
+    for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
+      if ('run' in next) {
+        this.slots.push(next)
+        continue
+      }
+      for (let index = next.items.length - 1; index >= 0; index -= 1) {
+        const id = itemId(next.id, index)
+        pushRuns(`>${id}`)
+        stack.push({ id, run: next, item: next.items[index] as T })
+        pushRuns(`<${id}`)
+      }
+    }
+  }
+
+  /** Returns the anchor for a run that directly follows the slot at an index. -1 is the beginning. */
+  anchorAfter(index: number): string {
+    const right = `>${this.slots[index]?.id ?? ''}`
+    return this.#anchored.has(right) ? `<${this.slots[index + 1]?.id}` : right
+  }
+}

@@ -1,0 +1,99 @@
+/** Writes the difference between a stored shape and an edited version of it. */
+import { isSameJson } from '../../codec/difference.ts'
+import type { JsonValue } from '../../codec/json.ts'
+import { pushTo } from '../../lists.ts'
+import { digestOf, type Entries, nameFor } from '../entries.ts'
+import type { Position } from '../types.ts'
+import { type Alignment, alignParts, alignVertices, DRAG_TOLERANCE, dragBetween, isShifted } from './align.ts'
+import { offsetIn, type StoredShape } from './read.ts'
+import { itemId } from './runs.ts'
+import {
+  isSamePosition,
+  NO_OFFSET,
+  plus,
+  type Shape,
+  squaredDistance,
+  toValue,
+  VERTICES_MIN,
+  verticesOf,
+} from './shape.ts'
+
+/** The length of the ids of runs and drawings, which need to be unique only within their shape or feature. */
+export const ID_LENGTH = 7
+
+/** Requires `isEditOf(stored, wanted)`. */
+export function writeShape(entries: Entries, stored: StoredShape, wanted: Shape): void {
+  if (isShifted(stored, wanted, NO_OFFSET, toleranceOf(stored))) return
+  const { path, members, kind } = stored
+  // A part that has survived its deletion must not vanish if this edit happens to restore the deleted content.
+  entries.remove(`${path}-`)
+  const drag = dragBetween(stored, wanted)
+  if (drag?.some((degrees) => Math.abs(degrees) > DRAG_TOLERANCE) && verticesOf(stored).length > 1) {
+    entries.edit(`${path}>`, plus(offsetIn(entries.get(`${path}>`)), drag))
+    return
+  }
+  if (wanted.members && !isSameJson(members, wanted.members)) entries.edit(`${path}:`, wanted.members)
+  if (kind in VERTICES_MIN) writeVertices(entries, stored, alignVertices(stored, wanted))
+  else writeParts(entries, stored, alignParts(stored.parts, wanted.parts))
+}
+
+const toleranceOf = ({ offset }: StoredShape): number => (offset.some(Boolean) ? DRAG_TOLERANCE : 0)
+
+const offsetIfAny = ({ offset }: StoredShape): JsonValue[] => (offset.some(Boolean) ? [offset] : [])
+
+function writeVertices(entries: Entries, stored: StoredShape, alignment: Alignment<Position>): void {
+  const { path, positions, indices, revived, runs } = stored
+  const write = (from: number, position: Position, deletion: number): void =>
+    entries.edit(`${path}/${runs.slots[indices[from] as number]?.id}`, [position, deletion, ...offsetIfAny(stored)])
+  const inserted = insertionsOf(alignment)
+  for (const [position, from] of alignment.items) {
+    if (from === undefined) continue
+    // A revived vertex would disappear again as soon as the shape has enough others.
+    const mustStay = inserted.size > 0 && revived.includes(indices[from] as number)
+    if (mustStay || !isSamePosition(positions[from] as Position, position, toleranceOf(stored)))
+      write(from, position, 0)
+  }
+  const deletion = 2 + runs.slots.length - positions.length
+  for (const from of alignment.removed) write(from, positions[from] as Position, deletion)
+  for (const [after, run] of inserted) {
+    const previous = positions[after]
+    const id = insertRun(entries, stored, after, run, previous ? squaredDistance(previous, run[0] as Position) : 0)
+    entries.deleteOnUndo(`${path}+${id}`)
+  }
+}
+
+function writeParts(entries: Entries, stored: StoredShape, alignment: Alignment<Shape>): void {
+  for (const [part, from] of alignment.items) {
+    if (from !== undefined) writeShape(entries, stored.parts[from] as StoredShape, part)
+  }
+  for (const from of alignment.removed) {
+    const { path, digest } = stored.parts[from] as StoredShape
+    entries.edit(`${path}-`, digest())
+  }
+  for (const [after, parts] of insertionsOf(alignment)) {
+    const values = parts.map(toValue)
+    const id = insertRun(entries, stored, after, values, 0)
+    for (const [i, value] of values.entries())
+      entries.deleteOnUndo(`${stored.path}/${itemId(id, i)}`, () => digestOf(value))
+  }
+}
+
+/** Groups the inserted items by the old index of the item that they follow, or -1. */
+function insertionsOf<T>({ items }: Alignment<T>): Map<number, T[]> {
+  const runs = new Map<number, T[]>()
+  let after = -1
+  for (const [item, from] of items) {
+    if (from === undefined) pushTo(runs, after, item)
+    else after = from
+  }
+  return runs
+}
+
+function insertRun(entries: Entries, stored: StoredShape, after: number, items: JsonValue, distance: number): string {
+  const anchor = stored.runs.anchorAfter(stored.indices[after] ?? -1)
+  const text = JSON.stringify(items)
+  const id = nameFor(anchor + text, (name) => !entries.has(`${stored.path}+${name}`), ID_LENGTH)
+  entries.addContent(`${stored.path}+${id}`, text, anchor, distance, ...offsetIfAny(stored))
+  entries.markEdited()
+  return id
+}
