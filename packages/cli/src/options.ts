@@ -109,3 +109,10 @@ export function truth(name: string, value: string | undefined): boolean {
   if (value === '1' || value === 'true') return true
   throw new UsageError(`${name} is ${JSON.stringify(value)}, which is not a boolean`, 'Set it to true or false.')
 }
+
+/** Returns the first of the named options that is on the command line, such as `--store`. */
+export function givenFlag(command: Command, ...names: string[]): string | undefined {
+  return command.options.find(
+    (option) => names.includes(option.name()) && command.getOptionValueSource(option.attributeName()) === 'cli',
+  )?.long
+}

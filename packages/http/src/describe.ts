@@ -21,7 +21,7 @@ export interface EndpointDescription<Query, Body> {
   /** Whether the request body is binary instead of JSON. */
   readonly takesBytes?: boolean
   /** The media type of responses, if not JSON. */
-  readonly mediaType?: 'text/event-stream' | 'application/octet-stream'
+  readonly mediaType?: 'text/event-stream' | 'application/octet-stream' | `application/${string}+json`
 }
 
 export interface DescribedBeside<Code extends string> {

@@ -1,5 +1,5 @@
 /** Request and response types for documents. Rejected requests throw `ServerError`. */
-import type { JsonValue } from '@joinery/core'
+import type { Doc, JsonValue } from '@joinery/core'
 import type { DocumentType, Operation, Principal, RefusalCode } from '@joinery/sync'
 
 export type { DocumentType, Operation }
@@ -188,6 +188,8 @@ export interface GetOptions {
   readonly richText?:
     | { readonly path: readonly (string | number)[]; readonly format: 'markdown' | 'html' | 'prosemirror' }
     | undefined
+  /** Computes the value from the document, which must not be modified. @internal */
+  readonly render?: (doc: Doc, state: DocumentState) => Promise<JsonValue>
   /** Reads the document as it was at this earlier version. */
   readonly version?: number | undefined
 }

@@ -8,7 +8,7 @@ import { STDOUT } from '../options.ts'
 import { type Opened, openOrRunning } from '../running.ts'
 import { requireNew, writeArchive } from './archive-file.ts'
 import { adviseToStop, DamagedDataError, openDespiteDamage } from './damage.ts'
-import type { DecryptFlags } from './decrypt.ts'
+import type { DecryptFlags, Decryption } from './decrypt.ts'
 import { DocumentFiles, type FilesFlag } from './document-files.ts'
 import { filesKnownTo } from './files-source.ts'
 import { interruption } from './interruption.ts'
@@ -98,7 +98,11 @@ async function write(
 }
 
 /** Loads the cryptography only if it is asked for. */
-async function decryptionFor(opened: Opened, flags: DecryptFlags & Scope, environment: Environment) {
+export async function decryptionFor(
+  opened: Opened,
+  flags: DecryptFlags & Scope,
+  environment: Environment,
+): Promise<Decryption | undefined> {
   if (flags.decryptAs === undefined && flags.recoveryCodeFile === undefined) return undefined
   return (await import('./decrypt.ts')).openDecryption(opened, flags, environment)
 }

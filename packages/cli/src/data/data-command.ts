@@ -2,6 +2,9 @@
 import { defaultStoreUrl } from '@joinery/storage/url'
 import type { Command } from 'commander'
 import type { Environment } from '../environment.ts'
+import type { FieldExportFlags } from '../formats/export-field.ts'
+import { addFormatExportFlags, addFormatImportFlags, IMPORT_FORMATS } from '../formats/flags.ts'
+import type { FieldImportFlags } from '../formats/import-field.ts'
 import { addImportFlags, type ImportFlags } from '../import/import-flags.ts'
 import { choice, STDOUT, type StoreFlags, wholeNumber } from '../options.ts'
 import type { FilesFlag } from './document-files.ts'
@@ -42,19 +45,7 @@ export function addData(program: Command, environment: Environment): void {
     })
   addMarkRestored(program, environment)
   addForgetLeftOut(program, environment)
-  filesFlag(scopeFlags(gzipFlag(hashFlags(storeFlag(program.command('export'), SOURCE)))), FILES_SOURCE)
-    .description('export documents as JSON Lines, with human-readable values')
-    .argument('[file]', `the file to create (compressed if it ends in .gz), or ${STDOUT} for standard output`, STDOUT)
-    .option('--decrypt-as <who>', 'decrypt the documents that this person can read, such as user:ann; needs --tenant')
-    .option(
-      '--recovery-code-file <path>',
-      'their recovery code, or - for standard input (or set JOINERY_RECOVERY_CODE)',
-    )
-    .action(async (file: string, flags: FileFlags) => {
-      const scope = scopeOf(flags)
-      const { exportDocuments } = await import('./backup.ts')
-      return exportDocuments({ ...flags, file, scope }, environment)
-    })
+  addExport(program, environment)
   addImport(program, environment)
   addVerify(program, environment)
   scopeFlags(storeFlag(program.command('compact'), 'the store to compact; a server may have it open'))
@@ -69,14 +60,39 @@ export function addData(program: Command, environment: Environment): void {
     })
 }
 
+function addExport(program: Command, environment: Environment): void {
+  const command = filesFlag(scopeFlags(gzipFlag(hashFlags(storeFlag(program.command('export'), SOURCE)))), FILES_SOURCE)
+    .description('export documents as JSON Lines, with human-readable values, or a field as GeoJSON or JSON-LD')
+    .argument('[file]', `the file to create (compressed if it ends in .gz), or ${STDOUT} for standard output`, STDOUT)
+    .option('--decrypt-as <who>', 'decrypt the documents that this person can read, such as user:ann; needs --tenant')
+    .option(
+      '--recovery-code-file <path>',
+      'their recovery code, or - for standard input (or set JOINERY_RECOVERY_CODE)',
+    )
+  addFormatExportFlags(command).action(async (file: string, flags: FileFlags | FieldExportFlags) => {
+    if ('format' in flags) {
+      const { exportField } = await import('../formats/export-field.ts')
+      return exportField(file, flags, environment)
+    }
+    const scope = scopeOf(flags)
+    const { exportDocuments } = await import('./backup.ts')
+    return exportDocuments({ ...flags, file, scope }, environment)
+  })
+}
+
 function addImport(program: Command, environment: Environment): void {
   const command = storeFlag(program.command('import'), 'the store to add documents to')
   addImportFlags(filesFlag(scopeFlags(hashFlags(command)), FILES_TARGET))
-    .description('import documents from an export or a backup into a store, or from Yjs or Automerge into a server')
+  addFormatImportFlags(command)
+    .description('import an export or a backup into a store, or Yjs, Automerge, GeoJSON or JSON-LD into a server')
     .argument('<file>', 'a file created by joinery export or joinery backup; with --from, a file, folder or database')
     .option('--existing <what>', 'how to handle documents that already exist or were deleted: refuse or skip', 'refuse')
-    .action(async (file: string, flags: ImportFlags | (Flags & { readonly existing: string })) => {
+    .action(async (file: string, flags: (ImportFlags | FieldImportFlags | Flags) & { readonly existing: string }) => {
       const existing = choice('--existing', flags.existing, ['refuse', 'skip'])
+      if (isFieldImport(flags)) {
+        const { importField } = await import('../formats/import-field.ts')
+        return importField(file, flags, environment)
+      }
       if ('from' in flags) {
         const { importAll } = await import('../import/import-all.ts')
         return importAll(file, flags, environment)
@@ -86,6 +102,9 @@ function addImport(program: Command, environment: Environment): void {
       return importDocuments({ ...flags, file, scope, existing }, environment)
     })
 }
+
+const isFieldImport = (flags: object): flags is FieldImportFlags =>
+  'from' in flags && IMPORT_FORMATS.some((format) => format === flags.from)
 
 function addMarkRestored(program: Command, environment: Environment): void {
   storeFlag(program.command('mark-restored'), 'the store that was rolled back; stop its servers first')

@@ -1,7 +1,8 @@
 /** `joinery export --decrypt-as`: replaces the values in an archive with what one person can decrypt. */
 import { readFile } from 'node:fs/promises'
 import { buffer } from 'node:stream/consumers'
-import { type RecoveredReader, recoveredReader } from '@joinery/client/internal/recovered-reader'
+import { type Decrypted, type RecoveredReader, recoveredReader } from '@joinery/client/internal/recovered-reader'
+import type { Doc } from '@joinery/core'
 import { secretText } from '@joinery/node/text-file'
 import { documentShown } from '@joinery/server'
 import { identityEntries, isEncrypted, loadStored } from '@joinery/server/internal'
@@ -58,7 +59,7 @@ async function readCode(path: string): Promise<string> {
   return secretText(bytes)
 }
 
-class Decryption {
+export class Decryption {
   readonly #reader: RecoveredReader
   readonly #stderr: Output
   readonly #values = new WeakMap<StoredDocument, unknown>()
@@ -73,6 +74,11 @@ class Decryption {
   async *rewrite(chunks: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
     const { header, items } = await openArchive(chunks)
     yield* encodeArchive(header, this.#decrypted(items()), { show: (document) => this.#values.get(document) })
+  }
+
+  /** Decrypts one document. Returns undefined if nothing of it can be read. */
+  async content(id: string, carrier: Doc): Promise<Doc | undefined> {
+    return this.#reported(id, await this.#reader(id, carrier)).doc
   }
 
   requireComplete(): void {
@@ -96,15 +102,17 @@ class Decryption {
     const shown = documentShown(document)
     const doc = shown === undefined ? undefined : loadStored(document)
     if (doc && !isEncrypted(doc)) return shown
-    const { value, problems } = doc
-      ? await this.#reader(key.id, doc)
-      : { value: undefined, problems: ['it cannot be decoded'] }
+    return this.#reported(key.id, doc ? await this.#reader(key.id, doc) : { problems: ['it cannot be decoded'] }).value
+  }
+
+  #reported(id: string, decrypted: Decrypted): Decrypted {
+    const { value, problems } = decrypted
     this.#hasProblems ||= problems.length > 0
     if (value === undefined || problems.length > 0) {
       const outcome = value === undefined ? 'Not decrypted' : 'Decrypted with problems'
       const reason = problems.join('; ') || 'the person has no key for it'
-      this.#stderr.write(`${outcome}: ${printable(JSON.stringify(key.id))}: ${reason}\n`)
+      this.#stderr.write(`${outcome}: ${printable(JSON.stringify(id))}: ${reason}\n`)
     }
-    return value
+    return decrypted
   }
 }

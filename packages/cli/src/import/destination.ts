@@ -1,5 +1,5 @@
 /** A sync session with the server that receives the documents. A lost connection ends the import. */
-import { allTypes, openChange, type SchemaDoc } from '@joinery/core'
+import { type Actor, allTypes, openChange, type SchemaDoc } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { IMPORT_REPLICA } from '@joinery/import/internal'
 import { ClientSession, type FollowedDocument, type SessionRefusal } from '@joinery/sync'
@@ -20,13 +20,18 @@ export class Destination {
   readonly tenant: string
   readonly #session: ClientSession
   readonly #connection: WebSocketConnection
-  readonly #actor = newActor(IMPORT_REPLICA)
+  readonly #actor: Actor
   readonly #random: Environment['random']
   /** Wakes the task that waits for each open document. */
   readonly #waiting = new Map<string, () => void>()
   #failure: Error | undefined
 
-  constructor(url: string, tenant: string, { variables, nowMs, random }: Environment) {
+  constructor(
+    url: string,
+    tenant: string,
+    { variables, nowMs, random }: Environment,
+    replica: string = IMPORT_REPLICA,
+  ) {
     const scheduler = nodeScheduler(nowMs)
     let cause = 'the connection was closed'
     const onStatus = (): void => {
@@ -36,11 +41,12 @@ export class Destination {
     }
     const identity = {
       tenant,
-      node: IMPORT_REPLICA,
-      agent: IMPORT_REPLICA,
+      node: replica,
+      agent: replica,
       credential: variables.JOINERY_API_KEY ?? '',
     }
     this.tenant = tenant
+    this.#actor = newActor(replica)
     this.#random = random
     this.#session = new ClientSession({ ...identity, scheduler, random: Math.random, onStatus })
     this.#connection = connectWebSocket({

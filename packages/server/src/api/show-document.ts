@@ -24,7 +24,7 @@ export function showDocument(
   })
 }
 
-/** Like `showDocument`, but supports the `richText` option. The document must not change until this resolves. */
+/** Like `showDocument`, but supports `richText` and `render`. The document must not change until this resolves. */
 export async function showAsked(
   existing: Pick<ExistingDocument, 'head' | 'doc'>,
   { store, hooks }: Pick<ServiceContext, 'store' | 'hooks'>,
@@ -32,7 +32,9 @@ export async function showAsked(
 ): Promise<DocumentValue> {
   const { storeId } = store.identity
   if (!options.bytes) hooks.checkContent(existing.doc)
+  const state = stateOf(existing.head, storeId)
+  if (options.render) return { ...state, value: await options.render(existing.doc, state) }
   if (options.richText === undefined) return showDocument(existing, storeId, options)
   const value = richTextIn(existing.doc, options.richText, await loadConverters())
-  return { ...stateOf(existing.head, storeId), value }
+  return { ...state, value }
 }

@@ -58,6 +58,8 @@ test('requests that need the content are refused, after the permission check', a
     ['GET', '?version=1'],
     ['GET', '?recordIds=true'],
     ['GET', '/richtext?path=body'],
+    ['GET', '/geojson'],
+    ['GET', '/jsonld'],
     ['GET', '/events'],
     ['PUT', '', plain],
     ['POST', '/ops', { type: 'doc', ops: [{ path: ['title'], of: 'lww', set: 'Plain' }] }],

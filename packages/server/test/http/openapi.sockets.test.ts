@@ -63,6 +63,8 @@ test('it is 3.1 and names every route', () => {
     'get /v1/docs/{docID}/access',
     'get /v1/docs/{docID}/access/{who}',
     'get /v1/docs/{docID}/events',
+    'get /v1/docs/{docID}/geojson',
+    'get /v1/docs/{docID}/jsonld',
     'get /v1/docs/{docID}/ops',
     'get /v1/docs/{docID}/richtext',
     'get /v1/ops',

@@ -68,6 +68,8 @@ const refusals: Readonly<Record<string, number>> = {
   'post /v1/docs/{docID}/access': 403,
   'post /v1/docs/{docID}/migrations': 400,
   'post /v1/docs/{docID}/keys': 409,
+  'get /v1/docs/{docID}/geojson': 422,
+  'get /v1/docs/{docID}/jsonld': 422,
   'put /v1/limits': 401,
   'post /v1/webhooks': 400,
   'post /v1/webhooks/test': 404,

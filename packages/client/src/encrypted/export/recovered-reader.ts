@@ -19,6 +19,8 @@ import { Membership } from '../keys/membership.ts'
 export interface Decrypted {
   /** As much of the document as could be read. */
   readonly value?: JsonValue
+  /** The document behind `value`, unless it is empty. */
+  readonly doc?: Doc
   /** Why the value is missing, incomplete or not to be trusted. */
   readonly problems: readonly string[]
 }
@@ -85,7 +87,8 @@ function contentOf(parts: readonly Part[], found: readonly string[]): Decrypted 
   const problems = parts.every((part) => includesPart(known, part)) ? found : [...found, MESSAGES.missing]
   if (steps.length === 0) return { problems, ...(problems.length === 0 && { value: {} }) }
   const content = steps.map(({ bytes }) => bytes)
-  return { problems, value: Doc.load(content, { actor: newActor('reader') }).toJSON() }
+  const doc = Doc.load(content, { actor: newActor('reader') })
+  return { problems, doc, value: doc.toJSON() }
 }
 
 /** Whether the person or one of their contacts has signed the key log. Anybody could have invented another one. */

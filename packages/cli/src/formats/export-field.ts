@@ -1,0 +1,80 @@
+/** `joinery export --format`: writes one field of a stored document in a standard format. */
+import type { Doc } from '@joinery/core'
+import { isEncrypted, loadStored } from '@joinery/server/internal'
+import { DataError, readStore } from '@joinery/storage/archive'
+import { openArchive } from '@joinery/storage/internal'
+import { type DocumentKey, requireFinished } from '@joinery/sync'
+import { openSink, requireNew, type Sink } from '../data/archive-file.ts'
+import { decryptionFor } from '../data/backup.ts'
+import type { DecryptFlags } from '../data/decrypt.ts'
+import { lastingStore } from '../data/stores.ts'
+import type { Environment } from '../environment.ts'
+import { UsageError } from '../failure.ts'
+import { type Opened, openOrRunning } from '../running.ts'
+import { explained } from './explain.ts'
+import { documentKeyOf, type ExportFormat, type FormatFlags } from './flags.ts'
+import type { Exporter } from './format.ts'
+import { exportGeoJson, exportGeoJsonSequence } from './geojson.ts'
+import { exportJsonLd, exportNQuads } from './json-ld.ts'
+
+export interface FieldExportFlags extends FormatFlags, DecryptFlags {
+  readonly format: ExportFormat
+  readonly store: string
+  readonly gzip: boolean
+}
+
+const exporters: Record<ExportFormat, Exporter> = {
+  geojson: exportGeoJson,
+  'geojson-seq': exportGeoJsonSequence,
+  'json-ld': exportJsonLd,
+  'n-quads': exportNQuads,
+}
+
+export async function exportField(path: string, flags: FieldExportFlags, environment: Environment): Promise<void> {
+  const key = documentKeyOf(flags)
+  requireNew(path)
+  const opened = await openOrRunning(lastingStore(flags.store), environment.stderr)
+  try {
+    const decryption = await decryptionFor(opened, flags, environment)
+    const stored = await readDocument(opened, key)
+    const doc = isEncrypted(stored) ? await decryption?.content(key.id, stored) : stored
+    if (doc === undefined) {
+      throw new UsageError(
+        'the document is encrypted',
+        'Use --decrypt-as with the recovery code of one of its members.',
+      )
+    }
+    const text = await exporters[flags.format](doc, flags)
+    await writeAll(openSink({ path, gzip: flags.gzip }, environment.stdout), text)
+    decryption?.requireComplete()
+  } catch (error) {
+    throw explained(error, key.id)
+  } finally {
+    if ('store' in opened) await opened.store.close()
+  }
+}
+
+async function readDocument(opened: Opened, scope: DocumentKey): Promise<Doc> {
+  const selection = { content: 'documents', scope, values: false } as const
+  if ('store' in opened) await requireFinished(opened.store)
+  const items =
+    'store' in opened ? readStore(opened.store, selection) : (await openArchive(opened.running.read(selection))).items()
+  let doc: Doc | undefined
+  for await (const item of items) {
+    if (item.type !== 'document') continue
+    const { key, deleted } = item.document.head
+    if (key.tenant === scope.tenant && !deleted) doc = loadStored(item.document)
+  }
+  if (doc === undefined) throw new DataError('DATA_NOT_FOUND', `there is no document "${scope.id}"`)
+  return doc
+}
+
+async function writeAll(sink: Sink, text: string): Promise<void> {
+  try {
+    await sink.write(Buffer.from(text))
+    await sink.end()
+  } catch (error) {
+    await sink.discard()
+    throw error
+  }
+}
