@@ -25,6 +25,7 @@ const suites = {
   encrypted: './encrypted/suite.mjs',
   engines: './engines/suite.mjs',
   history: './history/suite.mjs',
+  'json-ld': './json-ld/suite.mjs',
   large: './large/suite.mjs',
   lists: './lists/suite.mjs',
   nats: './nats/suite.mjs',

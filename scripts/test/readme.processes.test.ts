@@ -79,6 +79,7 @@ describe('programs', () => {
     'docs/guides/encryption.md',
     'docs/guides/files.md',
     'docs/guides/library.md',
+    'docs/guides/linked-data.md',
     'docs/guides/maps.md',
     'docs/guides/modelling.md',
     'docs/guides/rich-text.md',

@@ -137,7 +137,7 @@ function similarity(a: Set<string>, b: Set<string>): number {
   return (2 * [...a].filter((feature) => b.has(feature)).length) / (a.size + b.size)
 }
 
-/** Replaces `fresh` ids with those of stored blank nodes that have the same parent and predicate and similar content. */
+/** Replaces `fresh` ids with those of stored blank nodes with the same parent and predicate and similar content. */
 export function matched(dataset: Dataset, fresh: Set<string>, present: Dataset): Dataset {
   if (present.size === 0) return dataset
   const [next, stored] = [new Outline(dataset), new Outline(present)]

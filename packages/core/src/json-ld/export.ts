@@ -1,8 +1,9 @@
 /** Exports compacted and framed JSON-LD. */
 import type { JsonValue } from '../codec/json.ts'
 import { isObject, type JsonObject } from '../codec/json-shapes.ts'
+import type { CoreError } from '../errors.ts'
 import { isLasting } from './blank-nodes.ts'
-import { nodeObjects, renameNodes } from './dataset.ts'
+import { type Dataset, nodeObjects, renameNodes } from './dataset.ts'
 import { type LinkedData, storedOf } from './linked-data.ts'
 import { type ContextOptions, runProcessor } from './processor.ts'
 import { invalid } from './terms.ts'
@@ -28,11 +29,24 @@ export async function toJsonLd<P extends string>(
   const { frame } = options
   if (frame !== undefined && !isObject(frame)) invalid('a frame must be an object', frame)
   const stored = storedOf(data)
-  const context = options.context ?? frame?.['@context'] ?? stored.context ?? {}
-  const contexts = { ...stored.contexts, ...options.contexts }
+  const chosen = options.context ?? frame?.['@context'] ?? stored.settings.context
+  const all = { ...options, contexts: { ...stored.contexts, ...options.contexts } }
   const dataset = frame ? renameNodes(stored.dataset(), disguised) : stored.dataset()
+  try {
+    return await serialize(dataset, chosen ?? stored.context ?? {}, all)
+  } catch (error) {
+    const { code, message } = error as CoreError
+    const isInData = code === 'CORE_VALUE_INVALID' && (chosen === undefined || message.startsWith('IRI confused'))
+    if (!isInData || frame || options.context !== undefined) throw error
+    // Any writer can store an unusable context, or an IRI that looks compacted. Full IRIs express the same data.
+    return serialize(dataset, {}, all)
+  }
+}
+
+async function serialize(dataset: Dataset, context: JsonValue, options: ExportOptions): Promise<JsonObject> {
+  const { frame, contexts = {} } = options
   const nodes = nodeObjects(dataset, new Vocabulary(context, contexts).coercions())
-  const { result } = await runProcessor({ ...options, contexts }, async (processor, common): Promise<JsonObject> => {
+  const { result } = await runProcessor(options, async (processor, common): Promise<JsonObject> => {
     if (!frame) return processor.compact(nodes, context, { ...common, skipExpansion: true })
     const pattern: unknown = JSON.parse(JSON.stringify({ ...frame, '@context': context }), (_, value: unknown) =>
       typeof value === 'string' ? disguised(value) : value,

@@ -1,12 +1,13 @@
 /** The `linkedData` field type and its handle. */
 import type { JsonValue } from '../codec/json.ts'
-import { list, orMap, struct } from '../document/schema.ts'
+import { list, orMap } from '../document/schema.ts'
 import { refuse } from '../errors.ts'
 import type { Container } from '../kernel/container.ts'
 import { Handle } from '../kernel/handle.ts'
 import type { FillingSpec, Spec } from '../kernel/spec.ts'
 import type { OrMap } from '../types/or-map.ts'
-import type { Struct } from '../types/struct.ts'
+import { Struct } from '../types/struct.ts'
+import * as tags from '../types/tag-numbers.ts'
 import { labelled, matched } from './blank-nodes.ts'
 import { type Dataset, nodeKey, nodeObjects, type Properties, propertiesIn, splitKey } from './dataset.ts'
 import { flatten } from './flatten.ts'
@@ -67,7 +68,9 @@ export function linkedData<const C extends JsonValue = string>(
   const handle = (container: Container): LinkedData<PropertyName<C>> =>
     new LinkedData(new Stored((container as Struct).field(FIELD, nodes) as OrMap, settings))
   const spec: FillingSpec<LinkedData<PropertyName<C>>> = {
-    ...struct({ [FIELD]: nodes }),
+    tag: tags.struct,
+    resettable: true,
+    create: (place) => new Struct(place),
     inner: [nodes, list()],
     handle,
     json: (container) => handle(container).toJSON(),
@@ -128,7 +131,7 @@ export class LinkedData<P extends string = string> extends Handle {
     const next = fresh.size === 0 ? dataset : matched(dataset, fresh, stored.dataset())
     const writeContexts = stored.planContexts(value, true)
     stored.write(stored.changes(next, (_, terms) => terms, true))
-    for (const key of stored.keys()) if (!next.has(key)) stored.map.remove(key)
+    for (const key of stored.keys()) if (!next.has(key) && stored.node(key).size > 0) stored.map.remove(key)
     writeContexts()
   }
 

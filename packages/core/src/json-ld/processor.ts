@@ -35,7 +35,7 @@ async function loadProcessor(): Promise<Processor> {
 async function findContext(url: string, { contexts = {}, loadContext }: ContextOptions): Promise<JsonObject> {
   const document = Object.hasOwn(contexts, url) ? contexts[url] : await loadContext?.(url)
   if (document === undefined)
-    refuse('CORE_VALUE_INVALID', `the remote context ${url} was not provided, and is not fetched`)
+    refuse('CORE_VALUE_INVALID', `loading remote context failed: ${url} was not provided, and is not fetched`)
   if (isObject(document) && '@context' in document) return { '@context': document['@context'] as JsonValue }
   return refuse('CORE_VALUE_INVALID', `the remote context ${url} must be an object with "@context"`)
 }

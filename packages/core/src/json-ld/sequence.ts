@@ -7,6 +7,7 @@ import type { JsonValue } from '../codec/json.ts'
 import { isObject } from '../codec/json-shapes.ts'
 import { list } from '../document/schema.ts'
 import { refuse } from '../errors.ts'
+import { unrecorded } from '../kernel/container.ts'
 import { matchElements, type Origin, unmoved } from '../kernel/lists/match-elements.ts'
 import * as $ from '../kernel/members.ts'
 import { pushTo } from '../lists.ts'
@@ -134,7 +135,11 @@ export class EditedSequence {
   }
 
   #insert(gap: number, at: number, elements: readonly JsonValue[] | undefined): void {
-    if (elements?.length) this.#node.open(`${this.#key}\t${gap}`, list()).insertAll(at, elements)
+    if (!elements?.length) return
+    const insertions = this.#node.open(`${this.#key}\t${gap}`, list())
+    // Hide the creation of the list from undo, which would otherwise keep this insertion once others add theirs.
+    if (!this.#insertions(gap)) unrecorded(insertions, () => insertions[$.touch]())
+    insertions.insertAll(at, elements)
   }
 
   #deleteOriginals(cells: readonly Cell[]): void {

@@ -3,6 +3,7 @@ import { batches } from '../lists.ts'
 import { labelled } from './blank-nodes.ts'
 import { addValue, type Dataset, nodeObjects, propertiesIn } from './dataset.ts'
 import { flatten } from './flatten.ts'
+import { checkDataset } from './stored.ts'
 import { isList, termKey } from './terms.ts'
 import type { LinkedDataJson } from './types.ts'
 
@@ -16,14 +17,19 @@ const VALUE_UNITS = 24
  * across parts. A final `set(value)` removes whatever else the document had.
  */
 export function* splitJsonLd(value: LinkedDataJson): Generator<LinkedDataJson, undefined> {
+  const { dataset } = labelled(flatten(value))
+  checkDataset(dataset)
   let part: Dataset = new Map()
+  // The first part has the contexts, so that an invalid one is refused before anything is written.
+  let extras: Partial<LinkedDataJson> = value
   let units = 0
-  for (const [key, predicate, terms] of propertiesIn(labelled(flatten(value)).dataset)) {
+  for (const [key, predicate, terms] of propertiesIn(dataset)) {
     // Keep small properties and all lists of a property together, since `merge` may take a lone value for an update.
     const isWhole = terms.some(isList) || termKey(terms).length + terms.length * predicate.length < PART_UNITS
     for (const group of batches(terms, isWhole ? terms.length : 2)) {
       if (units >= PART_UNITS) {
-        yield { '@graph': nodeObjects(part) }
+        yield { ...extras, '@graph': nodeObjects(part) }
+        extras = {}
         part = new Map()
         units = 0
       }
@@ -32,5 +38,5 @@ export function* splitJsonLd(value: LinkedDataJson): Generator<LinkedDataJson, u
       for (const term of group) addValue(part, key, predicate, term)
     }
   }
-  yield { ...value, '@graph': nodeObjects(part) }
+  yield { ...extras, '@graph': nodeObjects(part) }
 }

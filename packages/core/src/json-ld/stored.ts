@@ -149,7 +149,7 @@ export class Stored {
   /** Replaces the values of the given properties. Changes nothing if one of them is invalid. */
   write(changes: Dataset): void {
     this.map[$.requireOpen]()
-    for (const [key, properties] of changes) this.#check(key, properties)
+    checkDataset(changes, this.settings.modes)
     for (const [key, properties] of changes) {
       const node = this.#open(key)
       for (const [predicate, terms] of properties) node.property(predicate).write(terms)
@@ -160,13 +160,16 @@ export class Stored {
   writeProperty(key: string, predicate: string, terms: readonly Term[]): void {
     this.write(new Map([[key, new Map([[predicate, distinct(terms)]])]]))
   }
+}
 
-  #check(key: string, properties: Properties): void {
+/** Throws unless all nodes can be stored. */
+export function checkDataset(dataset: Dataset, modes?: Settings['modes']): void {
+  for (const [key, properties] of dataset) {
     if (!isNodeKey(key)) invalid('invalid id', key.trim())
     checkSize(key, limits.keyBytesMax)
     for (const [predicate, terms] of properties) {
       if (terms.length > 0) checkSize(predicate, limits.keyBytesMax - SUFFIX_BYTES)
-      if (terms.length > 1 && this.settings.modes.has(predicate)) {
+      if (terms.length > 1 && modes?.has(predicate)) {
         invalid(`${predicate} takes one value, but has ${terms.length} in the node`, splitKey(key)[1])
       }
       terms.forEach(checkTerm)

@@ -130,6 +130,11 @@ export class QuadStream extends RdfEmitter {
     return quad ?? null
   }
 
+  /** Discards the remaining quads, without an `end` event. */
+  destroy(): void {
+    this.#isOver = true
+  }
+
   /** Iterates over the remaining quads. */
   *[Symbol.iterator](): IterableIterator<RdfQuad> {
     for (let quad = this.read(); quad !== null; quad = this.read()) yield quad
