@@ -24,6 +24,7 @@ const suites = {
   core: './core/suite.mjs',
   encrypted: './encrypted/suite.mjs',
   engines: './engines/suite.mjs',
+  geojson: './geojson/suite.mjs',
   history: './history/suite.mjs',
   'json-ld': './json-ld/suite.mjs',
   large: './large/suite.mjs',

@@ -7,6 +7,7 @@ import { isArray } from '../codec/json-shapes.ts'
 import { unrecorded } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
+import { firstWhere } from '../search.ts'
 import { shortName } from '../types/new-ids.ts'
 import type { OrMap } from '../types/or-map.ts'
 import { ifValid } from './invalid.ts'
@@ -49,7 +50,7 @@ export class Entries {
   /** Returns the values of concurrent writes: the winner, then the others in the same order on all replicas. */
   all(path: string): JsonValue[] {
     const [winner, ...others] = this.#map.writes(this.key + path)
-    others.sort((a, b) => (a.dot.actor < b.dot.actor ? -1 : 1))
+    others.sort((a, b) => (canonicalJson(a.value) < canonicalJson(b.value) ? -1 : 1))
     return winner ? [winner, ...others].map(({ value }) => value) : []
   }
 
@@ -72,7 +73,11 @@ export class Entries {
     if (this.#isMarked || this.key === '' || site.migration !== undefined) return
     this.#isMarked = true
     // Undo recognises a write by its value, so each author writes a different one.
-    this.set('!', shortName(site.actors.id(SELF)).slice(-4))
+    this.set('!', this.#author)
+  }
+
+  get #author(): string {
+    return shortName(this.#map[$.place].site.actors.id(SELF)).slice(-4)
   }
 
   /** Reads what `addContent` wrote. Returns undefined if it is missing or invalid. */
@@ -97,10 +102,32 @@ export class Entries {
     })
   }
 
-  /** Makes undo write a tombstone for new content. The write and its removal cancel out within the change. */
-  deleteOnUndo(path: string, tombstone: () => JsonValue = () => true): void {
+  /** Makes undo write a withdrawal of new content. The write and its removal cancel out within the change. */
+  withdrawOnUndo(path: string, value: () => JsonValue = () => true): void {
     if (this.#map[$.place].site.inverses === undefined) return
-    unrecorded(this.#map, () => this.set(`${path}-`, tombstone()))
-    this.remove(`${path}-`)
+    const own = `${path}~${this.#author}`
+    unrecorded(this.#map, () => this.set(own, value()))
+    this.remove(own)
+  }
+
+  /**
+   * Returns the values of a path's deletions, and of its withdrawals if everybody who added it has withdrawn it.
+   * @param content the path of the content that added it.
+   */
+  tombstones(path: string, content: string = path): JsonValue[] {
+    if (this.paths.length === 0) return []
+    const withdrawals = this.#withdrawals(path)
+    const isWithdrawn = withdrawals.length > 0 && withdrawals.length >= this.all(content).length
+    return [`${path}-`, ...(isWithdrawn ? withdrawals : [])].flatMap((each) => this.all(each))
+  }
+
+  removeTombstones(path: string): void {
+    for (const each of [`${path}-`, ...this.#withdrawals(path)]) this.remove(each)
+  }
+
+  #withdrawals(path: string): string[] {
+    const { paths } = this
+    const indexOf = (bound: string): number => firstWhere(paths.length, (i) => (paths[i] as string) >= bound)
+    return paths.slice(indexOf(`${path}~`), indexOf(`${path}~~`))
   }
 }

@@ -81,15 +81,16 @@ export class FeatureIndex implements KeyObserver {
     return this.#rows.get(key)
   }
 
-  find(ref: FeatureRef, isDeleted = false): Row | undefined {
+  /** Returns several features only for a repeated id. */
+  find(ref: FeatureRef, isDeleted = false): Row[] {
     const name = typeof ref === 'object' && ref !== null ? (keys.get(ref) ?? ref.id) : ref
     const row = this.row(name as string)
-    if (row?.isDeleted === isDeleted) return row
+    if (row?.isDeleted === isDeleted) return [row]
     if (this.#byId === undefined) {
       this.#byId = new Map()
       for (const each of this.#rows.values()) this.#addId(each)
     }
-    return [...(this.#byId.get(name) ?? [])].filter((each) => each.isDeleted === isDeleted).sort(byRank)[0]
+    return [...(this.#byId.get(name) ?? [])].filter((each) => each.isDeleted === isDeleted).sort(byRank)
   }
 
   get visible(): readonly Row[] {

@@ -110,12 +110,19 @@ export class Features<P = Properties> extends Handle {
   #editable(ref: FeatureRef): Row {
     this.#map[$.requireOpen]()
     const name = typeof ref === 'object' ? 'object: pass its key or id' : JSON.stringify(ref)
-    return this.#index.find(ref) ?? refuse('CORE_POSITION_INVALID', `unknown feature ${name}`)
+    return this.#only(ref) ?? refuse('CORE_POSITION_INVALID', `unknown feature ${name}`)
+  }
+
+  #only(ref: FeatureRef, isDeleted = false): Row | undefined {
+    const [row, other] = this.#index.find(ref, isDeleted)
+    if (other)
+      refuse('CORE_POSITION_INVALID', `several features have the id ${JSON.stringify(other.feature.id)}: pass a key`)
+    return row
   }
 
   /** Deletes a feature, unless somebody edits it concurrently. Returns whether it existed. */
   delete(ref: FeatureRef): boolean {
-    const row = this.#index.find(ref)
+    const row = this.#only(ref)
     if (row) deleteFeature(this.#index.entries(row.key))
     return row !== undefined
   }
@@ -132,7 +139,7 @@ export class Features<P = Properties> extends Handle {
 
   /** Restores a deleted feature. Returns false if there is none. */
   restore(ref: FeatureRef): boolean {
-    const row = this.#index.find(ref, true)
+    const row = this.#only(ref, true)
     if (row) restoreFeature(this.#index.entries(row.key))
     return row !== undefined
   }
@@ -143,19 +150,19 @@ export class Features<P = Properties> extends Handle {
     for (const row of [...index.deleted, ...index.visible]) if (index.isEdited(row.key)) index.stored(row).purge()
   }
 
-  /** Returns a feature, or undefined if it is deleted or unknown. */
+  /** Returns a feature, or undefined if it is deleted or unknown. For a repeated id, returns the first. */
   get(ref: FeatureRef): Feature<P> | undefined {
-    return this.#index.find(ref)?.feature as Feature<P> | undefined
+    return this.#index.find(ref)[0]?.feature as Feature<P> | undefined
   }
 
   /** Returns whether a feature exists and is not deleted. */
   has(ref: FeatureRef): boolean {
-    return this.#index.find(ref) !== undefined
+    return this.#index.find(ref).length > 0
   }
 
   /** Returns the key of a feature, even a deleted one. */
   keyOf(ref: FeatureRef): string | undefined {
-    return (this.#index.find(ref) ?? this.#index.find(ref, true))?.key
+    return (this.#only(ref) ?? this.#only(ref, true))?.key
   }
 
   /** The number of features. */

@@ -28,12 +28,7 @@ export function planImport(index: FeatureIndex, value: unknown, options: ImportO
   const wanted =
     layer === undefined ? collection.features : collection.features.map((each) => checkFeature({ ...each, layer }))
   const rows = index.visible.filter(({ feature }) => layer === undefined || feature.layer === layer)
-  const { origins, removed } = matchFeatures(
-    rows.map(({ feature }) => feature),
-    wanted,
-    matchBy,
-    isComplete,
-  )
+  const { origins, removed } = matchFeatures(rows, wanted, matchBy, isComplete)
   const matches = origins.map((origin) => origin && rows[origin.from])
   const keepsOrder = !isComplete || origins.every((origin, i) => origin && origin.from > (origins[i - 1]?.from ?? -1))
   const ranks = ranksFor(

@@ -1,7 +1,10 @@
 /** Matches the features of a file to those of the map, so that concurrent edits stay with the right feature. */
 import { canonicalJson } from '../codec/canonical-json.ts'
 import { isSameJson } from '../codec/difference.ts'
+import type { JsonValue } from '../codec/json.ts'
 import { memberOf } from '../map/rewrite.ts'
+import { hashOf } from './entries.ts'
+import type { Row } from './feature-index.ts'
 import { overlap, vertexKeys } from './geometry/align.ts'
 import { shapeOf } from './geometry/shape.ts'
 import { invalid } from './invalid.ts'
@@ -9,38 +12,44 @@ import { Pairing } from './pairing.ts'
 import { contentOf } from './stored-feature.ts'
 import type { Feature } from './types.ts'
 
-/** @param isComplete whether `after` replaces `before`. Otherwise a similar feature without an id is a new one. */
+/** Returns null for a feature without an id. */
+type IdOf = (feature: Feature) => JsonValue
+
+/** @param isComplete whether `after` replaces the rows. Otherwise a similar feature without an id is a new one. */
 export function matchFeatures(
-  before: readonly Feature[],
+  rows: readonly Row[],
   after: readonly Feature[],
   matchBy: string | undefined,
   isComplete: boolean,
 ): Pairing<Feature> {
-  const idOf = ({ id, properties }: Feature) =>
-    (matchBy === undefined ? id : memberOf(properties ?? {}, matchBy)) ?? null
+  const idOf: IdOf = ({ id, properties }) => (matchBy === undefined ? id : memberOf(properties ?? {}, matchBy)) ?? null
   if (matchBy !== undefined && after.length > 0 && after.every((feature) => idOf(feature) === null)) {
     invalid('', `no feature has the property "${matchBy}" to match by`)
   }
-  const idWith = (feature: Feature, detail: unknown): string | undefined =>
-    isComplete || idOf(feature) !== null ? canonicalJson([idOf(feature), detail]) : undefined
-  const pairing = new Pairing(before, after)
-  for (const [i, feature] of after.entries()) if (isSameJson(before[i], feature)) pairing.pair(i, i)
+  const keys = new Map(rows.map(({ feature, key }) => [feature, key]))
+  const idIn = (feature: Feature, layer?: string) =>
+    idOf(feature) === null ? undefined : canonicalJson([idOf(feature), layer])
+  // Files in different layers often use the same ids, so a merge looks across layers only if the file names none.
+  const crossesLayers = (feature: Feature): boolean => isComplete || keys.has(feature) || feature.layer === undefined
+  const pairing = new Pairing([...keys.keys()], after)
+  for (const [i, feature] of after.entries()) if (isSameJson(rows[i]?.feature, feature)) pairing.pair(i, i)
   pairing.byKey((feature) => canonicalJson(contentOf(feature)))
-  pairing.byUniqueKey((feature) => (idOf(feature) === null ? undefined : idWith(feature, feature.layer)))
-  if (!isComplete) {
-    // Files in different layers often use the same ids, so only a feature without a layer matches across layers.
-    const layered = new Set(after.filter(({ layer }) => layer !== undefined))
-    pairing.byUniqueKey((feature) => (layered.has(feature) ? undefined : idWith(feature, null)))
-    return pairing
-  }
-  pairing.byUniqueKey((feature) => (idOf(feature) === null ? undefined : idWith(feature, null)))
-  pairing.byUniqueKey((feature) => (hasProperties(feature) ? idWith(feature, feature.properties) : undefined))
-  pairing.byUniqueKey((feature) => (feature.geometry ? idWith(feature, feature.geometry) : undefined))
+  pairing.byKey((feature) => (crossesLayers(feature) ? canonicalJson(contentOf({ ...feature, layer: '' })) : undefined))
+  pairing.byUniqueKey((feature) => idIn(feature, feature.layer))
+  pairing.byUniqueKey((feature) => (crossesLayers(feature) ? idIn(feature) : undefined))
+  // The key of an imported feature is the hash of its first content.
+  pairing.byKey((feature) => keys.get(feature) ?? hashOf(JSON.stringify(contentOf(feature))))
+  if (isComplete) pairSimilar(pairing, idOf)
+  return pairing
+}
+
+function pairSimilar(pairing: Pairing<Feature>, idOf: IdOf): void {
+  pairing.byUniqueKey((each) => (hasProperties(each) ? canonicalJson([idOf(each), each.properties]) : undefined))
+  pairing.byUniqueKey((each) => (each.geometry ? JSON.stringify([idOf(each), each.geometry]) : undefined))
   pairing.byOverlap(
     ({ geometry }) => (geometry ? vertexKeys(shapeOf(geometry)) : []),
     (a, b) => isSameJson(idOf(a), idOf(b)) && isSimilar(a, b),
   )
-  return pairing
 }
 
 const hasProperties = ({ properties }: Feature): boolean => Object.keys(properties ?? {}).length > 0

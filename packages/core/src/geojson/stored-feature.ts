@@ -5,7 +5,8 @@ import { isArray } from '../codec/json-shapes.ts'
 import { checkFeature, objectAt } from './check.ts'
 import type { Entries } from './entries.ts'
 import { Drawings, drawingOf } from './geometry/drawings.ts'
-import { rivalPositions } from './geometry/read.ts'
+import { offsetIn, rivalPositions } from './geometry/read.ts'
+import { minus, shifted } from './geometry/shape.ts'
 import { MEMBER, membersOf, PROPERTY, readMembers, withBounds, writeMembers } from './members.ts'
 import type { Feature, FeatureConflict, Properties } from './types.ts'
 
@@ -16,7 +17,7 @@ export function contentOf(feature: Feature): JsonValue {
 
 export function createFeature(entries: Entries, text: string, rank: number): void {
   entries.addContent('', text, rank)
-  entries.deleteOnUndo('')
+  entries.withdrawOnUndo('')
 }
 
 /** Removes only the marks of the edits that this replica has seen. Any other mark keeps the feature. */
@@ -26,7 +27,7 @@ export function deleteFeature(entries: Entries): void {
 }
 
 export function restoreFeature(entries: Entries): void {
-  entries.remove('-')
+  entries.removeTombstones('')
   entries.markEdited()
 }
 
@@ -59,7 +60,7 @@ export class StoredFeature {
   }
 
   get isDeleted(): boolean {
-    return this.#entries.has('-') && !this.#entries.has('!')
+    return this.#entries.tombstones('').length > 0 && !this.#entries.has('!')
   }
 
   toJSON(): Feature {
@@ -94,6 +95,10 @@ export class StoredFeature {
     const { key } = this.#entries
     const writes = this.#entries.all(path).filter(isArray)
     if (writes.length < 2) return []
+    if (drawingOf(path) !== undefined && path.endsWith('>')) {
+      const offsets = writes.map((write) => shifted([0, 0], minus(offsetIn(write), offsetIn(writes[0]))))
+      return differing(offsets).map(([east = 0, north = 0]) => ({ key, kind: 'drag', value: [east, north] }))
+    }
     if (drawingOf(path) !== undefined) {
       return differing(rivalPositions(this.#entries, path)).map((value) => ({ key, kind: 'vertex', value }))
     }

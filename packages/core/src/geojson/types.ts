@@ -59,7 +59,7 @@ export type FeatureCollection<P = Properties> = {
   features: Feature<P>[]
 }
 
-/** A feature's key, its `id`, or a feature that the map has returned. A repeated id refers to its first feature. */
+/** A feature's key, its `id`, or a feature that the map has returned. Editing by a repeated id throws. */
 export type FeatureRef = string | number | Feature<unknown>
 
 /** The members of a feature to write. */
@@ -100,6 +100,12 @@ export type FeatureConflict = {
       readonly kind: 'vertex'
       /** The other position, or null for a deletion. */
       readonly value: Position | null
+    }
+  | {
+      /** The feature, or one of its parts, was dragged twice. */
+      readonly kind: 'drag'
+      /** The offset from where it shows to where the other drag put it. */
+      readonly value: readonly [east: number, north: number]
     }
   | {
       /** A property, or a member such as `layer`, was written twice. */

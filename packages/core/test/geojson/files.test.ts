@@ -134,6 +134,24 @@ describe('importing', () => {
     ])
   })
 
+  it('does not double a feature without an id that was edited since the last merge', () => {
+    const ann = new Surveyor('ann')
+    ann.edit((map) => map.merge(oak))
+    ann.edit((map) => map.update(map.keys()[0] ?? '', { geometry: point(5, 5), layer: 'trees' }))
+    ann.edit((map) => map.merge(oak))
+    expect([...ann.map]).toEqual([{ ...oak, layer: 'trees' }])
+  })
+
+  it('merges large integers in different properties', () => {
+    const [ann, ben] = sharing(null)
+    const file = (name: string) =>
+      `{"type":"Feature","id":"f","properties":{"${name}":9007199254740993},"geometry":null}`
+    ann.edit((map) => map.merge(parseGeoJson(file('a'))))
+    ben.edit((map) => map.merge(parseGeoJson(file('b'))))
+    sync(ann, ben)
+    expect(stringifyGeoJson(ann.map.toJSON())).toContain('{"a":9007199254740993,"b":9007199254740993}')
+  })
+
   it('keeps layers apart whose ids overlap', () => {
     const ann = new Surveyor('ann')
     ann.edit((map) => {

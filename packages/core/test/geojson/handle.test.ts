@@ -60,6 +60,7 @@ it.each([
 it.each([
   [[], polygon('0,0 8,0 8,0 8,8 0,8', '0,0 1,2 2,1')],
   [['self-intersection'], polygon('0,0 2,0 1,1 2,2 0,2 1,1')],
+  [['self-intersection'], polygon(SQUARE, '1,1 1,2 2,2', '1,1 1,2 2,2')],
   [['hole-outside'], polygon(SQUARE, '-3,1 -3,2 -2,2')],
   [['degenerate', 'degenerate'], group(line('1,1 1,1'), polygon('0,0 1,1 2,2'))],
   [['out-of-range'], point(37, -122)],
@@ -80,6 +81,15 @@ it('returns the same frozen object until a feature changes', () => {
   expect(Object.isFrozen(first?.geometry)).toBe(true)
   ann.edit((map) => map.update(first ?? '', { id: 9, properties: { name: undefined } }))
   expect([ann.map.has('f'), ann.map.get(9)?.properties]).toEqual([false, {}])
+})
+
+it('does not guess which feature a repeated id means', () => {
+  const [ann] = sharing(point(1, 1))
+  ann.edit((map) => map.add({ id: 'f', layer: 'trees' }))
+  const [tree = ''] = ann.map.layer('trees').features
+  expect(() => ann.edit((map) => map.delete(structuredClone(tree)))).toThrow('several features have the id "f"')
+  ann.edit((map) => map.delete(tree))
+  expect([...ann.map]).toMatchObject([{ geometry: point(1, 1) }])
 })
 
 it('forgets the edits of a failed change', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Geometry } from '../../src/geojson.ts'
-import { group, line, lines, point, polygon, SQUARE, type Surveyor, sharing, sync } from './support.ts'
+import { feature, group, line, lines, point, polygon, SQUARE, type Surveyor, sharing, sync } from './support.ts'
 
 const [HOLE, OTHER_HOLE] = ['1,1 1,2 2,2', '5,5 5,7 6,6']
 const square = polygon(SQUARE)
@@ -129,6 +129,11 @@ describe('conflicts', () => {
     expect([ben.geometry, ben.map.conflicts()]).toEqual([redrawn, []])
   })
 
+  it('lists a losing drag', () => {
+    const [ann] = merged(line('0,0 1,0'), line('0,3 1,3'), line('5,0 6,0'))
+    expect(ann.map.conflicts()).toMatchObject([{ kind: 'drag', value: [-5, 3] }])
+  })
+
   it('lists losing properties and vertices', () => {
     const [ann, ben] = sharing(point(1, 1))
     ann.edit((map) => map.update('f', { geometry: point(2, 2), properties: { name: 'oak', age: 3 } }))
@@ -145,6 +150,24 @@ describe('conflicts', () => {
 })
 
 describe('undo', () => {
+  it.each([
+    ['feature', [feature(point(1, 1))]],
+    ['vertex', [feature(polygon(`${SQUARE} -1,4`), {}, { id: 'f' })]],
+    ['hole', [feature(polygon(SQUARE, HOLE), {}, { id: 'f' })]],
+    ['drawing', [feature(point(1, 1), {}, { id: 'f' })]],
+  ])('keeps a %s that two people added until both have undone it', (_, file) => {
+    const [ann, ben] = sharing(square)
+    const geometries = () => Array.from(ann.map, ({ geometry }) => geometry)
+    for (const person of [ann, ben]) person.edit((map) => map.merge(file))
+    const added = geometries()
+    ann.undo.undo()
+    sync(ann, ben)
+    expect(geometries()).toEqual(added)
+    ben.undo.undo()
+    sync(ann, ben)
+    expect([geometries(), ann.map.conflicts()]).toEqual([[square], []])
+  })
+
   it.each(['before', 'after'])('keeps a new feature whose edit by somebody else arrives %s', (when) => {
     const [ann, ben] = sharing(square)
     ben.edit((map) => map.update('f', { properties: { trees: 3 } }))

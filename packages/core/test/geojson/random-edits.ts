@@ -19,7 +19,7 @@ export function positionsIn(value: unknown): Position[] {
 
 /** Drags are whole degrees, so the fraction identifies the place where somebody put a vertex. */
 export const fractionOf = (position: Position): number[] =>
-  position.slice(0, 2).map((degrees) => Math.round(degrees * 1e4) % 1e4)
+  position.slice(0, 2).map((degrees) => Math.round((degrees + 360) * 1e4) % 1e4)
 
 export class RandomEdits {
   /** Every position that was drawn, by its serial number. */

@@ -52,7 +52,7 @@ export class Drawings {
     const path = `/${nameFor(this.current + text, (name) => !entries.has(`/${name}`), ID_LENGTH)}`
     this.dismiss(this.current)
     entries.addContent(path, text)
-    entries.deleteOnUndo(path, () => digestOf(geometry))
+    entries.withdrawOnUndo(path, () => digestOf(geometry))
     entries.edit('@', path)
   }
 
@@ -69,6 +69,6 @@ export class Drawings {
   /** Returns the paths of the hidden drawings that nobody has dismissed in their present state. */
   rivals(): string[] {
     const hidden = this.current === FIRST ? this.replaced() : [FIRST, ...this.replaced()]
-    return hidden.filter((path) => !this.#entries.all(`${path}-`).includes(digestOf(this.geometry(path))))
+    return hidden.filter((path) => !this.#entries.tombstones(path).includes(digestOf(this.geometry(path))))
   }
 }

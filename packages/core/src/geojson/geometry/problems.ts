@@ -65,13 +65,20 @@ function crossing(a: Edges, b: Edges): Position | undefined {
   return crossing(b, left) ?? crossing(b, right)
 }
 
-/** Different rings may touch, but a ring must not touch itself. Requires that the boxes of the edges overlap. */
+/** Rings may touch each other at a point, but not themselves. Requires that the boxes of the edges overlap. */
 function crossingOfEdges(a: Edge, b: Edge): Position | undefined {
   if (a === b || a.to === b.from || b.to === a.from) return undefined
   const sides = ({ from, to }: Edge, other: Edge): number =>
     Math.sign(turn(from, to, other.from)) * Math.sign(turn(from, to, other.to))
   const apart = Math.max(sides(a, b), sides(b, a))
-  return apart < 0 || (apart === 0 && a.ring === b.ring) ? a.from : undefined
+  return apart < 0 || (apart === 0 && (a.ring === b.ring || isAlong(a, b))) ? a.from : undefined
+}
+
+/** Whether two edges have more than a point in common. */
+function isAlong(a: Edge, b: Edge): boolean {
+  if (turn(a.from, a.to, b.from) !== 0 || turn(a.from, a.to, b.to) !== 0) return false
+  const [p, q] = [boxOf([a.from, a.to]), boxOf([b.from, b.to])]
+  return Math.max(p[0], q[0]) < Math.min(p[2], q[2]) || Math.max(p[1], q[1]) < Math.min(p[3], q[3])
 }
 
 function crossingsEastOf(position: Position, edges: Edges): number {

@@ -50,10 +50,9 @@ export function offsetIn(value: JsonValue | undefined): Offset {
 }
 
 /** Returns the stored edit of a vertex, or undefined if the value is not one. */
-function vertexEditIn(value: JsonValue | undefined): (Omit<Vertex, 'index'> & { offset: Offset }) | undefined {
-  const [position, deletion, offset] = isArray(value) ? value : []
-  if (!isPosition(position) || typeof deletion !== 'number') return undefined
-  return { position, deletion, offset: offsetIn(offset) }
+function vertexEditIn(value: JsonValue | undefined): Omit<Vertex, 'index'> | undefined {
+  const [position, deletion] = isArray(value) && isArray(value[0]) ? value : [value, 0]
+  return isPosition(position) && typeof deletion === 'number' ? { position, deletion } : undefined
 }
 
 /** Returns where each concurrent edit of a vertex would show it, winner first. Null is a deletion. */
@@ -61,9 +60,7 @@ export function rivalPositions(entries: Entries, path: string): (Position | null
   const drags = Array.from(path.matchAll(/\//g), ({ index }) => offsetIn(entries.get(`${path.slice(0, index)}>`)))
   const total = drags.reduce(plus, NO_OFFSET)
   const edits = entries.all(path).flatMap((write) => vertexEditIn(write) ?? [])
-  return edits.map(({ position, deletion, offset }) =>
-    deletion === 0 ? shifted(position, minus(total, offset)) : null,
-  )
+  return edits.map(({ position, deletion }) => (deletion === 0 ? shifted(position, total) : null))
 }
 
 export class ShapeReader {
@@ -118,24 +115,25 @@ export class ShapeReader {
 
   #vertex(path: string, { id, run, item }: Slot<Position>, index: number, offset: Offset): Vertex {
     const edit = this.#edited.has(path) ? vertexEditIn(this.#entries.get(`${path}/${id}`)) : undefined
-    const isUndone = run.id !== '' && this.#entries.has(`${path}+${run.id}-`)
-    const position = shifted(edit?.position ?? item, minus(offset, (edit ?? run).offset))
-    return { index, position, deletion: edit?.deletion ?? Number(isUndone) }
+    if (edit) return { index, position: shifted(edit.position, offset), deletion: edit.deletion }
+    const isUndone = run.id !== '' && this.#entries.tombstones(`${path}+${run.id}`).length > 0
+    return { index, position: shifted(item, minus(offset, run.offset)), deletion: Number(isUndone) }
   }
 
   #parts(path: string, original: Shape, written: Offset, offset: Offset) {
     const inserted = this.#inserted(path, original, (item) => checkShape(partKind(original.kind, 1), item))
     const runs = new Runs(originalRun(original.parts, written), inserted)
     const shown = runs.slots
-      .map(({ id, run, item }, index) => ({ index, part: this.read(`${path}/${id}`, item, run.offset, offset) }))
-      .filter(({ part }) => !this.#isDeleted(part))
+      .map(({ id, run, item }, index) => ({ index, run, part: this.read(`${path}/${id}`, item, run.offset, offset) }))
+      .filter(({ part, run }) => !this.#isDeleted(part, `${path}+${run.id}`))
     const parts = shown.map(({ part }) => part)
     return { runs, revived: [], positions: [], parts, indices: shown.map(({ index }) => index) }
   }
 
   /** A tombstone applies only to the content that its author saw, so a concurrent edit keeps the part. */
-  #isDeleted({ kind, path, digest }: StoredShape): boolean {
-    return kind !== 'Shell' && this.#entries.has(`${path}-`) && this.#entries.all(`${path}-`).includes(digest())
+  #isDeleted({ kind, path, digest }: StoredShape, run: string): boolean {
+    const tombstones = kind === 'Shell' ? [] : this.#entries.tombstones(path, run)
+    return tombstones.length > 0 && tombstones.includes(digest())
   }
 
   #inserted<T>(path: string, original: Shape, check: (item: unknown) => T): Run<T>[] {

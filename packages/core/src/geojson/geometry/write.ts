@@ -9,9 +9,11 @@ import { offsetIn, type StoredShape } from './read.ts'
 import { itemId } from './runs.ts'
 import {
   isSamePosition,
+  minus,
   NO_OFFSET,
   plus,
   type Shape,
+  shifted,
   squaredDistance,
   toValue,
   VERTICES_MIN,
@@ -26,10 +28,10 @@ export function writeShape(entries: Entries, stored: StoredShape, wanted: Shape)
   if (isShifted(stored, wanted, NO_OFFSET, toleranceOf(stored))) return
   const { path, members, kind } = stored
   // A part that has survived its deletion must not vanish if this edit happens to restore the deleted content.
-  entries.remove(`${path}-`)
+  entries.removeTombstones(path)
   const drag = dragBetween(stored, wanted)
   if (drag?.some((degrees) => Math.abs(degrees) > DRAG_TOLERANCE) && verticesOf(stored).length > 1) {
-    entries.edit(`${path}>`, plus(offsetIn(entries.get(`${path}>`)), drag))
+    entries.edit(`${path}>`, shifted([0, 0], plus(offsetIn(entries.get(`${path}>`)), drag)))
     return
   }
   if (wanted.members && !isSameJson(members, wanted.members)) entries.edit(`${path}:`, wanted.members)
@@ -39,12 +41,12 @@ export function writeShape(entries: Entries, stored: StoredShape, wanted: Shape)
 
 const toleranceOf = ({ offset }: StoredShape): number => (offset.some(Boolean) ? DRAG_TOLERANCE : 0)
 
-const offsetIfAny = ({ offset }: StoredShape): JsonValue[] => (offset.some(Boolean) ? [offset] : [])
-
 function writeVertices(entries: Entries, stored: StoredShape, alignment: Alignment<Position>): void {
   const { path, positions, indices, revived, runs } = stored
-  const write = (from: number, position: Position, deletion: number): void =>
-    entries.edit(`${path}/${runs.slots[indices[from] as number]?.id}`, [position, deletion, ...offsetIfAny(stored)])
+  const write = (from: number, position: Position, deletion: number): void => {
+    const undragged = shifted(position, minus(NO_OFFSET, stored.offset))
+    entries.edit(`${path}/${runs.slots[indices[from] as number]?.id}`, deletion ? [undragged, deletion] : undragged)
+  }
   const inserted = insertionsOf(alignment)
   for (const [position, from] of alignment.items) {
     if (from === undefined) continue
@@ -58,7 +60,7 @@ function writeVertices(entries: Entries, stored: StoredShape, alignment: Alignme
   for (const [after, run] of inserted) {
     const previous = positions[after]
     const id = insertRun(entries, stored, after, run, previous ? squaredDistance(previous, run[0] as Position) : 0)
-    entries.deleteOnUndo(`${path}+${id}`)
+    entries.withdrawOnUndo(`${path}+${id}`)
   }
 }
 
@@ -74,7 +76,7 @@ function writeParts(entries: Entries, stored: StoredShape, alignment: Alignment<
     const values = parts.map(toValue)
     const id = insertRun(entries, stored, after, values, 0)
     for (const [i, value] of values.entries())
-      entries.deleteOnUndo(`${stored.path}/${itemId(id, i)}`, () => digestOf(value))
+      entries.withdrawOnUndo(`${stored.path}/${itemId(id, i)}`, () => digestOf(value))
   }
 }
 
@@ -93,7 +95,7 @@ function insertRun(entries: Entries, stored: StoredShape, after: number, items: 
   const anchor = stored.runs.anchorAfter(stored.indices[after] ?? -1)
   const text = JSON.stringify(items)
   const id = nameFor(anchor + text, (name) => !entries.has(`${stored.path}+${name}`), ID_LENGTH)
-  entries.addContent(`${stored.path}+${id}`, text, anchor, distance, ...offsetIfAny(stored))
+  entries.addContent(`${stored.path}+${id}`, text, anchor, distance, stored.offset)
   entries.markEdited()
   return id
 }

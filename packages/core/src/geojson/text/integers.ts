@@ -1,6 +1,6 @@
 /**
- * JavaScript rounds integers beyond 2^53, so they are read as strings. A foreign member of their feature or collection
- * lists their paths, so that they can be written as numbers again.
+ * JavaScript rounds integers beyond 2^53, so they are read as strings. For each, its feature or collection gets a
+ * foreign member such as `joinery:integer/properties/osm`, so that it can be written as a number again.
  */
 import type { JsonValue } from '../../codec/json.ts'
 import { isArray, isObject, type JsonObject } from '../../codec/json-shapes.ts'
@@ -9,9 +9,12 @@ import { isGeometry } from '../check.ts'
 
 type Path = readonly string[]
 
-const PATHS = 'joinery:integers'
 const WRAPPER = 'joinery:integer'
 const INTEGER = /^-?[1-9]\d{15,}(\.0+)?$/
+
+/** The path is a JSON Pointer (RFC 6901). */
+const markerOf = (path: Path): string =>
+  [WRAPPER, ...path.map((step) => step.replaceAll('~', '~0').replaceAll('/', '~1'))].join('/')
 
 export const wrapInteger = (digits: string): string => `{"${WRAPPER}":"${digits}"}`
 
@@ -19,33 +22,34 @@ export const wrapInteger = (digits: string): string => `{"${WRAPPER}":"${digits}
 export function parseWithIntegers(json: string): JsonValue {
   const value = JSON.parse(json) as JsonValue
   if (!json.includes(`"${WRAPPER}"`)) return value
-  if (isArray(value)) return value.map(listIntegers)
+  if (isArray(value)) return value.map(markIntegers)
   const isCollection = isObject(value) && value.type === 'FeatureCollection' && isArray(value.features)
-  return listIntegers(isCollection ? { ...value, features: (value.features as JsonValue[]).map(listIntegers) } : value)
+  return markIntegers(isCollection ? { ...value, features: (value.features as JsonValue[]).map(markIntegers) } : value)
 }
 
-function listIntegers(object: JsonValue): JsonValue {
-  const paths: Path[] = []
+function markIntegers(object: JsonValue): JsonValue {
+  const markers: Record<string, true> = {}
   const unwrap = (value: JsonValue, path: Path): JsonValue => {
     // Validation refuses anything that is nested this deeply.
     if (typeof value !== 'object' || value === null || path.length > 2 * limits.jsonDepthMax) return value
     if (isArray(value)) return value.map((item, i) => unwrap(item, [...path, `${i}`]))
     if (typeof value[WRAPPER] === 'string' && INTEGER.test(value[WRAPPER])) {
-      paths.push(path)
+      markers[markerOf(path)] = true
       return value[WRAPPER]
     }
     return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, unwrap(member, [...path, name])]))
   }
   const result = unwrap(isGeometry(object) ? { type: 'Feature', properties: {}, geometry: object } : object, [])
-  return paths.length > 0 && isObject(result) ? { ...result, [PATHS]: paths } : result
+  return isObject(result) ? { ...result, ...markers } : result
 }
 
-/** Like `JSON.stringify`, but writes the listed integers as numbers, and omits the list. */
-export function stringifyWithIntegers({ [PATHS]: paths, ...object }: JsonObject): string {
-  if (!isArray(paths)) return JSON.stringify(object)
-  const listed = new Set(paths.map((path) => JSON.stringify(path)))
+/** Like `JSON.stringify`, but writes the marked integers as numbers, and omits the markers. */
+export function stringifyWithIntegers(marked: JsonObject): string {
+  const isMarker = (name: string): boolean => name.startsWith(`${WRAPPER}/`)
+  if (!Object.keys(marked).some(isMarker)) return JSON.stringify(marked)
+  const object = Object.fromEntries(Object.entries(marked).filter(([name]) => !isMarker(name)))
   const write = (value: JsonValue, path: Path): string => {
-    if (typeof value === 'string' && INTEGER.test(value) && listed.has(JSON.stringify(path))) return value
+    if (typeof value === 'string' && INTEGER.test(value) && marked[markerOf(path)]) return value
     if (isArray(value)) return `[${value.map((item, i) => write(item, [...path, `${i}`]))}]`
     if (!isObject(value)) return JSON.stringify(value)
     return `{${Object.entries(value).map(([name, member]) => `${JSON.stringify(name)}:${write(member, [...path, name])}`)}}`
