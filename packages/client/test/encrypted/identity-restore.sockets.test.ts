@@ -78,3 +78,15 @@ it('shares no document with a key that it has seen replaced', async () => {
     await expect(documentEncryption(each).share('user:ann')).rejects.toThrow('outdated keys')
   }
 })
+
+it('knows the contacts and keys of another device by the time a document is ready', async () => {
+  const { at, laptop } = await start()
+  const [phone, ben] = [await addDevice(at, 'ann', laptop), await startDevice(at, 'ben')]
+  await documentEncryption(await laptop.open('private/first')).share('user:ben')
+  await documentEncryption(await ben.open()).share('user:ann')
+  expect(documentEncryption(await phone.open()).status.state).toBe('ready')
+  await laptop.keys.createRecoveryCode()
+  await laptop.keys.createRecoveryCode()
+  await write(await laptop.open('private/later'), 'one')
+  expect((await phone.open('private/later')).toJSON().body).toBe('one')
+})

@@ -46,6 +46,8 @@ export class Inbox {
   /** The unknown references for which the identity has been checked. */
   readonly #searched = new Set<string | undefined>()
   readonly #snapshots = new Set<string>()
+  /** The length of the key log for which the identity was last checked before deciding. */
+  #caughtUpAt: number | undefined
   #isStale = true
   /** The salt for a carrier that has none yet. */
   #salt: string | undefined
@@ -138,10 +140,28 @@ export class Inbox {
     const [salts, records] = [saltsOf(doc.root), keyRecords(doc.root)]
     const isPlain = salts.length === 0 && records.length === 0 && hasPlainFields(doc)
     this.#salt = salts.length > 0 ? undefined : (this.#salt ?? toText(randomBytes(SALT_BYTES)))
-    const held = await this.#keys.read(records, this.#salt ? [this.#salt] : salts, this.#keyring.keys)
-    const decision = await this.trust.decide(held, doc.incarnation, writtenEpochs(held, texts))
+    const decide = async (): Promise<Decision> => {
+      const held = await this.#keys.read(records, this.#salt ? [this.#salt] : salts, this.#keyring.keys)
+      return this.trust.decide(held, doc.incarnation, writtenEpochs(held, texts))
+    }
+    let decision = await decide()
+    // A document that is being edited must notice a removal at once, so it does not wait for the server.
+    if (this.state !== 'ready' && this.#caughtUpAt !== records.length && mayBeOutdated(decision, texts)) {
+      this.#caughtUpAt = records.length
+      await this.#keyring.catchUp()
+      decision = await decide()
+    }
     return isPlain ? { ...decision, state: 'not-encrypted' } : decision
   }
+}
+
+/** Whether a new key or contact from another device of this person could make the document readable. */
+function mayBeOutdated(
+  { state, membership: { head, held } }: Decision,
+  texts: readonly (string | undefined)[],
+): boolean {
+  if (state !== 'ready') return state === 'invited' || state === 'waiting-for-key'
+  return !head && texts.some(Boolean) && writtenEpochs(held, texts).length === 0
 }
 
 function hasPlainFields(doc: CarrierDoc): boolean {

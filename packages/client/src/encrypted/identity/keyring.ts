@@ -57,6 +57,7 @@ export class Keyring {
   #wasOnline = false
   /** Whether a check is waiting for its turn, which makes another one pointless. */
   #isDue = false
+  #lastCheck: Promise<void> | undefined
   #retries = 0
   #cancel: (() => void) | undefined
 
@@ -89,7 +90,14 @@ export class Keyring {
   /** Checks the identity in the background, now and then regularly. */
   check(): void {
     this.#retries = 0
-    if (!this.#isDue) void this.#check()
+    if (!this.#isDue) this.#lastCheck = this.#check()
+  }
+
+  /** Checks the identity now, if there is a connection. A failure is reported in `error`. */
+  async catchUp(): Promise<void> {
+    if (!this.options.context.session.online) return
+    this.check()
+    await this.#lastCheck
   }
 
   /** Reads the identity from the server, then appends the item that `create` returns, if any. */
@@ -139,7 +147,9 @@ export class Keyring {
     // The interval grows slowly, because somebody may be typing the approval code on another device.
     const retryMs = Math.min(limits.identityRetryMs * 1.02 ** this.#retries++, limits.identityCheckMs)
     const waitMs = this.error || this.state === 'locked' ? retryMs : limits.identityCheckMs
-    this.#cancel = context.host.setTimer(waitMs, () => void this.#check())
+    this.#cancel = context.host.setTimer(waitMs, () => {
+      this.#lastCheck = this.#check()
+    })
   }
 
   /** Passes an earlier identity's keys to the current one, by replacing this device and thus the person's key. */
