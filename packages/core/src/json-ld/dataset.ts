@@ -1,8 +1,8 @@
 /** A dataset in memory, and its conversion to flattened JSON-LD. */
 import type { JsonValue } from '../codec/json.ts'
-import type { JsonObject } from '../codec/json-shapes.ts'
+import { isArray, type JsonObject } from '../codec/json-shapes.ts'
 import { pushTo } from '../lists.ts'
-import { expanded, idOf, renamed, type Term, TYPE } from './terms.ts'
+import { expanded, idOf, literalOf, renamed, type Term, TYPE } from './terms.ts'
 
 /** The values of a node by predicate. */
 export type Properties = Map<string, Term[]>
@@ -36,13 +36,25 @@ export function renameNodes(dataset: Dataset, rename: (id: string) => string): D
   return result
 }
 
+/** Under a term of type `@json`, compaction merges values and flattens arrays. Such literals are given as text. */
+function valueObjects(terms: readonly Term[], coerced: string | undefined): JsonObject[] {
+  return terms.map((term) => {
+    const object: JsonObject = expanded(term, coerced)
+    if (coerced !== '@json' || object['@type'] !== '@json') return object
+    const value = object['@value']
+    const isAltered = terms.length > 1 || (isArray(value) && (value.length < 2 || value.some(isArray)))
+    const { text, datatype } = literalOf(term as string)
+    return isAltered ? { '@value': text, '@type': datatype } : object
+  })
+}
+
 /** @param coercions the datatypes that a context requires, by predicate. */
 function nodeObject(id: string, properties: Properties, coercions?: Map<string, string>): JsonObject {
   const node: Record<string, JsonValue> = { '@id': id }
   for (const [predicate, terms] of properties) {
     const types = predicate === TYPE ? terms.map(idOf) : undefined
     if (types?.every((type) => type !== undefined)) node['@type'] = types
-    else node[predicate] = terms.map((term) => expanded(term, coercions?.get(predicate)))
+    else node[predicate] = valueObjects(terms, coercions?.get(predicate))
   }
   return node
 }

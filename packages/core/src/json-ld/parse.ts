@@ -19,7 +19,13 @@ interface ProcessorEvent {
 }
 
 /** Warnings of the processor that lose no statement here. */
-const HARMLESS = new Set(['relative @id reference', 'empty object', 'object with only @id', 'null @value value'])
+const HARMLESS = new Set([
+  'relative @id reference',
+  'empty object',
+  'object with only @id',
+  'null @value value',
+  'reserved term',
+])
 
 /**
  * Converts a JSON-LD document, as text or parsed JSON, to a value for `set` and `merge`. Rejects with

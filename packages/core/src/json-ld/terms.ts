@@ -10,7 +10,7 @@ import type { ListObject, NodeReference, ValueObject } from './types.ts'
 /** `<id`, `"text`, `^datatype TAB text`, `@language TAB direction TAB text`, or a list of terms. */
 export type Term = string | readonly Term[]
 
-export interface Literal {
+interface Literal {
   readonly text: string
   readonly datatype: string
   readonly language: string

@@ -56,6 +56,15 @@ describe('importing again', () => {
     expect(paths).toEqual([`${EX}tool`, `${EX}tool`])
   })
 
+  test('an export keeps JSON literals', async () => {
+    for (const values of [[[]], [[1]], [[1, 2]], [[[1], [2]]], [null], [{ a: 1 }, { b: 2 }]]) {
+      const a = open('a')
+      await set(a, { p: values.map((value) => ({ '@value': value, '@type': '@json' })) })
+      const json = await toJsonLd(a.root.data, { context: { p: { '@id': `${EX}p`, '@type': '@json' } } })
+      expect((await parseJsonLd(json))['@graph']).toEqual(a.root.data.toJSON()['@graph'])
+    }
+  })
+
   test('in parts gives the same as at once', async () => {
     const parts = Array.from({ length: 5 }, (_, i) => ({ body: `${i}`.repeat(600_000) }))
     const value = await file({ ...full, parts })
@@ -102,6 +111,12 @@ describe('input', () => {
       expect(edit(a, (data) => expect(() => data.set(value)).toThrow())).toBeUndefined()
     },
   )
+
+  test('may define a reserved term, as the context of RO-Crate does, but not use it', async () => {
+    const json = { '@context': { '@label': `${EX}label` }, [`${EX}p`]: 1 }
+    expect((await parseJsonLd(json))['@graph']).toHaveLength(1)
+    await expect(parseJsonLd({ ...json, '@label': 'x' })).rejects.toThrow('@label')
+  })
 
   test('must be parsed and awaited', () => {
     for (const value of [file(full), full, {}, null]) {
