@@ -1,10 +1,9 @@
 /** Runs W3C tests through a second replica, and compares the datasets after canonicalization. */
-import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { createRequire } from 'node:module'
-import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { published } from '../lib/published.mjs'
+import { reachFiles } from '../lib/reach-files.mjs'
 import { load, open } from './open.mjs'
 
 const { parseJsonLd, rdfStore, toJsonLd, toNQuads } = await published('joinery/json-ld')
@@ -43,13 +42,9 @@ async function failure(run, test, documents) {
 }
 
 export async function w3c() {
-  const folder = process.env.JOINERY_REACH_DATA
-  if (!folder) {
-    process.stderr.write('w3c is skipped: set JOINERY_REACH_DATA to the folder with jsonld.tar.gz\n')
-    return []
-  }
-  const tar = (mode, ...names) => `${execFileSync('tar', [mode, join(folder, 'jsonld.tar.gz'), ...names])}`
-  const suite = JSON.parse(tar('-xzOf', /^.*w3c\.json$/m.exec(tar('-tzf'))[0]))
+  const [file] = reachFiles('jsonld.tar.gz', /w3c\.json$/)
+  if (file === undefined) return []
+  const suite = JSON.parse(file.text)
   const rows = []
   for (const [subject, run] of Object.entries({ toRdf, fromRdf })) {
     let value = 0
