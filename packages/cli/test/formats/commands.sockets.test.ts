@@ -17,7 +17,10 @@ test.each([
   const run = (content: object | string, ...flags: string[]) => importFile(from, content, '--field', field, ...flags)
   expect(await importFile(from, make('oak'))).toMatchObject(failure(2, '--field'))
   expect(await run(make('oak'), '--dry-run')).toMatchObject({ code: 0, added: 1 })
-  expect(await run('{\n"a": 1,}')).toMatchObject({ code: 3, stderr: expect.stringMatching(/input: .*(line|position) \d/) })
+  expect(await run('{\n"a": 1,}')).toMatchObject({
+    code: 3,
+    stderr: expect.stringMatching(/input: .*(line|position) \d/),
+  })
   expect((await get()).status).toBe(404)
   expect(await run(make('oak'))).toMatchObject({ code: 0, added: 1 })
   expect(await importFile(from, make('elm'))).toMatchObject({ added: 1, deleted: 0 })

@@ -2,6 +2,7 @@
 import type { JsonValue } from '../codec/json.ts'
 import { list, orMap } from '../document/schema.ts'
 import { refuse } from '../errors.ts'
+import type { Described } from '../json-schema/keywords.ts'
 import type { Container } from '../kernel/container.ts'
 import { Handle } from '../kernel/handle.ts'
 import type { FillingSpec, Spec } from '../kernel/spec.ts'
@@ -67,12 +68,13 @@ export function linkedData<const C extends JsonValue = string>(
   const nodes = orMap()
   const handle = (container: Container): LinkedData<PropertyName<C>> =>
     new LinkedData(new Stored((container as Struct).field(FIELD, nodes) as OrMap, settings))
-  const spec: FillingSpec<LinkedData<PropertyName<C>>> = {
+  const spec: FillingSpec<LinkedData<PropertyName<C>>> & Described = {
     tag: tags.struct,
     resettable: true,
     create: (place) => new Struct(place),
     inner: [nodes, list()],
     handle,
+    jsonSchema: { type: 'object', properties: { '@graph': { type: 'array', items: { type: 'object' } } } },
     json: (container) => handle(container).toJSON(),
     // `set` writes only the difference, so this also serves as `rewrite`.
     fill: (container, value) => handle(container).set(value as LinkedDataJson),

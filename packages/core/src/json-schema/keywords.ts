@@ -34,3 +34,9 @@ export interface AnyJsonSchema {
   readonly 'x-joinery'?: TypedField
   readonly [keyword: string]: unknown
 }
+
+/** Implemented by a spec whose JSON differs from its stored form. */
+export interface Described {
+  /** What `toJsonSchema` returns for the field. */
+  readonly jsonSchema: JsonSchema
+}

@@ -1,6 +1,7 @@
 /** Finds references to files in a document's current state and in its history. */
 import { type Doc, Struct } from '@joinery/core'
 import { type Found, fieldsOf } from '@joinery/core/internal'
+import { linkedDataIn } from '@joinery/core/internal/json-ld'
 import type { DocumentHead, DocumentKey, Store } from '@joinery/sync'
 import type { KeptVersions } from '../../documents/kept-versions.ts'
 import type { DocumentLoader } from '../../documents/loaded-document.ts'
@@ -32,14 +33,18 @@ export async function readReferrer(
 export function referringText(doc: Doc): string {
   const { buffer, byteOffset, length } = doc.snapshot()
   const stored = Buffer.from(buffer, byteOffset, length).toString('latin1')
-  return [JSON.stringify(doc.toJSON()), stored, ...richTextsIn(doc.find([]))].join(' ')
+  return [JSON.stringify(doc.toJSON()), stored, ...textsIn(doc.find([]))].join(' ')
 }
 
-/** Yields each rich text as displayed, because in the stored form a suggested insertion can split a hash. */
-function* richTextsIn(found: Found): Iterable<string> {
-  if (!(found instanceof Struct)) for (const child of contentOf(found)) yield* richTextsIn(child)
+/** Yields rich texts and linked data as displayed, because in their stored form an insertion can split a hash. */
+function* textsIn(found: Found): Iterable<string> {
+  if (!(found instanceof Struct)) for (const child of contentOf(found)) yield* textsIn(child)
   else if (isRichText(found)) yield richTextOf(found).toString()
-  else for (const [, field] of fieldsOf(found)) yield* richTextsIn(field)
+  else {
+    const data = linkedDataIn(found)
+    if (data) yield JSON.stringify([data, data.conflicts()])
+    for (const [, field] of fieldsOf(found)) yield* textsIn(field)
+  }
 }
 
 /** Returns every run of hex digits that is long enough to contain a SHA-256 hash. */
