@@ -2,31 +2,35 @@
 import type { Doc } from './document/full-doc.ts'
 import { refuse } from './errors.ts'
 import type { Features } from './geojson/features.ts'
-import { features } from './geojson/spec.ts'
+import { FEATURES_FIELD, features } from './geojson/spec.ts'
 import { type LinkedData, linkedData } from './json-ld/linked-data.ts'
+import { FIELD } from './json-ld/stored.ts'
 import type { Container } from './kernel/container.ts'
 import * as $ from './kernel/members.ts'
 import type { Spec } from './kernel/spec.ts'
 import { Struct } from './types/struct.ts'
+import * as tags from './types/tag-numbers.ts'
 
 /** A field type that is stored as a struct, whose only field names the format. */
 export interface Format<Handle> {
   /** The name in messages. */
   readonly name: string
+  /** The name of the map inside the stored struct. */
+  readonly marker: string
   /** Opens a field without the application's options. */
   readonly spec: Spec<Handle>
 }
 
 /** The format of `features()` fields. */
-export const geoJsonFormat: Format<Features> = { name: 'GeoJSON', spec: features() }
+export const geoJsonFormat: Format<Features> = { name: 'GeoJSON', marker: FEATURES_FIELD, spec: features() }
 
 /** The format of `linkedData()` fields. */
-export const jsonLdFormat: Format<LinkedData> = { name: 'JSON-LD', spec: linkedData() }
+export const jsonLdFormat: Format<LinkedData> = { name: 'JSON-LD', marker: FIELD, spec: linkedData() }
 
 const NAMES_SHOWN_MAX = 10
 
-function holds(container: Container | undefined, { spec }: Format<unknown>): boolean {
-  return container instanceof Struct && container[$.parts]().some(({ name, tag }) => spec.fields?.[name]?.tag === tag)
+function holds(container: Container | undefined, { marker }: Format<unknown>): boolean {
+  return container instanceof Struct && container[$.find](marker, tags.ormap)?.isBottom() === false
 }
 
 /**

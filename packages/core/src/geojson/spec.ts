@@ -9,7 +9,7 @@ import { Features } from './features.ts'
 import type { Properties } from './types.ts'
 
 /** The only field of the stored struct. Hosts, which have no schema, recognise a map and its format by this name. */
-const FEATURES_FIELD = 'geojson1'
+export const FEATURES_FIELD = 'geojson1'
 
 /**
  * A GeoJSON FeatureCollection whose features, properties and vertices merge: `defineSchema({ map: features() })`.
