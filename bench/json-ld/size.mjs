@@ -1,26 +1,12 @@
 /** Prints the rows for a dataset of the given number of triples, ten per node. Times are CPU time. */
 import { published } from '../lib/published.mjs'
+import { megabytes, recorder } from '../lib/recorder.mjs'
 import { load, open } from './open.mjs'
 
 const { parseJsonLd, rdfStore, splitJsonLd, toNQuads } = await published('joinery/json-ld')
 
 const triples = Number(process.argv[2])
-const rows = []
-const report = (metric, value, unit) => rows.push({ subject: `${triples} triples`, metric, value, unit, runs: 1 })
-
-async function timed(metric, action) {
-  const before = process.cpuUsage()
-  const result = await action()
-  const { user, system } = process.cpuUsage(before)
-  report(metric, (user + system) / 1_000, 'ms')
-  return result
-}
-
-function megabytes() {
-  globalThis.gc()
-  const { heapUsed, arrayBuffers } = process.memoryUsage()
-  return (heapUsed + arrayBuffers) / 1e6
-}
+const { rows, report, timed } = recorder(`${triples} triples`)
 
 const product = (_, i) => ({
   '@id': `https://example.org/products/${i}`,

@@ -1,15 +1,11 @@
 /** The suite `json-ld`: time and memory of large datasets, the size of the bundle, and the W3C tests. */
-import { execFileSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
+import { rowsOf } from '../lib/recorder.mjs'
 import { runRows } from '../lib/rows.mjs'
 import { weigh } from '../lib/weigh.mjs'
 import { w3c } from './w3c.mjs'
 
-/** Measures in a process of its own, so that the heap holds nothing else. */
-function sized(triples) {
-  const args = ['--expose-gc', fileURLToPath(new URL('size.mjs', import.meta.url)), `${triples}`]
-  return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' }))
-}
+const sized = (triples) => rowsOf(new URL('size.mjs', import.meta.url), triples)
 
 async function weight() {
   const home = fileURLToPath(new URL('../../', import.meta.url))

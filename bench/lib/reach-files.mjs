@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 
-/** Returns the matching public test files of an archive in the folder `JOINERY_REACH_DATA`, or none if that is unset. */
+/** Returns the matching files of an archive in the folder `JOINERY_REACH_DATA`, or none if that is unset. */
 export function reachFiles(archive, pattern) {
   const folder = process.env.JOINERY_REACH_DATA
   if (!folder) {

@@ -1,4 +1,4 @@
-/** Properties and foreign members. Each edit is an entry that overrides the value which the feature was created with. */
+/** Properties and foreign members. Each edit is an entry that overrides the feature's original value. */
 import { isSameJson } from '../codec/difference.ts'
 import { isArray } from '../codec/json-shapes.ts'
 import { memberOf } from '../map/rewrite.ts'

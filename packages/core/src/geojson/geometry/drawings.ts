@@ -1,4 +1,4 @@
-/** A feature's geometry is one of its drawings. Replaced drawings stay, so that concurrent edits of them are not lost. */
+/** A feature's geometry is one of its drawings. Replaced ones stay, so that concurrent edits of them are not lost. */
 import { checkGeometry } from '../check.ts'
 import { digestOf, type Entries, nameFor } from '../entries.ts'
 import type { Geometry } from '../types.ts'
