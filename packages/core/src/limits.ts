@@ -54,7 +54,3 @@ export const undoCopiesMax = 100_000
 export const timeMicrosMax = 4_503_599_627_370_496
 /** Maximum clock skew allowed for a timestamp. */
 export const clockDriftMsMax = 60_000
-/** Maximum nesting depth of GeoJSON geometry collections, because the key of an edit contains its path. */
-export const geometryDepthMax = 16
-/** Maximum size of the name of a GeoJSON property or foreign member, which becomes part of a map key. */
-export const propertyNameBytesMax = 1000

@@ -3,9 +3,9 @@ import { normalizeJson } from '../codec/json.ts'
 import { isObject, type JsonObject } from '../codec/json-shapes.ts'
 import { takesMore } from '../codec/utf8.ts'
 import { CoreError } from '../errors.ts'
-import * as limits from '../limits.ts'
 import { isSamePosition, type Kind, partKind, type Shape, toGeometry, VERTICES_MIN } from './geometry/shape.ts'
 import { expected, invalid } from './invalid.ts'
+import * as limits from './limits.ts'
 import type { Feature, FeatureCollection, Geometry, Position, Properties } from './types.ts'
 
 const GEOMETRY_TYPE = /^((Multi)?(Point|LineString|Polygon)|GeometryCollection)$/
@@ -60,7 +60,7 @@ export function checkShape(kind: Kind | undefined, value: unknown, place = '', d
 
 function checkGeometryObject(value: JsonObject, place: string, depth: number): Shape {
   if (!isGeometry(value)) expected(`${place}.type`, 'a geometry type', value.type)
-  if (depth > limits.geometryDepthMax) invalid(place, 'limits.geometryDepthMax exceeded')
+  if (depth > limits.geometryDepthMax) invalid(place, 'the limit geometryDepthMax is exceeded')
   const kind = value.type as Kind
   const name = kind === 'GeometryCollection' ? 'geometries' : 'coordinates'
   const { type: _type, [name]: content, ...others } = value
@@ -121,7 +121,7 @@ function checkValues(values: JsonObject, place: string): Properties {
   const entries = Object.entries(values).filter(([, value]) => value !== undefined)
   for (const entry of entries) {
     const [name, value] = entry
-    if (takesMore(name, limits.propertyNameBytesMax)) invalid(place, 'limits.propertyNameBytesMax exceeded')
+    if (takesMore(name, limits.propertyNameBytesMax)) invalid(place, 'the limit propertyNameBytesMax is exceeded')
     try {
       normalizeJson(name)
       entry[1] = normalizeJson(value)

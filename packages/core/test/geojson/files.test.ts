@@ -68,6 +68,7 @@ describe('reading', () => {
 
   it.each<[string | Uint8Array, string]>([
     [' ', 'the file is empty'],
+    [text.replace('age', 'a'.repeat(1001)), 'propertyNameBytesMax'],
     ['{\n "a": NaN}', 'line 2, column 7: expected a JSON value, got "NaN}"'],
     [text.slice(0, -1), 'got the end of the file'],
     [`${text}\n${text.replace('1,2,30', '1')}`, 'line 2, geometry.coordinates: expected a position'],
