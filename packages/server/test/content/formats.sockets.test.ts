@@ -1,7 +1,7 @@
 /** Maps and linked data that a client writes, read over HTTP. */
 import { defineSchema } from '@joinery/core'
 import { features } from '@joinery/core/geojson'
-import { linkedData, parseJsonLd } from '@joinery/core/json-ld'
+import { parseJsonLd } from '@joinery/core/json-ld'
 import { expect, test } from 'vitest'
 import { context, fill, point, rename, schema } from '../../../client/test/formats/fixture.ts'
 import { startPeople } from '../live/people.ts'
@@ -63,18 +63,14 @@ test('does not guess among several maps', async () => {
 })
 
 test('compacts with stored contexts, and fetches none', async () => {
-  const { at, get } = await start()
-  const doc = at.client('backend').open('site', defineSchema({ data: linkedData() }))
-  await doc.loaded
+  const { at, doc, get } = await start()
   const url = `${at.url}/v1/context`
   const file = { '@context': url, '@id': 'urn:oak', name: 'Oak' }
   const parsed = await parseJsonLd(file, { contexts: { [url]: { '@context': context } } })
   doc.change(({ data }) => data.set({ ...parsed, contexts: {} }))
   await doc.saved()
-  expect((await get('jsonld?form=compacted')).json).toMatchObject({
-    code: 'PRECONDITION_FAILED',
-    detail: expect.stringContaining('is not fetched'),
-  })
+  expect((await get('jsonld?form=compacted')).json).toEqual({ '@id': 'urn:oak', 'https://example.org/name': 'Oak' })
+  expect(at.logged.join()).not.toContain('/v1/context')
   doc.change(({ data }) => data.set(parsed))
   await doc.saved()
   expect((await get('jsonld?form=compacted')).json).toEqual(file)
