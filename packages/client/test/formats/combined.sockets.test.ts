@@ -146,10 +146,9 @@ test('discarding a refused edit keeps the edits behind it', async () => {
   expect(doc.toJSON()).toEqual(after(fill, extend(7), extend(8)))
 })
 
-test('discarding an insertion keeps later words and items, but drops the vertices that were attached to it', async () => {
+test('discarding an insertion keeps the words, items and vertices that were inserted after it', async () => {
   const doc = await discardFirst([fill], [extend(7), rename('drain'), extend(8)])
-  expect(doc.toJSON().data).toEqual(after(fill, rename('drain'), extend(8)).data)
-  expect(doc.toJSON().map).toEqual(after(fill, rename('drain')).map)
+  expect(doc.toJSON()).toEqual(after(fill, rename('drain'), extend(8)))
 })
 
 test('discarding a refused feature leaves no trace of its later edits', async () => {

@@ -140,10 +140,10 @@ export class ShapeReader {
     if (original.kind === 'Point' || (isEmpty(original) && !isMultiple(original))) return []
     return (this.#runs.get(path) ?? []).flatMap(
       (id) =>
-        this.#entries.content(`${path}+${id}`, (items, [anchor, distance, offset]) => {
-          if (!isArray(items) || items.length === 0 || typeof anchor !== 'string' || typeof distance !== 'number')
-            return []
-          return [{ id, anchor, distance, offset: offsetIn(offset), items: items.map(check) }]
+        this.#entries.content(`${path}+${id}`, (items, [anchors, distance, offset]) => {
+          const hasHeader = typeof anchors === 'string' && typeof distance === 'number'
+          if (!hasHeader || !isArray(items) || items.length === 0) return []
+          return [{ id, anchors: anchors.split(' '), distance, offset: offsetIn(offset), items: items.map(check) }]
         }) ?? [],
     )
   }
@@ -151,7 +151,7 @@ export class ShapeReader {
 
 const originalRun = <T>(items: readonly T[], offset: Offset): Run<T> => ({
   id: '',
-  anchor: '',
+  anchors: [],
   distance: 0,
   offset,
   items,

@@ -8,8 +8,11 @@ import type { Offset } from './shape.ts'
 export interface Run<T> {
   /** Empty for the original items. */
   readonly id: string
-  /** `<` or `>`, and the id of an item. `>` alone is the beginning. */
-  readonly anchor: string
+  /**
+   * Each is `<` or `>` and the id of an item, or `>` for the beginning. The first one that exists applies: discarding a
+   * refused edit or restoring a version can remove a run.
+   */
+  readonly anchors: readonly string[]
   /** The squared distance from the preceding vertex. Putting the nearer run first avoids most zigzags. */
   readonly distance: number
   /** How far the shape had been dragged when the run was written. */
@@ -32,7 +35,9 @@ export class Runs<T> {
 
   constructor(original: Run<T>, inserted: readonly Run<T>[]) {
     const sorted = inserted.toSorted((a, b) => a.distance - b.distance || (a.id < b.id ? -1 : 1))
-    for (const run of sorted) pushTo(this.#anchored, run.anchor, run)
+    const ids = new Set(inserted.map(({ id }) => id))
+    const exists = (anchor: string): boolean => !anchor.includes('_') || ids.has(anchor.slice(1, anchor.indexOf('_')))
+    for (const run of sorted) pushTo(this.#anchored, run.anchors.find(exists) ?? '>', run)
     // A track that grows by one vertex at a time is a deep tree, so this does not recurse.
     const stack: (Run<T> | Slot<T>)[] = [original]
     const pushRuns = (anchor: string): void => {
@@ -53,9 +58,11 @@ export class Runs<T> {
     }
   }
 
-  /** Returns the anchor for a run that directly follows the slot at an index. -1 is the beginning. */
-  anchorAfter(index: number): string {
-    const right = `>${this.slots[index]?.id ?? ''}`
-    return this.#anchored.has(right) ? `<${this.slots[index + 1]?.id}` : right
+  /** Returns the anchors for a run that directly follows the slot at an index. -1 is the beginning. */
+  anchorsAfter(index: number): string[] {
+    const isTaken = this.#anchored.has(`>${this.slots[index]?.id ?? ''}`)
+    const parent = this.slots[isTaken ? index + 1 : index]
+    const fallbacks = parent?.run.anchors.filter((_, i, { length }) => i === 0 || i === length - 1) ?? []
+    return [(isTaken ? '<' : '>') + (parent?.id ?? ''), ...fallbacks]
   }
 }

@@ -92,10 +92,10 @@ function insertionsOf<T>({ items }: Alignment<T>): Map<number, T[]> {
 }
 
 function insertRun(entries: Entries, stored: StoredShape, after: number, items: JsonValue, distance: number): string {
-  const anchor = stored.runs.anchorAfter(stored.indices[after] ?? -1)
+  const anchors = stored.runs.anchorsAfter(stored.indices[after] ?? -1).join(' ')
   const text = JSON.stringify(items)
-  const id = nameFor(anchor + text, (name) => !entries.has(`${stored.path}+${name}`), ID_LENGTH)
-  entries.addContent(`${stored.path}+${id}`, text, anchor, distance, stored.offset)
+  const id = nameFor(anchors + text, (name) => !entries.has(`${stored.path}+${name}`), ID_LENGTH)
+  entries.addContent(`${stored.path}+${id}`, text, anchors, distance, stored.offset)
   entries.markEdited()
   return id
 }
