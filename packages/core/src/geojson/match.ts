@@ -29,14 +29,14 @@ export function matchFeatures(
   const keys = new Map(rows.map(({ feature, key }) => [feature, key]))
   const idIn = (feature: Feature, layer?: string) =>
     idOf(feature) === null ? undefined : canonicalJson([idOf(feature), layer])
-  // Files in different layers often use the same ids, so a merge looks across layers only if the file names none.
   const crossesLayers = (feature: Feature): boolean => isComplete || keys.has(feature) || feature.layer === undefined
   const pairing = new Pairing([...keys.keys()], after)
   for (const [i, feature] of after.entries()) if (isSameJson(rows[i]?.feature, feature)) pairing.pair(i, i)
   pairing.byKey((feature) => canonicalJson(contentOf(feature)))
   pairing.byKey((feature) => (crossesLayers(feature) ? canonicalJson(contentOf({ ...feature, layer: '' })) : undefined))
   pairing.byUniqueKey((feature) => idIn(feature, feature.layer))
-  pairing.byUniqueKey((feature) => (crossesLayers(feature) ? idIn(feature) : undefined))
+  // Unrelated files often use the same ids, so a merge does not compare the ids of different layers.
+  if (isComplete) pairing.byUniqueKey((feature) => idIn(feature))
   // The key of an imported feature is the hash of its first content.
   pairing.byKey((feature) => keys.get(feature) ?? hashOf(JSON.stringify(contentOf(feature))))
   if (isComplete) pairSimilar(pairing, idOf)

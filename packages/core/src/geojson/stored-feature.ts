@@ -100,7 +100,8 @@ export class StoredFeature {
       return differing(offsets).map(([east = 0, north = 0]) => ({ key, kind: 'drag', value: [east, north] }))
     }
     if (drawingOf(path) !== undefined) {
-      return differing(rivalPositions(this.#entries, path)).map((value) => ({ key, kind: 'vertex', value }))
+      const positions = rivalPositions(this.#entries, path)
+      return differing(positions).map((value) => ({ key, kind: 'vertex', shown: positions[0] ?? null, value }))
     }
     if (!path.startsWith(PROPERTY) && !path.startsWith(MEMBER)) return []
     const kind = path.startsWith(PROPERTY) ? 'property' : 'member'

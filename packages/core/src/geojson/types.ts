@@ -98,6 +98,8 @@ export type FeatureConflict = {
   | {
       /** A vertex was moved twice, or moved and deleted. */
       readonly kind: 'vertex'
+      /** The position that won, or null if a deletion did. */
+      readonly shown: Position | null
       /** The other position, or null for a deletion. */
       readonly value: Position | null
     }

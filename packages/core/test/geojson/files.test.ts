@@ -153,6 +153,13 @@ describe('importing', () => {
     expect(stringifyGeoJson(ann.map.toJSON())).toContain('{"a":9007199254740993,"b":9007199254740993}')
   })
 
+  it('does not overwrite a feature in a layer with one that has its id but no layer', () => {
+    const ann = new Surveyor('ann')
+    ann.edit((map) => map.merge({ ...oak, id: 0 }, { layer: 'trees' }))
+    ann.edit((map) => map.merge(feature(point(2, 2), {}, { id: 0 })))
+    expect([...ann.map]).toMatchObject([oak, { geometry: point(2, 2) }])
+  })
+
   it('keeps layers apart whose ids overlap', () => {
     const ann = new Surveyor('ann')
     ann.edit((map) => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Geometry } from '../../src/geojson.ts'
-import { feature, group, line, lines, point, polygon, SQUARE, type Surveyor, sharing, sync } from './support.ts'
+import { feature, group, line, lines, path, point, polygon, SQUARE, type Surveyor, sharing, sync } from './support.ts'
 
 const [HOLE, OTHER_HOLE] = ['1,1 1,2 2,2', '5,5 5,7 6,6']
 const square = polygon(SQUARE)
@@ -129,6 +129,12 @@ describe('conflicts', () => {
     expect([ben.geometry, ben.map.conflicts()]).toEqual([redrawn, []])
   })
 
+  it('lists an edit of points that were reordered', () => {
+    const points = (text: string): Geometry => ({ type: 'MultiPoint', coordinates: path(text) })
+    const [ann] = merged(points('0,0 1,3 2,1'), points('2,1 1,3 0,0'), points('0,0 2,1'))
+    expect(ann.map.conflicts()).toMatchObject([{ value: points('0,0 2,1') }])
+  })
+
   it('lists a losing drag', () => {
     const [ann] = merged(line('0,0 1,0'), line('0,3 1,3'), line('5,0 6,0'))
     expect(ann.map.conflicts()).toMatchObject([{ kind: 'drag', value: [-5, 3] }])
@@ -142,7 +148,7 @@ describe('conflicts', () => {
     const key = ann.map.keyOf('f')
     expect(ann.map.conflicts()).toEqual([
       { key, kind: 'property', name: 'name', value: 'oak' },
-      { key, kind: 'vertex', value: [2, 2] },
+      { key, kind: 'vertex', shown: [3, 3], value: [2, 2] },
     ])
     ann.edit((map) => map.resolve('f'))
     expect([ann.map.conflicts(), ann.map.get('f')]).toEqual([[], ben.map.get('f')])

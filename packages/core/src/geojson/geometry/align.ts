@@ -1,6 +1,6 @@
 /** Finds out what an edit did, because drawing tools and files give only the whole new geometry. */
 import { difference, isSameJson } from '../../codec/difference.ts'
-import type { Gap } from '../../kernel/lists/match-elements.ts'
+import { type Gap, unmoved } from '../../kernel/lists/match-elements.ts'
 import { Pairing } from '../pairing.ts'
 import type { Position } from '../types.ts'
 import {
@@ -65,9 +65,16 @@ export function isEditOf(before: Shape, after: Shape): boolean {
   if (isEmpty(before) || isEmpty(after)) return isMultiple(before) || isEmpty(before) === isEmpty(after)
   if (before.kind === 'Point' || dragBetween(before, after) !== undefined) return true
   if (before.kind === 'LineString' && isSameJson(before.positions.toReversed(), after.positions)) return false
+  if (before.kind === 'MultiPoint' && isReordered(before.positions, after.positions)) return false
   if (before.parts.length === 0) return overlap(before, after) >= 1 / 4
   if (before.parts.some((part, i) => isCounterpart(part, after.parts[i]))) return true
   return isMultiple(before) && overlap(before, after) > 0
+}
+
+function isReordered(before: readonly Position[], after: readonly Position[]): boolean {
+  const pairing = new Pairing(before, after)
+  pairing.byUniqueKey(vertexKey)
+  return unmoved(pairing.origins).length < pairing.origins.filter(Boolean).length
 }
 
 const isCounterpart = (part: Shape, other: Shape | undefined): boolean =>
