@@ -1,9 +1,9 @@
 /** This device: its client, and the name under which others see its user. The lists at `/` use the same name. */
 import { type Client, createClient } from '@joinery/client'
-import { browserStorage, deviceId } from '@joinery/client/browser'
 import { openFiles } from '@joinery/client/files'
 import type { CaretUser } from '@joinery/prosemirror'
-import { account, readToken } from '../../todo/src/account.ts'
+import { account } from '../../todo/src/account.ts'
+import { clientOptions, nodeIdFor } from '../../todo/src/client-options.ts'
 import { remembered } from '../../todo/src/settings.ts'
 
 const NAMES = ['Otter', 'Heron', 'Maple', 'Wren', 'Badger', 'Juniper', 'Finch', 'Hazel']
@@ -16,21 +16,11 @@ export const me: CaretUser = {
   color: COLOURS[account?.colour ?? Number(remembered('colour', () => `${any(COLOURS.length)}`))] ?? '#2b6b5a',
 }
 
-const browserId = await deviceId('pages-device')
-
-/** People who share a browser are different devices. */
-export const nodeId: string = account === undefined ? browserId : `${account.id}/${browserId}`
+export const nodeId: string = await nodeIdFor('pages')
 
 /** Documents are kept in IndexedDB, which all tabs share. */
 export function openClient(encrypt?: (client: Client) => void): Client {
-  const client = createClient({
-    url: location.origin,
-    tenant: account === undefined ? 'todo' : 'people',
-    nodeId,
-    ...(account && { auth: readToken, user: account.id }),
-    storage: browserStorage({ name: account === undefined ? 'joinery-pages' : `joinery-pages-${account.id}` }),
-    limits: { connectRetryMsMax: 8000 },
-  })
+  const client = createClient(clientOptions('pages', nodeId))
   encrypt?.(client)
   // Sends pictures of earlier visits, too.
   openFiles(client)

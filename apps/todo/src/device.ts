@@ -47,8 +47,8 @@ export function isOwn(list: string): boolean {
   return account === undefined || list.startsWith(`${account.id}-`)
 }
 
-/** Whether a document is a list: the pages at `/pages/` are in the same tenant. */
-export const isList = (document: string): boolean => document !== 'pages' && !document.startsWith('page-')
+/** Whether a document is a list: pages and maps are in the same tenant. */
+export const isList = (document: string): boolean => document !== 'pages' && !/^(page|map)-/.test(document)
 
 /** The list that was open last. */
 export const lastList = {

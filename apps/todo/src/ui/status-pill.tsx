@@ -1,22 +1,9 @@
-import type { DocStatus, LiveDoc } from '@joinery/client'
+import type { LiveDoc } from '@joinery/client'
 import { useClient, useStatus } from '@joinery/client/react'
 import type { ReactElement } from 'react'
 import type { ListFields } from '../model/schema.ts'
+import { summarize } from '../status.ts'
 import type { ShownAccess } from './use-access.ts'
-
-interface Shown {
-  readonly kind: 'good' | 'busy' | 'off' | 'bad'
-  readonly text: string
-}
-
-function shownOf({ connection, pending, refused }: DocStatus, { role }: ShownAccess): Shown {
-  if (refused === 0 && role === 'none') return { kind: 'off', text: 'No access' }
-  if (refused > 0 || connection === 'refused') return { kind: 'bad', text: 'Action needed' }
-  const unsent = pending === 0 ? '' : ` · ${pending} unsent`
-  if (connection === 'offline') return { kind: 'off', text: `Offline${unsent}` }
-  if (connection === 'connecting') return { kind: 'busy', text: `Connecting${unsent}` }
-  return pending > 0 ? { kind: 'busy', text: 'Saving' } : { kind: 'good', text: 'Saved' }
-}
 
 const explained = {
   good: 'All changes are saved on the server.',
@@ -33,7 +20,7 @@ interface StatusPillProps {
 /** Shows whether the changes are saved. */
 export function StatusPill({ doc, access }: StatusPillProps): ReactElement {
   const status = useStatus(doc)
-  const { kind, text } = shownOf(status, access)
+  const { kind, text } = summarize(status, access)
   const client = useClient()
   const title = access.role === 'none' ? 'You have no access to this list.' : explained[kind]
   const looks = { className: `status is-${kind}`, title }
