@@ -23,6 +23,7 @@ await Promise.all([
   run('.', compiler, '-b', ...(process.argv.includes('--no-check') ? ['--noCheck'] : [])),
   run('apps/todo', bundler, 'build', '--logLevel', 'warn'),
   run('apps/pages', bundler, 'build', '--logLevel', 'warn'),
+  run('apps/map', bundler, 'build', '--logLevel', 'warn'),
   run('apps/console', bundler, 'build', '--logLevel', 'warn'),
 ])
 await import('./assemble.mjs')

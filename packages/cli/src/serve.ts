@@ -167,6 +167,7 @@ function announce(
       ? [
           `  app     ${server.url}/  ${demoPeople ? '(pick a different user per window)' : '(open it in two windows)'}`,
           `  pages   ${server.url}/pages/`,
+          `  map     ${server.url}/map/`,
         ]
       : []),
     `  store   ${formatStoreUrl(url)}${url.kind === 'memory' ? '  (lost when the server stops)' : ''}`,

@@ -1,6 +1,6 @@
 /**
  * Serves a built application's static files from memory. Browsers cache files with hashed names indefinitely and
- * revalidate all others. Pages can load only same-origin resources.
+ * revalidate all others. By default, pages can load only same-origin resources.
  */
 import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
@@ -23,10 +23,12 @@ export interface SiteOptions {
   readonly made?: Readonly<Record<string, () => object>> | undefined
   /** Folders of additional applications by path prefix, such as `/pages/`. Unknown subpaths get their index page. */
   readonly below?: Readonly<Record<string, string>>
+  /** Additional `img-src` sources of the content security policy, such as `https:`, by path prefix. */
+  readonly imageSources?: Readonly<Record<string, readonly string[]>> | undefined
 }
 
 /** A web application whose files have been read and are ready to serve. */
-export interface Site extends Pick<SiteOptions, 'pages' | 'made'> {
+export interface Site extends Pick<SiteOptions, 'pages' | 'made' | 'imageSources'> {
   /** The static files, by URL path. */
   readonly files: ReadonlyMap<string, SiteFile>
   /** Path prefixes of additional applications. Each index page is served at its prefix. */
@@ -42,15 +44,18 @@ interface SiteFile {
   readonly gzip: Uint8Array<ArrayBuffer> | undefined
 }
 
-const POLICY = [
-  "default-src 'none'",
-  ...['script', 'style', 'font', 'connect', 'manifest', 'worker'].map((what) => `${what}-src 'self'`),
-  // `blob:` allows images that the page holds in memory.
-  "img-src 'self' blob:",
-  "base-uri 'none'",
-  "form-action 'none'",
-  "frame-ancestors 'none'",
-].join('; ')
+function policyFor(path: string, { imageSources = {} }: Site): string {
+  const images = Object.entries(imageSources).flatMap(([prefix, sources]) => (path.startsWith(prefix) ? sources : []))
+  return [
+    "default-src 'none'",
+    ...['script', 'style', 'font', 'connect', 'manifest', 'worker'].map((what) => `${what}-src 'self'`),
+    // `blob:` allows images that the page holds in memory.
+    ["img-src 'self' blob:", ...images].join(' '),
+    "base-uri 'none'",
+    "form-action 'none'",
+    "frame-ancestors 'none'",
+  ].join('; ')
+}
 
 const FOR_EVER = 'public, max-age=31536000, immutable'
 const GZIP_RATIO_MAX = 0.9
@@ -77,7 +82,7 @@ export function readSite(options: SiteOptions, siteBytesMax: number, place = '/'
     if (found === undefined) return invalid(from, `has no ${page}`)
     files.set(at, found)
   }
-  return { files, pages, made, others: Object.keys(below) }
+  return { files, pages, made, imageSources: options.imageSources, others: Object.keys(below) }
 }
 
 function pathsIn(folder: string): string[] {
@@ -118,7 +123,7 @@ export function siteHandler(site: Site): MiddlewareHandler<HttpEnv> {
     if (make !== undefined) return c.json(make(), 200, { 'Cache-Control': 'no-store' })
     const file = isRead ? (files.get(path) ?? files.get(pageOf(path, site))) : undefined
     if (file === undefined) return await next()
-    c.header('Content-Security-Policy', POLICY)
+    c.header('Content-Security-Policy', policyFor(path, site))
     c.header('Cross-Origin-Opener-Policy', 'same-origin')
     c.header('Cache-Control', file.caching)
     c.header('ETag', file.etag)

@@ -1,4 +1,4 @@
-/** `joinery serve --demo`: serves a to-do app with a sample list at `/`, and a rich-text app at `/pages/`. */
+/** `joinery serve --demo`: serves to-do lists at `/`, rich text at `/pages/` and a map at `/map/`. */
 import type { SiteOptions } from '@joinery/http'
 import type { DocumentService, Operation } from '@joinery/server'
 import type { Store } from '@joinery/sync'
@@ -9,7 +9,9 @@ import { type DemoItem, demoItems, demoList, demoName } from './list.ts'
 export const demoSite: SiteOptions = {
   folder: ownFile('dist/todo'),
   pages: ['/l/'],
-  below: { '/pages/': ownFile('dist/pages') },
+  below: { '/pages/': ownFile('dist/pages'), '/map/': ownFile('dist/map') },
+  // Users may choose a tile server. Leaflet cancels the request for a tile by assigning a `data:` URL.
+  imageSources: { '/map/': ['https:', 'http://localhost:*', 'http://127.0.0.1:*', 'data:'] },
 }
 
 export const DEMO_TENANT = 'todo'

@@ -25,14 +25,14 @@ const LIFE_S = 600
 
 type Rule = Parameters<NonNullable<DocumentService['rules']>['setRule']>[1]
 
-/** The documents that all demo users can edit: the sample list and the default pages. */
-const common = [demoList, 'page-welcome', 'page-ideas']
+/** The documents that all demo users can edit: the sample list, the default pages and the map. */
+const common = [demoList, 'page-welcome', 'page-ideas', 'map-shared']
 
-/** Each user owns the lists and pages whose ids are prefixed with that user's id. */
+/** Each user owns the lists, pages and maps whose ids are prefixed with that user's id. */
 const rules: readonly Rule[] = [
   ...common.map((documents): Rule => ({ documents, who: '*', role: 'writer' })),
   ...people.flatMap(({ id }): Rule[] =>
-    [`${id}-*`, `page-${id}-*`, `private-${id}-*`].map((documents) => ({
+    [`${id}-*`, `page-${id}-*`, `private-${id}-*`, `map-${id}-*`].map((documents) => ({
       documents,
       who: `user:${id}`,
       role: 'owner',

@@ -1,0 +1,50 @@
+/** The Leaflet map. Its zoom and centre are in the address, so that they survive a reload and can be shared. */
+import type { Feature } from '@joinery/core/geojson'
+import * as L from 'leaflet'
+import type { Editor } from '../editor.ts'
+import { pathsOf } from '../model/vertices.ts'
+import { toLatLng } from './shapes.ts'
+
+export function createView(container: HTMLElement, editor: Editor): L.Map {
+  const view = L.map(container, { minZoom: 2, maxZoom: 22, zoomControl: false, doubleClickZoom: false })
+  L.control.zoom({ position: 'topright' }).addTo(view)
+  L.control.scale({ imperial: false }).addTo(view)
+  view.attributionControl.setPrefix('Leaflet · Terra Draw · <a href="/map/licenses.txt">Licences</a>')
+  new ResizeObserver(() => resize(view, editor.feature)).observe(container)
+  const place = location.hash.slice(1).split('/').map(Number)
+  const hasPlace = place.length === 3 && place.every(Number.isFinite)
+  const [zoom, lat = 0, lng = 0] = hasPlace ? place : [3, 35, 10]
+  view.setView([lat, lng], zoom)
+  if (!hasPlace) editor.doc.loaded.then(() => zoomTo(view, [...editor.map]), reportError)
+  view.on('moveend', () => {
+    const centre = view.getCenter()
+    history.replaceState(null, '', `#${view.getZoom()}/${centre.lat.toFixed(6)}/${centre.lng.toFixed(6)}`)
+  })
+  return view
+}
+
+/** Keeps the selected feature in view when the sheet or the keyboard of a phone opens. */
+function resize(view: L.Map, selected: Feature | undefined): void {
+  const bounds = boundsOf(selected ? [selected] : [])
+  const wasInView = bounds.isValid() && view.getBounds().contains(bounds.getCenter())
+  view.invalidateSize()
+  if (wasInView) view.panInside(bounds.getCenter(), { padding: [80, 80], animate: false })
+}
+
+export function boundsOf(features: readonly Feature[]): L.LatLngBounds {
+  const paths = features.flatMap(({ geometry }) => pathsOf(geometry))
+  return L.latLngBounds(paths.flatMap(({ positions }) => positions.map(toLatLng)))
+}
+
+export function zoomTo(view: L.Map, features: readonly Feature[]): void {
+  const bounds = boundsOf(features)
+  if (!bounds.isValid()) return
+  const isPoint = bounds.getNorthEast().equals(bounds.getSouthWest())
+  view.fitBounds(bounds, { padding: [50, 70], maxZoom: isPoint ? Math.max(6, view.getZoom()) : 19, animate: false })
+}
+
+/** Creates a pane and returns its name. A higher level is further in front. */
+export function addPane(view: L.Map, name: string, level: number): string {
+  view.createPane(name).style.zIndex = String(level)
+  return name
+}

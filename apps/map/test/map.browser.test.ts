@@ -1,0 +1,256 @@
+// Release test: drives a whole application in browsers.
+/** The map as `make dev` serves it. */
+import { once } from 'node:events'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { BrowserContextOptions } from 'playwright-core'
+import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
+import { type ServerProcess, startServer } from '../../../packages/client/test/support/server-process.ts'
+import { startBrowser, type TestBrowser } from '../../../scripts/browser/chromium.ts'
+import { come, kept, statusIs, type Visitor } from '../../todo/test/people.ts'
+import { pathsOf } from '../src/model/vertices.ts'
+import { User } from './user.ts'
+
+const directory = mkdtempSync(join(tmpdir(), 'joinery-map-'))
+const start = (port?: number) =>
+  startServer(`sqlite:${join(directory, 'map.sqlite')}`, port, ['--demo', '--demo-people'])
+const visitors: Visitor[] = []
+let server: ServerProcess
+let browser: TestBrowser
+let maps = 0
+
+beforeAll(async () => {
+  server = await start()
+  browser = await startBrowser()
+})
+beforeEach(async () => {
+  maps += 1
+  if (!server.isRunning) server = await start(server.port)
+  await putAsAnn('', { type: 'doc', value: {} })
+  await grantBen('writer')
+})
+afterEach(async () => {
+  for (const { context } of visitors) await context.close()
+  expect(visitors.splice(0).flatMap(({ complaints }) => complaints)).toEqual([])
+})
+afterAll(async () => {
+  await browser?.remove()
+  await server?.stop()
+  rmSync(directory, { recursive: true })
+})
+
+const grantBen = (role: string) => putAsAnn('/access/user:ben', { role })
+
+async function putAsAnn(path: string, body: object): Promise<void> {
+  const [ann] = await (await fetch(`${server.url}/people.json`)).json()
+  const headers = { Authorization: `Bearer ${ann.token}`, 'X-Node-ID': 'ann/test', 'Content-Type': 'application/json' }
+  const request = { method: 'PUT', headers, body: JSON.stringify(body) }
+  const response = await fetch(`${server.url}/v1/docs/map-ann-${maps}${path}`, request)
+  expect(response.ok, await response.text()).toBe(true)
+}
+
+async function open(name: string, options: BrowserContextOptions = {}): Promise<User> {
+  const visitor = await come(browser, `${server.url}/map/?name=ann-${maps}#5/5/5`, options)
+  visitors.push(visitor)
+  const user = new User(visitor.page)
+  await user.button(name).click()
+  await user.sees('Saved')
+  return user
+}
+
+const plot = `{ "type": "Feature", "properties": { "name": "Plot", "zip": "007", "trees": 3, "ref": 9007199254740993 },
+  "geometry": { "type": "MultiPolygon", "coordinates": [
+    [[[1,1,10], [9,1,20], [9,9,30], [1.12345678901234,9,40], [1,1,10]], [[3,3,5], [3,5,5], [5,3,5], [3,3,5]]],
+    [[[11,1,0], [12,1,0], [12,2,0], [11,1,0]]]] } }`
+
+async function withPlot(): Promise<[User, User]> {
+  const users = await Promise.all([open('Ann'), open('Ben')])
+  await users[0].drop('plots.geojson', plot)
+  for (const user of users) await user.select('Plot')
+  return users
+}
+
+/** Returns all paths of the export, in whole degrees. */
+async function outlines(user: User): Promise<string[]> {
+  const paths = (await user.features()).flatMap(({ geometry }) => pathsOf(geometry))
+  return paths.map(({ positions }) => positions.map((each) => each.map(Math.round)).join(' '))
+}
+
+test('draws, selects, deletes and undoes while the other watches', async () => {
+  const [ann, ben] = await Promise.all([open('Ann'), open('Ben')])
+  await ann.button('Point').click()
+  await ann.click([7, 3])
+  await ann.button('Line').click()
+  await ann.click([1, 12], [9, 12], [9, 12])
+  await ann.button('Polygon').click()
+  await ann.click([1, 1], [9, 1], [9, 9])
+  await ben.page.locator('.outline.is-moving').waitFor()
+  await ben.page.locator('.cursor', { hasText: 'Ann' }).waitFor()
+  await ann.click([1, 1])
+  await expect.poll(() => outlines(ben)).toEqual(['7,3', '1,12 9,12', '1,1 9,1 9,9'])
+  // The point lies within the selected polygon.
+  await ann.click([7, 3])
+  await ann.page.keyboard.press('Delete')
+  await expect.poll(() => outlines(ben)).toEqual(['1,12 9,12', '1,1 9,1 9,9'])
+  for (const keys of ['Control+z', 'Control+z', 'Control+z', 'Control+y']) await ann.page.keyboard.press(keys)
+  await expect.poll(() => outlines(ben)).toEqual(['7,3', '1,12 9,12'])
+})
+
+test('a drag keeps the edits that arrive during it, and is one undo step', async () => {
+  const [ann, ben] = await withPlot()
+  await ann.hold([9, 9], [10, 8])
+  await ben.page.locator('.outline.is-moving').waitFor()
+  await ben.drag([5, 1], [5, 2])
+  await ben.enter('name', 'Inserted')
+  await ann.sees('Inserted')
+  await ann.page.mouse.up()
+  await expect.poll(() => outlines(ben)).toContain('1,1,10 5,2,15 9,1,20 10,8,30 1,9,40')
+  expect(await ben.export()).toContain('[1.12345678901234,9,40]')
+  await ann.button('Undo').click()
+  await expect.poll(() => outlines(ben)).toContain('1,1,10 5,2,15 9,1,20 9,9,30 1,9,40')
+
+  await ann.hold([7, 7], [8, 7])
+  await ben.drag([3, 5], [3, 6])
+  await ben.click([5, 2])
+  await ben.button('Delete vertex').click()
+  await ben.enter('name', 'Removed')
+  await ann.sees('Removed')
+  await ann.page.mouse.up()
+  await expect
+    .poll(() => outlines(ben))
+    .toEqual(['2,1,10 10,1,20 10,9,30 2,9,40', '4,3,5 4,6,5 6,3,5', '12,1,0 13,1,0 13,2,0'])
+})
+
+test('properties keep their types, typing is not disturbed, and a reader cannot edit', async () => {
+  const [ann, ben] = await withPlot()
+  await ann.field('zip').fill('12')
+  await ben.enter('zip', 'other')
+  await ben.enter('trees', '4')
+  await ben.enter('trees', 'many')
+  await ben.enter('name', '<b>Oaks</b>')
+  await ann.sees('<b>Oaks</b>')
+  await ann.page.keyboard.type('3\n')
+  await ann.page.getByText('Add a property').click()
+  await ann.field('Property name').fill('wet')
+  await ann.page.getByLabel('Property type').selectOption('Boolean')
+  await ann.enter('Property value', 'true')
+  await expect.poll(() => ben.export()).toContain('"zip":"123","trees":4,"ref":9007199254740993,"wet":true')
+
+  await grantBen('reader')
+  await ben.sees('View only')
+  await expect.poll(() => ben.page.locator('.handle, .grip, .toolbar :enabled, textarea:enabled').count()).toBe(0)
+  await ben.drop('more.json', plot)
+  await ben.sees('you may not edit')
+})
+
+test('reloads offline, and resolves conflicts and problems afterwards', async () => {
+  const [ann, ben] = await withPlot()
+  await ann.page.waitForFunction(() => navigator.serviceWorker.controller)
+  await server.stop()
+  for (const [user, east] of [
+    [ann, 10],
+    [ben, 11],
+  ] as const) {
+    await user.drag([9, 9], [east, 8])
+    await user.enter('zip', `${east}`)
+  }
+  await kept(ann.page)
+  await ann.page.reload()
+  await statusIs(ann.page, /unsent/)
+  await ann.sees('Natural Earth')
+  server = await start(server.port)
+  await ann.sees('zip: “11” hides “10”')
+  await ann.select('Plot')
+  expect(await ann.violations()).toEqual([])
+  for (const left of [1, 0]) {
+    await ann.button('Use the other').first().click()
+    await expect.poll(() => ann.button('Use the other').count()).toBe(left)
+  }
+  await expect.poll(() => outlines(ben)).toContain('1,1,10 9,1,20 10,8,30 1,9,40')
+  await expect.poll(() => ben.field('zip').inputValue()).toBe('10')
+  await ann.drag([3, 5], [0, 5])
+  await ben.sees('crosses itself')
+  await ann.button('Undo').click()
+  await ben.page.locator('.review').waitFor({ state: 'hidden' })
+})
+
+test('imports its own export without duplicates, reports bad files, and shows tiles', async () => {
+  const ann = await open('Ann')
+  await ann.page
+    .locator('[type=file]')
+    .setInputFiles({ name: 'plots.json', mimeType: '', buffer: Buffer.from(`\ufeff${plot}`, 'utf16le') })
+  await ann.select('Plot')
+  const exported = await ann.export()
+  await ann.drop('export.geojson', exported)
+  await ann.button('Merge').click()
+  await ann.sees('has nothing new')
+  await ann.enter('name', 'Edited')
+  await ann.drop('export.geojson', exported)
+  await ann.button('Replace').click()
+  await ann.sees('from export.geojson')
+  await ann.drop('bad.json', '{\n"type": ]')
+  await ann.sees(/Could not import bad.json.*line 2/)
+  expect(await ann.export()).toBe(exported)
+  await ann.page.getByRole('checkbox', { name: 'plots' }).uncheck()
+  await expect.poll(() => ann.page.locator('.handle').count()).toBe(0)
+  await ann.button('Delete layer plots').click()
+  expect(await ann.features()).toEqual([])
+
+  const tiles = createServer((_, response) =>
+    response.setHeader('Content-Type', 'image/svg+xml').end('<svg xmlns="http://www.w3.org/2000/svg"/>'),
+  )
+  onTestFinished(() => void tiles.close())
+  await once(tiles.listen(0, '127.0.0.1'), 'listening')
+  await ann.page.getByText('Background').click()
+  await ann.field('Credit').fill('<i>Mock</i>')
+  await ann.enter('Tile address', `http://127.0.0.1:${(tiles.address() as AddressInfo).port}/{z}/{x}/{y}`)
+  await ann.page.locator('.leaflet-tile-loaded').first().waitFor()
+  await ann.sees('<i>Mock</i>')
+  expect((await fetch(`${server.url}/pages/`)).headers.get('content-security-policy')).toContain(
+    "img-src 'self' blob:;",
+  )
+})
+
+test('works by touch on a phone', async () => {
+  const ann = await open('Ann', {
+    viewport: { width: 390, height: 780 },
+    isMobile: true,
+    hasTouch: true,
+    colorScheme: 'dark',
+  })
+  await ann.button('Polygon').tap()
+  await ann.tap([1, 1], [9, 1], [9, 9], [1, 1])
+  await ann.swipe([9, 9], [9, 11])
+  await ann.swipe([7, 3], [9, 3])
+  expect(await outlines(ann)).toEqual(['3,1 11,1 11,11'])
+  await ann.page.locator('.sheet-toggle').tap()
+  await ann.enter('name', 'Field')
+  await ann.sees('Field')
+  expect(await ann.violations()).toEqual([])
+})
+
+test('edits a ring of 5,000 vertices among 10,000 features', async () => {
+  const ann = await open('Ann')
+  const feature = (name: string, geometry: object) => ({ type: 'Feature', properties: { name }, geometry })
+  const circle = Array.from({ length: 4999 }, (_, i) =>
+    [Math.cos, Math.sin].map((wave) => 5 + 3 * wave((i + 100) / 830)),
+  )
+  const trees = Array.from({ length: 10_000 }, (_, i) =>
+    feature(`Tree ${i}`, { type: 'Point', coordinates: [(i % 100) / 10, i / 1000] }),
+  )
+  await ann.drop('survey.json', [
+    feature('Lake', { type: 'Polygon', coordinates: [[[9, 5], ...circle, [9, 5]]] }),
+    ...trees,
+  ])
+  await ann.sees('Imported 10,001 features')
+  await ann.select('Lake')
+  await ann.drag([9, 5], [6, 5])
+  expect(await ann.page.locator('.handle').count()).toBeLessThanOrEqual(300)
+  const [ring] = pathsOf((await ann.features())[0]!.geometry)
+  expect(ring?.positions).toEqual([[expect.closeTo(6, 1), expect.closeTo(5, 1)], ...circle])
+  for (let i = 0; i < 2; i += 1) await ann.button('Undo').click()
+  await ann.sees(/^0 features/)
+})
