@@ -155,6 +155,7 @@ test('reloads offline, and resolves conflicts and problems afterwards', async ()
     [ben, 11],
   ] as const) {
     await user.drag([9, 9], [east, 8])
+    await user.drag([7, 5], [east - 2, 5])
     await user.enter('zip', `${east}`)
   }
   await kept(ann.page)
@@ -165,13 +166,13 @@ test('reloads offline, and resolves conflicts and problems afterwards', async ()
   await ann.sees('zip: “11” hides “10”')
   await ann.select('Plot')
   expect(await ann.violations()).toEqual([])
-  for (const left of [1, 0]) {
+  for (const left of [2, 1, 0]) {
     await ann.button('Use the other').first().click()
     await expect.poll(() => ann.button('Use the other').count()).toBe(left)
   }
-  await expect.poll(() => outlines(ben)).toContain('1,1,10 9,1,20 10,8,30 1,9,40')
+  await expect.poll(() => outlines(ben)).toContain('2,1,10 10,1,20 11,8,30 2,9,40')
   await expect.poll(() => ben.field('zip').inputValue()).toBe('10')
-  await ann.drag([3, 5], [0, 5])
+  await ann.drag([4, 5], [1, 5])
   await ben.sees('crosses itself')
   await ann.button('Undo').click()
   await ben.page.locator('.review').waitFor({ state: 'hidden' })
