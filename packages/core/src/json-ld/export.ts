@@ -3,10 +3,11 @@ import type { JsonValue } from '../codec/json.ts'
 import { isObject, type JsonObject } from '../codec/json-shapes.ts'
 import type { CoreError } from '../errors.ts'
 import { isLasting } from './blank-nodes.ts'
-import { type Dataset, nodeObjects, renameNodes } from './dataset.ts'
+import { type Dataset, nodeObjects, propertiesIn, renameNodes } from './dataset.ts'
+import { flatten } from './flatten.ts'
 import { type LinkedData, storedOf } from './linked-data.ts'
-import { type ContextOptions, runProcessor } from './processor.ts'
-import { invalid } from './terms.ts'
+import { type ContextOptions, type Processor, runProcessor } from './processor.ts'
+import { invalid, termKey } from './terms.ts'
 import { Vocabulary } from './vocabulary.ts'
 
 /** Options of `toJsonLd`. */
@@ -43,17 +44,47 @@ export async function toJsonLd<P extends string>(
   }
 }
 
+/** Compaction can drop a list or alter an id. If its result expands to other data, this returns full IRIs instead. */
 async function serialize(dataset: Dataset, context: JsonValue, options: ExportOptions): Promise<JsonObject> {
-  const { frame, contexts = {} } = options
+  const { frame, base, contexts = {} } = options
   const nodes = nodeObjects(dataset, new Vocabulary(context, contexts).coercions())
   const { result } = await runProcessor(options, async (processor, common): Promise<JsonObject> => {
-    if (!frame) return processor.compact(nodes, context, { ...common, skipExpansion: true })
-    const pattern: unknown = JSON.parse(JSON.stringify({ ...frame, '@context': context }), (_, value: unknown) =>
-      typeof value === 'string' ? disguised(value) : value,
-    )
-    return JSON.parse(JSON.stringify(await processor.frame(nodes, pattern, common)).replace(DISGUISED, '"'))
+    const compact = (terms: JsonValue, settings: object) =>
+      processor.compact(nodes, terms, { ...settings, skipExpansion: true })
+    const read = async (json: unknown) => fingerprint(await processor.expand(json, common))
+    const short = await (frame
+      ? framed(processor, nodes, { ...frame, '@context': context }, common)
+      : compact(context, common))
+    const unbased = { ...common, base: null }
+    const bases = base ? [{ '@base': base }] : []
+    // The context of a frame inside an array applies to matching, but not to the result.
+    const pattern = [{ ...frame, '@context': [bases, context].flat() }]
+    const full = frame && (await framed(processor, { '@context': bases, '@graph': nodes }, pattern, unbased))
+    const statements = await read(short).catch(() => {
+      // A result that cannot be expanded is not exact either.
+    })
+    if (statements !== (await read(full ?? nodes))) return full ?? compact({}, unbased)
+    // Compaction simplifies an array of contexts, which `set` would take for an edit.
+    return Array.isArray(context) ? { ...short, '@context': JSON.parse(JSON.stringify(context)) } : short
   })
   return result
+}
+
+async function framed(processor: Processor, input: unknown, frame: JsonValue, options: object): Promise<JsonObject> {
+  const pattern = JSON.parse(JSON.stringify(frame), (_, value: unknown) =>
+    typeof value === 'string' ? disguised(value) : value,
+  ) as object
+  // The processor merges the graphs unless it finds this key, which it does not look for inside an array.
+  if (Array.isArray(pattern) && '@graph' in pattern[0]) Object.assign(pattern, { '@graph': true })
+  return JSON.parse(JSON.stringify(await processor.frame(input, pattern, options)).replace(DISGUISED, '"'))
+}
+
+/** Returns a string that is equal for expanded documents with the same statements. */
+function fingerprint(nodes: JsonObject[]): string {
+  const lines = Array.from(propertiesIn(flatten({ '@graph': nodes }, false)), ([key, predicate, terms]) =>
+    JSON.stringify([key, predicate, terms.map(termKey).sort()]),
+  )
+  return lines.sort().join()
 }
 
 const disguised = (id: string): string => (isLasting(id) ? DISGUISE + id : id)

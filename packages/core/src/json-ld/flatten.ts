@@ -8,6 +8,8 @@ import { invalid, isAbsolute, isBlank, isId, type Term, TYPE, valueTerm } from '
 import type { LinkedDataJson } from './types.ts'
 
 const NOT_EXPANDED = 'expected expanded JSON-LD, such as the result of `await parseJsonLd()`'
+/** The keywords of a node that RDF cannot express. */
+const UNSTORED = /^@(?:index|default|embed|explicit|omitDefault|requireAll|language|direction)$/
 const MEMBERS = ['@graph', 'context', 'contexts']
 
 /** @param safe whether to throw for statements that RDF cannot express, instead of dropping them. */
@@ -39,7 +41,8 @@ class NodeReader {
     const key = nodeKey(graph, id)
     for (const [name, member] of Object.entries(node)) {
       if (name === '@reverse') this.#reverse(objectOf(member), graph, id)
-      else if (name !== '@id' && name !== '@index') this.#member(key, name, arrayOf(member))
+      else if (UNSTORED.test(name)) this.#drop(`safe mode refuses to drop data (${name})`, member)
+      else if (name !== '@id') this.#member(key, name, arrayOf(member))
     }
     return id
   }
@@ -47,11 +50,16 @@ class NodeReader {
   #member(key: string, name: string, values: JsonArray): void {
     const [graph, id] = splitKey(key)
     for (const value of values) {
-      if (name === '@type') this.#add(key, TYPE, `<${this.#id(value)}`)
+      if (name === '@type') this.#type(key, value)
       else if (name === '@graph') this.node(value, id || invalid('a graph with an empty name needs a base', id))
       else if (name === '@included') this.node(value, graph)
       else this.#add(key, name, this.#term(value, graph))
     }
+  }
+
+  #type(key: string, type: JsonValue): void {
+    // In safe mode, parsing has already refused relative types.
+    if (this.#safe || isAbsolute(`${type}`) || isBlank(`${type}`)) this.#add(key, TYPE, `<${this.#id(type)}`)
   }
 
   #reverse(properties: JsonObject, graph: string, id: string): void {
@@ -62,8 +70,9 @@ class NodeReader {
 
   #term(value: JsonValue, graph: string): Term | undefined {
     const object = objectOf(value)
+    if ('@index' in object) this.#drop('safe mode refuses to drop data (@index)', object)
     if ('@value' in object) return valueTerm(object) ?? this.#drop('invalid literal', object)
-    if (object['@id'] === null) return this.#drop('invalid id', object)
+    if ('@id' in object && !isId(object['@id'])) return this.#drop('invalid id', object)
     if (!('@list' in object)) return `<${this.node(object, graph)}`
     const items = arrayOf(object['@list']).map((item) => this.#term(item, graph))
     return items.filter((item) => item !== undefined)

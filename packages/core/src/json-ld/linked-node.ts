@@ -85,8 +85,10 @@ export class LinkedNode<P extends string = string> extends Handle {
     const { predicate, isList: isOrdered } = this.#stored.vocabulary.property(property)
     if (isOrdered) this.list(property).push(...values)
     else if (values.length > 0) {
-      const kept = this.#stored.settings.modes.has(predicate) ? [] : this.#stored.property(this.#key, predicate).terms
-      this.#stored.writeProperty(this.#key, predicate, [...kept, ...this.#terms(property, values)])
+      const [present, added] = [this.#stored.property(this.#key, predicate), this.#terms(property, values)]
+      const kept = this.#stored.settings.modes.has(predicate) ? [] : present.terms
+      this.#stored.writeProperty(this.#key, predicate, [...kept, ...added])
+      present.renew(added)
     }
     return this
   }

@@ -1,9 +1,9 @@
 /** The handle of a property that merges as a text. */
-import { isSecondHalf, textDifference } from '../codec/difference.ts'
+import { isSecondHalf } from '../codec/difference.ts'
 import { isWellFormed } from '../codec/utf8.ts'
 import { refuse } from '../errors.ts'
 import { Handle } from '../kernel/handle.ts'
-import type { Entry } from './property.ts'
+import type { Entry } from './entries.ts'
 import type { Stored } from './stored.ts'
 import { invalid, literalOf, prefixOf } from './terms.ts'
 import type { Definition } from './vocabulary.ts'
@@ -50,10 +50,11 @@ export class LinkedText extends Handle {
     this.#replace(position, position + count, '')
   }
 
-  /** Replaces the text, but keeps the common prefix and suffix, and the language. */
+  /** Replaces the text, writing only the difference. Keeps the language. */
   set(text: string): void {
-    const { start, end } = textDifference(this.toString(), checked(text))
-    this.#replace(start, this.length - end, text.slice(start, text.length - end))
+    if (checked(text) === this.toString()) return
+    const entry = this.#editable(this.#entry())
+    entry.sequence().assign(prefixOf(entry.term) + text)
   }
 
   #replace(from: number, to: number, text: string): void {
@@ -61,13 +62,15 @@ export class LinkedText extends Handle {
     const [start, end] = [indexAt(textOf(entry), from), indexAt(textOf(entry), to)]
     if (end < start) refuse('CORE_POSITION_INVALID', 'the count is negative')
     if (checked(text) === '' && start === end) return
-    const target = entry ?? this.#create()
-    target.sequence().splice(start, end - start, [...text])
+    this.#editable(entry)
+      .sequence()
+      .splice(start, end - start, [...text])
   }
 
-  #create(): Entry {
-    const empty = this.#stored.vocabulary.term('', this.#definition)
-    this.#stored.writeProperty(this.#key, this.#definition.predicate, [empty])
+  #editable(entry: Entry | undefined): Entry {
+    if (entry && !entry.isReplacement) return entry
+    const original = entry?.term ?? this.#stored.vocabulary.term('', this.#definition)
+    this.#stored.writeProperty(this.#key, this.#definition.predicate, [original])
     return this.#entry() as Entry
   }
 

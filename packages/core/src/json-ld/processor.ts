@@ -14,7 +14,7 @@ export interface ContextOptions {
   readonly loadContext?: ((url: string) => Promise<unknown>) | undefined
 }
 
-interface Processor {
+export interface Processor {
   expand(input: unknown, options: object): Promise<JsonObject[]>
   compact(input: unknown, context: unknown, options: object): Promise<JsonObject>
   frame(input: unknown, frame: unknown, options: object): Promise<JsonObject>

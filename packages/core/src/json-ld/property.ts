@@ -1,25 +1,13 @@
 /** Reads and writes the stored values of one property of a node. */
-import { type JsonValue, normalizeJson } from '../codec/json.ts'
-import { isObject } from '../codec/json-shapes.ts'
+import { normalizeJson } from '../codec/json.ts'
 import { takesMore } from '../codec/utf8.ts'
 import * as limits from '../limits.ts'
 import { pushTo } from '../lists.ts'
 import type { OrMap } from '../types/or-map.ts'
+import { type Entry, type Mode, readEntries, type ValueKeys } from './entries.ts'
 import { EditedSequence } from './sequence.ts'
-import { digest, idOf, isList, isTerm, prefixOf, type Term, termKey } from './terms.ts'
-
-/** How a property with one value merges. A property without a mode is a set. */
-export type Mode = 'single' | 'text'
-
-/** The keys of a property's values, each with the last parts of the keys of its edits. */
-export type ValueKeys = Map<string, string[]>
-
-export interface Entry {
-  readonly key: string
-  readonly term: Term
-  readonly mode: Mode | undefined
-  sequence(): EditedSequence
-}
+import { digest, isList, prefixOf, type Term, termKey } from './terms.ts'
+import { noteOriginal } from './undo.ts'
 
 const byText = (a: string, b: string): number => Number(a > b) - Number(a < b)
 
@@ -31,28 +19,10 @@ export function checkTerm(term: Term): void {
   }
 }
 
-function unwrap(stored: JsonValue | undefined): { readonly term?: Term; readonly mode?: Mode } {
-  if (!isObject(stored)) return isTerm(stored) ? { term: stored } : {}
-  const mode = 'text' in stored ? 'text' : 'single'
-  const term = stored[mode]
-  return isTerm(term) ? { term, mode } : {}
-}
-
-function readEntry(node: OrMap, key: string, edits: readonly string[]): Entry | undefined {
-  const { term, mode } = unwrap(node.getLww(key))
-  const original = term ?? (key.includes('\t[') ? [] : '"')
-  const sequence = () => new EditedSequence(node, key, original, edits)
-  if (edits.length === 0 || idOf(original) !== undefined) return term ? { key, term, mode, sequence } : undefined
-  const edited = sequence()
-  // Insertions outlive a concurrent removal of the original.
-  if (term === undefined && edited.items.length === 0) return undefined
-  return { key, term: edited.term, mode: isList(original) ? mode : 'text', sequence: () => edited }
-}
-
 /** The state of a property at one moment. Create a new instance after each write. */
 export class Property {
   /** All values. If the property has a mode, the winner is first. */
-  readonly entries: Entry[] = []
+  readonly entries: Entry[]
   /** The mode from the schema or, failing that, the one that the values were written with. */
   readonly mode: Mode | undefined
   readonly #node: () => OrMap
@@ -63,15 +33,10 @@ export class Property {
     this.#node = node
     this.#predicate = predicate
     this.#keys = keys
-    for (const [key, edits] of keys) {
-      const entry = readEntry(node(), key, edits)
-      if (entry !== undefined) this.entries.push(entry)
-    }
-    this.entries.sort((a, b) => byText(termKey(a.term), termKey(b.term)) || byText(a.key, b.key))
+    this.entries = [...keys.keys()].sort().flatMap((key) => readEntries(node(), key, keys))
     this.mode = declared ?? this.entries.find(({ mode }) => mode)?.mode
-    const timeOf = ({ key }: Entry): number => node().writes(key)[0]?.timeMicros ?? -1
-    // Ties are broken by key, so that editing a text never changes the winner.
-    if (this.mode) this.entries.sort((a, b) => timeOf(b) - timeOf(a) || byText(a.key, b.key))
+    // Ties stay in the order of their keys, so that editing a text never changes the winner.
+    this.entries.sort((a, b) => (this.mode ? b.timeMicros - a.timeMicros : byText(termKey(a.term), termKey(b.term))))
   }
 
   /** The visible values. */
@@ -104,12 +69,30 @@ export class Property {
     return [...kept, ...without(terms, kept)]
   }
 
+  /** Writes members of a set again, so that they survive a concurrent removal. */
+  renew(terms: readonly Term[]): void {
+    const renewed = new Set(this.mode ? [] : terms)
+    for (const { key, term } of this.entries) if (renewed.has(term)) this.#node().setLww(key, term)
+  }
+
   /** Makes `terms` the only values, writing only the difference. */
   write(terms: readonly Term[]): void {
+    const [winner, loser] = this.entries
+    const [term, other] = terms
+    const isSingle = this.mode === 'single' && typeof term === 'string' && !other
+    if (!isSingle || !winner || isList(winner.term) || this.#keys.get(winner.key)?.length) this.#writeOriginals(terms)
+    else if (loser || winner.term !== term) {
+      this.#node().setLww(winner.key, { single: term, replaces: true })
+      for (const key of this.#keys.keys()) if (key !== winner.key) this.#remove(key)
+    }
+  }
+
+  #writeOriginals(terms: readonly Term[]): void {
     const mode = terms.length > 1 ? undefined : this.mode
     const spare = new Map<string, Entry[]>()
     // A value with a mode would hide the others, so it is written anew if the property becomes a set.
-    for (const entry of this.entries) if (mode || !entry.mode) pushTo(spare, termKey(entry.term), entry)
+    for (const entry of this.entries)
+      if (mode ? !entry.isReplacement : !entry.mode) pushTo(spare, termKey(entry.term), entry)
     const kept = new Set<string>()
     const missing = terms.filter((term) => {
       const entry = spare.get(termKey(term))?.shift()
@@ -129,7 +112,7 @@ export class Property {
   #editable(mode: Mode | undefined, spare: Entry[], missing: Term[]): [Entry, Term] | undefined {
     const [entry, otherEntry] = mode ? this.entries.slice(0, 1) : spare.filter(({ term }) => isList(term))
     const [term, otherTerm] = mode ? missing : missing.filter(isList)
-    if (!entry || !term || otherEntry || otherTerm) return undefined
+    if (!entry || entry.isReplacement || !term || otherEntry || otherTerm) return undefined
     const isText = mode === 'text' && prefixOf(term) !== undefined && prefixOf(term) === prefixOf(entry.term)
     return isText || (isList(term) && isList(entry.term)) ? [entry, term] : undefined
   }
@@ -144,7 +127,9 @@ export class Property {
     let key = first
     for (let count = 1; taken.has(key); count += 1) key = first + count
     const original = isList(term) && takesMore(termKey(term), limits.valueBytesMax / 2) ? [] : term
-    this.#node().setLww(key, mode ? { [mode]: original } : original)
+    const value = mode ? { [mode]: original } : original
+    if (mode === 'text' || isList(term)) noteOriginal(this.#node(), key, value)
+    this.#node().setLww(key, value)
     if (original !== term) new EditedSequence(this.#node(), key, original, []).assign(term)
     return key
   }

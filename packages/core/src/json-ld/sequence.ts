@@ -2,7 +2,7 @@
  * A text or list as its original value plus edits: deleted ranges of the original, and a list of insertions for each
  * gap in it. Replicas that import the same value therefore share one original, and their edits of it merge.
  */
-import { difference, isSameJson } from '../codec/difference.ts'
+import { isSameJson, textDifference } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { isObject } from '../codec/json-shapes.ts'
 import { list } from '../document/schema.ts'
@@ -11,6 +11,7 @@ import { unrecorded } from '../kernel/container.ts'
 import { matchElements, type Origin, unmoved } from '../kernel/lists/match-elements.ts'
 import * as $ from '../kernel/members.ts'
 import { pushTo } from '../lists.ts'
+import { wordChanges } from '../rich/word-changes.ts'
 import { takenIds } from '../types/new-ids.ts'
 import type { OrMap } from '../types/or-map.ts'
 import type { Rga } from '../types/rga.ts'
@@ -29,6 +30,7 @@ interface Cell {
 }
 
 const ORIGINAL = Number.MAX_SAFE_INTEGER
+const HASH_LENGTH = 8
 
 const itemsOf = (term: Term): readonly Term[] => (isList(term) ? term : [...term.slice(prefixOf(term)?.length)])
 
@@ -96,7 +98,7 @@ export class EditedSequence {
   /** Writes the difference from `term`. Replicas that assign the same term give new items the same identities. */
   assign(term: Term): void {
     const items = itemsOf(term)
-    const origins = isList(term) ? listOrigins(this.items, items) : textOrigins(this.items, items)
+    const origins = isList(term) ? listOrigins(this.items, items) : textOrigins(this.items.join(''), items.join(''))
     const staying = new Set(unmoved(origins))
     const removed = new Set(this.#visible)
     const added = new Map<number, JsonValue[]>()
@@ -110,6 +112,11 @@ export class EditedSequence {
       } else pushTo(added, behind, { v, id: this.#visible[from]?.identity ?? prefix + index })
     }
     this.#edit([...removed], added)
+  }
+
+  /** Whether all items come from assigning terms whose hashes pass a test. */
+  isAssignedFrom(test: (hash: string) => boolean): boolean {
+    return this.#visible.every(({ identity }) => identity && test(identity.slice(0, HASH_LENGTH)))
   }
 
   #unusedPrefix(source: string): string {
@@ -131,7 +138,9 @@ export class EditedSequence {
       }
     }
     this.#insert(0, 0, behind.get(undefined))
-    this.#deleteOriginals(this.#all.filter((cell) => cell.at === ORIGINAL && isGone(cell)))
+    // Delete the original of a moved item again, so that it stays deleted if its mover undoes the move.
+    const indices = removed.map(({ at, gap, identity = '' }) => (at === ORIGINAL ? `${gap}` : identity))
+    this.#deleteOriginals(indices.filter((index) => /^\d{1,8}$/.test(index)).map(Number))
   }
 
   #insert(gap: number, at: number, elements: readonly JsonValue[] | undefined): void {
@@ -142,11 +151,11 @@ export class EditedSequence {
     insertions.insertAll(at, elements)
   }
 
-  #deleteOriginals(cells: readonly Cell[]): void {
+  #deleteOriginals(indices: number[]): void {
     let from: number | undefined
-    for (const [i, { gap }] of cells.entries()) {
+    for (const [i, gap] of indices.sort((a, b) => a - b).entries()) {
       from ??= gap
-      if (cells[i + 1]?.gap === gap + 1) continue
+      if (indices[i + 1] === gap + 1) continue
       this.#node.setLww(`${this.#key}\t${from}-${gap + 1}`, true)
       from = undefined
     }
@@ -176,11 +185,16 @@ function listOrigins(before: readonly Term[], after: readonly Term[]): (Origin |
   )
 }
 
-/** Pairs the code points of the common prefix and suffix. */
-function textOrigins(before: readonly Term[], after: readonly Term[]): (Origin | undefined)[] {
-  const { start, end } = difference(before, after, Object.is)
-  return after.map((_, index) => {
-    if (index < start) return { from: index }
-    return index < after.length - end ? undefined : { from: index + before.length - after.length }
-  })
+/** Pairs the code points of unchanged words, and of the common prefix and suffix of each change. */
+function textOrigins(before: string, after: string): (Origin | undefined)[] {
+  const origins: (Origin | undefined)[] = []
+  let [offset, from] = [0, 0]
+  for (const { at, count, inserted } of wordChanges(before, after)) {
+    const { start, end } = textDifference(before.slice(at, at + count), inserted)
+    for (const _ of before.slice(offset, at + start)) origins.push({ from: from++ })
+    for (const _ of inserted.slice(start, inserted.length - end)) origins.push(undefined)
+    offset = at + count - end
+    from += [...before.slice(at + start, offset)].length
+  }
+  return origins.concat(Array.from(before.slice(offset), (_, index) => ({ from: from + index })))
 }

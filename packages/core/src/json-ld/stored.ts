@@ -13,9 +13,11 @@ import type { OrMap } from '../types/or-map.ts'
 import * as tags from '../types/tag-numbers.ts'
 import { lastingId } from './blank-nodes.ts'
 import { type Dataset, type Properties, splitKey } from './dataset.ts'
-import { checkTerm, distinct, type Mode, Property, type ValueKeys } from './property.ts'
+import type { Mode, ValueKeys } from './entries.ts'
+import { checkTerm, distinct, Property } from './property.ts'
 import { invalid, isAbsolute, isId, type Term } from './terms.ts'
 import type { Contexts, LinkedDataJson } from './types.ts'
+import { observeUndo } from './undo.ts'
 import { Vocabulary } from './vocabulary.ts'
 
 /** The name of the struct's only field, by which hosts recognize linked data. */
@@ -105,6 +107,7 @@ export class Stored {
     const groups = groupKeys(node?.keys() ?? [])
     const open = (): OrMap => {
       node ??= this.map.open(key, orMap())
+      observeUndo(node)
       return node
     }
     return {
@@ -170,7 +173,7 @@ export function checkDataset(dataset: Dataset, modes?: Settings['modes']): void 
     for (const [predicate, terms] of properties) {
       if (terms.length > 0) checkSize(predicate, limits.keyBytesMax - SUFFIX_BYTES)
       if (terms.length > 1 && modes?.has(predicate)) {
-        invalid(`${predicate} takes one value, but has ${terms.length} in the node`, splitKey(key)[1])
+        invalid(`${predicate} takes one value, but was given several in the node`, splitKey(key)[1])
       }
       terms.forEach(checkTerm)
     }

@@ -1,6 +1,7 @@
 /** Editing nodes, texts and lists, alone and concurrently. */
 import { expect, test } from 'vitest'
-import { edit, host, nodeIn, open, set, sync } from './replicas.ts'
+import { linkedData } from '../../src/json-ld.ts'
+import { context, edit, host, nodeIn, open, set, sync } from './replicas.ts'
 
 async function imported() {
   const [a, b, h] = [open('a'), open('b'), host()]
@@ -83,6 +84,89 @@ test('undo keeps what others wrote later', async () => {
   sync(a, b)
   undo.undo()
   expect(one.toJSON()).toMatchObject({ name: 'Ash', steps: [1, 2, 3, 5] })
+  expect(a.root.data.conflicts()).toEqual([])
+})
+
+type Edit = (node: ReturnType<typeof nodeIn>) => unknown
+const move: Edit = (node) => node.list('steps').move(0, 2)
+const drop: Edit = (node) => node.list('steps').delete(2)
+
+test.each<[string, Edit, Edit]>([
+  ['a move, then deleted', move, drop],
+  ['a move, then moved', move, (node) => node.list('steps').move(2, 1)],
+  ['a single value, then deleted', (node) => node.set('name', 'Elm'), (node) => node.delete('name')],
+  ['a new list, then edited', (node) => node.set('p', { '@list': [1] }), (node) => node.list('p').push(2)],
+  ['a new text, then edited', (node) => node.set('about', 'Elm'), (node) => node.text('about').append('s')],
+])('undo changes nothing for %s by another user', async (_, first, second) => {
+  const { a, b, one, other } = await imported()
+  a.change(() => one.delete('about'))
+  const undo = a.undoManager({ groupMs: 0 })
+  a.change(() => first(one))
+  undo.undo()
+  undo.redo()
+  sync(a, b)
+  b.change(() => second(other))
+  sync(a, b)
+  undo.undo()
+  expect(one.toJSON()).toEqual(other.toJSON())
+})
+
+test.each(['edits', 'imports'])('undo of an import keeps a node that another user %s', async (does) => {
+  const [a, b] = [open('a'), open('b')]
+  const undo = a.undoManager({ groupMs: 0 })
+  for (const doc of does === 'imports' ? [a, b] : [a]) await set(doc, { name: 'Oak', about: 'An oak', steps: [1] })
+  sync(a, b)
+  if (does === 'edits') b.change(() => nodeIn(b).add('tag', 'x').text('about').append('!'))
+  sync(a, b)
+  undo.undo()
+  expect(a.toJSON()).toEqual(b.toJSON())
+})
+
+test('an item that both delete stays deleted if one undoes', async () => {
+  const { a, b, one } = await imported()
+  const undo = a.undoManager({ groupMs: 0 })
+  for (const doc of [a, b]) doc.change(() => drop(nodeIn(doc)))
+  sync(a, b)
+  undo.undo()
+  expect(one.getAll('steps')).toEqual([1, 2])
+})
+
+test('a repeated add wins over a removal', async () => {
+  const { a, b, one, other } = await imported()
+  a.change(() => one.add('tag', 'x'))
+  sync(a, b)
+  a.change(() => one.add('tag', 'x'))
+  b.change(() => other.delete('tag', 'x'))
+  sync(a, b)
+  expect(one.getAll('tag')).toEqual(['x'])
+})
+
+test('a replaced single value survives a late import, and can become a text', async () => {
+  const [a, b] = [open('a'), open('b', linkedData({ context, text: ['name'] }))]
+  await set(a, { name: 'Oak' })
+  a.change(() => nodeIn(a).set('name', 'Elm'))
+  await set(b, { name: 'Oak' })
+  sync(a, b)
+  expect([nodeIn(a).get('name'), a.root.data.conflicts()]).toEqual(['Elm', []])
+  b.change(() => nodeIn(b).text('name').append('s'))
+  sync(a, b)
+  expect(nodeIn(a).get('name')).toBe('Elms')
+})
+
+test('setting a text keeps edits between its changes', async () => {
+  const [a, b] = [open('a'), open('b')]
+  for (const doc of [a, b]) await set(doc, { about: 'One 🌳 oak stands in the old park today' })
+  await set(a, { about: 'A 🌲 oak stands in the old park now' })
+  b.change(() => nodeIn(b).text('about').set('One 🌳 oak grows in the park today'))
+  sync(a, b)
+  expect(nodeIn(a).get('about')).toBe('A 🌲 oak grows in the park now')
+})
+
+test('a host and a client import the same new text without a conflict', async () => {
+  const { a, h } = await imported()
+  for (const doc of [a, h]) await set(doc, { about: { '@value': 'An old oak', '@language': 'en' } })
+  sync(a, h)
+  expect([`${nodeIn(a).text('about')}`, a.root.data.conflicts()]).toEqual(['An old oak', []])
 })
 
 test('a list may exceed the limit of one value', () => {

@@ -56,6 +56,29 @@ describe('importing again', () => {
     expect(paths).toEqual([`${EX}tool`, `${EX}tool`])
   })
 
+  test.each([
+    { '@context': { l: { '@id': 'urn:l', '@container': '@list' } }, 'urn:l': [{ '@list': [1] }, { '@list': [2] }] },
+    { '@context': { '@base': `${EX}a/doc` }, '@id': 'https://example.org:8443/x', 'urn:p': 1 },
+    { '@context': { '@direction': 'rtl' }, 'urn:p': { '@value': 'x' } },
+    { '@context': [{ p: 'urn:p' }], p: 1 },
+  ])('an unedited export changes nothing: %j', async (json) => {
+    const [a, value] = [host(), await parseJsonLd(json)]
+    edit(a, (data) => data.set(value))
+    for (const options of [{}, { frame: {} }, { base: EX }, { frame: {}, base: EX }]) {
+      const again = await parseJsonLd(await toJsonLd(a.root.data, options), options)
+      expect(edit(a, (data) => data.set(again))).toBeUndefined()
+    }
+  })
+
+  test.each([{ '@id': 'a', '@explicit': true, name: {}, absent: {} }, { '@graph': { '@id': 'a' } }])(
+    'an exact framed export is compact: %j',
+    async (frame) => {
+      const a = open('a')
+      await set(a, { name: 'Oak', steps: [1], '@graph': { '@id': 'ex:a', tag: 'x' } })
+      expect(JSON.stringify(await toJsonLd(a.root.data, { frame, base: EX }))).toContain('"name":"Oak"')
+    },
+  )
+
   test('an export keeps JSON literals', async () => {
     for (const values of [[[]], [[1]], [[1, 2]], [[[1], [2]]], [null], [{ a: 1 }, { b: 2 }]]) {
       const a = open('a')
@@ -117,6 +140,15 @@ describe('input', () => {
     expect((await parseJsonLd(json))['@graph']).toHaveLength(1)
     await expect(parseJsonLd({ ...json, '@label': 'x' })).rejects.toThrow('@label')
   })
+
+  test.each([{ '@type': 'Tre' }, { '@type': '@id' }, { '@index': 'i' }, { '@explicit': true }])(
+    'drops %j only if it is not safe',
+    async (extra) => {
+      const json = { '@id': 'urn:x', 'urn:p': 1 }
+      await expect(parseJsonLd({ ...json, ...extra })).rejects.toThrow(/safe mode|invalid id/)
+      expect(await parseJsonLd({ ...json, ...extra }, { safe: false })).toEqual(await parseJsonLd(json))
+    },
+  )
 
   test('must be parsed and awaited', () => {
     for (const value of [file(full), full, {}, null]) {

@@ -1,0 +1,52 @@
+/** Reads the stored values of a property. */
+import { isObject } from '../codec/json-shapes.ts'
+import type { KeyWrite, OrMap } from '../types/or-map.ts'
+import { EditedSequence } from './sequence.ts'
+import { idOf, isList, isTerm, type Term } from './terms.ts'
+
+/** How a property with one value merges. A property without a mode is a set. */
+export type Mode = 'single' | 'text'
+
+/** The keys of a property's values, each with the last parts of the keys of its edits. */
+export type ValueKeys = Map<string, string[]>
+
+interface Written {
+  readonly term: Term
+  readonly mode: Mode | undefined
+  readonly timeMicros: number
+  /** Whether this single value has overwritten an original. It takes no edits, and may share its key with others. */
+  readonly isReplacement?: boolean
+}
+
+export interface Entry extends Written {
+  readonly key: string
+  sequence(): EditedSequence
+}
+
+function unwrap({ value, timeMicros }: KeyWrite): Written[] {
+  if (!isObject(value)) return isTerm(value) ? [{ term: value, mode: undefined, timeMicros }] : []
+  const mode = 'text' in value ? 'text' : 'single'
+  const term = value[mode]
+  return isTerm(term) ? [{ term, mode, timeMicros, isReplacement: value.replaces === true && !isList(term) }] : []
+}
+
+/** Returns the values under a key: its concurrent replacements, or else its original with the edits. */
+export function readEntries(node: OrMap, key: string, keys: ValueKeys): Entry[] {
+  const writes = node.writes(key).flatMap(unwrap)
+  const unedited = (write: Written): Entry => ({
+    ...write,
+    key,
+    sequence: () => new EditedSequence(node, key, write.term, []),
+  })
+  const replacements = writes.filter(({ isReplacement }) => isReplacement)
+  if (replacements.length > 0) return replacements.map(unedited)
+  const original = writes.find(({ mode }) => mode) ?? writes[0]
+  const { term = key.includes('\t[') ? [] : '"', mode, timeMicros = -1 } = original ?? {}
+  const edits = keys.get(key) ?? []
+  if (edits.length === 0 || idOf(term) !== undefined) return original ? [unedited(original)] : []
+  const edited = new EditedSequence(node, key, term, edits)
+  // Insertions outlive a concurrent removal of the original, unless the remover has stored the same version whole.
+  const isStored = (name: string): boolean => node.has(`${key.split('\t')[0]}\t${name}`)
+  if (!original && edited.isAssignedFrom(isStored)) return []
+  return [{ key, term: edited.term, mode: isList(term) ? mode : 'text', timeMicros, sequence: () => edited }]
+}
