@@ -5,6 +5,7 @@ import * as $ from '../kernel/members.ts'
 import { takenIds } from '../types/new-ids.ts'
 import type { OrMap } from '../types/or-map.ts'
 import { checkFeature, isGeometry, isPosition, objectAt } from './check.ts'
+import { isSameConflict } from './conflicts.ts'
 import { nameFor } from './entries.ts'
 import { FeatureIndex, freeze, type Row } from './feature-index.ts'
 import { boxesOf, touching } from './geometry/boxes.ts'
@@ -215,12 +216,23 @@ export class Features<P = Properties> extends Handle {
   conflicts(): FeatureConflict[] {
     const index = this.#index
     return index.visible.flatMap((row) => {
-      row.conflicts ??= index.isEdited(row.key) ? freeze(index.stored(row).conflicts(row.feature)) : []
+      row.conflicts ??= index.isEdited(row.key)
+        ? Array.from(index.stored(row).choices(), ({ conflict }) => freeze(conflict))
+        : []
       return row.conflicts
     })
   }
 
-  /** Accepts a feature as it shows, which clears its conflicts. To choose another value, call `update` first. */
+  /** Makes a hidden edit win. Returns false if `conflicts()` no longer lists it. */
+  prefer(conflict: FeatureConflict): boolean {
+    const row = this.#only(conflict.key)
+    const choices = row ? this.#index.stored(row).choices() : []
+    const choice = choices.find((each) => isSameConflict(each.conflict, conflict))
+    choice?.prefer()
+    return choice !== undefined
+  }
+
+  /** Accepts a feature as it shows, which clears all its conflicts. */
   resolve(ref: FeatureRef): void {
     this.#index.stored(this.#editable(ref)).dismissConflicts()
   }

@@ -3,12 +3,11 @@ import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { isArray } from '../codec/json-shapes.ts'
 import { checkFeature, objectAt } from './check.ts'
+import { type Choice, hiddenDrawings, hiddenWrites } from './conflicts.ts'
 import type { Entries } from './entries.ts'
 import { Drawings, drawingOf } from './geometry/drawings.ts'
-import { offsetIn, rivalPositions } from './geometry/read.ts'
-import { minus, shifted } from './geometry/shape.ts'
 import { MEMBER, membersOf, PROPERTY, readMembers, withBounds, writeMembers } from './members.ts'
-import type { Feature, FeatureConflict, Properties } from './types.ts'
+import type { Feature, Properties } from './types.ts'
 
 /** Returns what is stored of a new feature. */
 export function contentOf(feature: Feature): JsonValue {
@@ -81,38 +80,16 @@ export class StoredFeature {
     if (!isSameJson(present.geometry, geometry)) this.#drawings.write(geometry)
   }
 
-  conflicts(present: Feature): FeatureConflict[] {
-    const { key, paths } = this.#entries
-    const drawings = this.#drawings
-    const geometries = drawings.rivals().map((path) => drawings.geometry(path))
-    return [
-      ...differing([present.geometry, ...geometries]).map((value) => ({ key, kind: 'geometry' as const, value })),
-      ...paths.flatMap((path) => this.#conflictsAt(path)),
-    ]
-  }
-
-  #conflictsAt(path: string): FeatureConflict[] {
-    const { key } = this.#entries
-    const writes = this.#entries.all(path).filter(isArray)
-    if (writes.length < 2) return []
-    if (drawingOf(path) !== undefined && path.endsWith('>')) {
-      const offsets = writes.map((write) => shifted([0, 0], minus(offsetIn(write), offsetIn(writes[0]))))
-      return differing(offsets).map(([east = 0, north = 0]) => ({ key, kind: 'drag', value: [east, north] }))
-    }
-    if (drawingOf(path) !== undefined) {
-      const positions = rivalPositions(this.#entries, path)
-      return differing(positions).map((value) => ({ key, kind: 'vertex', shown: positions[0] ?? null, value }))
-    }
-    if (!path.startsWith(PROPERTY) && !path.startsWith(MEMBER)) return []
-    const kind = path.startsWith(PROPERTY) ? 'property' : 'member'
-    return differing(writes).map(([value]) => ({ key, kind, name: path.slice(1), value }))
+  choices(): Choice[] {
+    const entries = this.#entries
+    return [...hiddenDrawings(entries, this.#drawings), ...entries.paths.flatMap((path) => hiddenWrites(entries, path))]
   }
 
   dismissConflicts(): void {
     const entries = this.#entries
     for (const path of this.#drawings.rivals()) this.#drawings.dismiss(path)
     for (const path of entries.paths) {
-      if (this.#conflictsAt(path).length > 0) entries.set(path, entries.get(path) as JsonValue)
+      if (hiddenWrites(entries, path).length > 0) entries.set(path, entries.get(path) as JsonValue)
     }
   }
 
@@ -124,9 +101,4 @@ export class StoredFeature {
     for (const path of this.#drawings.rivals()) dismissed.delete(path)
     for (const path of ['', ...entries.paths]) if (isDeleted || dismissed.has(drawingOf(path))) entries.remove(path)
   }
-}
-
-/** Returns the distinct values that differ from the first. */
-function differing<T extends JsonValue>(values: readonly T[]): T[] {
-  return values.filter((value, i) => i > 0 && values.findIndex((other) => isSameJson(other, value)) === i)
 }

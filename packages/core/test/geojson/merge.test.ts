@@ -67,6 +67,12 @@ const cases: Record<string, readonly [Geometry, Geometry, Geometry, Geometry]> =
     group(point(1, 1), line('0,0 4,0')),
     group(point(3, 3), line('0,0 4,0')),
   ],
+  'a resized shell and an edited hole': [
+    polygon(SQUARE, HOLE),
+    polygon('-1,-1 9,-1 9,9 -1,9', HOLE),
+    polygon(SQUARE, '1,1 1,3 2,2'),
+    polygon('-1,-1 9,-1 9,9 -1,9', '1,1 1,3 2,2'),
+  ],
   heights: [line('0,0,1 2,0,1'), line('0,0,5 2,0,1'), line('0,0,1 2,0,7'), line('0,0,5 2,0,7')],
 }
 
@@ -133,6 +139,17 @@ describe('conflicts', () => {
     const points = (text: string): Geometry => ({ type: 'MultiPoint', coordinates: path(text) })
     const [ann] = merged(points('0,0 1,3 2,1'), points('2,1 1,3 0,0'), points('0,0 2,1'))
     expect(ann.map.conflicts()).toMatchObject([{ value: points('0,0 2,1') }])
+  })
+
+  it.each([
+    ['drawing', square, edited, redrawn],
+    ['move of a deleted vertex', square, edited, polygon('0,0 8,0 0,8')],
+    ['drag of a part', lines('0,0 1,0', '5,5 6,5'), lines('0,1 1,1', '5,5 6,5'), lines('0,2 1,2', '5,5 6,5')],
+  ])('prefers a hidden %s', (_, original, hidden, winner) => {
+    const [ann, ben] = merged(original, hidden, winner)
+    for (const conflict of structuredClone(ben.map.conflicts())) ben.edit((map) => map.prefer(conflict))
+    sync(ann, ben)
+    expect([ann.geometry, ann.map.conflicts()]).toEqual([hidden, []])
   })
 
   it('lists a losing drag', () => {

@@ -22,6 +22,8 @@ import {
 
 /** Covers the rounding errors of a drag, in degrees. It is about a micrometre. */
 export const DRAG_TOLERANCE = 1e-11
+/** The share of vertices that an edit leaves in place. With fewer, it is a new drawing. */
+const KEPT_MIN = 1 / 4
 /** Bounds the search for the vertex that was moved, among others that were inserted or deleted beside it. */
 const CANDIDATES_MAX = 64
 
@@ -66,9 +68,9 @@ export function isEditOf(before: Shape, after: Shape): boolean {
   if (before.kind === 'Point' || dragBetween(before, after) !== undefined) return true
   if (before.kind === 'LineString' && isSameJson(before.positions.toReversed(), after.positions)) return false
   if (before.kind === 'MultiPoint' && isReordered(before.positions, after.positions)) return false
-  if (before.parts.length === 0) return overlap(before, after) >= 1 / 4
+  if (before.parts.length === 0) return overlap(before, after) >= KEPT_MIN
   if (before.parts.some((part, i) => isCounterpart(part, after.parts[i]))) return true
-  return isMultiple(before) && overlap(before, after) > 0
+  return isMultiple(before) ? overlap(before, after) > 0 : overlap(before, after) >= KEPT_MIN
 }
 
 function isReordered(before: readonly Position[], after: readonly Position[]): boolean {

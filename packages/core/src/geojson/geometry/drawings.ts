@@ -50,10 +50,14 @@ export class Drawings {
     const entries = this.#entries
     const text = JSON.stringify(geometry)
     const path = `/${nameFor(this.current + text, (name) => !entries.has(`/${name}`), ID_LENGTH)}`
-    this.dismiss(this.current)
     entries.addContent(path, text)
     entries.withdrawOnUndo(path, () => digestOf(geometry))
-    entries.edit('@', path)
+    this.choose(path)
+  }
+
+  choose(path: string): void {
+    this.dismiss(this.current)
+    this.#entries.edit('@', path)
   }
 
   /** Records that somebody has seen a drawing as it is now, and prefers another. */

@@ -55,12 +55,11 @@ function vertexEditIn(value: JsonValue | undefined): Omit<Vertex, 'index'> | und
   return isPosition(position) && typeof deletion === 'number' ? { position, deletion } : undefined
 }
 
-/** Returns where each concurrent edit of a vertex would show it, winner first. Null is a deletion. */
-export function rivalPositions(entries: Entries, path: string): (Position | null)[] {
+/** Returns where a stored edit would show its vertex, or undefined if it would not show it. */
+export function positionAfter(entries: Entries, path: string, write: JsonValue): Position | undefined {
   const drags = Array.from(path.matchAll(/\//g), ({ index }) => offsetIn(entries.get(`${path.slice(0, index)}>`)))
-  const total = drags.reduce(plus, NO_OFFSET)
-  const edits = entries.all(path).flatMap((write) => vertexEditIn(write) ?? [])
-  return edits.map(({ position, deletion }) => (deletion === 0 ? shifted(position, total) : null))
+  const edit = vertexEditIn(write)
+  return edit?.deletion === 0 ? shifted(edit.position, drags.reduce(plus, NO_OFFSET)) : undefined
 }
 
 export class ShapeReader {

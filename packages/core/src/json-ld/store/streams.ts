@@ -1,6 +1,7 @@
 /** The emitters and streams that RDF/JS requires, without Node's `events` module. */
 import type { RdfQuad } from './quads.ts'
 
+/** The name of an event. */
 type EventName = string | symbol
 /** A listener of any event. It is declared as a method so that it may name the types of its arguments. */
 type Listener = { listen(...values: unknown[]): void }['listen']
