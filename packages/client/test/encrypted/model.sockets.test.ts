@@ -9,7 +9,7 @@ import { seededRandom } from '../../../testing/src/random.ts'
 import type { KeyPair } from '../../src/encrypted/crypto/key-pair.ts'
 import type { MemberRole } from '../../src/encrypted.ts'
 import { bridgeOf, problemsOf, readableWith, versionOf } from './carriers.ts'
-import { until } from './support.ts'
+import { expectBody, until, write } from './support.ts'
 import { type Browser, startWorld, type World } from './world.ts'
 
 const FIRST = Number(process.env.JOINERY_SEED ?? 1)
@@ -115,7 +115,7 @@ class History {
       this.edit(browser)
     }
     await this.#converge([phone, guest])
-    await this.#bringBack()
+    await this.#bringBack(guest.user)
     await world.backUp()
   }
 
@@ -154,8 +154,11 @@ class History {
     await expect.poll(async () => (await deviations()).join()).toBe('')
   }
 
-  /** The laptop sends its copy, and the operator makes the roles match its key log. */
-  async #bringBack(): Promise<void> {
+  /**
+   * The laptop sends its copy, and the operator makes the roles match its key log.
+   * @param writer has written on the restored server, which may have lost their removal.
+   */
+  async #bringBack(writer?: string): Promise<void> {
     const { doc, sharing } = this.#laptop.tab
     const { carrier } = bridgeOf(doc)
     await this.#laptop.setOnline(true)
@@ -163,6 +166,7 @@ class History {
     carrier.change((root) => root['joinery:revision'].increment())
     await carrier.saved()
     await sharing.resolveFork()
+    if (writer && problemsOf(doc).includes('unauthorized')) await sharing.share(`user:${writer}`, { role: 'writer' })
     this.roles.clear()
     for (const { who, role } of sharing.status.members) this.roles.set(who.slice('user:'.length), role)
     for (const user of GUESTS) await this.#world.grant(user, this.roles.get(user))
@@ -184,6 +188,10 @@ class History {
 
   async #owner() {
     await this.#laptop.setOnline(true)
+    // If the leading tab has just closed, the status is stale until a request has been answered.
+    const { carrier } = bridgeOf(this.#laptop.tab.doc)
+    carrier.change((root) => root['joinery:revision'].increment())
+    await carrier.saved()
     await until(() => this.#laptop.tab.doc.status.connection === 'live')
     return this.#laptop.tab
   }
@@ -217,4 +225,32 @@ it.for(Array.from({ length: SEEDS }, (_, i) => FIRST + i))('history %i', async (
   await history.settle()
   await world.add(history.pick([...history.roles.keys()]))
   await history.settle()
+})
+
+it('recovers what was written while a restored server had lost a removal', async () => {
+  const world = await startWorld(limits)
+  const [ann, ben, cat] = [await world.add('ann'), await world.add('ben'), await world.add('cat')]
+  for (const who of ['user:ben', 'user:cat']) await ann.tab.sharing.share(who)
+  await write(ann.tab.doc, 'a')
+  for (const guest of [ben, cat]) await expectBody(guest.tab.doc, 'a').then(() => guest.setOnline(false))
+  await world.backUp()
+  await ann.tab.sharing.remove('user:ben')
+  await world.restore()
+  for (const [guest, before, word] of [
+    [ben, 'a', 'b'],
+    [cat, 'ab', 'c'],
+  ] as const) {
+    await guest.setOnline(true)
+    await expectBody(guest.tab.doc, before)
+    await write(guest.tab.doc, word)
+    await guest.setOnline(false)
+  }
+  await ann.setOnline(true)
+  await expect.poll(() => problemsOf(ann.tab.doc)).toContain('unauthorized')
+  await until(() => ann.tab.doc.status.connection === 'live' && !bridgeOf(ann.tab.doc).carrier.access?.lacking)
+  await ann.tab.sharing.share('user:ben', { role: 'writer' })
+  await ann.tab.sharing.remove('user:ben')
+  await ann.restart()
+  await expectBody(ann.tab.doc, 'abc')
+  expect(problemsOf(ann.tab.doc)).toEqual([])
 })

@@ -133,7 +133,10 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
     this.#lateEdits = bridge
       .expect(() => carrier.isLive || carrier.refusal !== undefined)
       .then(() => this.#moveToCurrentKey())
-      .catch((error: Error) => bridge.report(error))
+      .catch((error: Error & { readonly code?: string }) => {
+        // `doc.status` reports a refusal for as long as it lasts.
+        if (error.code !== 'CLIENT_REFUSED') bridge.report(error)
+      })
       .then(() => {
         this.#lateEdits = undefined
         bridge.changed.emit()
