@@ -7,6 +7,8 @@ import { digest, isBlank, isList, type Term, TYPE } from './terms.ts'
 const SIGNATURE_DEPTH = 3
 /** Above this many pairs of edited siblings, they are replaced instead of compared. */
 const COMPARISONS_MAX = 250_000
+/** Matches the statements that name a node in common vocabularies. */
+const NAMING = /^[^\t]*\t[^\t]*[/#:]((given|family)?name|title|(pref)?label|identifier|sku)\t/i
 
 export const isLasting = (id: string): boolean => /^_:j[\w-]{16}$/.test(id)
 export const isLocal = (id: string): boolean => isBlank(id) && !isLasting(id)
@@ -117,12 +119,13 @@ class Matching {
   #pairSiblings(nodes: string[], stored: string[]): void {
     this.#pairEqual(nodes, stored)
     const unpaired = (outline: Outline, all: string[]) =>
-      all.filter((node) => outline.free.has(node)).map((node) => ({ node, features: outline.features(node) }))
+      all.filter((node) => outline.free.has(node)).map((node) => candidate(node, outline.features(node)))
     const [left, right] = [unpaired(this.#next, nodes), unpaired(this.#stored, stored)]
-    if (left.length * right.length > COMPARISONS_MAX) return
-    const scored = left.flatMap((a) => right.map((b) => ({ a, b, score: similarity(a.features, b.features) })))
-    const similar = scored.filter(({ score }) => score >= 0.5).sort((x, y) => y.score - x.score)
-    for (const { a, b } of similar) this.#pair(a.node, b.node)
+    if (left.length * Math.max(left.length, right.length) > COMPARISONS_MAX) return
+    for (const node of left) {
+      const best = mostSimilar(node, right)
+      if (best && mostSimilar(best, left) === node) this.#pair(node.node, best.node)
+    }
   }
 
   #pair(node: string, stored: string | undefined): void {
@@ -131,6 +134,28 @@ class Matching {
     this.pairs.set(node, stored)
     this.#waiting.push(node)
   }
+}
+
+interface Candidate {
+  readonly node: string
+  readonly features: Set<string>
+  readonly names: string
+}
+
+function candidate(node: string, features: Set<string>): Candidate {
+  return { node, features, names: `${[...features].filter((feature) => NAMING.test(feature)).sort()}` }
+}
+
+/** Returns undefined in doubt, because a wrong pair would move concurrent edits to another thing. */
+function mostSimilar({ features, names }: Candidate, others: readonly Candidate[]): Candidate | undefined {
+  const scoreOf = (other: Candidate): number => {
+    const share = similarity(features, other.features)
+    if (!names || !other.names) return share >= 0.5 ? share : 0
+    if (names === other.names) return 1 + share
+    return share > 0.8 ? share : 0
+  }
+  const [best, next] = others.map((other) => ({ other, score: scoreOf(other) })).sort((a, b) => b.score - a.score)
+  return best && best.score > (next?.score ?? 0) ? best.other : undefined
 }
 
 function similarity(a: Set<string>, b: Set<string>): number {

@@ -21,6 +21,8 @@ export interface ExportOptions extends ContextOptions {
 /** Disguises blank nodes as IRIs, because framing would relabel them. */
 const DISGUISE = 'x-joinery-blank:'
 const DISGUISED = /"x-joinery-blank:(?=_:j[\w-]{16}")/g
+/** Stands for null in JSON literals, from whose arrays framing would remove it. */
+const NULL = `${DISGUISE}null`
 
 /** Returns the dataset, as it is at the call, in compacted or framed JSON-LD. Rejects like `parseJsonLd`. */
 export async function toJsonLd<P extends string>(
@@ -76,7 +78,12 @@ async function framed(processor: Processor, input: unknown, frame: JsonValue, op
   ) as object
   // The processor merges the graphs unless it finds this key, which it does not look for inside an array.
   if (Array.isArray(pattern) && '@graph' in pattern[0]) Object.assign(pattern, { '@graph': true })
-  return JSON.parse(JSON.stringify(await processor.frame(input, pattern, options)).replace(DISGUISED, '"'))
+  const result = await processor.frame(
+    JSON.parse(JSON.stringify(input, (_, value) => (value === null ? NULL : value))),
+    pattern,
+    options,
+  )
+  return JSON.parse(JSON.stringify(result).replace(DISGUISED, '"'), (_, value) => (value === NULL ? null : value))
 }
 
 /** Returns a string that is equal for expanded documents with the same statements. */

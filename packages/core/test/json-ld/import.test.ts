@@ -205,3 +205,29 @@ test('stores what the protocol says', async () => {
   const page = readFileSync(new URL('../../../../docs/protocol/linked-data.md', import.meta.url), 'utf8')
   expect(a.find(['data'])?.toJSON()).toEqual(JSON.parse(page.split(/```(?:json)?/)[1] as string))
 })
+
+describe('a revised file', () => {
+  const schema = defineSchema({ data: linkedData() })
+  const context = { '@vocab': 'https://schema.org/', raw: { '@type': '@json' } }
+  const fileOf = (values: object) => parseJsonLd(JSON.stringify({ '@context': context, '@id': 'urn:a', ...values }))
+
+  test('does not give a blank node the id of another thing', async () => {
+    const doc = new Doc({ schema, actor: testActor('a'), incarnation })
+    const idsAfter = async (...offers: object[]) => {
+      const file = await fileOf({ offers })
+      doc.change(({ data }) => data.set(file))
+      return Object.fromEntries(doc.root.data.nodes().map((node) => [node.get('name'), node.id]))
+    }
+    const before = await idsAfter({ name: 'S', price: 1 }, { name: 'M', price: 2 })
+    const after = await idsAfter({ name: 'XS', price: 1 }, { name: 'S', price: 5 }, { name: 'L', price: 2 })
+    expect(after.S).toBe(before.S)
+    expect([after.XS, after.L]).not.toContain(before.M)
+  })
+
+  test('keeps the nulls of a JSON literal when it is framed', async () => {
+    const [doc, raw] = [new Doc({ schema, actor: testActor('a'), incarnation }), { a: [1, null, 2], b: null }]
+    const file = await fileOf({ raw })
+    doc.change(({ data }) => data.set(file))
+    expect(await toJsonLd(doc.root.data, { frame: {} })).toMatchObject({ raw })
+  })
+})
