@@ -10,12 +10,16 @@ import { oncePerFrame } from './ui/dom.ts'
 
 export type Tool = 'select' | 'point' | 'linestring' | 'polygon'
 
+export type History = Pick<OpenDoc['undo'], 'canUndo' | 'canRedo' | 'undo' | 'redo'>
+
 interface State {
   readonly tool: Tool
   /** The key of the selected feature. */
   readonly selected?: string | undefined
   /** The vertex of that feature that was tapped or is being dragged. */
   readonly vertex?: Vertex | undefined
+  /** The history of the unfinished drawing, if there is one. */
+  readonly sketch?: History | undefined
   /** The layer for new drawings. */
   readonly layer: string
   readonly hiddenLayers: readonly string[]
@@ -48,6 +52,11 @@ export class Editor {
 
   get map(): Features {
     return this.doc.root.map
+  }
+
+  /** What Undo and Redo act on. */
+  get history(): History {
+    return this.#state.sketch ?? this.undo
   }
 
   get canEdit(): boolean {
@@ -100,9 +109,14 @@ export class Editor {
     this.doc.change(({ map }) => void write(map))
   }
 
-  /** Restores the feature if it was deleted while the user was typing, as a merge would. */
   update(key: string, changes: FeatureChanges): void {
-    this.change((map) => {
+    this.undo.stopGrouping()
+    this.amend(key, changes)
+  }
+
+  /** Adds to the open undo step. Restores the feature if it was deleted while the user was typing, as a merge would. */
+  amend(key: string, changes: FeatureChanges): void {
+    this.doc.change(({ map }) => {
       if (!map.has(key)) map.restore(key)
       map.update(key, changes)
     })

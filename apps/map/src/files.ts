@@ -9,6 +9,7 @@ import { notify, showError } from './ui/notice.ts'
 import { zoomTo } from './view/view.ts'
 
 const FILE_MB_MAX = 50
+const OTHER_FORMATS = /\.(km[lz]|gpx|gml|shp|dbf|gpkg|fgb|[ct]sv|wkt|topojson)$/i
 
 export function exportMap({ map, doc }: Editor): void {
   const href = URL.createObjectURL(new Blob([stringifyGeoJson(map.toJSON())], { type: 'application/geo+json' }))
@@ -37,8 +38,10 @@ export async function importFiles(editor: Editor, view: L.Map, files: readonly F
 async function importFile(editor: Editor, view: L.Map, file: File): Promise<void> {
   if (!editor.canEdit) throw new Error('you may not edit this map.')
   if (file.size > FILE_MB_MAX * 1e6) throw new Error(`it is larger than ${FILE_MB_MAX} MB.`)
+  if (/^\s*</.test(await file.slice(0, 100).text()) || OTHER_FORMATS.test(file.name))
+    throw new Error('it is not GeoJSON. Convert it first, for example with QGIS.')
   const { features } = parseGeoJson(new Uint8Array(await file.arrayBuffer()))
-  const layers = groupByLayer(editor, features, file.name.replace(/(.)\.\w+$/, '$1'))
+  const layers = groupByLayer(editor, features, file.name.replace(/(.)(\.geo)?\.\w+$/i, '$1'))
   const method = await chooseMethod(editor.map.layers().filter((name) => layers.has(name)))
   if (method === undefined) return
   let hasChanged = false

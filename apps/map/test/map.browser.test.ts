@@ -166,6 +166,7 @@ test('reloads offline, and resolves conflicts and problems afterwards', async ()
   await ann.sees('zip: “11” hides “10”')
   await ann.select('Plot')
   expect(await ann.violations()).toEqual([])
+  await ann.button('Keep all 3 as shown').waitFor()
   for (const left of [2, 1, 0]) {
     await ann.button('Use the other').first().click()
     await expect.poll(() => ann.button('Use the other').count()).toBe(left)
@@ -213,6 +214,66 @@ test('imports its own export without duplicates, reports bad files, and shows ti
   expect((await fetch(`${server.url}/pages/`)).headers.get('content-security-policy')).toContain(
     "img-src 'self' blob:;",
   )
+})
+
+test('undoes the vertices of a sketch, and restores a deleted feature', async () => {
+  const ann = await open('Ann')
+  await ann.button('Line').click()
+  await ann.click([1, 12], [5, 12], [5, 10])
+  await ann.button('Undo').click()
+  await ann.click([9, 12], [9, 12])
+  await ann.button('Polygon').click()
+  await ann.click([3, 3])
+  await ann.page.keyboard.press('Control+z')
+  await ann.click([1, 1], [9, 1], [5, 5])
+  await ann.page.keyboard.press('Control+z')
+  await ann.click([9, 9], [1, 1])
+  await ann.button('Delete feature').click()
+  await ann.page.getByText('Deleted: 1 feature').click()
+  await ann.button('Restore Polygon').click()
+  expect(await outlines(ann)).toEqual(['1,12 5,12 9,12', '1,1 9,1 9,9'])
+})
+
+test('saves while typing, as one undo step, and overwrites nothing by accident', async () => {
+  const ann = await open('Ann')
+  const properties = { name: 'Plot', note: null, trees: 3 }
+  const type = async (name: string, text: string) => {
+    await ann.field(name).selectText()
+    await ann.field(name).pressSequentially(text)
+  }
+  await ann.drop('LSO.geo.json', { type: 'Feature', properties, geometry: null })
+  await ann.select('Plot')
+  await type('name', 'Oaks')
+  await ann.button('Undo').click()
+  await type('name', 'Elms')
+  await ann.page.keyboard.press('Escape')
+  await type('trees', '12,5')
+  await ann.page.getByText('Add a property').click()
+  await ann.enter('Property name', 'name')
+  await type('note', '2 gates')
+  await ann.sees('Saved')
+  await ann.page.reload()
+  await ann.sees('Saved')
+  expect(await ann.features()).toMatchObject([{ layer: 'LSO', properties: { ...properties, note: '2 gates' } }])
+})
+
+test('keeps the view, drawings and drags within the world', async () => {
+  const ann = await open('Ann', { viewport: { width: 1800, height: 700 } })
+  await ann.page.goto(ann.page.url().replace(/#.*/, '&far#2/0/900'))
+  await ann.button('Point').click()
+  await ann.click([220, 10])
+  await ann.drag([180, 10], [220, 20])
+  expect(await outlines(ann)).toEqual(['180,20'])
+})
+
+test('explains other formats and missing access, and credits the font', async () => {
+  const ben = await open('Ben')
+  await ben.drop('walk.kml', '<kml/>')
+  await ben.sees('it is not GeoJSON')
+  await ben.page.goto(`${server.url}/map/?name=trees`)
+  await ben.sees('You have no access to this map')
+  expect(await ben.page.getByText('permission_denied').count()).toBe(0)
+  expect(await (await fetch(`${server.url}/map/licenses.txt`)).text()).toMatch(/leaflet.*Inter Project Authors/s)
 })
 
 test('works by touch on a phone', async () => {

@@ -30,6 +30,14 @@ test.each(['', 'true', '"1"', '9007199254740993'])('refuses %j as a number', (te
   expect(parseValue(text, 'Number')).toHaveProperty('advice')
 })
 
+test.each(['[9007199254740993]', '{"a":-9007199254740993.0}', '[1e999]'])('refuses to round %s', (text) => {
+  expect(parseValue(text, 'JSON')).toHaveProperty('advice')
+})
+
+test.each(['["9007199254740993"]', '[0.9007199254740993, 1e21]'])('accepts %s', (text) => {
+  expect(parseValue(text, 'JSON')).toEqual({ value: JSON.parse(text) })
+})
+
 test('ignores malformed presence', () => {
   const state = JSON.parse('{ "name": 1, "cursor": [1, null], "drag": { "kind": "move" }, "sketch": [3] }')
   expect(readVisitor(state)).toEqual({ name: 'Someone', colour: 0 })

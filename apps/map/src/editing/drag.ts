@@ -5,6 +5,8 @@ import { type Edit, writeEdit } from '../model/edits.ts'
 import { difference } from '../model/vertices.ts'
 import { notify } from '../ui/notice.ts'
 import { toPosition } from '../view/shapes.ts'
+import { boundsOf } from '../view/view.ts'
+import { limitOffset, nearestIn, worldWith } from '../view/world.ts'
 import type { Handle } from './handles.ts'
 
 export interface Drag {
@@ -16,8 +18,10 @@ export interface Drag {
 /** Returns what a drag does to the current geometry, or undefined if the thing being dragged is gone. */
 export function editOf({ state: { vertex }, feature, canEdit }: Editor, { kind, from, to }: Drag): Edit | undefined {
   if (feature === undefined || !canEdit) return undefined
-  if (kind === 'translate') return { kind, by: difference(toPosition(to), toPosition(from)) }
-  return vertex && { kind, vertex, to: toPosition(to) }
+  const bounds = boundsOf([feature])
+  if (!bounds.isValid()) return undefined
+  if (kind === 'translate') return { kind, by: limitOffset(bounds, difference(toPosition(to), toPosition(from))) }
+  return vertex && { kind, vertex, to: toPosition(nearestIn(worldWith(bounds), to)) }
 }
 
 export function drop(editor: Editor, drag: Drag): void {

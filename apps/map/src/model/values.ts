@@ -18,15 +18,28 @@ export function typeOf(value: JsonValue): ValueType {
 
 export const formatValue = (value: JsonValue): string => (typeof value === 'string' ? value : JSON.stringify(value))
 
-export function parseValue(text: string, type: ValueType): { value: JsonValue } | { advice: string } {
+type Parsed = { value: JsonValue } | { advice: string }
+
+export function parseValue(text: string, type: ValueType): Parsed {
   if (type === 'Text') return { value: text }
-  if (/^\s*-?\d+\s*$/.test(text) && !Number.isSafeInteger(Number(text)))
-    return { advice: 'This number would be rounded. Store it as text.' }
   try {
     const value = JSON.parse(text) as JsonValue
-    return type === 'JSON' || typeOf(value) === type ? { value } : { advice: ADVICE[type] }
+    if (type !== 'JSON' && typeOf(value) !== type) return { advice: ADVICE[type] }
+    const rounded = text.match(/"(?:[^"\\]|\\.)*"|\d[\d.e+-]*/gi)?.find(isRounded)
+    return rounded ? { advice: `${rounded} would be rounded. Store it as text.` } : { value }
   } catch {
     // The advice replaces the parser's message.
     return { advice: ADVICE[type] }
   }
+}
+
+/** Parses the text that replaces a value. Null has no type to keep, so it accepts plain text as well as JSON. */
+export function parseReplacement(text: string, old: JsonValue): Parsed {
+  const parsed = parseValue(text, typeOf(old))
+  return old === null && 'advice' in parsed ? { value: text } : parsed
+}
+
+function isRounded(token: string): boolean {
+  const digits = (text: string) => text.replace(/e.*|\./gi, '').replace(/^0+|0+$/g, '')
+  return Number(token) > Number.MAX_SAFE_INTEGER && digits(token) !== digits(String(Number(token)))
 }

@@ -59,10 +59,6 @@ function findVertices(geometry: Geometry, matches: (path: Path, index: number) =
   )
 }
 
-export function verticesAt(geometry: Geometry, position: Position): Vertex[] {
-  return findVertices(geometry, ({ positions }, index) => isSame(positions[index], position))
-}
-
 /** Finds a vertex again after someone else has edited its geometry. Returns undefined if it is gone. */
 export function follow(vertex: Vertex, before: Geometry, after: Geometry): Vertex | undefined {
   const old = pathsOf(before)[vertex.path]

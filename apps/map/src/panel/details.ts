@@ -25,10 +25,10 @@ export function details(editor: Editor): HTMLElement {
 function detailsOf(editor: Editor, key: string) {
   const write = (name: string, value: JsonValue | undefined) => editor.update(key, { properties: { [name]: value } })
   const fields = new Map<string, Field>()
-  const layer = new Field((name) => editor.update(key, { layer: String(name).trim() || undefined }))
+  const layer = new Field(editor.undo, (name) => editor.amend(key, { layer: String(name).trim() || undefined }))
   const [title, rows] = [h('h2'), h('div')]
   const showRows = listIn(rows, (name: string) => {
-    const field = new Field((value) => write(name, value))
+    const field = new Field(editor.undo, (value) => editor.amend(key, { properties: { [name]: value } }))
     fields.set(name, field)
     return row(
       name,
@@ -43,25 +43,25 @@ function detailsOf(editor: Editor, key: string) {
     h('div', { className: 'row' }, title, remove),
     row('Layer', layer),
     rows,
-    newProperty(write),
+    newProperty(write, (name) => Object.hasOwn(editor.map.get(key)?.properties ?? {}, name)),
   )
 
   function render(): void {
     const feature = editor.map.get(key)
-    element.hidden = feature === undefined && ![layer, ...fields.values()].some(({ isDirty }) => isDirty)
+    element.hidden = feature === undefined && ![layer, ...fields.values()].some(({ isEditing }) => isEditing)
     element.disabled = !editor.canEdit
     title.textContent = feature ? titleOf(feature) : 'Deleted feature'
     if (feature === undefined) return
     const values = new Map(Object.entries(feature.properties ?? {}))
     // Rows keep their order, because moving one would take its focus.
     const names = [...new Set([...fields.keys(), ...values.keys()])]
-    showRows(names.filter((name) => values.has(name) || fields.get(name)?.isDirty))
+    showRows(names.filter((name) => values.has(name) || fields.get(name)?.isEditing))
     for (const [name, value] of values) fields.get(name)?.show(value)
     layer.show(layerOf(feature))
   }
 
   function close(): void {
-    for (const field of [layer, ...fields.values()]) field.commit()
+    for (const field of [layer, ...fields.values()]) field.finish()
     element.remove()
   }
   return { key, element, render, close }
@@ -76,22 +76,24 @@ function row(name: string, field: Field, ...buttons: Node[]): HTMLElement {
   )
 }
 
-function newProperty(write: (name: string, value: JsonValue) => void): HTMLElement {
+function newProperty(write: (name: string, value: JsonValue) => void, exists: (name: string) => boolean): HTMLElement {
   const name = h('input', { ariaLabel: 'Property name', placeholder: 'Name', required: true, autocapitalize: 'off' })
   const value = h('input', { ariaLabel: 'Property value', placeholder: 'Value' })
   const type = h('select', { ariaLabel: 'Property type' }, ...VALUE_TYPES.map((each) => h('option', {}, each)))
   const add = () => {
     const parsed = parseValue(value.value, type.value as ValueType)
-    if ('advice' in parsed) {
-      value.setCustomValidity(parsed.advice)
-      value.reportValidity()
-      return
-    }
+    name.setCustomValidity(exists(name.value) ? 'This property already exists. Edit it above.' : '')
+    value.setCustomValidity('advice' in parsed ? parsed.advice : '')
+    if (!element.reportValidity() || 'advice' in parsed) return
     write(name.value, parsed.value)
     element.reset()
     name.focus()
   }
   const element = form(add, name, value, type, h('button', {}, 'Add'))
-  element.oninput = () => value.setCustomValidity('')
+  // `add` validates afresh, since the property may have been removed meanwhile.
+  element.noValidate = true
+  element.oninput = () => {
+    for (const input of [name, value]) input.setCustomValidity('')
+  }
   return h('details', {}, h('summary', {}, 'Add a property'), element)
 }

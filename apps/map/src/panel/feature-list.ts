@@ -7,7 +7,7 @@ import { formatValue } from '../model/values.ts'
 import { countFeatures, h, listIn } from '../ui/dom.ts'
 import { zoomTo } from '../view/view.ts'
 
-const ROWS_MAX = 20
+export const ROWS_MAX = 20
 
 export function featureList(editor: Editor, view: L.Map): HTMLElement {
   const search = h('input', { type: 'search', ariaLabel: 'Search features', placeholder: 'Search' })
@@ -25,14 +25,19 @@ export function featureList(editor: Editor, view: L.Map): HTMLElement {
     ),
   )
   const render = () => {
-    const query = search.value.trim().toLowerCase()
-    const found = editor.map.entries().filter(([, feature]) => query === '' || textOf(feature).includes(query))
+    const matches = matching(search.value)
+    const found = editor.map.entries().filter(([, feature]) => matches(feature))
     show(found.slice(0, ROWS_MAX).map(([key, feature]) => [key, titleOf(feature), layerOf(feature)]))
     total.textContent = (found.length > ROWS_MAX ? `${ROWS_MAX} of ` : '') + countFeatures(found.length)
   }
   search.oninput = render
   editor.watch(render)
   return h('section', {}, h('div', { className: 'row' }, h('h2', {}, 'Features'), total), search, list)
+}
+
+export function matching(search: string): (feature: Feature) => boolean {
+  const query = search.trim().toLowerCase()
+  return (feature) => query === '' || textOf(feature).includes(query)
 }
 
 function textOf(feature: Feature): string {

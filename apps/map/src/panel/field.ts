@@ -1,53 +1,76 @@
+import type { OpenDoc } from '@joinery/client'
 import type { JsonValue } from '@joinery/core'
-import { formatValue, parseValue, typeOf } from '../model/values.ts'
+import { formatValue, parseReplacement, typeOf } from '../model/values.ts'
 import { h } from '../ui/dom.ts'
 
-/** Edits one value, and writes it on Enter or on leaving. Remote changes never replace what is being typed. */
+/** Edits one value, and writes it on every keystroke. Remote changes never replace what is being typed. */
 export class Field {
   /** Unlike an input, a text area keeps line breaks. */
   readonly element = h('textarea', { rows: 1, enterKeyHint: 'done' })
   readonly #write: (value: JsonValue) => void
+  readonly #undo: OpenDoc['undo']
   #value: JsonValue = ''
-  #isDirty = false
+  /** Lasts from the first keystroke until Enter, Escape or leaving, and is one undo step. */
+  #edit: { readonly original: JsonValue; written?: string } | undefined
 
-  constructor(write: (value: JsonValue) => void) {
+  constructor(undo: OpenDoc['undo'], write: (value: JsonValue) => void) {
+    this.#undo = undo
     this.#write = write
-    this.element.onblur = () => this.commit()
-    this.element.oninput = () => this.#setDirty(true)
+    this.element.oninput = () => this.#save()
+    this.element.onblur = () => this.finish()
     this.element.onkeydown = (event) => {
       if (event.isComposing) return
-      if (event.key === 'Escape') this.#setDirty(false)
+      if (event.key === 'Escape') this.#cancel()
       if (event.key !== 'Enter' || event.shiftKey) return
       event.preventDefault()
-      this.commit()
-      this.element.reportValidity()
+      if (this.#edit) this.#save()
+      if (this.element.reportValidity()) this.finish()
     }
   }
 
-  get isDirty(): boolean {
-    return this.#isDirty
+  /** Invalid text stays until it is corrected or cancelled. */
+  get isEditing(): boolean {
+    return this.#edit !== undefined || this.element.validity.customError
   }
 
   show(value: JsonValue): void {
     this.#value = value
     this.element.title = typeOf(value)
-    if (!this.#isDirty && this.element.value !== formatValue(value)) this.element.value = formatValue(value)
+    if (!this.isEditing && this.element.value !== formatValue(value)) this.element.value = formatValue(value)
   }
 
-  commit(): void {
-    if (!this.#isDirty) return
-    const parsed = parseValue(this.element.value, typeOf(this.#value))
-    if ('advice' in parsed) {
-      this.element.setCustomValidity(parsed.advice)
-      return
-    }
-    this.#isDirty = false
-    this.#write(parsed.value)
-  }
-
-  #setDirty(isDirty: boolean): void {
-    this.#isDirty = isDirty
-    this.element.setCustomValidity('')
+  finish(): void {
+    if (this.#edit) this.#undo.endStep()
+    this.#edit = undefined
     this.show(this.#value)
+  }
+
+  #save(): void {
+    if (!this.#edit) this.#undo.beginStep()
+    this.#edit ??= { original: this.#value }
+    const parsed = parseReplacement(this.element.value, this.#edit.original)
+    this.element.setCustomValidity('advice' in parsed ? parsed.advice : '')
+    // The valid beginning of invalid text, such as the 12 of "12,5", must not stay in the document.
+    if ('advice' in parsed) this.#revert()
+    else {
+      this.#store(parsed.value)
+      this.#edit.written = formatValue(parsed.value).trim()
+    }
+  }
+
+  #cancel(): void {
+    this.#revert()
+    this.element.setCustomValidity('')
+    this.finish()
+  }
+
+  /** Takes back what was typed, unless someone else has overwritten it. */
+  #revert(): void {
+    if (this.#edit?.written === formatValue(this.#value).trim()) this.#store(this.#edit.original)
+  }
+
+  #store(value: JsonValue): void {
+    this.#write(value)
+    this.#value = value
   }
 }

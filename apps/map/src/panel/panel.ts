@@ -3,6 +3,7 @@ import type * as L from 'leaflet'
 import type { Editor } from '../editor.ts'
 import { button, countFeatures, h } from '../ui/dom.ts'
 import { icon } from '../ui/icons.ts'
+import { deletedList } from './deleted.ts'
 import { details } from './details.ts'
 import { featureList } from './feature-list.ts'
 import { layerList } from './layers.ts'
@@ -20,6 +21,7 @@ export function panel(editor: Editor, view: L.Map): HTMLElement {
     review(editor, view),
     layerList(editor),
     featureList(editor, view),
+    deletedList(editor, view),
     tileSettings(view),
   ]
   editor.watch(() => {

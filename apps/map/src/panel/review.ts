@@ -3,7 +3,7 @@ import type { FeatureConflict, FeatureProblem } from '@joinery/core/geojson'
 import * as L from 'leaflet'
 import { randomId } from '../../../todo/src/settings.ts'
 import type { Editor } from '../editor.ts'
-import { describeConflict, otherChoice } from '../model/conflicts.ts'
+import { describeConflict } from '../model/conflicts.ts'
 import { titleOf } from '../model/schema.ts'
 import { button, countFeatures, h, listIn } from '../ui/dom.ts'
 import { shapesOf } from '../view/shapes.ts'
@@ -62,33 +62,29 @@ function cardOf({ map, canEdit }: Editor, key: string, findings: readonly Findin
   const feature = map.get(key)
   const conflicts = findings
     .filter(isConflict)
-    .flatMap((conflict) =>
-      feature
-        ? { conflict, text: describeConflict(feature, conflict), hasChoice: !!otherChoice(feature, conflict) }
-        : [],
-    )
+    .flatMap((conflict) => (feature ? { conflict, text: describeConflict(feature, conflict) } : []))
   const problems = [...new Set(findings.flatMap((each) => (isConflict(each) ? [] : each.kind)))]
   return { key, title: feature ? titleOf(feature) : key, canEdit, conflicts, problems }
 }
 
 function renderCard(editor: Editor, view: L.Map, { key, title, canEdit, conflicts, problems }: Card): HTMLElement {
-  const prefer = (conflict: FeatureConflict) =>
-    editor.change((map) => {
-      const feature = map.get(key)
-      const changes = feature && otherChoice(feature, conflict)
-      if (changes) map.update(key, changes)
-      // `resolve` clears all conflicts of the feature, so it waits for the last choice.
-      if (changes && conflicts.length === 1) map.resolve(key)
-    })
+  // `resolve` clears all conflicts of the feature.
+  const keep = conflicts.length === 1 ? 'Keep as shown' : `Keep all ${conflicts.length} as shown`
   return h(
     'li',
     { className: 'warning' },
     button(title, () => reveal(editor, view, key), 'link'),
-    ...conflicts.flatMap(({ conflict, text, hasChoice }) => [
+    ...conflicts.flatMap(({ conflict, text }) => [
       h('p', {}, text),
-      canEdit && hasChoice && button('Use the other', () => prefer(conflict)),
+      canEdit && button('Use the other', () => editor.change((map) => map.prefer(conflict))),
     ]),
-    canEdit && conflicts.length > 0 && button('Keep as shown', () => editor.change((map) => map.resolve(key))),
+    canEdit &&
+      conflicts.length > 0 &&
+      h(
+        'p',
+        {},
+        button(keep, () => editor.change((map) => map.resolve(key))),
+      ),
     ...problems.map((kind) => h('p', {}, PROBLEMS[kind])),
     canEdit &&
       problems.includes('repeated-id') &&

@@ -15,6 +15,6 @@ function actionFor(editor: Editor, { key, ctrlKey, metaKey, shiftKey }: Keyboard
   if (!editor.canEdit) return undefined
   if (key === 'Delete' || key === 'Backspace') return () => editor.deleteSelection()
   const command = (ctrlKey || metaKey) && key.toLowerCase()
-  if (command === 'y' || (command === 'z' && shiftKey)) return () => editor.undo.redo()
-  return command === 'z' ? () => editor.undo.undo() : undefined
+  if (command === 'y' || (command === 'z' && shiftKey)) return () => editor.history.redo()
+  return command === 'z' ? () => editor.history.undo() : undefined
 }

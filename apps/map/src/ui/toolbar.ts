@@ -17,13 +17,13 @@ export function toolbar(editor: Editor): HTMLElement {
     })
     return element
   })
-  const undo = iconButton('undo', 'Undo', () => editor.undo.undo())
-  const redo = iconButton('redo', 'Redo', () => editor.undo.redo())
+  const undo = iconButton('undo', 'Undo', () => editor.history.undo())
+  const redo = iconButton('redo', 'Redo', () => editor.history.redo())
   const bar = h('fieldset', { className: 'toolbar', ariaLabel: 'Tools' }, ...tools, h('hr'), undo, redo)
   const render = () => {
     bar.disabled = !editor.canEdit
-    undo.disabled = !editor.undo.canUndo
-    redo.disabled = !editor.undo.canRedo
+    undo.disabled = !editor.history.canUndo
+    redo.disabled = !editor.history.canRedo
   }
   editor.watch(render)
   editor.doc.onStatus(render)

@@ -4,9 +4,17 @@ import * as L from 'leaflet'
 import type { Editor } from '../editor.ts'
 import { pathsOf } from '../model/vertices.ts'
 import { toLatLng } from './shapes.ts'
+import { WORLD, worldWith } from './world.ts'
 
 export function createView(container: HTMLElement, editor: Editor): L.Map {
-  const view = L.map(container, { minZoom: 2, maxZoom: 22, zoomControl: false, doubleClickZoom: false })
+  const view = L.map(container, {
+    minZoom: 2,
+    maxZoom: 22,
+    maxBounds: WORLD,
+    maxBoundsViscosity: 1,
+    zoomControl: false,
+    doubleClickZoom: false,
+  })
   L.control.zoom({ position: 'topright' }).addTo(view)
   L.control.scale({ imperial: false }).addTo(view)
   view.attributionControl.setPrefix('Leaflet · Terra Draw · <a href="/map/licenses.txt">Licences</a>')
@@ -15,11 +23,15 @@ export function createView(container: HTMLElement, editor: Editor): L.Map {
   const hasPlace = place.length === 3 && place.every(Number.isFinite)
   const [zoom, lat = 0, lng = 0] = hasPlace ? place : [3, 35, 10]
   view.setView([lat, lng], zoom)
-  if (!hasPlace) editor.doc.loaded.then(() => zoomTo(view, [...editor.map]), reportError)
+  // The panel explains a refusal.
+  const report = (error: { code?: string }) => error.code !== 'CLIENT_REFUSED' && reportError(error)
+  if (!hasPlace) editor.doc.loaded.then(() => zoomTo(view, [...editor.map]), report)
   view.on('moveend', () => {
     const centre = view.getCenter()
     history.replaceState(null, '', `#${view.getZoom()}/${centre.lat.toFixed(6)}/${centre.lng.toFixed(6)}`)
   })
+  // Corrects an address that lies beyond the world.
+  if (hasPlace) view.fire('moveend')
   return view
 }
 
@@ -40,6 +52,7 @@ export function zoomTo(view: L.Map, features: readonly Feature[]): void {
   const bounds = boundsOf(features)
   if (!bounds.isValid()) return
   const isPoint = bounds.getNorthEast().equals(bounds.getSouthWest())
+  view.options.maxBounds = worldWith(bounds)
   view.fitBounds(bounds, { padding: [50, 70], maxZoom: isPoint ? Math.max(6, view.getZoom()) : 19, animate: false })
 }
 
