@@ -4,6 +4,7 @@
  */
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { decode, encode } from '@jridgewell/sourcemap-codec'
 import { buildSync } from 'esbuild'
 import { exportsOf, entries as published } from './entries.mjs'
 import { commonFields, readManifest, root } from './packages.mjs'
@@ -109,12 +110,26 @@ function blankDocComments(file) {
   writeFileSync(`${file}.map`, JSON.stringify({ ...map, sourcesContent: map.sourcesContent.map(withoutDocComments) }))
 }
 
+/** Drops the mappings of spaces and closing punctuation, at which no stack frame points. @param {string} file */
+function thinMappings(file) {
+  if (!existsSync(`${file}.map`)) return
+  const lines = readFileSync(file, 'utf8').split('\n')
+  const map = JSON.parse(readFileSync(`${file}.map`, 'utf8'))
+  const kept = decode(map.mappings).map((segments, line) =>
+    segments.filter(([column]) => /[^\s,;:)\]]/.test(lines[line]?.[column] ?? '')),
+  )
+  writeFileSync(`${file}.map`, JSON.stringify({ ...map, mappings: encode(kept) }))
+}
+
 /** Writes the package from `lib/`. @param {string} folder @returns {string} the folder */
 export function writeWebPackage(folder) {
   const exports = exportsOf(published.filter(isForPages))
   const reached = reachedFrom(Object.values(exports))
   for (const file of [...filesOf(reached), 'LICENSE']) cpSync(join(root, file), join(folder, file))
-  for (const module of reached.modules) blankDocComments(join(folder, module))
+  for (const module of reached.modules) {
+    blankDocComments(join(folder, module))
+    thinMappings(join(folder, module))
+  }
   const manifest = {
     name: '@joinery/web',
     description: DESCRIPTION,
