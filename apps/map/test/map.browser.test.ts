@@ -148,7 +148,8 @@ test('properties keep their types, typing is not disturbed, and a reader cannot 
 
 test('reloads offline, and resolves conflicts and problems afterwards', async () => {
   const [ann, ben] = await withPlot()
-  await ann.page.waitForFunction(() => navigator.serviceWorker.controller)
+  // Signing in reloads the page, which the worker may miss when it claims its clients.
+  await ann.page.evaluate(() => navigator.serviceWorker.ready.then(() => undefined))
   await server.stop()
   for (const [user, east] of [
     [ann, 10],
