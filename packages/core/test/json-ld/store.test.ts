@@ -85,3 +85,14 @@ test('follows snapshots and rollbacks', async () => {
   expect(failing).toThrow('1 left')
   expect(store.countQuads()).toBe(3)
 })
+
+test('a transaction does not overwrite typing that arrives while it runs', async () => {
+  const { doc, store, select } = await prepared()
+  const update = 'DELETE { :a :about ?o } INSERT { :a :about ?n } WHERE { :a :about ?o BIND(UCASE(?o) AS ?n) }'
+  const transaction = store.transaction(async (to: Store) => {
+    await engine.queryVoid(PREFIXES + update, { sources: [to] })
+    doc.change(() => nodeIn(doc).text('about').append('!'))
+  })
+  await expect(transaction).rejects.toMatchObject({ code: 'CORE_PRECONDITION_FAILED' })
+  expect(await select(':a :about ?x')).toEqual(['An oak!'])
+})

@@ -11,6 +11,8 @@ import { fits, type Pattern } from './statement-index.ts'
 export class Pending {
   readonly #added = new Map<string, Statement>()
   readonly #removed = new Map<string, Statement>()
+  /** The first literal that the transaction has read of each property. */
+  readonly #read = new Map<string, string>()
   #isClosed = false
 
   record(does: 'add' | 'remove', statements: readonly Statement[]): void {
@@ -33,6 +35,10 @@ export class Pending {
 
   /** Applies the pending writes to the stored statements that match a pattern. */
   over(stored: Statement[], pattern: Pattern): Statement[] {
+    for (const [subject, predicate, object, graph] of stored) {
+      const property = `${nodeKey(graph.slice(1), subject.slice(1))}\t${predicate.slice(1)}`
+      if (!object.startsWith('<') && !this.#read.has(property)) this.#read.set(property, object)
+    }
     if (this.isEmpty) return stored
     return [...this.#untouched(stored), ...[...this.#added.values()].filter((each) => fits(each, pattern))]
   }
@@ -57,6 +63,10 @@ export class Pending {
       if (!added.get(key)?.has(predicate)) added.set(key, (added.get(key) ?? new Map()).set(predicate, []))
     }
     const changes = stored.changes(added, (property, terms, key, predicate) => {
+      const read = property.mode && this.#read.get(`${key}\t${predicate}`)
+      if (read && !property.shows([read])) {
+        refuse('CORE_PRECONDITION_FAILED', `${predicate} has changed since it was read: repeat the update`)
+      }
       if (property.mode && terms.length === 1) return terms
       return [...without(property.terms, removed.get(key)?.get(predicate) ?? []), ...terms]
     })
