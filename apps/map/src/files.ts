@@ -5,7 +5,7 @@ import type { Editor } from './editor.ts'
 import { layerOf } from './model/schema.ts'
 import { ask } from './ui/ask.ts'
 import { countFeatures, h } from './ui/dom.ts'
-import { notify, showError } from './ui/notice.ts'
+import { dismissErrors, notify, showError } from './ui/notice.ts'
 import { zoomTo } from './view/view.ts'
 
 const FILE_MB_MAX = 50
@@ -30,6 +30,7 @@ export function enableDropping(editor: Editor, view: L.Map): void {
 }
 
 export async function importFiles(editor: Editor, view: L.Map, files: readonly File[]): Promise<void> {
+  dismissErrors()
   for (const file of files) {
     await importFile(editor, view, file).catch((error: unknown) => showError(error, `Could not import ${file.name}: `))
   }

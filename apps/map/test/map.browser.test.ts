@@ -124,10 +124,11 @@ test('a drag keeps the edits that arrive during it, and is one undo step', async
     .toEqual(['2,1,10 10,1,20 10,9,30 2,9,40', '4,3,5 4,6,5 6,3,5', '12,1,0 13,1,0 13,2,0'])
 })
 
-test('properties keep their types, typing is not disturbed, and a reader cannot edit', async () => {
+test('properties keep their types, a focused field shows remote edits, and a reader cannot edit', async () => {
   const [ann, ben] = await withPlot()
   await ann.field('zip').fill('12')
-  await ben.enter('zip', 'other')
+  await expect.poll(() => ben.field('zip').inputValue()).toBe('12')
+  await ben.enter('zip', '012')
   await ben.enter('trees', '4')
   await ben.enter('trees', 'many')
   await ben.enter('name', '<b>Oaks</b>')
@@ -137,7 +138,7 @@ test('properties keep their types, typing is not disturbed, and a reader cannot 
   await ann.field('Property name').fill('wet')
   await ann.page.getByLabel('Property type').selectOption('Boolean')
   await ann.enter('Property value', 'true')
-  await expect.poll(() => ben.export()).toContain('"zip":"123","trees":4,"ref":9007199254740993,"wet":true')
+  await expect.poll(() => ben.export()).toContain('"zip":"0123","trees":4,"ref":9007199254740993,"wet":true')
 
   await grantBen('reader')
   await ben.sees('View only')

@@ -2,8 +2,9 @@ import type { OpenDoc } from '@joinery/client'
 import type { JsonValue } from '@joinery/core'
 import { formatValue, parseReplacement, typeOf } from '../model/values.ts'
 import { h } from '../ui/dom.ts'
+import { notify } from '../ui/notice.ts'
 
-/** Edits one value, and writes it on every keystroke. Remote changes never replace what is being typed. */
+/** Edits one value, and writes it on every keystroke. A remote value shows at once, unless the text is invalid. */
 export class Field {
   /** Unlike an input, a text area keeps line breaks. */
   readonly element = h('textarea', { rows: 1, enterKeyHint: 'done' })
@@ -11,7 +12,7 @@ export class Field {
   readonly #undo: OpenDoc['undo']
   #value: JsonValue = ''
   /** Lasts from the first keystroke until Enter, Escape or leaving, and is one undo step. */
-  #edit: { readonly original: JsonValue; written?: string } | undefined
+  #edit: { readonly original: JsonValue } | undefined
 
   constructor(undo: OpenDoc['undo'], write: (value: JsonValue) => void) {
     this.#undo = undo
@@ -34,15 +35,23 @@ export class Field {
   }
 
   show(value: JsonValue): void {
+    // Otherwise the next keystroke would overwrite a value that the user has not seen.
+    if (formatValue(value).trim() !== formatValue(this.#value).trim()) this.#endEdit()
     this.#value = value
     this.element.title = typeOf(value)
     if (!this.isEditing && this.element.value !== formatValue(value)) this.element.value = formatValue(value)
   }
 
   finish(): void {
-    if (this.#edit) this.#undo.endStep()
-    this.#edit = undefined
+    this.#endEdit()
     this.show(this.#value)
+    if (this.isEditing) notify({ text: `Not saved. ${this.element.validationMessage}` })
+  }
+
+  #endEdit(): void {
+    if (!this.#edit) return
+    this.#edit = undefined
+    this.#undo.endStep()
   }
 
   #save(): void {
@@ -52,10 +61,7 @@ export class Field {
     this.element.setCustomValidity('advice' in parsed ? parsed.advice : '')
     // The valid beginning of invalid text, such as the 12 of "12,5", must not stay in the document.
     if ('advice' in parsed) this.#revert()
-    else {
-      this.#store(parsed.value)
-      this.#edit.written = formatValue(parsed.value).trim()
-    }
+    else this.#store(parsed.value)
   }
 
   #cancel(): void {
@@ -64,13 +70,12 @@ export class Field {
     this.finish()
   }
 
-  /** Takes back what was typed, unless someone else has overwritten it. */
   #revert(): void {
-    if (this.#edit?.written === formatValue(this.#value).trim()) this.#store(this.#edit.original)
+    if (this.#edit) this.#store(this.#edit.original)
   }
 
   #store(value: JsonValue): void {
-    this.#write(value)
     this.#value = value
+    this.#write(value)
   }
 }

@@ -26,3 +26,7 @@ export function showError(error: unknown, prefix = ''): void {
   const text = prefix + (error instanceof Error ? error.message : String(error))
   if (!notices.textContent.includes(text)) show('is-error', { text })
 }
+
+export function dismissErrors(): void {
+  for (const notice of notices.querySelectorAll('.is-error')) notice.remove()
+}

@@ -43,9 +43,11 @@ function resize(view: L.Map, selected: Feature | undefined): void {
   if (wasInView) view.panInside(bounds.getCenter(), { padding: [80, 80], animate: false })
 }
 
-export function boundsOf(features: readonly Feature[]): L.LatLngBounds {
+export const boundsOf = (features: readonly Feature[]): L.LatLngBounds => L.latLngBounds(pointsOf(features))
+
+function pointsOf(features: readonly Feature[]): L.LatLngExpression[] {
   const paths = features.flatMap(({ geometry }) => pathsOf(geometry))
-  return L.latLngBounds(paths.flatMap(({ positions }) => positions.map(toLatLng)))
+  return paths.flatMap(({ positions }) => positions.map(toLatLng))
 }
 
 export function zoomTo(view: L.Map, features: readonly Feature[]): void {
@@ -54,6 +56,9 @@ export function zoomTo(view: L.Map, features: readonly Feature[]): void {
   const isPoint = bounds.getNorthEast().equals(bounds.getSouthWest())
   view.options.maxBounds = worldWith(bounds)
   view.fitBounds(bounds, { padding: [50, 70], maxZoom: isPoint ? Math.max(6, view.getZoom()) : 19, animate: false })
+  // The parts of a feature that is cut at the antimeridian can lie beyond both edges of the screen.
+  const [points, visible] = [pointsOf(features), view.getBounds()]
+  if (points[0] && !points.some((point) => visible.contains(point))) view.setView(points[0], 5, { animate: false })
 }
 
 /** Creates a pane and returns its name. A higher level is further in front. */
