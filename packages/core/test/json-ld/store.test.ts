@@ -96,3 +96,10 @@ test('a transaction does not overwrite typing that arrives while it runs', async
   await expect(transaction).rejects.toMatchObject({ code: 'CORE_PRECONDITION_FAILED' })
   expect(await select(':a :about ?x')).toEqual(['An oak!'])
 })
+
+test('a transaction does not see a single value that it has replaced', async () => {
+  const { update, select } = await prepared()
+  await update(`INSERT DATA { :a :name "Ash" }; INSERT DATA { :a :name "Elm" };
+    INSERT { :a :copy ?o } WHERE { :a :name ?o }`)
+  expect(await select(':a :name|:copy ?x')).toEqual(['Elm', 'Elm'])
+})

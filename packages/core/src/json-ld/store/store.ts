@@ -1,12 +1,13 @@
 /** An RDF/JS store on a live document. */
 import { refuse } from '../../errors.ts'
+import { nodeKey } from '../dataset.ts'
 import { type LinkedData, storedOf } from '../linked-data.ts'
-import type { Statement } from '../statements.ts'
+import { isCell, type Statement } from '../statements.ts'
 import type { Stored } from '../stored.ts'
 import { invalid } from '../terms.ts'
 import { Pending } from './pending.ts'
 import { type AnyTerm, quadOf, statementOf, storedTerm } from './quads.ts'
-import { StatementIndex } from './statement-index.ts'
+import { type Pattern, StatementIndex } from './statement-index.ts'
 import { collect, outcomeOf, type QuadSource, QuadStream, type RdfEmitter } from './streams.ts'
 
 /** A `Doc`, or a document of a client. */
@@ -50,7 +51,12 @@ export class RdfStore {
   }
 
   #match(terms: QuadPattern): Statement[] {
-    const pattern = terms.map((term) => (!term || term.termType === 'Variable' ? undefined : (storedTerm(term) ?? '')))
+    return this.#find(
+      terms.map((term) => (!term || term.termType === 'Variable' ? undefined : (storedTerm(term) ?? ''))),
+    )
+  }
+
+  #find(pattern: Pattern): Statement[] {
     const found = StatementIndex.of(this.#access.read()).match(pattern)
     return this.#pending?.over(found, pattern) ?? found
   }
@@ -92,8 +98,25 @@ export class RdfStore {
 
   async #write(does: 'add' | 'remove', stream: QuadSource): Promise<void> {
     const pending = this.#pending ?? new Pending()
-    pending.record(does, (await collect(stream)).map(statementOf))
+    const statements = (await collect(stream)).map(statementOf)
+    if (does === 'add') this.#pending?.record('remove', this.#replacedBy(statements))
+    pending.record(does, statements)
     if (pending !== this.#pending) this.#access.write(pending)
+  }
+
+  /** Returns the values of single properties that an insertion replaces, which later queries must not see. */
+  #replacedBy(statements: readonly Statement[]): Statement[] {
+    const stored = this.#access.read()
+    const keyOf = ([subject, predicate, , graph]: Statement): string => [subject, predicate, graph].join('\t')
+    const properties = new Map(statements.map((statement) => [keyOf(statement), statement]))
+    const single = [...properties.values()].filter(
+      ([subject, predicate, , graph]) =>
+        stored.property(nodeKey(graph.slice(1), subject.slice(1)), predicate.slice(1)).mode,
+    )
+    const keys = new Set(single.map(keyOf))
+    return [...new Set(single.map(([, predicate]) => predicate))]
+      .flatMap((predicate) => this.#find([undefined, predicate]))
+      .filter((statement) => keys.has(keyOf(statement)) && !isCell(statement[2]))
   }
 
   /**
