@@ -62,7 +62,9 @@ export class Intake<S extends FieldSpecs> {
     const isGivenUp = isLost && wasReset
     if (isGivenUp) this.#parkEdits()
     const added = this.#commit(reading, isOtherLog)
-    if (isLost && !wasReset && !isOtherLog && inbox.count('no-key') === 0) this.removed += gone
+    // The replacement may be under a key that this device lacks, such as that of another branch.
+    const mayBeReplaced = inbox.count('no-key') > 0 || (inbox.state === 'forked' && inbox.count('withheld') > 0)
+    if (isLost && !wasReset && !isOtherLog && !mayBeReplaced) this.removed += gone
     if (gone > 0 || before !== this.#bridge.membership) compactor.mayBeIncomplete = true
     if (before !== this.#bridge.membership) this.#bridge.inBackground(this.#bridge.savePin())
 
