@@ -18,6 +18,7 @@ import {
   type Subscribe,
   sessionBudgets,
 } from '@joinery/sync'
+import type { Extensions } from '@joinery/sync/internal'
 import { nodeCompression } from '@joinery/transport/deflate'
 import type { LinkEvents } from '@joinery/transport/websocket-server'
 import type { Sender } from '../access/access.ts'
@@ -58,6 +59,8 @@ export interface Sessions {
 }
 
 export interface SessionHooks {
+  /** The extension channels of the sync protocol that the feature serves. */
+  readonly extensions?: Extensions
   /** Runs after authentication, and may throw to refuse the session. Returns a callback for when the session ends. */
   beforeSession?(tenant: string): Promise<() => void>
 }
@@ -248,10 +251,11 @@ const FULL_MS = 5_000
 
 const UNKNOWN: Sender = { remoteAddress: undefined, request: () => new Request('http://localhost') }
 
-function sessionHost({ service, limits }: SessionsOptions): Omit<SessionHost, 'admit' | 'renew'> {
+function sessionHost({ service, limits, hooks }: SessionsOptions): Omit<SessionHost, 'admit' | 'renew'> {
   const { lists } = service
   return {
     storeId: service.storeId,
+    extensions: Object.assign({}, ...hooks.map(({ extensions }) => extensions)),
     ...(lists && { list: (principal, tell) => lists.list(principal()?.tenant ?? '', principal, tell) }),
     async open(principal, request) {
       if (request.query !== undefined) return openList(service, principal, request)

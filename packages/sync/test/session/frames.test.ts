@@ -3,7 +3,6 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
-  type ClientFrame,
   decodeServerFrame,
   encodeFrame,
   type Frame,
@@ -11,7 +10,6 @@ import {
   SessionRefusal,
   sessionLimits,
 } from '../../src/index.ts'
-import type { Broadcast } from '../../src/session/wire/event-frames.ts'
 import { readClientFrame } from '../../src/session/wire/frame-codec.ts'
 
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values)
@@ -36,7 +34,7 @@ const subscribed = {
   window: 65_536,
 } as const
 
-const fromClient: Readonly<Record<string, ClientFrame | Broadcast>> = {
+const fromClient: Readonly<Record<string, Frame>> = {
   hello: {
     kind: 'hello',
     versions: [1, 2],
@@ -85,9 +83,10 @@ const fromClient: Readonly<Record<string, ClientFrame | Broadcast>> = {
   ping: { kind: 'ping', nonce: 42 },
   list: { kind: 'list' },
   broadcast: { kind: 'broadcast', handle: 7, id: 'a1', payload: bytes(123, 125) },
+  'request-extension': { kind: 'request-extension', handle: 7, channel: 1, payload: bytes(1, 2) },
 }
 
-const fromServer: Readonly<Record<string, ServerFrame>> = {
+const fromServer: Readonly<Record<string, Frame>> = {
   welcome: {
     kind: 'welcome',
     version: 1,
@@ -186,6 +185,7 @@ const fromServer: Readonly<Record<string, ServerFrame>> = {
     message: 'too many',
     retryAfterMs: 10,
   } as unknown as ServerFrame,
+  extension: { kind: 'extension', handle: 7, channel: 2, payload: bytes(3) },
   goodbye: { kind: 'goodbye', code: 'shutting_down', message: 'the server stops', retryAfterMs: 0, windowMs: 5_000 },
   pong: { kind: 'pong', nonce: 42 },
 }

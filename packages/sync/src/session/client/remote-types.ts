@@ -2,6 +2,7 @@
 import type { Actor, SchemaDoc, VersionVector } from '@joinery/core'
 import type { Packer } from '../wire/compression.ts'
 import type { EventFrame } from '../wire/event-frames.ts'
+import type { ExtensionFrame } from '../wire/extension-frames.ts'
 import type {
   AuthorName,
   Changes,
@@ -150,6 +151,8 @@ export interface Followed {
   peers(peers: Peers['peers']): void
   /** Called with a one-off event, or with the response to one. */
   event?(frame: EventFrame): void
+  /** Called with a message on an extension channel that this subscription has used. */
+  extension?(frame: ExtensionFrame): void
   /** Called with the client's current permissions. */
   permitted(access: AccessState): void
   /** Called with the authors of the changes that follow. */

@@ -6,6 +6,7 @@ import { encodeUtf8 } from '@joinery/core'
 import { type BackoffRange, backoffMs, equalJitter } from '../../backoff.ts'
 import type { Packer } from '../wire/compression.ts'
 import type { EventFrame } from '../wire/event-frames.ts'
+import type { ExtensionFrame } from '../wire/extension-frames.ts'
 import { decodeAnyServerFrame, encodeFrame } from '../wire/frame-codec.ts'
 import {
   type Access,
@@ -90,7 +91,7 @@ const REOPEN_MS = 1_000
 /** Delay before sending the next upload part when the socket's buffer is full. */
 const PART_WAIT_MS = 10
 
-type ForDocument = Update | Chunk | Synced | Ack | Peers | Access | Authors | Closed | EventFrame
+type ForDocument = Update | Chunk | Synced | Ack | Peers | Access | Authors | Closed | EventFrame | ExtensionFrame
 
 /**
  * Syncs many documents over one connection. A transport drives it through `connected`, `receive` and `disconnected`.
@@ -103,7 +104,7 @@ export class SyncSession implements DocumentSession {
   readonly #packer: Packer | undefined
   #link: Link | undefined
   /** The newest protocol version that this client offers. */
-  #newest: number = protocolVersions.events
+  #newest: number = protocolVersions.extensions
   #welcome: Welcome | undefined
   #goodbye: Goodbye | undefined
   #failures = 0
@@ -259,7 +260,7 @@ export class SyncSession implements DocumentSession {
     }
   }
 
-  #take(frame: ServerFrame | LaterServerFrame | EventFrame, size: number): void {
+  #take(frame: ServerFrame | LaterServerFrame | EventFrame | ExtensionFrame, size: number): void {
     switch (frame.kind) {
       case 'welcome':
         this.#greeted(frame)
@@ -353,6 +354,9 @@ export class SyncSession implements DocumentSession {
       case 'event':
       case 'dropped':
         document.event?.(frame)
+        break
+      case 'extension':
+        document.extension?.(frame)
         break
       case 'access':
         document.permitted(frame)

@@ -35,6 +35,10 @@ export class AccessWatch {
     })
   }
 
+  get state(): AccessState {
+    return this.#state
+  }
+
   /** Whether the subscriber's presence may be shown to others. */
   get isVisible(): boolean {
     return includesRole(this.#state.role, 'commenter')

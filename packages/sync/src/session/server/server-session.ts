@@ -5,6 +5,7 @@
 
 import type { Packer } from '../wire/compression.ts'
 import type { Broadcast } from '../wire/event-frames.ts'
+import type { ExtensionRequest } from '../wire/extension-frames.ts'
 import { encodeFrame, readClientFrame } from '../wire/frame-codec.ts'
 import { type ClientFrame, type Frame, features, type Hello, type Subscribe } from '../wire/frames.ts'
 import { inflatedFrameBytes, listFrames, renewalFrames, type SessionLimits, sessionLimits } from '../wire/limits.ts'
@@ -108,8 +109,8 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     this.pending = pending
     this.following = subscriptions
     this.#heardMs = scheduler.nowMs()
-    const { oldest, events } = protocolVersions
-    this.#greeting = new Greeting(limits, options.packer === undefined ? oldest : events)
+    const { oldest, extensions } = protocolVersions
+    this.#greeting = new Greeting(limits, options.packer === undefined ? oldest : extensions)
     this.#subscriptions = new Subscriptions(this, this.#batches)
     this.#frames = new TokenBucket(limits.framesPerSecondMax, limits.framesBurstMax, this.#heardMs)
     this.#timer = scheduler.after(limits.helloMsMax, () =>
@@ -196,7 +197,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     }
   }
 
-  #take(frame: ClientFrame | Broadcast): void {
+  #take(frame: ClientFrame | Broadcast | ExtensionRequest): void {
     const { principal } = this
     const { awaited } = this.#greeting
     if (awaited !== undefined && frame.kind !== awaited) {
@@ -229,6 +230,9 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
         if (!this.takesEvents) throw new SessionRefusal('malformed', 'events require protocol version 7')
         this.#subscriptions.broadcast(frame, principal as Principal)
         break
+      case 'request-extension':
+        this.#extension(frame, principal as Principal)
+        break
       case 'unsubscribe':
         this.#subscriptions.end(frame.handle)
         break
@@ -244,6 +248,13 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
       case 'pong':
         break
     }
+  }
+
+  #extension(frame: ExtensionRequest, principal: Principal): void {
+    if (!supports(this.#greeting, 'extensions')) {
+      throw new SessionRefusal('malformed', 'extensions require protocol version 8')
+    }
+    this.#subscriptions.extension(frame, principal)
   }
 
   #greet(hello: Hello): void {
@@ -408,7 +419,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     if (this.#hasEnded) return
     this.#hasEnded = true
     this.#timer()
-    this.#subscriptions.endAll()
+    this.#subscriptions.endAll(code)
     this.#list?.stop()
     this.#options.observer?.ended?.(code)
   }

@@ -2,14 +2,17 @@
 
 import type { Packer } from '../wire/compression.ts'
 import type { Broadcast } from '../wire/event-frames.ts'
+import type { ExtensionRequest } from '../wire/extension-frames.ts'
 import type { Frame, Peers, Presence, Subscribe } from '../wire/frames.ts'
 import { listChannelsMax, type SessionLimits } from '../wire/limits.ts'
 import type { Scheduler } from '../wire/link.ts'
 import { type RefusalCode, SessionRefusal } from '../wire/refusal.ts'
+import { type AccessState, everythingAllowed } from '../wire/roles.ts'
 import { AccessWatch } from './access-watch.ts'
 import type { Batches } from './batches.ts'
 import type { Budget } from './budget.ts'
 import { Channel, type ChannelOwner } from './channel.ts'
+import type { ServedExtension } from './extensions.ts'
 import { peersFrames } from './peers-frames.ts'
 import type { Opened, Principal, SessionHost } from './ports.ts'
 import type { PresenceWatcher } from './presence-board.ts'
@@ -56,6 +59,8 @@ interface Subscription {
   /** Present if the host has access control. */
   readonly access: AccessWatch | undefined
   readonly release: () => void
+  /** The extension channels that the client has used. */
+  extensions?: Map<number, ServedExtension>
 }
 
 /** The empty presence state, which removes a client's presence. */
@@ -213,11 +218,39 @@ export class Subscriptions implements ChannelOwner {
     return new AccessWatch({
       access: document.access,
       principal: () => owner.principal,
-      tell: owner.tellsAccess ? (state) => owner.send({ kind: 'access', handle, ...state }) : undefined,
+      tell: owner.tellsAccess ? (state) => this.#tellAccess(handle, state) : undefined,
       hide: () => document.presence.set(owner.name, owner.principal?.node ?? '', GONE),
       end: (code, message) => this.ended(channel, code, message),
       whenBack: owner.tellsLacking ? whenBack : undefined,
     })
+  }
+
+  #tellAccess(handle: number, state: AccessState): void {
+    this.#owner.send({ kind: 'access', handle, ...state })
+    for (const served of this.#open.get(handle)?.extensions?.values() ?? []) served.accessChanged?.()
+  }
+
+  /** Passes a message to the feature that serves its channel. Ignores unknown channels and handles, and lists. */
+  extension({ handle, channel, payload }: ExtensionRequest, principal: Principal): void {
+    const owner = this.#owner
+    const open = this.#open.get(handle)
+    const serve = owner.host.extensions?.[channel]
+    if (open === undefined || serve === undefined || open.channel.request.query !== undefined) return
+    open.extensions ??= new Map()
+    const served =
+      open.extensions.get(channel) ??
+      serve({
+        session: owner.name,
+        subscription: open.channel,
+        principal,
+        access: () => open.access?.state ?? everythingAllowed,
+        isCongested: () => owner.waitingBytes > owner.limits.socketBytesMax,
+        send: (message) => {
+          if (this.#open.get(handle) === open) owner.send({ kind: 'extension', handle, channel, payload: message })
+        },
+      })
+    open.extensions.set(channel, served)
+    served.receive(payload)
   }
 
   /** Publishes the client's presence. Throws `SessionRefusal` if the state is too large. */
@@ -248,13 +281,14 @@ export class Subscriptions implements ChannelOwner {
   }
 
   /** Ends a subscription and releases its resources. */
-  end(handle: number): void {
+  end(handle: number, code?: RefusalCode): void {
     const subscription = this.#open.get(handle)
     if (subscription === undefined) return
     this.#open.delete(handle)
     if (this.#ended.size < ENDED_MAX) this.#ended.add(handle)
     this.#ready.delete(subscription.channel)
     this.#batches.end(handle)
+    for (const served of subscription.extensions?.values() ?? []) served.ended(code)
     subscription.unwatch()
     subscription.access?.stop()
     subscription.channel.stop()
@@ -281,8 +315,8 @@ export class Subscriptions implements ChannelOwner {
     }
   }
 
-  endAll(): void {
-    for (const handle of [...this.#open.keys()]) this.end(handle)
+  endAll(code: RefusalCode | undefined): void {
+    for (const handle of [...this.#open.keys()]) this.end(handle, code)
   }
 
   ready(channel: Channel): void {
@@ -301,7 +335,7 @@ export class Subscriptions implements ChannelOwner {
 
   ended(channel: Channel, code: RefusalCode, message: string): void {
     if (this.channel(channel.handle) !== channel) return
-    this.end(channel.handle)
+    this.end(channel.handle, code)
     this.#owner.send({ kind: 'closed', handle: channel.handle, code, message })
   }
 

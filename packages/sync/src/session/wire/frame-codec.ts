@@ -6,6 +6,7 @@ import { CoreError, Reader, Writer } from '@joinery/core'
 // Do not import `limits` from the index: bundlers would keep that whole object.
 import { dotCounterMax } from '@joinery/core/internal'
 import type { Broadcast, EventFrame } from './event-frames.ts'
+import type { ExtensionFrame, ExtensionRequest } from './extension-frames.ts'
 import {
   type AckLevel,
   type Auth,
@@ -189,6 +190,8 @@ const batch = {
   restart: { read: (_reader, { restart = false }) => restart, write() {} } satisfies Field<boolean>,
 }
 
+const extension = { handle: number, channel: number, payload: rest }
+
 const layouts: Layouts = {
   hello: { versions, features: number, tenant: text, node: text, credential: text, agent: text },
   auth: { credential: textUpTo(longCredentialBytesMax) },
@@ -208,6 +211,8 @@ const layouts: Layouts = {
   upload: { ...batch, total: number, offset: number, payload: rest },
   presence: { handle: number, state: rest },
   broadcast: { handle: number, id: text, payload: rest },
+  'request-extension': extension,
+  extension,
   unsubscribe: { handle: number },
   credit: { handle: number, bytes: number },
   ping: { nonce: number },
@@ -282,8 +287,8 @@ export function encodeFrame(frame: Frame): Uint8Array {
 }
 
 /** Reads a frame that a client sent. Throws `SessionRefusal` (`malformed`). Payloads are views of `bytes`. */
-export function readClientFrame(bytes: Uint8Array): ClientFrame | Broadcast {
-  return decode(bytes, (kind) => kind < kinds.welcome) as ClientFrame | Broadcast
+export function readClientFrame(bytes: Uint8Array): ClientFrame | Broadcast | ExtensionRequest {
+  return decode(bytes, (kind) => kind < kinds.welcome) as ClientFrame | Broadcast | ExtensionRequest
 }
 
 /** Like `readClientFrame`, but refuses frames added in version 4 or later. Kept for compatibility. */
@@ -297,7 +302,7 @@ export function decodeServerFrame(bytes: Uint8Array): ServerFrame {
 }
 
 /** Like `decodeServerFrame`, but typed for the frames of all protocol versions. */
-export function decodeAnyServerFrame(bytes: Uint8Array): ServerFrame | LaterServerFrame | EventFrame {
+export function decodeAnyServerFrame(bytes: Uint8Array): ServerFrame | LaterServerFrame | EventFrame | ExtensionFrame {
   return decode(bytes, (kind) => kind >= kinds.welcome || kind === kinds.ping || kind === kinds.pong) as ServerFrame
 }
 

@@ -4,6 +4,7 @@
  */
 
 import type { Broadcast, EventFrame } from './event-frames.ts'
+import type { ExtensionFrame, ExtensionRequest } from './extension-frames.ts'
 import type { AccessState, Role } from './roles.ts'
 
 /** Bit flags of required features. A side that receives an unknown bit closes the connection. */
@@ -27,6 +28,7 @@ export const kinds = {
   auth: 0x0a,
   list: 0x0b,
   broadcast: 0x0c,
+  'request-extension': 0x0d,
   welcome: 0x41,
   subscribed: 0x42,
   update: 0x43,
@@ -42,6 +44,7 @@ export const kinds = {
   authors: 0x4d,
   event: 0x4e,
   dropped: 0x4f,
+  extension: 0x50,
 } as const
 
 /** Identifies the client. Must be the first frame of a connection, and arrive within `helloMsMax`. */
@@ -423,4 +426,11 @@ export interface Authors {
 /** Server frames added after version 3. Kept out of `ServerFrame` so that existing code still compiles. */
 export type LaterServerFrame = Access | Listed | Authors
 /** Any decoded message of the sync protocol, in either direction. */
-export type Frame = ClientFrame | ServerFrame | LaterServerFrame | Broadcast | EventFrame
+export type Frame =
+  | ClientFrame
+  | ServerFrame
+  | LaterServerFrame
+  | Broadcast
+  | EventFrame
+  | ExtensionRequest
+  | ExtensionFrame

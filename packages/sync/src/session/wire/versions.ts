@@ -8,6 +8,7 @@
  * - 6: lost changes may be uploaded as a history instead of a snapshot. A position in `subscribe` may include a version
  *   vector. `access` says whether the client has changes that the server is missing.
  * - 7: one-off events: `broadcast`, `event` and `dropped`. `subscribe` may say whether the client is an owner.
+ * - 8: extension channels: `request-extension` and `extension`.
  */
 export const protocolVersions = {
   oldest: 1,
@@ -22,6 +23,7 @@ export const protocolVersions = {
   comparing: 6,
   events: 7,
   owning: 7,
+  extensions: 8,
 } as const
 
 /** Whether a negotiated protocol version has a feature. False before the handshake. */
