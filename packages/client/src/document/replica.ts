@@ -89,6 +89,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
       onStatus,
       tools: settleTools,
     }
+    this.#copy.extension = options.context.extend?.(options, this.#refused)
     this.loaded = this.#load(handover)
   }
 
@@ -110,11 +111,11 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   get pending(): number {
-    return countEdits(this.state.pending)
+    return countEdits(this.#copy.own)
   }
 
   get unsaved(): number {
-    return countForPeople(this.state.pending)
+    return countForPeople(this.#copy.own)
   }
 
   get undurable(): number {
@@ -157,6 +158,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
 
   present(state: Uint8Array): void {
     this.state.remote?.present(state)
+    this.#copy.extension?.present(state)
   }
 
   change(mutate: (root: SchemaDoc<S>['root']) => void, note?: ChangeNote): boolean {

@@ -1,6 +1,12 @@
 /** Manages a document's server subscription: the connection it uses and the state it resumes from. */
 import type { FieldSpecs, SchemaDoc } from '@joinery/core'
-import { type AccessState, RemoteDocument, type SessionRefusal } from '@joinery/sync'
+import {
+  type AccessState,
+  type FollowedEvents,
+  RemoteDocument,
+  type RemoteOptions,
+  type SessionRefusal,
+} from '@joinery/sync'
 import type { ReplicaOptions, Session } from '../client/context.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { beginsWithSeed, nameOf } from '../local/pending-changes.ts'
@@ -70,6 +76,7 @@ export class Subscription<S extends FieldSpecs> {
 
   end(): void {
     this.#hasEnded = true
+    this.#copy.extension?.close()
     this.leave(this.#copy.state)
   }
 
@@ -102,7 +109,7 @@ export class Subscription<S extends FieldSpecs> {
     const { actor, doc, position } = state
     // A seeded document may already exist on the server, so fetch that copy before sending anything.
     const isBlank = !state.synced && (state.pending.length === 0 || beginsWithSeed(state.pending))
-    state.remote = new RemoteDocument(
+    state.remote = this.#follow(
       {
         id,
         type,
@@ -141,6 +148,10 @@ export class Subscription<S extends FieldSpecs> {
       },
     )
     this.#session.add(state.remote)
+  }
+
+  #follow(options: RemoteOptions, events: FollowedEvents): RemoteDocument {
+    return this.#copy.extension?.follow(options, events) ?? new RemoteDocument(options, events)
   }
 
   /** Builds a document from the server's content. Used if the local copy was blank when the subscription started. */

@@ -10,6 +10,7 @@ import { documentOf, recordPrefix, scopeOf, scopePrefix } from './record-listing
 import { documentKey, parkedPrefix, readRecord, recordName, undoName, writeRecord } from './records.ts'
 import { storeCode } from './storage-error.ts'
 import { endGeneration } from './stored-document.ts'
+import { isMadeBy } from './unsent.ts'
 
 /** Removes one document. Throws `CLIENT_DOCUMENT_OPEN`, `CLIENT_UNSENT` or a store error. */
 export async function forgetDocument(
@@ -85,7 +86,7 @@ async function requireSent(storage: OpenStorage, context: ClientContext, id: str
   const { lacking, role } = found?.access ?? {}
   // Refuse if the server has lost changes. Skip this check without a role, since the loss cannot be confirmed.
   if (lacking && role !== 'none') refuse('CLIENT_UNSENT', lacking)
-  const count = pending.length + parked.length + leftBehind.length
+  const count = [...pending, ...leftBehind].filter((change) => isMadeBy(change, context.nodeId)).length + parked.length
   if (count > 0) refuse('CLIENT_UNSENT', `"${id}" has ${count} unsynced edits`)
 }
 

@@ -4,6 +4,7 @@
  */
 import {
   type Actor,
+  type ApplyOptions,
   applyRecords,
   type ChangeRecord,
   CoreError,
@@ -22,6 +23,7 @@ import { drawActor, randomName } from '../client/host.ts'
 import type { OpenStorage } from '../client/storage-provider.ts'
 import { mayWrite } from '../document/access.ts'
 import { ChangeAuthors } from '../document/change-authors.ts'
+import type { ReplicaExtension } from '../document/extension.ts'
 import type { LiveDocEvent } from '../document/types.ts'
 import { refusedError } from '../recovery/refused-error.ts'
 import type { CopyObserver } from './copy-observer.ts'
@@ -64,6 +66,7 @@ export class LocalCopy<S extends FieldSpecs> {
   #isTaking = false
   #made = 0
   delegate: PersistenceDelegate | undefined
+  declare extension?: ReplicaExtension | undefined
   /** Decides when the log is written. Set only in browsers. */
   behind: WriteBehind<S> | undefined
   readonly observers: Set<CopyObserver<S>> = new Set()
@@ -84,6 +87,11 @@ export class LocalCopy<S extends FieldSpecs> {
 
   get state(): ReplicaState<S> {
     return this.#state
+  }
+
+  /** The pending changes without the provisional ones of other devices. */
+  get own(): readonly LocalChange[] {
+    return this.extension?.own ?? this.#state.pending
   }
 
   get seed(): Seed | undefined {
@@ -119,7 +127,7 @@ export class LocalCopy<S extends FieldSpecs> {
 
   /** The number of local changes that would be lost if this process ended. */
   get undurable(): number {
-    return unwritten(this.#state.pending).length + (this.delegate?.parkedCount ?? 0) + (this.behind?.ahead.size ?? 0)
+    return unwritten(this.own).length + (this.delegate?.parkedCount ?? 0) + (this.behind?.ahead.size ?? 0)
   }
 
   drawActor(id?: Actor['id']): Actor {
@@ -211,7 +219,7 @@ export class LocalCopy<S extends FieldSpecs> {
     return true
   }
 
-  #open({ log, found, scope }: LoadedReplica): void {
+  #open({ log, found, scope, parts }: LoadedReplica): void {
     this.#found = scope
     if (this.LogWriter === undefined) return
     const { id, context, onStatus } = this.#options
@@ -220,6 +228,7 @@ export class LocalCopy<S extends FieldSpecs> {
     this.#log = new this.LogWriter({ tenant: scope, id, host, limits, onError, source: () => this.#source }, log)
     this.behind = context.writeAhead?.writeBehind?.(scope, id, { copy: this, log: this.#log, context, onStatus })
     noteOpening(this.#log, found)
+    this.extension?.resume(parts)
   }
 
   #sourceOf(state: ReplicaState<S>): LogSource {
@@ -333,7 +342,7 @@ export class LocalCopy<S extends FieldSpecs> {
    * Applies a change from another tab as if it were local. Returns false, without changing anything, if a dependency is
    * missing. Throws `CoreError`.
    */
-  take(bytes: Uint8Array): boolean {
+  take(bytes: Uint8Array, options?: ApplyOptions): boolean {
     const { doc } = this.#state
     const record = readChangeRecord(bytes)
     const { actor, first, length, deps } = record.header
@@ -343,7 +352,7 @@ export class LocalCopy<S extends FieldSpecs> {
     if (doc.known(actor) < first - 1 || deps.some((dep) => doc.known(dep.actor) < dep.counter)) return false
     this.#isTaking = true
     try {
-      applyRecords(doc, [record])
+      applyRecords(doc, [record], options)
     } finally {
       this.#isTaking = false
     }
@@ -379,7 +388,7 @@ export class LocalCopy<S extends FieldSpecs> {
   async saved(): Promise<void> {
     const { refusal, pending } = this.#state
     if (refusal !== undefined && pending.length > 0) throw refusedError(refusal)
-    return this.waiters.until(pending.at(-1)?.order)
+    return this.waiters.until(this.own.at(-1)?.order)
   }
 
   /** Switches to a new state. `isWritten` indicates whether it is already in the storage. */
@@ -467,7 +476,7 @@ export class LocalCopy<S extends FieldSpecs> {
     state.pending = state.pending.filter((change) => !done.has(change))
     const storedAtMs = this.#options.context.host.nowMs()
     this.storedAtMs = storedAtMs
-    this.waiters.settle(state.pending[0]?.order)
+    this.waiters.settle(this.own[0]?.order)
     for (const observer of this.observers) observer.stored(new Set(stored.map(nameOf)))
     const log = this.#log
     log?.mark({ storedAtMs, ...withStored(log.record, state.actor.id, stored) })

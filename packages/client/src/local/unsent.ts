@@ -1,4 +1,5 @@
 /** Finds the stored documents that have unsent edits, without opening them. */
+import { type ActorId, isSeedActor, openChange, replicaOf } from '@joinery/core'
 import { readConsistently, readLog } from '@joinery/sync/internal/device'
 import type { ClientContext } from '../client/context.ts'
 import type { OpenStorage } from '../client/storage-provider.ts'
@@ -6,8 +7,18 @@ import { isPending } from './load.ts'
 import { allParkedPrefix, documentOf, recordPrefix } from './record-listing.ts'
 import { documentKey, readRecord } from './records.ts'
 
+/** Whether a node sends an actor's pending changes. Otherwise they are provisional changes of another device. */
+export function isOfNode(actor: ActorId, node: string): boolean {
+  return replicaOf(actor) === node || isSeedActor(actor)
+}
+
+export const isMadeBy = (change: Uint8Array, node: string): boolean => isOfNode(openChange(change).header.actor, node)
+
 /** Returns the ids of stored documents that have unsent or parked edits. */
-export async function unsentIn({ store }: OpenStorage, { scope, writeAhead }: ClientContext): Promise<string[]> {
+export async function unsentIn(
+  { store }: OpenStorage,
+  { scope, writeAhead, nodeId }: ClientContext,
+): Promise<string[]> {
   const found = new Set(writeAhead?.documents(scope))
   for (const { name } of await store.values(allParkedPrefix(scope))) found.add(documentOf(name))
   for (const { name, value } of await store.values(recordPrefix(scope))) {
@@ -19,7 +30,7 @@ export async function unsentIn({ store }: OpenStorage, { scope, writeAhead }: Cl
       const log = await readConsistently(store, documentKey(scope, id, record.generation), async (head) =>
         head.deleted ? [] : readLog(store, head, { after: head.snapshotVersion }),
       )
-      if (log?.some((entry) => isPending(entry, record))) found.add(id)
+      if (log?.some((entry) => isPending(entry, record) && isMadeBy(entry.change, nodeId))) found.add(id)
     } catch {
       // List an unreadable document too, since it may have unsent edits. Opening it reports the error.
       found.add(id)

@@ -121,14 +121,11 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   get pending(): number {
-    return Math.max(
-      countEdits(this.state.pending),
-      this.#replica === undefined ? (this.#follower.status?.pending ?? 0) : 0,
-    )
+    return Math.max(countEdits(this.#copy.own), this.#replica === undefined ? (this.#follower.status?.pending ?? 0) : 0)
   }
 
   get unsaved(): number {
-    const own = countForPeople(this.state.pending)
+    const own = countForPeople(this.#copy.own)
     const { status } = this.#follower
     return this.#replica === undefined ? Math.max(own, status?.unsaved ?? status?.pending ?? 0) : own
   }

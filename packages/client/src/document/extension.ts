@@ -1,0 +1,14 @@
+/** The hooks through which `provisional/` takes part in a replica, so that other pages do not carry its code. */
+import type { FollowedEvents, RemoteDocument, RemoteOptions } from '@joinery/sync'
+import type { LocalChange } from '../local/pending-changes.ts'
+
+export interface ReplicaExtension {
+  /** The pending changes that were made on this device. */
+  readonly own: readonly LocalChange[]
+  /** Called with the stored parts once the state includes them. */
+  resume(parts: readonly Uint8Array[]): void
+  /** Creates a subscription. */
+  follow(options: RemoteOptions, events: FollowedEvents): RemoteDocument
+  present(state: Uint8Array): void
+  close(): void
+}

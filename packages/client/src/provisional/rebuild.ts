@@ -1,0 +1,58 @@
+/** Builds a document's state without provisional changes that the server will not store. */
+import { CoreError, type FieldSpecs, VersionVector } from '@joinery/core'
+import type { LocalCopy } from '../local/local-copy.ts'
+import type { LocalChange } from '../local/pending-changes.ts'
+import { baseOf, type RebuiltState } from '../local/replica-state.ts'
+import { emptyState } from '../recovery/rebuild.ts'
+import { reachOf, withDependents } from './changes.ts'
+import type { Journal } from './journal.ts'
+import { repeatEdits } from './repeat.ts'
+
+export interface Removal {
+  readonly lost: readonly LocalChange[]
+  /** Whether the server may have stored own edits behind them. Repeating those could double them, so they are parked. */
+  readonly isUnsure: boolean
+  /** An update from the server that the new state includes. */
+  readonly update?: Uint8Array
+}
+
+/** If the journal cannot be loaded without the changes, parks all own edits and starts again from the server. */
+export function stateWithout<S extends FieldSpecs>(
+  copy: LocalCopy<S>,
+  journal: Journal<S>,
+  removal: Removal,
+): RebuiltState<S> {
+  try {
+    const rebuilt = rebuild(copy, journal, removal)
+    if (rebuilt) return rebuilt
+  } catch (error) {
+    if (!(error instanceof CoreError)) throw error
+  }
+  return { ...emptyState(copy), parked: repeatEdits(copy, journal.parts, copy.own, undefined).parked }
+}
+
+function rebuild<S extends FieldSpecs>(
+  copy: LocalCopy<S>,
+  journal: Journal<S>,
+  { lost, isUnsure, update }: Removal,
+): RebuiltState<S> | undefined {
+  const { state } = copy
+  const own = new Set(copy.own)
+  const updates = update ? [new Uint8Array(update)] : []
+  const reach = update ? reachOf(update) : new VersionVector()
+  const isUnstored = ({ actor, first }: LocalChange): boolean => first > reach.get(actor)
+  const removed = withDependents(state.pending, new Set(lost), own)
+  const edits = removed.filter((change) => own.has(change) && isUnstored(change))
+
+  // Others may have seen the dots of the edits, so these are not used again.
+  const actor = copy.drawActor(edits.length === 0 ? state.actor.id : undefined)
+  const doc = copy.load([...journal.without(removed), ...updates], actor)
+  if (removed.some((change) => isUnstored(change) && doc.known(change.actor) >= change.first)) return undefined
+
+  const { changes, parked } = repeatEdits(copy, journal.parts, edits, isUnsure ? undefined : doc)
+  const gone = new Set(removed)
+  const kept = state.pending.filter((change) => !gone.has(change) && isUnstored(change))
+  const pending = [...kept.map((change): LocalChange => ({ ...change, state: 'made' })), ...changes]
+  const base = baseOf({ doc, pending }) ?? [...journal.without(state.pending), ...updates]
+  return { doc, actor, base, pending, parked, position: (state.remote ?? state).position }
+}

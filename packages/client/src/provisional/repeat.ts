@@ -1,0 +1,128 @@
+/** Makes own edits again in a document that lacks changes on which they depend. */
+import { CoreError, type FieldSpecs, type Patch, type SchemaDoc } from '@joinery/core'
+import { toBase64 } from '@joinery/core/base64'
+import { anchoringIn, writtenFields } from '@joinery/core/internal'
+import { RepeatedEdits, stepsIn } from '@joinery/core/repeat'
+import type { LocalCopy } from '../local/local-copy.ts'
+import { editIdOf, type LocalChange, localChange, nameOf } from '../local/pending-changes.ts'
+import type { ParkedEdit } from '../local/records.ts'
+import { type Replay, replayOn } from '../recovery/building-on.ts'
+import { nameOfPart, recordOf } from './changes.ts'
+
+type Loader<S extends FieldSpecs> = Pick<LocalCopy<S>, 'load' | 'drawActor' | 'schema'>
+
+export interface Repeated {
+  readonly changes: LocalChange[]
+  /** The edits that could not be made again, or only in part. */
+  readonly parked: ParkedEdit[]
+}
+
+/**
+ * @param history the parts of the document in which the edits were made, including each edit as a part of its own.
+ * @param target the document to change. Without one, all edits are parked.
+ */
+export function repeatEdits<S extends FieldSpecs>(
+  loader: Loader<S>,
+  history: readonly Uint8Array[],
+  edits: readonly LocalChange[],
+  target: SchemaDoc<S> | undefined,
+): Repeated {
+  const left = new Map(edits.map((edit) => [nameOf(edit), edit]))
+  const start = edits.length === 0 ? -1 : history.findIndex((part) => left.has(nameOfPart(part)))
+  if (start < 1) return { changes: [], parked: edits.map((edit) => describe(edit, [])) }
+  const repetition = new Repetition(loader, history.slice(0, start), target)
+  for (const part of history.slice(start)) {
+    const name = nameOfPart(part)
+    const edit = left.get(name)
+    left.delete(name)
+    if (edit) repetition.repeat(edit)
+    else if (left.size > 0) repetition.pass(part)
+  }
+  repetition.flush()
+  for (const edit of left.values()) repetition.parked.push(describe(edit, []))
+  return repetition
+}
+
+function describe(edit: LocalChange, patches: readonly Patch[]): ParkedEdit {
+  return {
+    id: editIdOf(edit),
+    code: 'missing_dependencies',
+    message: "depends on another device's change that the server has not stored",
+    madeAtMs: Math.floor(edit.timeMicros / 1000),
+    patches,
+    change: toBase64(edit.bytes),
+  }
+}
+
+interface Made {
+  readonly edit: LocalChange
+  readonly patches: readonly Patch[]
+}
+
+/** Walks through a history, and applies the difference that each edit made there to the target. */
+class Repetition<S extends FieldSpecs> implements Repeated {
+  readonly changes: LocalChange[] = []
+  readonly parked: ParkedEdit[] = []
+  readonly #target: SchemaDoc<S> | undefined
+  readonly #before: SchemaDoc<S>
+  readonly #after: Replay<S>
+  readonly #again: RepeatedEdits
+  /** Consecutive edits of one text or register. They are repeated at once, since that takes time linear in its size. */
+  #run: Made[] = []
+  #lastMicros = 0
+
+  constructor(loader: Loader<S>, base: readonly Uint8Array[], target: SchemaDoc<S> | undefined) {
+    this.#target = target
+    this.#before = loader.load(base, loader.drawActor())
+    this.#after = replayOn(loader.load(base, loader.drawActor()))
+    this.#again = new RepeatedEdits({ anchoring: anchoringIn(loader.schema) })
+  }
+
+  repeat(edit: LocalChange): void {
+    const last = this.#run.at(-1)?.edit
+    const hasMessage = last && recordOf(last).header.message !== undefined
+    if (edit.place === undefined || edit.place !== last?.place || hasMessage) this.flush()
+    this.#run.push({ edit, patches: this.#after.apply(edit.bytes) ?? [] })
+  }
+
+  pass(part: Uint8Array): void {
+    this.flush()
+    this.#before.apply(part)
+    this.#after.doc.apply(part)
+  }
+
+  flush(): void {
+    const run = this.#run.splice(0)
+    if (run.length === 0) return
+    const isComplete = this.#target !== undefined && this.#apply(this.#target, run)
+    for (const { edit, patches } of run) {
+      if (!isComplete) this.parked.push(describe(edit, patches))
+      this.#before.apply(edit.bytes)
+    }
+  }
+
+  /** Returns whether all of the difference could be applied. */
+  #apply(target: SchemaDoc<S>, run: readonly Made[]): boolean {
+    const { edit } = run.at(-1) as Made
+    const record = recordOf(edit)
+    const after = this.#after.doc
+    const patches = run.flatMap((each) => each.patches)
+    const fields = writtenFields(record).map(({ name }) => name)
+    const difference = { before: this.#before, after, fields, steps: stepsIn(after, patches) }
+    // Keep the original timestamp, which decides conflicts.
+    this.#lastMicros = Math.max(edit.timeMicros, this.#lastMicros + 1)
+    const { message } = record.header
+    const options = { timeMicros: this.#lastMicros, ...(message !== undefined && { message }) }
+    this.#again.isComplete = true
+    try {
+      const bytes = this.#again.repeat(target, difference, options)
+      // The first order of the run, so that `saved()` of any of its edits waits for this change.
+      if (bytes) this.changes.push(localChange(bytes, (run[0] as Made).edit.order, 'made'))
+      return this.#again.isComplete
+    } catch (error) {
+      // The edit has become invalid, as when a bounded counter would go below zero.
+      if (error instanceof CoreError) return false
+      throw error
+    }
+  }
+}

@@ -1,0 +1,241 @@
+/** Connects a replica with the sources of provisional changes, and decides when such changes are given up. */
+import type { ChangeRecord, Dot, FieldSpecs, VersionVector } from '@joinery/core'
+import type { AccessState, AuthorName, FollowedEvents, RemoteDocument, RemoteOptions } from '@joinery/sync'
+import type { DocumentSession } from '@joinery/sync/internal'
+import type { ReplicaOptions } from '../client/context.ts'
+import type { ReplicaExtension } from '../document/extension.ts'
+import type { LocalCopy } from '../local/local-copy.ts'
+import { type LocalChange, nameOf } from '../local/pending-changes.ts'
+import type { ReplicaState } from '../local/replica-state.ts'
+import { isOfNode } from '../local/unsent.ts'
+import { actionFor, type RefusalAction } from '../recovery/refusal-policy.ts'
+import type { Refused } from '../recovery/settle.ts'
+import { beginningsOf } from './changes.ts'
+import { Deadline } from './deadline.ts'
+import { Ledger } from './ledger.ts'
+import { provisionalLimits } from './limits.ts'
+import { forPeer } from './own-changes.ts'
+import { WatchedRemote } from './remote.ts'
+import type { DocumentSource, ProvisionalDocument, Source, Verdict } from './types.ts'
+
+export interface Settings {
+  readonly sources: readonly Source[]
+  readonly waitMsMax?: number | undefined
+}
+
+const RETRIES: readonly RefusalAction[] = ['wait', 'resubscribe', 'another-connection']
+
+export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtension, ProvisionalDocument {
+  readonly options: ReplicaOptions<FieldSpecs>
+  readonly #copy: LocalCopy<S>
+  readonly #ledger: Ledger<S>
+  readonly #deadline: Deadline
+  #sources: readonly DocumentSource[] = []
+  /** Identifies the connection while the subscription has caught up. */
+  #connection: object | undefined
+  /** Withdrawals that wait until the state can be replaced. */
+  #withdrawn: Dot[] = []
+  /** Set from a refusal until the server accepts changes again. Nothing is exchanged meanwhile. */
+  #wasRefused = false
+  #isScheduled = false
+  #isClosed = false
+
+  constructor(options: ReplicaOptions<S>, parts: Refused<S>, { sources, waitMsMax }: Settings) {
+    const { copy, subscription } = parts
+    this.options = options as unknown as ReplicaOptions<FieldSpecs>
+    this.#copy = copy
+    this.#ledger = new Ledger(options.context, parts)
+    this.#deadline = new Deadline({
+      host: options.context.host,
+      waitMs: waitMsMax ?? provisionalLimits.waitMsMax,
+      resubscribe: () => this.#connection && subscription.renew(copy.state),
+    })
+    const schedule = (): void => this.#schedule()
+    copy.observers.add({
+      isShared: () => false,
+      written: schedule,
+      received: schedule,
+      stored: schedule,
+      named: () => {},
+      replaced: (state, before) => this.#replaced(state, before),
+    })
+    this.#sources = sources.map((source) => source(this))
+  }
+
+  get own(): readonly LocalChange[] {
+    return this.#ledger.pending.own
+  }
+
+  get incarnation(): string | undefined {
+    const { synced, doc } = this.#copy.state
+    return synced ? doc.incarnation : undefined
+  }
+
+  get access(): AccessState | undefined {
+    return this.#copy.access
+  }
+
+  version(): VersionVector {
+    return this.#copy.state.doc.version()
+  }
+
+  offer(change: ChangeRecord, isRelayed = false): Verdict {
+    if (!this.#isExchanging || this.#withdrawn.length > 0) return 'early'
+    const verdict = this.#ledger.add(change, isRelayed && this.#connection !== undefined)
+    // A relayed change may release own ones.
+    if (isRelayed && this.own.length > 0 && verdict === 'applied') this.#copy.state.remote?.send()
+    else if (verdict === 'applied') this.#schedule()
+    return verdict
+  }
+
+  withdraw(from: readonly Dot[]): void {
+    this.#withdrawn = [...this.#withdrawn, ...from]
+    this.#schedule()
+  }
+
+  ownSince(version: VersionVector): readonly ChangeRecord[] {
+    if (!this.#isExchanging) return []
+    return forPeer({ doc: this.#copy.state.doc, pending: this.#ledger.pending.own }, this.#node, version)
+  }
+
+  name(authors: readonly AuthorName[]): void {
+    this.#copy.onAuthors(authors)
+  }
+
+  resume(parts: readonly Uint8Array[]): void {
+    this.#ledger.resume(parts)
+  }
+
+  follow(options: RemoteOptions, events: FollowedEvents): RemoteDocument {
+    const ledger = this.#ledger
+    const watched = this.#watch(events, () => this.#copy.state.remote === remote)
+    const remote: RemoteDocument = new WatchedRemote({ ...options, pending: () => ledger.sendable }, watched, {
+      admits: (update) => ledger.admits(update),
+      onSynced: (session, handle) => this.#synced(session, handle),
+      onSuspended: () => this.#suspended(),
+      onWritten: () => this.#schedule(),
+      onFrame: (frame) => {
+        for (const source of this.#sources) source.onFrame?.(frame)
+      },
+    })
+    this.#schedule()
+    return remote
+  }
+
+  present(state: Uint8Array): void {
+    for (const source of this.#sources) source.onPresent?.(state)
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#deadline.clear()
+    for (const source of this.#sources) source.close?.()
+    this.#sources = []
+  }
+
+  get #node(): string {
+    return this.options.context.nodeId
+  }
+
+  get #isRefused(): boolean {
+    const { state } = this.#copy
+    const code = state.remote?.refusal?.code
+    return state.refusal !== undefined || (code !== undefined && !RETRIES.includes(actionFor(state, code, 0)))
+  }
+
+  /** Whether the state is loaded and written, so that it may be changed or replaced. */
+  get #isSteady(): boolean {
+    return !this.#isClosed && !this.#copy.isEntering && this.#copy.state.remote !== undefined
+  }
+
+  get #isExchanging(): boolean {
+    return this.#isSteady && this.#copy.state.synced && !this.#wasRefused && !this.#isRefused
+  }
+
+  #watch(events: FollowedEvents, isCurrent: () => boolean): FollowedEvents {
+    return {
+      ...events,
+      onStatus: () => {
+        // Scheduled first, so that the replica handles a refusal only after provisional changes are gone.
+        this.#schedule()
+        events.onStatus?.()
+      },
+      onAccess: (access) => {
+        this.#schedule()
+        events.onAccess?.(access)
+      },
+      onStored: (changes) => {
+        this.#wasRefused = false
+        this.#ledger.onStored(changes)
+        events.onStored?.(changes)
+      },
+      onUpdate: (payload, position) => {
+        if (!isCurrent()) return
+        events.onUpdate?.(payload, position)
+        this.#ledger.onUpdate()
+      },
+    }
+  }
+
+  #synced(session: DocumentSession, handle: number): void {
+    this.#connection = session.welcome
+    this.#ledger.isUnsure = false
+    if (this.own.length === 0) this.#wasRefused = false
+    for (const source of this.#sources) source.onSynced?.(session, handle)
+    this.#schedule()
+  }
+
+  #suspended(): void {
+    this.#connection = undefined
+    this.#ledger.onSuspended()
+    for (const source of this.#sources) source.onSuspended?.()
+  }
+
+  #replaced({ doc, pending }: ReplicaState<S>, before: ReplicaState<S>): void {
+    const kept = new Map(pending.map((change) => [nameOf(change), change.bytes]))
+    const isGone = (change: LocalChange): boolean =>
+      doc.known(change.actor) < change.last || (kept.get(nameOf(change)) ?? change.bytes) !== change.bytes
+    this.#tellWithdrawn(before.pending.filter((change) => isOfNode(change.actor, this.#node) && isGone(change)))
+    this.#schedule()
+  }
+
+  #tellWithdrawn(changes: readonly LocalChange[]): void {
+    if (changes.length > 0) for (const source of this.#sources) source.onWithdrawn?.(beginningsOf(changes))
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled) return
+    this.#isScheduled = true
+    void Promise.resolve().then(() => {
+      this.#isScheduled = false
+      if (this.#isSteady) this.#review()
+      for (const source of this.#sources) source.onProgress?.()
+    })
+  }
+
+  #review(): void {
+    const ledger = this.#ledger
+    if (this.#isRefused && !this.#wasRefused) {
+      this.#wasRefused = true
+      this.#tellWithdrawn(this.own)
+    }
+    const lost = this.#isRefused ? ledger.pending.provisional : [...this.#takeWithdrawn(), ...this.#overdue()]
+    if (lost.length > 0) ledger.remove({ lost, isUnsure: ledger.isUnsure })
+    ledger.trim()
+  }
+
+  /** A withdrawal is a peer's claim. It is not followed if the server may have the change; the deadline decides then. */
+  #takeWithdrawn(): readonly LocalChange[] {
+    const { isUnsure, pending, relayed } = this.#ledger
+    const dots = this.#withdrawn.splice(0)
+    if (isUnsure || dots.length === 0) return []
+    const isWithdrawn = ({ actor, last }: LocalChange) => dots.some((dot) => dot.actor === actor && dot.counter <= last)
+    return pending.provisional.filter((change) => !relayed.has(change) && isWithdrawn(change))
+  }
+
+  #overdue(): readonly LocalChange[] {
+    const { awaited } = this.#ledger
+    if (awaited === undefined) this.#deadline.clear()
+    return awaited && this.#connection && this.#deadline.check(awaited, this.#connection) ? [awaited] : []
+  }
+}

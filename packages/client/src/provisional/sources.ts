@@ -1,0 +1,31 @@
+/** Makes a client's documents take provisional changes. */
+
+import type { FieldSpecs } from '@joinery/core'
+import { refuse } from '@joinery/http-client/common'
+import type { ClientContext, ReplicaOptions } from '../client/context.ts'
+import { partsOf } from '../client/parts.ts'
+import type { Client } from '../client/types.ts'
+import type { Refused } from '../recovery/settle.ts'
+import { ProvisionalReplica, type Settings } from './replica.ts'
+import type { Source } from './types.ts'
+
+const TIMER_MS_MAX = 2 ** 31 - 1
+
+const settingsOf = new WeakMap<ClientContext, Settings>()
+
+/** Throws `CLIENT_ARGUMENT` if a document is open already. */
+export function addSource(client: Client, source: Source, { waitMsMax }: Pick<Settings, 'waitMsMax'> = {}): void {
+  const { context, documents } = partsOf(client)
+  const [open] = documents.living
+  if (open) refuse('CLIENT_ARGUMENT', `call this function before opening documents: "${open.id}" is open`)
+  if (waitMsMax !== undefined && !(Number.isFinite(waitMsMax) && waitMsMax > 0 && waitMsMax <= TIMER_MS_MAX)) {
+    refuse('CLIENT_ARGUMENT', `waitMsMax must be a number from 1 to ${TIMER_MS_MAX}, got ${waitMsMax}`)
+  }
+  const before = settingsOf.get(context)
+  const settings = { sources: [...(before?.sources ?? []), source], waitMsMax: waitMsMax ?? before?.waitMsMax }
+  settingsOf.set(context, settings)
+  Object.assign(context, {
+    extend: <S extends FieldSpecs>(options: ReplicaOptions<S>, parts: unknown) =>
+      new ProvisionalReplica(options, parts as Refused<S>, settings),
+  } satisfies Partial<ClientContext>)
+}

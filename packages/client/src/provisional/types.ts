@@ -1,0 +1,54 @@
+/** The interface between provisional changes and their sources: other pages, and the server before its flush. */
+import type { ChangeRecord, Dot, FieldSpecs, VersionVector } from '@joinery/core'
+import type { AccessState, AuthorName } from '@joinery/sync'
+import type { DocumentSession, ExtensionFrame } from '@joinery/sync/internal'
+import type { ReplicaOptions } from '../client/context.ts'
+
+/**
+ * - `applied`: the document has the change, possibly since before.
+ * - `early`: a dependency is missing, or the document cannot take changes now. Offer it again after `onProgress`.
+ * - `rejected`: the change is invalid, or must come through the server.
+ */
+export type Verdict = 'applied' | 'early' | 'rejected'
+
+/** An open document, in the tab that leads it. For an encrypted document, this is its carrier. */
+export interface ProvisionalDocument {
+  readonly options: ReplicaOptions<FieldSpecs>
+  /** Undefined until the server has confirmed an incarnation. Nothing is exchanged before that. */
+  readonly incarnation: string | undefined
+  readonly access: AccessState | undefined
+  /** Includes pending and provisional changes. */
+  version(): VersionVector
+  /**
+   * Shows another node's change. The caller has checked its author's role.
+   * @param isRelayed whether the server has admitted it on the current subscription, and so will either store it or end
+   *   the subscription before it acknowledges anything else.
+   */
+  offer(change: ChangeRecord, isRelayed?: boolean): Verdict
+  /** Removes the provisional changes of these actors, each from the given counter on. */
+  withdraw(from: readonly Dot[]): void
+  /** Returns this node's changes beyond `version` that others may see, in causal order. */
+  ownSince(version: VersionVector): readonly ChangeRecord[]
+  /** Names the authors of changes that are about to be offered. */
+  name(authors: readonly AuthorName[]): void
+}
+
+/** A source's part in one document. */
+export interface DocumentSource {
+  /** Called when a subscription has caught up. Each replaced state subscribes again. */
+  onSynced?(session: DocumentSession, handle: number): void
+  /** Called when the subscription ends or its connection is lost. */
+  onSuspended?(): void
+  onFrame?(frame: ExtensionFrame): void
+  /** Called when `ownSince`, `offer`, `incarnation` or `access` may give another result. Never called reentrantly. */
+  onProgress?(): void
+  /** Called when own changes were refused or rewritten, before any that replace them. Their dots may be used again. */
+  onWithdrawn?(from: readonly Dot[]): void
+  /** Called with this device's presence, also while there is no connection. */
+  onPresent?(state: Uint8Array): void
+  /** Called when the document closes, or another user signs in. */
+  close?(): void
+}
+
+/** Called for each document that this tab begins to lead. */
+export type Source = (document: ProvisionalDocument) => DocumentSource

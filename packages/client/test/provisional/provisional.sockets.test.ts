@@ -1,0 +1,168 @@
+import { Doc, HybridClock, readChangeRecord } from '@joinery/core'
+import { expect, it } from 'vitest'
+import { startServer, type TestServerOptions } from '../../../server/test/live/harness.ts'
+import { addSource } from '../../src/provisional/sources.ts'
+import { until } from '../live/support.ts'
+import { type Device, join, schema } from './room.ts'
+
+/** Anna is offline. Ben is too, unless he has `isOnline`. */
+async function room({
+  waitMsMax,
+  isOnline,
+  ...options
+}: TestServerOptions & { waitMsMax?: number; isOnline?: true } = {}) {
+  const { server } = await startServer(options)
+  const witness = await join(server.port, 'witness')
+  witness.type('>')
+  await witness.doc.saved()
+  const anna = await join(server.port, 'anna', waitMsMax)
+  const ben = await join(server.port, 'ben', waitMsMax)
+  await anna.disconnect()
+  if (!isOnline) await ben.disconnect()
+  return { anna, ben, witness }
+}
+
+async function converge(...devices: Device[]): Promise<void> {
+  for (const { line } of devices) line.restore()
+  await Promise.all(devices.map(({ doc }) => doc.saved()))
+  await until(() => new Set(devices.map(({ doc }) => doc.snapshot().join())).size === 1, 'equal snapshots')
+}
+
+/** Returns a change with the dots of the device's next one. */
+function forged(device: Device, word: string, aheadMs = 0) {
+  const id = [...device.port.version().entries()].find(([actor]) => actor.startsWith('anna'))?.[0] ?? expect.fail()
+  const actor = { id, clock: new HybridClock(() => Date.now() + aheadMs) }
+  const bytes = Doc.load(device.doc.snapshot(), { actor, schema }).change(({ body, title }) => {
+    body.insert(body.length, word)
+    title.set(word)
+  })
+  return readChangeRecord(bytes ?? expect.fail())
+}
+
+it('saves interleaved edits unchanged when both authors return, also after a reload', async () => {
+  const { anna, ben, witness } = await room()
+  for (let i = 0; i < 20; i += 1) {
+    anna.type('a')
+    await anna.showTo(ben)
+    ben.type('b')
+    await ben.showTo(anna)
+  }
+  await ben.reload()
+  await converge(anna, ben, witness)
+  expect(witness.text).toBe(`>${'ab'.repeat(20)}`)
+  expect([anna.resets, ben.resets]).toEqual([0, 0])
+})
+
+it('does not count a provisional change as an unsent edit', async () => {
+  const { anna, ben } = await room()
+  anna.type('a')
+  expect(await anna.showTo(ben)).toEqual(['applied'])
+  await ben.doc.saved()
+  expect([ben.text, ben.doc.status.pending]).toEqual(['>a', 0])
+  await ben.doc.close()
+  expect(await ben.client.unsent()).toEqual([])
+  await ben.client.forget('notes')
+})
+
+it('saves edits behind those of an author who has left, and merges them once when she returns', async () => {
+  const { anna, ben, witness } = await room({ waitMsMax: 50 })
+  for (const [from, to, word] of [
+    [anna, ben, 'A'],
+    [ben, anna, 'B'],
+    [anna, ben, 'C'],
+  ] as const) {
+    from.type(word)
+    from.doc.change(({ votes }) => votes.increment())
+    await from.showTo(to)
+  }
+  await ben.reload()
+  expect(ben.text).toBe('>ABC')
+  await converge(ben, witness)
+  expect(witness.doc.toJSON()).toEqual({ body: '>B', votes: 1 })
+  await converge(anna, ben, witness)
+  expect([[...witness.text].sort().join(''), witness.doc.root.votes.value]).toEqual(['>ABC', 3])
+})
+
+it('removes a refused change, keeps the edits behind it, and parks those inside it', async () => {
+  const { anna, ben, witness } = await room({
+    isOnline: true,
+    policy: ({ action, principal }) => action !== 'write' || principal.node !== 'anna' || 'no',
+  })
+  anna.doc.change(({ cards }) => cards.create().name.set('hers'))
+  anna.type('A')
+  await anna.showTo(ben)
+  ben.doc.change(({ cards }) => cards.at(0)?.name.set('renamed'))
+  ben.type('B')
+  await ben.showTo(anna)
+  anna.line.restore()
+  await until(() => anna.doc.status.refused > 0, 'refused')
+  expect(anna.doc.status.refused).toBe(2)
+  ben.port.withdraw(anna.withdrawn)
+  await expect(ben.doc.saved()).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
+  await anna.doc.refused.discard('all')
+  await converge(anna, ben, witness)
+  expect(witness.doc.toJSON()).toEqual({ body: '>B' })
+  await ben.reload()
+  expect(ben.doc.refused.list).toMatchObject([{ code: 'missing_dependencies', patches: [{ value: 'renamed' }] }])
+})
+
+it.each([0, 3_000])(
+  'replaces a change whose dots the server has with other content, %i changes later',
+  async (later) => {
+    const { anna, ben, witness } = await room()
+    anna.type('a')
+    await anna.showTo(ben)
+    expect(ben.port.offer(forged(anna, 'lie'))).toBe('applied')
+    ben.type('B')
+    anna.type('truth')
+    for (let i = 0; i < later; i += 1) anna.doc.change(({ votes }) => votes.increment())
+    await converge(anna, witness)
+    await converge(anna, ben, witness)
+    expect(ben.text).toContain('B')
+    expect(ben.text.replace('B', '')).toBe('>atruth')
+  },
+)
+
+it('confirms changes without a reset after a long absence', async () => {
+  const { anna, ben, witness } = await room()
+  anna.type('A')
+  await anna.showTo(ben)
+  ben.type('B')
+  for (let i = 0; i < 3_000; i += 1) anna.doc.change(({ votes }) => votes.increment())
+  await converge(anna, witness)
+  await converge(anna, ben, witness)
+  expect([witness.text, ben.resets]).toEqual(['>AB', 0])
+})
+
+it('keeps a change while the connection is silently dead', async () => {
+  const { anna, ben, witness } = await room({ waitMsMax: 50, isOnline: true })
+  ben.line.silence()
+  anna.type('A')
+  await anna.showTo(ben)
+  await until(() => ben.doc.status.connection !== 'live', 'the deadline')
+  await converge(anna, witness)
+  expect([ben.text, ben.resets]).toEqual(['>A', 0])
+})
+
+it('passes on own changes that the server stored but did not deliver', async () => {
+  const { anna, ben } = await room({ isOnline: true })
+  ben.type('1')
+  await ben.doc.saved()
+  await ben.disconnect()
+  ben.type('2')
+  await ben.showTo(anna)
+  expect(anna.text).toBe('>12')
+})
+
+it('rejects a change from the future', async () => {
+  const { anna, ben } = await room()
+  anna.type('a')
+  await anna.showTo(ben)
+  expect(ben.port.offer(forged(anna, 'soon', 3_600_000))).toBe('rejected')
+  expect(ben.text).toBe('>a')
+})
+
+it('refuses a source while a document is open', async () => {
+  const { anna } = await room()
+  expect(() => addSource(anna.client, () => ({}))).toThrow('before opening documents')
+})
