@@ -73,7 +73,7 @@ export class Ledger<S extends FieldSpecs> {
   add({ header, bytes }: ChangeRecord, isRelayed: boolean): Verdict {
     const { actor, first } = header
     if (isOfNode(actor, this.#context.nodeId)) return 'rejected'
-    const verdict = this.#copy.state.doc.known(actor) >= first ? 'applied' : this.#apply(bytes, isRelayed)
+    const verdict = this.#copy.state.doc.known(actor) >= first ? 'applied' : this.#apply(bytes, header.timeMicros)
     if (isRelayed && verdict === 'applied') {
       const change = this.pending.provisional.findLast((each) => each.first === first && each.actor === actor)
       if (change && isSame(change.bytes, bytes)) this.relayed.add(change)
@@ -81,15 +81,17 @@ export class Ledger<S extends FieldSpecs> {
     return verdict
   }
 
-  #apply(bytes: Uint8Array, isRelayed: boolean): Verdict {
+  #apply(bytes: Uint8Array, timeMicros: number): Verdict {
     const { changesMax, bytesMax, aheadMsMax } = provisionalLimits
     const { provisional, provisionalBytes } = this.pending
     if (provisional.length >= changesMax || provisionalBytes + bytes.length > bytesMax) return 'early'
     // A steady stream would keep the journal and the stored log from being compacted, so let the server catch up.
     if (this.#currentJournal().isLong && this.#copy.state.remote?.state === 'live') return 'early'
-    const options = isRelayed ? undefined : { timeMaxMicros: (this.#context.clock.nowMs() + aheadMsMax) * 1000 }
+    // A later time would advance this device's clock, and the server would refuse its edits.
+    const timeMaxMicros = (this.#context.clock.nowMs() + aheadMsMax) * 1000
+    if (timeMicros > timeMaxMicros) return 'rejected'
     try {
-      return this.#copy.take(new Uint8Array(bytes), options) ? 'applied' : 'early'
+      return this.#copy.take(new Uint8Array(bytes), { timeMaxMicros }) ? 'applied' : 'early'
     } catch (error) {
       if (error instanceof CoreError) return 'rejected'
       throw error

@@ -7,7 +7,7 @@ import type { LocalCopy } from '../local/local-copy.ts'
 import { baseOf, storedVersion } from '../local/replica-state.ts'
 import { earliestBaseOf } from './earliest-base.ts'
 
-type Copy<S extends FieldSpecs> = Pick<LocalCopy<S>, 'state' | 'access'>
+type Copy<S extends FieldSpecs> = Pick<LocalCopy<S>, 'state' | 'access' | 'own'>
 
 export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
   readonly #copy: Copy<S>
@@ -48,9 +48,11 @@ export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
    * Returns undefined if there is nothing to send; the application is then notified when an edit is refused.
    */
   #withPending(): readonly Uint8Array[] | undefined {
-    const { state } = this.#copy
-    // Never send a change before it has been written to local storage.
-    const parts = state.pending.some((change) => change.state === 'made') ? [] : earliestBaseOf(state)
+    const { state, own } = this.#copy
+    // Never send a change before it has been written to local storage, nor another device's provisional change.
+    const parts = state.pending.some((change, i) => change.state === 'made' || change !== own[i])
+      ? []
+      : earliestBaseOf(state)
     return parts.length > 0 ? parts : undefined
   }
 
