@@ -5,7 +5,7 @@ import { type Contents, storedVersion } from '../local/replica-state.ts'
 import { isOfNode } from '../local/unsent.ts'
 import { changesIn, recordOf } from './changes.ts'
 
-/** Returns the own changes for the session. Those behind a change that the server may lack appear as not yet written. */
+/** Returns the own changes for the session. Those behind a change that the server may lack appear as unwritten. */
 export function forServer(
   pending: readonly LocalChange[],
   node: string,
@@ -25,7 +25,7 @@ export function forServer(
   return own
 }
 
-/** Returns the written changes of a node beyond `version`. The server may have failed before it passed on stored ones. */
+/** Returns a node's written changes beyond `version`, including stored ones that the server failed to deliver. */
 export function forPeer<S extends FieldSpecs>(own: Contents<S>, node: string, version: VersionVector): ChangeRecord[] {
   const isMissing = (actor: LocalChange['actor'], last: number): boolean =>
     last > version.get(actor) && replicaOf(actor) === node

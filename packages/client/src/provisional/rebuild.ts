@@ -10,7 +10,7 @@ import { repeatEdits } from './repeat.ts'
 
 export interface Removal {
   readonly lost: readonly LocalChange[]
-  /** Whether the server may have stored own edits behind them. Repeating those could double them, so they are parked. */
+  /** Whether the server may have stored own edits behind them. Those are parked, to avoid doubling them. */
   readonly isUnsure: boolean
   /** An update from the server that the new state includes. */
   readonly update?: Uint8Array

@@ -224,7 +224,7 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
     ledger.trim()
   }
 
-  /** A withdrawal is a peer's claim. It is not followed if the server may have the change; the deadline decides then. */
+  /** A withdrawal is a peer's claim. It is ignored if the server may have the change; the deadline decides then. */
   #takeWithdrawn(): readonly LocalChange[] {
     const { isUnsure, pending, relayed } = this.#ledger
     const dots = this.#withdrawn.splice(0)
