@@ -2,6 +2,7 @@
 import { CoreError, type FieldSpecs, type Patch, type SchemaDoc } from '@joinery/core'
 import { toBase64 } from '@joinery/core/base64'
 import { anchoringIn, writtenFields } from '@joinery/core/internal'
+import { typingIn } from '@joinery/core/internal/repeat-typing'
 import { RepeatedEdits, stepsIn } from '@joinery/core/repeat'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { editIdOf, type LocalChange, localChange, nameOf } from '../local/pending-changes.ts'
@@ -67,7 +68,7 @@ class Repetition<S extends FieldSpecs> implements Repeated {
   readonly #before: SchemaDoc<S>
   readonly #after: Replay<S>
   readonly #again: RepeatedEdits
-  /** Consecutive edits of one text or register. They are repeated at once, since that takes time linear in its size. */
+  /** Consecutive edits of one text or register. They are repeated as one change. */
   #run: Made[] = []
   #lastMicros = 0
 
@@ -108,7 +109,13 @@ class Repetition<S extends FieldSpecs> implements Repeated {
     const after = this.#after.doc
     const patches = run.flatMap((each) => each.patches)
     const fields = writtenFields(record).map(({ name }) => name)
-    const difference = { before: this.#before, after, fields, steps: stepsIn(after, patches) }
+    const difference = {
+      before: this.#before,
+      after,
+      fields,
+      steps: stepsIn(after, patches),
+      typing: typingIn(after, patches),
+    }
     // Keep the original timestamp, which decides conflicts.
     this.#lastMicros = Math.max(edit.timeMicros, this.#lastMicros + 1)
     const { message } = record.header

@@ -15,7 +15,7 @@ import type { Tree } from '../types/tree.ts'
 import { RepeatedElements } from './elements.ts'
 import * as $ from './keys.ts'
 import { RepeatedNodes } from './nodes.ts'
-import { isSame, type Merging, type Repetition, type Target } from './target.ts'
+import { isSame, type Merging, type Repetition, type Target, type Typing } from './target.ts'
 
 type AnyDoc = Pick<SchemaDoc, 'find'>
 
@@ -26,6 +26,8 @@ export interface Difference {
   readonly fields: Iterable<string>
   /** Limits the diff to the paths found by `stepsIn`. By default, the fields are compared in full. */
   readonly steps?: ReadonlySet<string> | undefined
+  /** Limits the diff of texts to the ranges found by `typingIn`. */
+  readonly typing?: Typing | undefined
 }
 
 export interface RepeatOptions {
@@ -42,6 +44,7 @@ export class RepeatedEdits {
   /** Whether part of the last edit was skipped or adapted because it depends on edits that the target lacks. */
   isDependent = false
   readonly #anchoring: Anchoring | undefined
+  #typing: Typing | undefined
   readonly #edit = {
     steps: undefined as Repetition['steps'],
     isDiscarding: false,
@@ -67,11 +70,12 @@ export class RepeatedEdits {
   /** Returns the new change, or undefined if nothing was applied. Errors from containers propagate. */
   repeat(
     doc: Pick<SchemaDoc, 'find' | 'change'>,
-    { before, after, fields, steps }: Difference,
+    { before, after, fields, steps, typing }: Difference,
     options?: ChangeOptions,
   ): Uint8Array | undefined {
     const [was, is, to] = [before, after, doc].map((each) => each.find([]) as Target) as [Target, Target, Target]
     this.#edit.steps = steps
+    this.#typing = typing
     this.isDependent = false
     return doc.change(() => {
       for (const name of fields) this.#field(was, is, to, name)
@@ -93,6 +97,7 @@ export class RepeatedEdits {
   /** Applies the difference between `was` and `is` to `to`. Must run inside a change of `to`'s document. */
   repeatIn(was: Target | undefined, is: Target, to: Target | undefined): void {
     const tag = is[$.tag]
+    if (tag === tags.text && was && to && this.#typing?.(was, is, to, this.#elements)) return
     if (to === undefined) {
       if (!isSame(was, is)) this.#edit.skip()
     } else if (tag === tags.tree) this.#nodes.repeat(...([was, is, to] as unknown as [Tree | undefined, Tree, Tree]))

@@ -33,12 +33,12 @@ export class RepeatedElements {
   repeat(was: Target | undefined, is: Target, to: Target): void {
     const [before, now] = [was?.ids() ?? [], is.ids()]
     const isList = is[$.tag] === tags.rga
-    for (const [id, copy] of (was && this.#edit.merging?.pairs(was, to)) ?? []) this.#pair([id], [copy])
+    for (const [id, copy] of (was && this.#edit.merging?.pairs(was, to)) ?? []) this.pair([id], [copy])
     if (!isList && isSame(before, now)) return
     const present = to.ids()
     // Undo copies a list element's texts without recording their former ids, so pair the characters by position.
     if (!isList && isSame(was, to) && before.every((id) => this.indexIn(to, id) === undefined))
-      this.#pair(before, present)
+      this.pair(before, present)
     const [old, next] = [this.#counterparts(was, before, present), this.#counterparts(is, now, present)]
     const former = new Map(old.map((id, index) => [id, index]))
     const known = new Set(before)
@@ -65,7 +65,7 @@ export class RepeatedElements {
     }
   }
 
-  #pair(originals: readonly string[], written: readonly string[]): void {
+  pair(originals: readonly string[], written: readonly string[]): void {
     for (const [i, id] of originals.entries()) {
       this.#written.set(id, written[i] as string)
       this.#originals.set(written[i] as string, id)
@@ -99,7 +99,7 @@ export class RepeatedElements {
       const from = at
       while (is[$.tag] === tags.text && isNew(at + 1)) at += 1
       const made = this.#insert(is, to, last, from, at + 1)
-      this.#pair(added.slice(from, at + 1) as string[], made)
+      this.pair(added.slice(from, at + 1) as string[], made)
       this.#edit.merging?.inserted(is, to, added[from] as string, made[0] as string)
       last = made.at(-1)
     }

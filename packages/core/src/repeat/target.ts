@@ -46,6 +46,15 @@ export interface Merging {
   stamp(was: Target | undefined, is: Target, to: Target | undefined): Stamp | false
 }
 
+/** Relates the ids of elements to those of their copies in the target. */
+export interface IdMap {
+  indexIn(to: Target, id: string): number | undefined
+  pair(originals: readonly string[], written: readonly string[]): void
+}
+
+/** Reapplies an edit to a text without comparing all of it. Returns false, and changes nothing, if it cannot. */
+export type Typing = (was: Target, is: Target, to: Target, ids: IdMap) => boolean
+
 /** The edit being reapplied. Throughout, `was` and `is` are a value before and after it, and `to` is the target. */
 export interface Repetition {
   /** The field names, keys and ids on the changed paths; undefined if everything must be compared. */

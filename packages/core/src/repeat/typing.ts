@@ -1,0 +1,70 @@
+/** Reapplies typing in time that depends on the edited range, where comparing whole texts takes linear time. */
+import type { SchemaDoc } from '../document/doc.ts'
+import type { Patch } from '../kernel/patch.ts'
+import * as tags from '../types/tag-numbers.ts'
+import * as $ from './keys.ts'
+import type { IdMap, Target, Typing } from './target.ts'
+
+/** The edited part of a text: its bounds after the edit, and by how much it grew. */
+interface Range {
+  readonly from: number
+  readonly end: number
+  readonly growth: number
+}
+
+/** Returns undefined if the patches remove keys or shift list indices, since their paths are then ambiguous. */
+export function typingIn(after: Pick<SchemaDoc, 'find'>, patches: readonly Patch[]): Typing | undefined {
+  const ranges = new Map<unknown, Range>()
+  for (const patch of patches) {
+    if (patch.type === 'unset') return undefined
+    if (patch.type !== 'insert' && patch.type !== 'delete') continue
+    const text = after.find(patch.path)
+    if (text?.[$.tag] !== tags.text) return undefined
+    const [added, removed] = patch.type === 'insert' ? [`${patch.value}`.length, 0] : [0, patch.count]
+    const { from, end, growth } = ranges.get(text) ?? { from: patch.index, end: patch.index, growth: 0 }
+    ranges.set(text, {
+      from: Math.min(from, patch.index),
+      end: Math.max(end, patch.index + removed) + added - removed,
+      growth: growth + added - removed,
+    })
+  }
+  return (was, is, to, ids) => {
+    const range = ranges.get(is)
+    if (range === undefined) return was.toJSON() === is.toJSON()
+    // A text that undo has copied has other ids in the target. Only the full comparison pairs them.
+    const isCopy = was.length > 0 && was.length === to.length && ids.indexIn(to, was.idAt(0)) === undefined
+    if (isCopy || was.length + range.growth !== is.length) return false
+    repeatRange(was, is, to, range, ids)
+    return true
+  }
+}
+
+function repeatRange(was: Target, is: Target, to: Target, { from, end, growth }: Range, ids: IdMap) {
+  const [before, now] = [idsOf(was, from, end - growth), idsOf(is, from, end)]
+  const [known, kept] = [new Set(before), new Set(now)]
+  for (const id of before) {
+    const index = kept.has(id) ? undefined : ids.indexIn(to, id)
+    if (index !== undefined) to.deleteById(to.idAt(index))
+  }
+  const content = `${is.toJSON()}`.slice(from, end)
+  for (let at = 0; at < now.length; at += 1) {
+    const first = at
+    while (at < now.length && !known.has(now[at] as string)) at += 1
+    if (at === first) continue
+    const last = predecessor(is, to, from + first, ids)
+    ids.pair(now.slice(first, at), to.insertAfter(last, content.slice(first, at)))
+  }
+}
+
+function idsOf(text: Target, from: number, end: number): string[] {
+  return Array.from({ length: end - from }, (_, i) => text.idAt(from + i))
+}
+
+/** Returns the id in `to` of the nearest character before `position` that both texts show. */
+function predecessor(is: Target, to: Target, position: number, ids: IdMap): string | undefined {
+  for (let at = position - 1; at >= 0; at -= 1) {
+    const index = ids.indexIn(to, is.idAt(at))
+    if (index !== undefined) return to.idAt(index)
+  }
+  return undefined
+}
