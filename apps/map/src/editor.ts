@@ -36,6 +36,8 @@ export class Editor {
   #state: State = { tool: 'select', layer: 'Drawings', hiddenLayers: [] }
   /** The geometry to which `state.vertex` refers. */
   #geometry: Geometry | null = null
+  /** Whether the selected vertex has been deleted, by anyone, and nothing was selected since. */
+  #isVertexGone = false
 
   constructor(doc: OpenDoc<MapFields>) {
     this.doc = doc
@@ -84,6 +86,7 @@ export class Editor {
   }
 
   set(part: Partial<State>): void {
+    if ('vertex' in part) this.#isVertexGone = false
     this.#state = { ...this.#state, ...part }
     this.#geometry = this.feature?.geometry ?? null
     this.#render()
@@ -122,16 +125,17 @@ export class Editor {
     })
   }
 
-  /** Deletes the selected vertex, or if there is none, the selected feature. */
+  /** Deletes the selected vertex, or if none was selected, the selected feature. */
   deleteSelection(): void {
     const { selected, vertex } = this.#state
-    if (selected === undefined) return
+    if (selected === undefined || this.#isVertexGone) return
     if (vertex === undefined) this.change((map) => map.delete(selected))
     else if (this.canRemoveVertex) this.change((map) => writeEdit(map, selected, { kind: 'remove', vertex }))
   }
 
   #followVertex(): void {
     const [vertex, before, after] = [this.#state.vertex, this.#geometry, this.feature?.geometry]
-    this.set({ vertex: vertex && before && after ? follow(vertex, before, after) : undefined })
+    this.set(vertex ? { vertex: before && after ? follow(vertex, before, after) : undefined } : {})
+    if (vertex) this.#isVertexGone = this.#state.vertex === undefined
   }
 }

@@ -124,6 +124,22 @@ test('a drag keeps the edits that arrive during it, and is one undo step', async
     .toEqual(['2,1,10 10,1,20 10,9,30 2,9,40', '4,3,5 4,6,5 6,3,5', '12,1,0 13,1,0 13,2,0'])
 })
 
+test('Delete spares the shape once the selected vertex is gone, and shortcuts work on a checkbox', async () => {
+  const [ann, ben] = await withPlot()
+  for (const user of [ann, ben]) await user.click([9, 9])
+  await ann.page.keyboard.press('Delete')
+  await expect.poll(() => outlines(ben)).toContain('1,1,10 9,1,20 1,9,40')
+  for (const user of [ann, ben]) {
+    await user.page.keyboard.press('Delete')
+    expect(await outlines(user)).toContain('1,1,10 9,1,20 1,9,40')
+  }
+  await ann.select('Plot')
+  await ann.page.getByRole('checkbox', { name: 'plots' }).press('Control+z')
+  expect(await outlines(ann)).toContain('1,1,10 9,1,20 9,9,30 1,9,40')
+  await ann.page.keyboard.press('Delete')
+  expect(await outlines(ann)).toEqual([])
+})
+
 test('properties keep their types, a focused field shows remote edits, and a reader cannot edit', async () => {
   const [ann, ben] = await withPlot()
   await ann.field('zip').fill('12')

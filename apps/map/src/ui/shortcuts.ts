@@ -2,7 +2,8 @@ import type { Editor } from '../editor.ts'
 
 export function enableShortcuts(editor: Editor): void {
   addEventListener('keydown', (event) => {
-    if (event.target instanceof Element && event.target.closest('input, textarea, select, dialog')) return
+    if (event.target instanceof Element && event.target.closest('input:not([type=checkbox]), textarea, select, dialog'))
+      return
     const action = actionFor(editor, event)
     if (action === undefined) return
     event.preventDefault()
