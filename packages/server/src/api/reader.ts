@@ -57,7 +57,11 @@ export class Reader {
     const { version } = options
     if (version !== undefined) return readVersion(this.#options, caller, id, { ...options, version })
     await this.#options.gate.require(reading(caller, id, 'http'))
-    return this.read(caller, id, (existing) => showAsked(existing, this.#options, options))
+    return this.read(caller, id, async (existing) => {
+      const shown = await showAsked(existing, this.#options, options)
+      if (options.render && shown.value !== null) this.#options.registry.rendered(existing)
+      return shown
+    })
   }
 
   async list(caller: Caller, options: DocumentListOptions): Promise<DocumentListAnswer> {

@@ -19,11 +19,14 @@ export interface RegistryOptions extends ServiceContext {
 
 /** When the cache exceeds this fraction of `residentBytesMax`, documents drop their in-memory logs. */
 const NEARLY_FULL = 0.75
+/** A document that was rendered whole keeps its decoded values and indexes, and counts this many times its size. */
+const RENDERED_WEIGHT = 3
 
 export class DocumentRegistry {
   readonly #options: RegistryOptions
   readonly #loaded: RecentlyUsed<LoadedDocument>
   readonly #live = new Map<string, LiveDocument>()
+  readonly #rendered = new WeakSet<object>()
   #handles = 0
 
   constructor(options: RegistryOptions) {
@@ -52,7 +55,7 @@ export class DocumentRegistry {
     const bytes = new Map<DocumentType, number>()
     for (const loaded of this.#loaded.values()) {
       const { type } = documentAttributes(loaded.head)
-      bytes.set(type, (bytes.get(type) ?? 0) + loaded.bytes)
+      bytes.set(type, (bytes.get(type) ?? 0) + this.#bytesOf(loaded))
     }
     return bytes
   }
@@ -167,7 +170,18 @@ export class DocumentRegistry {
 
   /** Caches a document's new state, and evicts the least recently used documents if the cache is over its limits. */
   keep(loaded: LoadedDocument): void {
-    this.#loaded.set(nameOf(loaded.head.key), loaded, loaded.bytes)
+    this.#loaded.set(nameOf(loaded.head.key), loaded, this.#bytesOf(loaded))
+  }
+
+  /** Counts the memory that rendering has added to a document, for as long as it stays cached. */
+  rendered({ head, doc }: ExistingDocument): void {
+    this.#rendered.add(doc)
+    const loaded = this.peek(head.key)
+    if (loaded !== undefined) this.keep(loaded)
+  }
+
+  #bytesOf({ doc, bytes }: LoadedDocument): number {
+    return doc !== undefined && this.#rendered.has(doc) ? RENDERED_WEIGHT * bytes : bytes
   }
 
   /** Like `keep`, but drops the in-memory log if the cache is nearly full, to avoid a costly eviction and reload. */
@@ -178,7 +192,7 @@ export class DocumentRegistry {
 
   /** Caches a state written by another server without marking it as used, so that it can still expire. */
   renew(loaded: LoadedDocument): void {
-    this.#loaded.replace(nameOf(loaded.head.key), loaded, loaded.bytes)
+    this.#loaded.replace(nameOf(loaded.head.key), loaded, this.#bytesOf(loaded))
   }
 
   /** Evicts a document, for example because it has uncommitted changes. The next use reloads it. */
