@@ -7,6 +7,7 @@ import { readUtf8 } from './utf8.ts'
 
 /** Returns a plain `Uint8Array` view. `Buffer.slice` does not copy, which is unsafe if the buffer is reused. */
 export function plainBytes(bytes: Uint8Array): Uint8Array {
+  if (!bytes) refuse('CORE_VALUE_INVALID', `expected bytes, got ${bytes}`)
   return bytes.constructor === Uint8Array ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)
 }
 

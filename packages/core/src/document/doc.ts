@@ -86,7 +86,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
   resume(parts: Uint8Array | readonly Uint8Array[]): this {
     const site = this.#site
     site.resuming = true
-    for (const part of 'byteLength' in parts ? [parts] : parts) this.apply(part)
+    for (const part of !parts || 'byteLength' in parts ? [parts] : parts) this.apply(part)
     // Refuse to load while local changes are buffered, because new changes would reuse their dots.
     if (this.#replica.buffer.holds(this.actor.id)) {
       refuse('CORE_PRECONDITION_FAILED', 'cannot load: local changes lack dependencies')
@@ -201,7 +201,8 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
   /**
    * Applies a change, bundle or snapshot. Duplicates are skipped, and changes with missing dependencies are buffered.
    * Invalid input leaves the document unchanged and throws `CORE_DECODE_*`, `CORE_INCARNATION_MISMATCH`,
-   * `CORE_ACTOR_FORKED`, `CORE_ACTOR_REUSED`, `CORE_BUFFER_FULL` or `CORE_TIME_AHEAD`.
+   * `CORE_ACTOR_FORKED`, `CORE_ACTOR_REUSED`, `CORE_BUFFER_FULL` or `CORE_TIME_AHEAD`. Throws `CORE_VALUE_INVALID`
+   * for undefined, so pass `other.changesSince(version) ?? other.snapshot()`.
    */
   apply(bytes: Uint8Array, options?: ApplyOptions): ApplyResult {
     return this.#replica.apply(plainBytes(bytes), options)
