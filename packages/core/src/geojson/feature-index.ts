@@ -19,6 +19,7 @@ export interface Row {
 }
 
 const FEATURE_KEY = /^[0-9a-z]*/
+const SHAPE_TOMBSTONE = /^[0-9a-z]+\/.*-$/
 
 /** The keys of the features that maps have returned. */
 const keys = /* @__PURE__ */ new WeakMap<object, string>()
@@ -50,6 +51,10 @@ export class FeatureIndex implements KeyObserver {
 
   changed(key: string): void {
     this.#changed?.add(key)
+  }
+
+  mergesWrites(key: string): boolean {
+    return SHAPE_TOMBSTONE.test(key)
   }
 
   cleared(): void {

@@ -23,6 +23,8 @@ import { Site } from './site.ts'
 
 /** A container with child containers. */
 export interface Parent extends Container {
+  /** See `KeyObserver`. @internal */
+  readonly observer?: { mergesWrites?(key: string): boolean } | undefined
   /**
    * Called before a child is mutated. Queues the child for the next delta and marks its key, if any, as present.
    * @internal

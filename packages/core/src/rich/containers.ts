@@ -46,6 +46,7 @@ export class Containers {
         if (this.#read.has(key.endsWith(AROUND) ? key.slice(0, -AROUND.length) : key)) cleared()
       },
       cleared,
+      mergesWrites: () => true,
     }
   }
 

@@ -40,6 +40,8 @@ export interface KeyObserver {
   cleared(): void
   /** Whether undo must keep a key because of other users' edits outside its value. */
   keeps?(key: string): boolean
+  /** Whether the value of a key is computed from all its concurrent writes, so that undo must add no fallback. */
+  mergesWrites?(key: string): boolean
   /** Undoes an effect that the observer has recorded for the map. */
   revert?(inverse: Inverse): void
 }

@@ -19,7 +19,7 @@ import type { Container, Place, TypeTable } from '../kernel/container.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import { NONE } from '../kernel/key-rows.ts'
 import * as $ from '../kernel/members.ts'
-import { checkStamp, replicaOfWrite, type Stamp } from '../kernel/registers/writes.ts'
+import { checkStamp, replicaOfWrite, type Stamp, withoutFallbacks } from '../kernel/registers/writes.ts'
 import { copyOf } from '../kernel/shared-edit-marks.ts'
 import { requireResettable, type Spec } from '../kernel/spec.ts'
 import { trialActor } from '../kernel/trial-actor.ts'
@@ -159,7 +159,7 @@ export class OrMap<
    */
   writes(key: string): KeyWrite[] {
     const { actors } = this[$.place].site
-    return this.plain.live(key).map(({ dot, time, by, value }) => {
+    return withoutFallbacks(this.plain.live(key)).map(({ dot, time, by, value }) => {
       const actor = actors.id(dotActor(dot))
       return { value, timeMicros: time, replica: replicaOfWrite(by, actor), dot: { actor, counter: dotCounter(dot) } }
     })
@@ -167,7 +167,7 @@ export class OrMap<
 
   /** Returns the keys with concurrent plain values (see `writes`). O(keys), or O(1) if there are none. */
   contested(): string[] {
-    return this.plain.contested()
+    return this.plain.contested().filter((key) => this.writes(key).length > 1)
   }
 
   /**

@@ -18,10 +18,21 @@ import {
 } from '../container.ts'
 import type { Apply } from '../contract.ts'
 import * as $ from '../members.ts'
+import { sees } from '../seen.ts'
 import { isSelfIn, isSharedEdit, markSharedEdit, unmarkSharedEdit } from '../shared-edit-marks.ts'
 import { readRegister } from './register-block.ts'
 import { copyWrite, DotWrites, type Keep, type RegisterState } from './register-state.ts'
-import { after, checkStamp, RESTORED, repeatedTime, type Stamp, type Write } from './writes.ts'
+import {
+  after,
+  checkStamp,
+  FALLBACK,
+  isRestored,
+  RESTORED,
+  repeatedTime,
+  type Stamp,
+  type Write,
+  withoutFallbacks,
+} from './writes.ts'
 
 /**
  * A register that keeps only its winning write cannot be emptied. Undoing its first write therefore writes null with
@@ -96,8 +107,9 @@ export abstract class Register extends CausalContainer {
    * @internal
    */
   [$.noteWrite](written: JsonValue, beside = 0): void {
-    const former = this.#values()
-    if (former.length === 0) unmarkSharedEdit(this)
+    if (isUnwritten(this.#state)) unmarkSharedEdit(this)
+    // A write that is redone beside others replaces nothing.
+    const former = this.#keep === 'younger' && !sees(this[$.place].site, this.#state.dot) ? [] : this.#values()
     const shared = isSharedEdit(this) || this.#state.live().some(({ dot }) => !isSelfIn(this, dotActor(dot)))
     noteInverse(this, 'write', written, former, shared, beside, this.#state.time)
   }
@@ -120,15 +132,19 @@ export abstract class Register extends CausalContainer {
    * also replaced the previous values.
    */
   #takeBack([, written, former, shared, beside = 0, time]: WriteNote): void {
-    const live = this.#state.live()
-    const own = live.find(
-      ({ dot, by, value }) => (isOwn(this, dot) || by === RESTORED) && valueKey(value) === valueKey(written),
-    )
+    const all = this.#state.live()
+    const live = withoutFallbacks(all)
+    const equal = all.filter(({ value }) => valueKey(value) === valueKey(written))
+    const own = equal.find(({ dot, by }) => isOwn(this, dot) || isRestored(by))
     if (own === undefined) return
-    if (live.some((write) => write !== own && !isOwn(this, write.dot))) {
+    const undone = equal.filter((write) => write === own || (write.by === FALLBACK && own.by === FALLBACK))
+    const others = (former.length > 0 ? live : all).filter((write) => !undone.includes(write))
+    if (!live.includes(own) || others.some(({ dot, by }) => !isOwn(this, dot) || by === FALLBACK)) {
       this[$.touch]()
-      noteInverse(this, 'write beside', written, own.time, own !== live[0])
-      this.#seeing(own.dot, () => this.#state.remove(this[$.place].site))
+      if (live.includes(own)) noteInverse(this, 'write beside', written, own.time, own !== live[0])
+      else if (former[0] !== undefined) noteInverse(this, 'write', former[0], [written], shared, 0, own.time)
+      for (const dot of undone.map(({ dot }) => dot)) this.#seeing(dot, () => this.#state.remove(this[$.place].site))
+      this.#addFallback(former[0], time)
       this.#emitShown()
     } else if (live.length > 1 + beside) {
       // Rewrite the remaining values, because a removal would also delete values that undo restored in this change.
@@ -138,6 +154,16 @@ export abstract class Register extends CausalContainer {
       this.#writeAll(former, shared, this.#restoringTime(time))
       if (shared) markSharedEdit(this)
     } else this.#unwrite()
+  }
+
+  /** Restores a value behind the remaining writes, whose authors may be undoing them concurrently. */
+  #addFallback(value: JsonValue | undefined, time = 0): void {
+    const { site, parent, step } = this[$.place]
+    if (value === undefined || this.#keep !== 'younger' || parent?.observer?.mergesWrites?.(step as string)) return
+    const oldest = withoutFallbacks(this.#state.live()).at(-1)?.time ?? 0
+    const timeMicros = Math.min(repeatedTime(time, site.time()), oldest - 1)
+    if (timeMicros >= 0)
+      this.#seeing(0, () => this.#state.set(site, value, { timeMicros, replica: FALLBACK }, 'unseen'))
   }
 
   /**
@@ -209,7 +235,7 @@ export abstract class Register extends CausalContainer {
 
   /** The values of all concurrent writes, the winner first. */
   #values(): JsonValue[] {
-    return isUnwritten(this.#state) ? [] : this.#state.live().map(({ value }) => value)
+    return isUnwritten(this.#state) ? [] : withoutFallbacks(this.#state.live()).map(({ value }) => value)
   }
 
   /** @internal */

@@ -73,7 +73,17 @@ export function mentionsActor(dots: Iterable<number>, actor: number): boolean {
 /** A placeholder replica id that marks a value as restored by undo, so that its original author can still undo it. */
 export const RESTORED = 'restored'
 
+/** Like `RESTORED`, for a value that undo restored behind concurrent writes, in case those are undone too. */
+export const FALLBACK = 'restored behind'
+
+/** Whether undo made a write, possibly of another user's value. */
+export const isRestored = (by: string | undefined): boolean => by === RESTORED || by === FALLBACK
+
+/** Filters writes that are sorted winner first. A fallback can win, but is never a conflict. */
+export const withoutFallbacks = <W extends Pick<Write, 'by'>>(writes: readonly W[]): W[] =>
+  writes.filter(({ by }, rank) => rank === 0 || by !== FALLBACK)
+
 /** The replica that applications see as the author of a write. */
 export function replicaOfWrite(by: string | undefined, actor: ActorId): string {
-  return by === undefined || by === RESTORED ? replicaOf(actor) : by
+  return by === undefined || isRestored(by) ? replicaOf(actor) : by
 }
