@@ -41,6 +41,8 @@ export class EditedSequence {
   readonly #original: Term
   readonly #all: Cell[] = []
   readonly #visible: Cell[]
+  /** A flag for each original item. */
+  readonly #deleted: Uint8Array
 
   /** @param edits the last parts of the keys that hold the edits. */
   constructor(node: OrMap, key: string, original: Term, edits: readonly string[]) {
@@ -48,14 +50,15 @@ export class EditedSequence {
     this.#key = key
     this.#original = original
     const items = itemsOf(original)
-    const deleted = new Uint8Array(items.length)
+    this.#deleted = new Uint8Array(items.length)
     for (const edit of edits) {
       const [, from, to] = /^(0|[1-9]\d{0,8})(?:-(\d{1,9}))?$/.exec(edit) ?? []
-      if (to !== undefined) deleted.fill(1, Number(from), Number(to))
+      if (to !== undefined) this.#deleted.fill(1, Number(from), Number(to))
       else if (from !== undefined) this.#readGap(Number(from))
     }
     for (const [gap, item] of items.entries()) {
-      if (!deleted[gap]) this.#all.push({ item, gap, at: ORIGINAL, identity: isList(original) ? `${gap}` : undefined })
+      if (!this.#deleted[gap])
+        this.#all.push({ item, gap, at: ORIGINAL, identity: isList(original) ? `${gap}` : undefined })
     }
     this.#all.sort((a, b) => a.gap - b.gap || a.at - b.at)
     const seen = new Set<string>()
@@ -98,7 +101,7 @@ export class EditedSequence {
   /** Writes the difference from `term`. Replicas that assign the same term give new items the same identities. */
   assign(term: Term): void {
     const items = itemsOf(term)
-    const origins = isList(term) ? listOrigins(this.items, items) : textOrigins(this.items.join(''), items.join(''))
+    const origins = this.#origins(this.items, items)
     const staying = new Set(unmoved(origins))
     const removed = new Set(this.#visible)
     const added = new Map<number, JsonValue[]>()
@@ -112,6 +115,20 @@ export class EditedSequence {
       } else pushTo(added, behind, { v, id: this.#visible[from]?.identity ?? prefix + index })
     }
     this.#edit([...removed], added)
+    // Delete the originals of returning items again, so that undoing their first deletion does not double them.
+    this.#deleteOriginals(this.#returning(items, new Set(items.filter((_, index) => !origins[index]).map(termKey))))
+  }
+
+  #origins(before: readonly Term[], after: readonly Term[]): (Origin | undefined)[] {
+    return isList(this.#original) ? listOrigins(before, after) : textOrigins(before.join(''), after.join(''))
+  }
+
+  /** Returns the indices of the deleted original items that a new version has inserted again. */
+  #returning(items: readonly Term[], inserted: ReadonlySet<string>): number[] {
+    if (inserted.size === 0 || !this.#deleted.includes(1)) return []
+    return this.#origins(itemsOf(this.#original), items).flatMap((origin, index) =>
+      origin && this.#deleted[origin.from] && inserted.has(termKey(items[index] as Term)) ? origin.from : [],
+    )
   }
 
   /** Whether all items come from assigning terms whose hashes pass a test. */

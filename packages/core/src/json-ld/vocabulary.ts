@@ -24,21 +24,24 @@ export class Vocabulary {
   /** The URLs of remote contexts that were not provided. */
   readonly missing: string[] = []
   readonly #members = new Map<string, JsonValue>()
+  #remotes = 0
   #names: Map<string, string> | undefined
 
   constructor(context: JsonValue | undefined, contexts: Contexts) {
-    this.#read(context, contexts, new Set())
+    this.#read(context, contexts, [])
   }
 
-  #read(context: JsonValue | undefined, contexts: Contexts, seen: Set<string>): void {
+  /** @param outer the URLs of the contexts that include this one. */
+  #read(context: JsonValue | undefined, contexts: Contexts, outer: readonly string[]): void {
     if (context === null) this.#members.clear()
-    else if (isArray(context)) for (const each of context) this.#read(each, contexts, seen)
+    else if (isArray(context)) for (const each of context) this.#read(each, contexts, outer)
     else if (isObject(context)) {
-      this.#read(context['@import'], contexts, seen)
+      this.#read(context['@import'], contexts, outer)
       for (const [name, member] of Object.entries(context)) this.#members.set(name, member)
-    } else if (typeof context === 'string' && !seen.has(context) && seen.size < REMOTE_MAX) {
+    } else if (typeof context === 'string' && !outer.includes(context) && this.#remotes < REMOTE_MAX) {
+      this.#remotes += 1
       const remote = contexts[context]
-      if (isObject(remote)) this.#read(remote['@context'], contexts, seen.add(context))
+      if (isObject(remote)) this.#read(remote['@context'], contexts, [...outer, context])
       else this.missing.push(context)
     }
   }
@@ -157,5 +160,16 @@ function scalarTerm(value: JsonValue, { type, tags }: Definition): string | unde
   if (type === '@id' || type === '@vocab') return typeof value === 'string' ? undefined : valueTerm({ '@value': value })
   if (type === undefined) return valueTerm({ '@value': value, ...(typeof value === 'string' && tags) })
   // A decimal must not have the exponent that JSON-LD gives to fractions.
-  return valueTerm({ '@value': type === `${XSD}decimal` && Number.isFinite(value) ? `${value}` : value, '@type': type })
+  return valueTerm({
+    '@value': type === `${XSD}decimal` && Number.isFinite(value) ? decimal(value as number) : value,
+    '@type': type,
+  })
+}
+
+/** Formats a number without an exponent. */
+function decimal(value: number): string {
+  return `${value}`.replace(/(\d)\.?(\d*)e(.+)/, (_, first: string, rest: string, exponent: string) => {
+    const power = Number(exponent)
+    return power < 0 ? `0.${'0'.repeat(-power - 1)}${first}${rest}` : first + rest.padEnd(power, '0')
+  })
 }

@@ -1,0 +1,73 @@
+/** Replicas that import different versions of a file, and undo imports. */
+import { expect, test } from 'vitest'
+import { host, nodeIn, open, set, sync } from './replicas.ts'
+
+const version = (words: string) => ({ about: words, steps: words.split(' ') })
+
+test.each([['Oak'], ['Ash', 'Oak']])('concurrent undos restore a single value after %s', async (...names) => {
+  const docs = [open('a'), open('b')] as const
+  for (const name of names) await set(docs[0], { name })
+  sync(...docs)
+  const undos = docs.map((doc) => doc.undoManager({ groupMs: 0 }))
+  for (const [i, doc] of docs.entries()) await set(doc, { name: `Elm ${i}` })
+  sync(...docs)
+  for (const undo of undos) undo.undo()
+  expect(docs.flatMap((doc) => doc.root.data.conflicts())).toEqual([])
+  sync(...docs, host())
+  expect([nodeIn(docs[0]).get('name'), docs[0].root.data.conflicts()]).toEqual(['Oak', []])
+})
+
+test.each([
+  [['cut mix bake'], 'cut bake', 'cut mix bake', true],
+  [['cut mix bake'], 'cut fold bake', 'cut mix bake', false],
+  [['cut mix bake'], 'cut fold bake', 'cut mix bake serve', true],
+  [['cut mix bake'], 'bake cut mix', 'cut mix bake', true],
+  [['cut', 'cut mix bake'], 'cut fold bake', 'cut mix bake', true],
+])('after %j, undoing "%s" keeps the import "%s"', async (earlier, undone, last, hasArrived) => {
+  const [a, b] = [open('a'), open('b')]
+  for (const words of earlier) await set(a, version(words))
+  const undo = a.undoManager({ groupMs: 0 })
+  await set(a, version(undone))
+  sync(a, b)
+  await set(b, version(last))
+  if (hasArrived) sync(a, b)
+  undo.undo()
+  sync(a, b)
+  expect(nodeIn(a).toJSON()).toMatchObject(version(last))
+})
+
+async function convergedLists() {
+  const [a, b] = [open('a'), open('b')]
+  await set(a, { steps: [1] })
+  for (const doc of [a, b]) await set(doc, { steps: [1, 2] })
+  sync(a, b, host())
+  return [a, b] as const
+}
+
+test('a list that is reached through different imports shows once, and its edits merge', async () => {
+  const [a, b] = await convergedLists()
+  expect(nodeIn(a).getAll('steps')).toEqual([1, 2])
+  a.change(() => nodeIn(a).list('steps').push(3))
+  expect(nodeIn(a).getAll('steps')).toEqual([1, 2, 3])
+  await set(b, { steps: [0, 1, 2] })
+  sync(a, b)
+  expect(nodeIn(a).getAll('steps')).toEqual([0, 1, 2, 3])
+})
+
+test('undoing an edit of such a list leaves one list', async () => {
+  for (const doc of await convergedLists()) {
+    const undo = doc.undoManager()
+    doc.change(() => nodeIn(doc).list('steps').push(3))
+    undo.undo()
+    expect(nodeIn(doc).getAll('steps')).toEqual([1, 2])
+  }
+})
+
+test('a file can still repeat a list', async () => {
+  const twice = { 'ex:steps': [{ '@list': [1, 2] }, { '@list': [1, 2] }] }
+  for (const doc of await convergedLists()) {
+    await set(doc, twice)
+    expect(nodeIn(doc).getAll('steps')).toEqual([1, 2, 1, 2])
+    expect(await set(doc, twice)).toBeUndefined()
+  }
+})

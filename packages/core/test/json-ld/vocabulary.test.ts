@@ -1,0 +1,13 @@
+import { expect, test } from 'vitest'
+import { Vocabulary } from '../../src/json-ld/vocabulary.ts'
+import { XSD } from './replicas.ts'
+
+test.each([null, { name: 'urn:other' }])('a remote context applies again after %j', (between) => {
+  const contexts = { 'urn:remote': { '@context': ['urn:remote', { name: 'urn:name' }] } }
+  expect(new Vocabulary(['urn:remote', between, 'urn:remote'], contexts).property('name').predicate).toBe('urn:name')
+})
+
+test.each(['1.5', '0.0000001', '-0.000000125', '1500000000000000000000'])('the decimal %s has no exponent', (text) => {
+  const vocabulary = new Vocabulary({ 'urn:mass': { '@type': `${XSD}decimal` } }, {})
+  expect(vocabulary.term(Number(text), vocabulary.property('urn:mass'))).toBe(`^${XSD}decimal\t${text}`)
+})
