@@ -28,6 +28,9 @@ const aims = [
       atMost,
     })),
   ),
+  ...['team', 'pairs', 'equal'].flatMap((name) =>
+    ['ratio:p99', 'ratio:p99-warm'].map((metric) => ({ case: name, metric, subject: 'joinery-early', atMost: 1 })),
+  ),
   { case: 'soak', metric: 'slope', subject: 'joinery-sqlite', atMost: 1 },
 ]
 

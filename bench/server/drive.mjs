@@ -48,7 +48,8 @@ const withoutPaths = (text) => text.replace(/(file:\/\/)?(\/[^\s/:]+)+\//g, '')
 
 /** @returns {Promise<Run[]>} */
 export async function drive(found, subjects, effort) {
-  const runs = subjects.filter(({ name }) => found.only?.includes(name) ?? true).map((subject) => new Run(subject))
+  const takesPart = ({ name, cases }) => cases?.includes(found.name) ?? found.only?.includes(name) ?? true
+  const runs = subjects.filter(takesPart).map((subject) => new Run(subject))
   const rounds = found.rounds ?? ROUNDS
   for (let round = 0; round < rounds; round += 1) {
     // Each round begins with another, so that nobody always comes after the same one.

@@ -33,12 +33,15 @@ const joinery = (prepare, { lasts = true } = {}) => ({
   }),
 })
 
+const sqlite = joinery(embedded((folder) => `sqlite:${join(folder, 'joinery.sqlite')}`))
+
 const known = {
   'joinery-memory': joinery(
     embedded(() => 'memory:'),
     { lasts: false },
   ),
-  'joinery-sqlite': joinery(embedded((folder) => `sqlite:${join(folder, 'joinery.sqlite')}`)),
+  'joinery-sqlite': sqlite,
+  'joinery-early': { ...sqlite, client: 'joinery-early', cases: ['equal', 'team', 'pairs'] },
   'joinery-leveldb': joinery(embedded((folder) => `leveldb:${join(folder, 'joinery')}`)),
   'joinery-postgres': joinery(postgres),
   hocuspocus: {

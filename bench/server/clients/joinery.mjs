@@ -1,13 +1,13 @@
 /** Our client: a session of one document over a WebSocket. */
 import { randomBytes } from 'node:crypto'
-import { WebSocket } from 'ws'
 import { defineSchema, lww, orMap, struct } from '../../../packages/core/dist/index.js'
 import { newActor } from '../../../packages/core/dist/system.js'
-import { ClientSession, encodeFrame } from '../../../packages/sync/dist/index.js'
+import { ClientSession } from '../../../packages/sync/dist/index.js'
 import { connectWebSocket } from '../../../packages/transport/dist/websocket.js'
+import { CountingSocket } from './counting-socket.mjs'
 
 const record = struct({ title: lww(), done: lww(), owner: lww(), created: lww() })
-const schema = defineSchema({ times: orMap(), records: orMap(record) })
+export const schema = defineSchema({ times: orMap(), records: orMap(record) })
 
 const scheduler = {
   nowMs: () => Date.now(),
@@ -18,18 +18,12 @@ const scheduler = {
   soon: (task) => void setImmediate(task),
 }
 
-/** The kinds of frames that count as taken: update, chunk. */
-const COUNTED = new Set([0x43, 0x44])
-const [PONG] = encodeFrame({ kind: 'pong', nonce: 0 })
 const WINDOW_BYTES = 2_097_152
 
 class JoineryClient {
-  receivedBytes = 0
-  #socket
+  #socket = new CountingSocket()
   #document
   #connection
-  #takenBytes = 0
-  #creditedBytes = 0
 
   constructor({ port, name, node }) {
     const session = new ClientSession({
@@ -43,7 +37,7 @@ class JoineryClient {
       },
     })
     const url = `ws://127.0.0.1:${port}/v1/sync`
-    this.#connection = connectWebSocket({ url, session, scheduler, open: (at) => this.#open(at) })
+    this.#connection = connectWebSocket({ url, session, scheduler, open: (at) => this.#socket.open(at) })
     const newIncarnation = () => randomBytes(16).toString('base64url')
     let [live, refused] = []
     this.#document = session.follow(
@@ -61,15 +55,8 @@ class JoineryClient {
     })
   }
 
-  #open(url) {
-    this.#socket = new WebSocket(url, { perMessageDeflate: false })
-    this.#socket.on('message', (data) => this.#count(new Uint8Array(data)))
-    return this.#socket
-  }
-
-  #count(frame) {
-    this.receivedBytes += frame.length
-    if (COUNTED.has(frame[0])) this.#takenBytes += frame.length
+  get receivedBytes() {
+    return this.#socket.receivedBytes
   }
 
   get #root() {
@@ -121,22 +108,8 @@ class JoineryClient {
     return this.#document.doc.snapshot().length
   }
 
-  /** From now on counts what arrives, and lets the server go on, but does not look at it. */
   mute() {
-    this.#creditedBytes = this.#takenBytes
-    const listeners = this.#socket.listeners('message')
-    this.#socket.removeAllListeners('message')
-    this.#socket.on('message', (data, isBinary) => {
-      // Without pongs the session would reconnect after 40 s, and then apply every update.
-      if (new Uint8Array(data)[0] === PONG) {
-        for (const listener of listeners) listener.call(this.#socket, data, isBinary)
-        return
-      }
-      this.#count(new Uint8Array(data))
-      if (this.#takenBytes - this.#creditedBytes < WINDOW_BYTES / 2) return
-      this.#creditedBytes = this.#takenBytes
-      this.#socket.send(encodeFrame({ kind: 'credit', handle: this.#document.handle, bytes: this.#takenBytes }))
-    })
+    this.#socket.mute()
   }
 
   close() {

@@ -58,6 +58,8 @@ export interface BackendOptions {
   readonly traces?: TraceOptions | undefined
   /** Records writes in the application's own traces. Pass `trace.getTracer('joinery')` from `@opentelemetry/api`. */
   readonly tracer?: ApplicationTracer | undefined
+  /** Relays changes before they are durable to clients that use `receiveEarly`. Default: true. */
+  readonly earlyRelay?: boolean | undefined
   /** Allows webhooks to call this machine and private networks. */
   readonly privateWebhooks?: boolean | undefined
   /** Overrides individual limits for webhook deliveries. */
@@ -131,6 +133,7 @@ async function startBackend(options: BackendOptions, started: Resources): Promis
   const service = createDocumentService({
     tracer,
     applicationTracer: options.tracer,
+    earlyRelay: options.earlyRelay,
     quotas,
     webhooks,
     rules,

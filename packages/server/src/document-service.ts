@@ -1,5 +1,6 @@
 /** The document service with all built-in features. */
 
+import type { ServeExtension } from '@joinery/sync/internal'
 import type { ServiceParts } from './api/assemble.ts'
 import { createService } from './api/service.ts'
 import type { BaseServiceOptions } from './api/service-options.ts'
@@ -7,6 +8,7 @@ import type { BaseService } from './base-service.ts'
 import { SnapshotThread } from './compaction/snapshot-thread.ts'
 import type { ReleasedLiveDocuments } from './documents/released-live.ts'
 import type { Feature } from './feature.ts'
+import { earlyRelayFeature } from './features/early-relay/feature.ts'
 import { encryptionFeature } from './features/encryption/feature.ts'
 import type { Identities, KeyLogs } from './features/encryption/types.ts'
 import { filesFeature } from './features/files/feature.ts'
@@ -40,6 +42,8 @@ export interface DocumentServiceOptions extends BaseServiceOptions {
   readonly quotas?: Quotas
   /** Sends events about document changes. */
   readonly webhooks?: Webhooks
+  /** Relays changes before they are durable to clients that use `receiveEarly`. Default: true. */
+  readonly earlyRelay?: boolean | undefined
   /** Records traces of edits. */
   readonly tracer?: EditTracer | undefined
   /** Records writes in the application's own traces. */
@@ -64,6 +68,8 @@ export interface DocumentService extends BaseService {
   readonly identities?: Identities
   /** Orders the key logs of encrypted documents. */
   readonly keyLogs?: KeyLogs
+  /** Serves the subscriptions that ask for changes before they are durable. Absent if that is disabled. */
+  readonly earlyRelay?: ServeExtension
   /** Reads who changed a document, when and why. */
   readonly history?: DocumentHistory
   /** Absent if no versions are kept after log compaction. */
@@ -86,6 +92,7 @@ export const builtInFeatures: readonly Feature<DocumentServiceOptions, Partial<D
   formatsFeature,
   webhooksFeature,
   quotasFeature,
+  earlyRelayFeature,
   tracingFeature,
   applicationSpansFeature,
 ]

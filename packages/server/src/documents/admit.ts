@@ -219,7 +219,7 @@ interface ChangeRules extends Rules {
 
 /** Applies a permitted change. Returns undefined for a duplicate. Throws `SessionRefusal` without side effects. */
 function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules): Applied | undefined {
-  const timeMaxMicros = (rules.nowMs + rules.driftMsMax) * 1000
+  const timeMaxMicros = timeMaxOf(rules)
   try {
     if (isSnapshot(bytes)) {
       if (rules.denied !== undefined) throw rules.denied
@@ -242,12 +242,7 @@ function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules): Applied | undef
     }
     checkMigration(change, doc)
     // Checked after the duplicate test, so that a previously admitted change is never refused.
-    if (rules.denied !== undefined) throw rules.denied
-    checkPermission(change, rules)
-    if (rules.full !== undefined) throw rules.full
-    checkDependencies(doc, header)
-    if (header.timeMicros > timeMaxMicros) tooFarAhead(rules)
-    checkFields(doc, change, rules)
+    checkNew(doc, change, rules)
     if (!applyRecords(doc, [change], { timeMaxMicros }).changed) return undefined
     // Bind the actor immediately, because the next batch in this commit may come from someone else.
     bindAuthor(change, rules.principal, rules.arrivals)
@@ -257,6 +252,18 @@ function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules): Applied | undef
     throw error instanceof CoreError ? refusalOf(error) : error
   }
 }
+
+/** Checks a change that is not in `version`, as far as possible without applying it. Throws `SessionRefusal`. */
+export function checkNew(doc: Doc, change: Change, rules: ChangeRules, version: Pick<Doc, 'known'> = doc): void {
+  if (rules.denied !== undefined) throw rules.denied
+  checkPermission(change, rules)
+  if (rules.full !== undefined) throw rules.full
+  checkDependencies(version, change.header)
+  if (change.header.timeMicros > timeMaxOf(rules)) tooFarAhead(rules)
+  checkFields(doc, change, rules)
+}
+
+const timeMaxOf = ({ nowMs, driftMsMax }: Rules): number => (nowMs + driftMsMax) * 1000
 
 function checkPermission(change: Change, { principal, rights }: Rules): void {
   const permission = rights.of(principal)
@@ -280,7 +287,7 @@ function checkSame(doc: Doc, { header: { actor, first, length }, check }: Change
 }
 
 /** Rejects a change with missing dependencies. Clients send changes in order, so the server never buffers any. */
-function checkDependencies(doc: Doc, header: ChangeHeader): void {
+function checkDependencies(doc: Pick<Doc, 'known'>, header: ChangeHeader): void {
   const gap = header.first > doc.known(header.actor) + 1
   if (gap || header.deps.some(({ actor, counter }) => doc.known(actor) < counter)) {
     throw new SessionRefusal('missing_dependencies', 'the change depends on other changes that were not sent')

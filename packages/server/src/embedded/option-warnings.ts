@@ -15,6 +15,7 @@ const types: Readonly<Record<keyof SyncServerOptions, string | object>> = {
   allowOrigins: 'array',
   console: 'boolean',
   insecure: 'boolean',
+  earlyRelay: 'boolean',
   privateWebhooks: 'boolean',
   authenticate: 'function',
   policy: 'function',

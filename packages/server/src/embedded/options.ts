@@ -38,6 +38,8 @@ export interface SyncServerOptions {
   readonly traces?: TraceOptions
   /** Records writes in the application's own traces. Pass `trace.getTracer('joinery')` from `@opentelemetry/api`. */
   readonly tracer?: ApplicationTracer | undefined
+  /** Relays changes before they are durable to clients that use `receiveEarly`. Default: true. */
+  readonly earlyRelay?: boolean | undefined
   /** Allows webhooks to call this machine and private networks. By default, only public addresses are allowed. */
   readonly privateWebhooks?: boolean
   /** Overrides individual limits for webhook deliveries. */

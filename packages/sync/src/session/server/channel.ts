@@ -90,6 +90,15 @@ export class Channel implements Follower {
     return this.#version
   }
 
+  /** Whether the client follows the feed, and has room in its window. */
+  get isCaughtUp(): boolean {
+    return this.#synced && this.#transfer === undefined && !this.#isBlocked
+  }
+
+  get #isBlocked(): boolean {
+    return this.#catchingUp || this.#sentBytes - this.#takenBytes >= this.window
+  }
+
   /** Whether an update with this source came from this channel's client. */
   isSource(source: object | undefined): boolean {
     return source === this
@@ -175,7 +184,7 @@ export class Channel implements Follower {
 
   /** Returns the next frame to send, or undefined if none is ready or the flow-control window is full. */
   next(): Uint8Array | undefined {
-    if (this.#catchingUp || this.#sentBytes - this.#takenBytes >= this.window) return undefined
+    if (this.#isBlocked) return undefined
     const names = this.#nextNames()
     if (names !== undefined) return names
     if (this.#transfer !== undefined) return this.#counted(this.#nextOf(this.#transfer))
