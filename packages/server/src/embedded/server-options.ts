@@ -26,6 +26,7 @@ export async function serverOptionsOf(
     files: typeof files === 'string' ? { url: parseFilesUrl(files) } : files && { open: files },
     network: peers && networkOf(peers, store),
     tracer,
+    earlyRelay: isEnabled(options.earlyRelay ?? true),
     limits,
     random: randomBytes,
     nowMs: Date.now,
