@@ -32,8 +32,10 @@ export function addServe(program: Command, environment: Environment, done: (stat
     .option('--console <on|off>', 'serve the operator console at /console (env SERVE_CONSOLE, default on)', (text) =>
       choice('--console (SERVE_CONSOLE)', text, ['on', 'off']),
     )
-    .option('--early-relay <on|off>', 'let clients ask for edits before they are stored (env EARLY_RELAY, default on)', (text) =>
-      choice('--early-relay (EARLY_RELAY)', text, ['on', 'off']),
+    .option(
+      '--early-relay <on|off>',
+      'let clients ask for edits before they are stored (env EARLY_RELAY, default on)',
+      (text) => choice('--early-relay (EARLY_RELAY)', text, ['on', 'off']),
     )
     .option(
       '--keep-history <versions>',

@@ -4,7 +4,7 @@ import { RelayedChanges } from './relayed-changes.ts'
 
 /** Options of `receiveEarly`. */
 export interface EarlyOptions {
-  /** How long an edit that the server failed to store stays visible, so that its author can resend it. Default: 30 s. */
+  /** How long an edit that the server failed to store stays visible, for its author to resend it. Default: 30 s. */
   readonly waitMsMax?: number
 }
 

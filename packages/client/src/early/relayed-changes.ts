@@ -1,6 +1,12 @@
 /** Asks the server for a document's changes before they are durable, and offers them in order. */
 import { type ChangeRecord, readChangeRecord } from '@joinery/core'
-import { type DocumentSession, decodeRelayed, type ExtensionFrame, earlyRelayChannel, supports } from '@joinery/sync/internal'
+import {
+  type DocumentSession,
+  decodeRelayed,
+  type ExtensionFrame,
+  earlyRelayChannel,
+  supports,
+} from '@joinery/sync/internal'
 import type { DocumentSource, ProvisionalDocument } from '../provisional/types.ts'
 
 /** Beyond this size, relayed changes are dropped. They still arrive as ordinary updates. */

@@ -1,5 +1,5 @@
 /** Sends one document's queued changes to subscribers, and ends their subscriptions if a change is not stored. */
-import { type Submission, type Verdict } from '@joinery/sync'
+import type { Submission, Verdict } from '@joinery/sync'
 import { type ExtensionSubscriber, encodeRelayed, frameOverheadBytes } from '@joinery/sync/internal'
 import type { ServiceParts } from '../../api/assemble.ts'
 import type { Batch } from '../../documents/admit.ts'
