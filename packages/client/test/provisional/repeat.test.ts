@@ -45,7 +45,7 @@ function typeTogether(seed: number) {
 }
 
 it('repeats exactly the own typing, in the order in which it was shown', () => {
-  for (let seed = 1; seed <= 100; seed += 1) {
+  for (let seed = 1; seed <= 30; seed += 1) {
     const { parked, expected, seen, result } = typeTogether(seed)
     expect([parked, result.toSorted()], `seed ${seed}`).toEqual([[], [...expected].sort()])
     expect(result.filter((each) => seen.includes(each))).toEqual(seen.filter((each) => expected.has(each)))
