@@ -22,7 +22,7 @@ export interface MigrateOptions<S extends FieldSpecs> {
   readonly id: string
   readonly types: TypeTable
   readonly context: Pick<ClientContext, 'migrate'>
-  readonly replica: Pick<DocReplica<S>, 'doc' | 'pending' | 'saved'>
+  readonly replica: Pick<DocReplica<S>, 'doc' | 'pending' | 'saved' | 'state'>
 }
 
 /**
@@ -39,8 +39,8 @@ export async function migrate<S extends FieldSpecs>(
   const { incarnation } = replica.doc
   // The step is no longer needed once any client has applied it, or the document has been replaced.
   const isOpen = (): boolean => replica.doc.incarnation === incarnation && !step.isDone(replica.doc)
-  // Send pending edits first, since the migration would depend on them.
-  while (replica.pending > 0) await replica.saved()
+  // Wait for pending edits and provisional changes, since the migration would depend on them.
+  while (replica.pending > 0 || replica.state?.pending.length) await (replica.pending > 0 ? replica.saved() : changed())
   if (isOpen()) await context.migrate(id, changeOf(step, replica.doc, types, warn))
   while (isOpen()) await changed()
 }

@@ -298,7 +298,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     if (!isTakingOver) return copy.resume(loaded)
     const { pending } = copy.state
     if (isLate) for (const change of pending) change.state = 'made'
-    if (copy.takeOver(loaded)) return
+    if (!context.provisional?.hasMissedRemoval(copy, loaded.log.record) && copy.takeOver(loaded)) return
     // Reload, because the previous leader tab replaced the stored state without notifying this tab.
     if (isLate) this.#subscription.leave(copy.state)
     const again = await load(copy.drawActor().id, true)

@@ -44,17 +44,19 @@ function syncedDocument(parts: ClientParts, id: string): SyncedDocument | undefi
 export async function presentOrigin(parts: ClientParts, id: string): Promise<Origin | undefined> {
   const { context } = parts
   const isForeign = ([actor]: Dot): boolean => replicaOf(actor) !== context.nodeId
+  // What an open document shows of other devices may be provisional.
+  const isCertain = (dot: Dot): boolean => !context.provisional || !isForeign(dot) || replicaOf(dot[0]) === 'server'
   const record = await storedRecord(context, id)
   const open = syncedDocument(parts, id)
   if (open?.incarnation !== undefined) {
-    const dots = dotsIn(open.snapshot())
+    const dots = dotsIn(open.snapshot()).filter(isCertain)
     const stored =
       open.status.pending === 0 && open.status.refused === 0 ? dots : [...dots.filter(isForeign), ...ownDots(record)]
     return { incarnation: open.incarnation, seen: seenOf(stored, context.nodeId) }
   }
   const copy = await storedCopy(context, id)
   if (copy === undefined || !isSynced(copy)) return undefined
-  const received = [...receivedDots(copy), ...shownDots(open, copy.head.incarnation)]
+  const received = [...receivedDots(copy), ...shownDots(open, copy.head.incarnation).filter(isCertain)]
   const stored = [...received.filter(isForeign), ...ownDots(copy.record)]
   return { incarnation: copy.head.incarnation, seen: seenOf(stored, context.nodeId) }
 }

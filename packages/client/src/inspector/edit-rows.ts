@@ -5,6 +5,7 @@ import { partsOfDocument } from '../document/parts.ts'
 import type { OpenDoc, RefusedEdit } from '../document/types.ts'
 import { editIdOf, type LocalChange, splitSeed } from '../local/pending-changes.ts'
 import { type Contents, storedVersion } from '../local/replica-state.ts'
+import { isOfNode } from '../local/unsent.ts'
 import { type Row, type Rows, rowsOf } from './rows.ts'
 import { fieldRows, valueRow } from './value-rows.ts'
 
@@ -24,9 +25,10 @@ interface Run {
 const described = new WeakMap<LocalChange, { readonly first: LocalChange; readonly rows: Rows }>()
 
 export function unsentRows(doc: OpenDoc): Rows {
-  const { state } = partsOfDocument(doc).replica
+  const { replica, context } = partsOfDocument(doc)
+  const { state } = replica
   if (!state?.pending.length) return [{ name: '', text: 'Made in another tab, or encrypted.' }]
-  const [, edits] = splitSeed(state.pending)
+  const [, edits] = splitSeed(state.pending.filter(({ actor }) => isOfNode(actor, context.nodeId)))
   return rowsOf(runsOf(edits), (run) => unsentRow(state, run))
 }
 

@@ -63,6 +63,7 @@ export class EarlyCopy<S extends FieldSpecs> extends LocalCopy<S> {
     const claim = (actor: ActorId): Promise<boolean> => lock.claim(actor, drawn)
     const loaded = await loadReplica(storage, { id, context, drawn, claim, isTakingOver: false })
     if (needsBackend(loaded) || loaded.log.record.actor !== lock.actor) return
+    if (context.provisional?.isAmong([...loaded.pending, ...loaded.leftBehind])) return
     this.resume(loaded)
     const { state } = this
     const version = storedVersion({ doc: state.doc, pending: [...unwritten(state.pending)] })

@@ -28,6 +28,8 @@ export interface DocRecord {
   /** When the document was last opened, by the device's clock. */
   readonly openedAtMs?: number
   readonly former: readonly FormerActor[]
+  /** Changes whenever provisional changes are removed. */
+  readonly removal?: string | undefined
   /** The permissions last reported by the server. */
   readonly access?: AccessState
 }

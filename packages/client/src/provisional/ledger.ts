@@ -15,6 +15,7 @@ import { provisionalLimits } from './limits.ts'
 import { forServer } from './own-changes.ts'
 import { Partition } from './partition.ts'
 import { type Removal, stateWithout } from './rebuild.ts'
+import type { Transition } from './tab-messages.ts'
 import type { Verdict } from './types.ts'
 
 export class Ledger<S extends FieldSpecs> {
@@ -27,6 +28,8 @@ export class Ledger<S extends FieldSpecs> {
   readonly #copy: LocalCopy<S>
   #partition: Partition
   #journal: Journal<S> | undefined
+  /** How the journal's document came about, if by a removal. */
+  #transition: Transition | undefined
   /** The changes that the update being applied confirms. */
   #confirming: readonly LocalChange[] = []
 
@@ -57,6 +60,10 @@ export class Ledger<S extends FieldSpecs> {
     return first && first === this.#copy.state.pending[0] && !this.relayed.has(first) ? first : undefined
   }
 
+  get transition(): Transition | undefined {
+    return this.#journal?.doc === this.#copy.state.doc ? this.#transition : undefined
+  }
+
   /** Continues with the provisional changes that were found in the storage. */
   resume(parts: readonly Uint8Array[]): void {
     if (this.isEmpty || parts.length === 0) return
@@ -85,6 +92,8 @@ export class Ledger<S extends FieldSpecs> {
     const { changesMax, bytesMax, aheadMsMax } = provisionalLimits
     const { provisional, provisionalBytes } = this.pending
     if (provisional.length >= changesMax || provisionalBytes + bytes.length > bytesMax) return 'early'
+    // The first pending change would queue the seed as an edit of this device.
+    if (this.#copy.state.seed !== undefined) return 'early'
     // A steady stream would keep the journal and the stored log from being compacted, so let the server catch up.
     if (this.#currentJournal().isLong && this.#copy.state.remote?.state === 'live') return 'early'
     // A later time would advance this device's clock, and the server would refuse its edits.
@@ -148,13 +157,21 @@ export class Ledger<S extends FieldSpecs> {
       log.mark({ former: [...new Map(all.map((each) => [each.actor, each])).values()] })
     }
     if (state.pending.length > 0) state.remote?.send()
+    else this.#parts.onStatus()
   }
 
   remove(removal: Removal): void {
     const { copy, parked, subscription } = this.#parts
     const rebuilt = stateWithout(copy, this.#currentJournal(), removal)
-    const { doc, base, pending, parked: edits = [] } = rebuilt
+    const { doc, base, pending, recipe, parked: edits = [] } = rebuilt
     this.#keep(base.length > 0 ? new Journal(doc, [...base, ...pending.map(({ bytes }) => bytes)]) : undefined)
+    this.#transition = recipe && {
+      ...recipe,
+      after: copy.log?.record.removal,
+      known: new Map(copy.state.doc.version().entries()),
+      parked: edits.map(({ id }) => id),
+    }
+    copy.log?.mark({ removal: copy.drawName() })
     void parked.park(edits)
     if (edits[0]) copy.waiters.rejectParked(refusedError(edits[0]))
     copy.waiters.settle(this.#partition.of(pending).own[0]?.order)
@@ -174,7 +191,9 @@ export class Ledger<S extends FieldSpecs> {
   }
 
   #keep(journal: Journal<S> | undefined): void {
-    if (journal !== this.#journal) this.#journal?.close()
+    if (journal === this.#journal) return
+    this.#journal?.close()
+    this.#transition = undefined
     this.#journal = journal
   }
 }

@@ -7,6 +7,7 @@ import { emptyState } from '../recovery/rebuild.ts'
 import { reachOf, withDependents } from './changes.ts'
 import type { Journal } from './journal.ts'
 import { repeatEdits } from './repeat.ts'
+import type { Recipe } from './tab-messages.ts'
 
 export interface Removal {
   readonly lost: readonly LocalChange[]
@@ -16,12 +17,16 @@ export interface Removal {
   readonly update?: Uint8Array
 }
 
+interface Rebuilt<S extends FieldSpecs> extends RebuiltState<S> {
+  readonly recipe?: Recipe
+}
+
 /** If the journal cannot be loaded without the changes, parks all own edits and starts again from the server. */
 export function stateWithout<S extends FieldSpecs>(
   copy: LocalCopy<S>,
   journal: Journal<S>,
   removal: Removal,
-): RebuiltState<S> {
+): Rebuilt<S> {
   try {
     const rebuilt = rebuild(copy, journal, removal)
     if (rebuilt) return rebuilt
@@ -35,7 +40,7 @@ function rebuild<S extends FieldSpecs>(
   copy: LocalCopy<S>,
   journal: Journal<S>,
   { lost, isUnsure, update }: Removal,
-): RebuiltState<S> | undefined {
+): Rebuilt<S> | undefined {
   const { state } = copy
   const own = new Set(copy.own)
   const updates = update ? [new Uint8Array(update)] : []
@@ -46,7 +51,8 @@ function rebuild<S extends FieldSpecs>(
 
   // Others may have seen the dots of the edits, so these are not used again.
   const actor = copy.drawActor(edits.length === 0 ? state.actor.id : undefined)
-  const doc = copy.load([...journal.without(removed), ...updates], actor)
+  const start = [...journal.without(removed), ...updates]
+  const doc = copy.load(start, actor)
   if (removed.some((change) => isUnstored(change) && doc.known(change.actor) >= change.first)) return undefined
 
   const { changes, parked } = repeatEdits(copy, journal.parts, edits, isUnsure ? undefined : doc)
@@ -54,5 +60,11 @@ function rebuild<S extends FieldSpecs>(
   const kept = state.pending.filter((change) => !gone.has(change) && isUnstored(change))
   const pending = [...kept.map((change): LocalChange => ({ ...change, state: 'made' })), ...changes]
   const base = baseOf({ doc, pending }) ?? [...journal.without(state.pending), ...updates]
-  return { doc, actor, base, pending, parked, position: (state.remote ?? state).position }
+  const recipe = {
+    history: journal.parts,
+    start,
+    edits: isUnsure ? [] : edits.map(({ bytes }) => bytes),
+    actor: actor.id,
+  }
+  return { doc, actor, base, pending, parked, recipe, position: (state.remote ?? state).position }
 }

@@ -10,12 +10,14 @@ import type { ReplicaState } from '../local/replica-state.ts'
 import { isOfNode } from '../local/unsent.ts'
 import { actionFor, type RefusalAction } from '../recovery/refusal-policy.ts'
 import type { Refused } from '../recovery/settle.ts'
+import type { StateMessage } from '../tabs/tab-messages.ts'
 import { beginningsOf } from './changes.ts'
 import { Deadline } from './deadline.ts'
 import { Ledger } from './ledger.ts'
 import { provisionalLimits } from './limits.ts'
 import { forPeer } from './own-changes.ts'
 import { WatchedRemote } from './remote.ts'
+import type { ProvisionalState } from './tab-messages.ts'
 import type { DocumentSource, ProvisionalDocument, Source, Verdict } from './types.ts'
 
 export interface Settings {
@@ -122,6 +124,11 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
     return remote
   }
 
+  forTab(state: StateMessage): ProvisionalState {
+    const transition = state.anew ? this.#ledger.transition : undefined
+    return { ...state, removal: this.#copy.log?.record.removal, transition }
+  }
+
   present(state: Uint8Array): void {
     for (const source of this.#sources) source.onPresent?.(state)
   }
@@ -192,6 +199,8 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
   }
 
   #replaced({ doc, pending }: ReplicaState<S>, before: ReplicaState<S>): void {
+    // The new state is stored. If the page closed now, the next one would recover repeated edits a second time.
+    if (pending.length > 0) this.#copy.dropWrittenAhead(before.pending)
     const kept = new Map(pending.map((change) => [nameOf(change), change.bytes]))
     const isGone = (change: LocalChange): boolean =>
       doc.known(change.actor) < change.last || (kept.get(nameOf(change)) ?? change.bytes) !== change.bytes

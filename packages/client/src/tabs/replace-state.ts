@@ -11,13 +11,15 @@ import type { StateMessage } from './tab-messages.ts'
 export interface TabParts<S extends FieldSpecs> {
   readonly copy: LocalCopy<S>
   readonly lock: ActorLock
-  readonly writer: LeaderWriter<S>
-  /** Whether this tab has already loaded the document. */
-  readonly isReady: boolean
+  readonly follower: {
+    readonly writer: LeaderWriter<S>
+    /** Whether this tab has already loaded the document. */
+    readonly isReady: boolean
+  }
 }
 
 export function replaceState<S extends FieldSpecs>(
-  { copy, lock, writer, isReady }: TabParts<S>,
+  { copy, lock, follower: { writer, isReady } }: TabParts<S>,
   state: StateMessage,
 ): void {
   const {

@@ -167,10 +167,13 @@ export class TabFollower<S extends FieldSpecs> {
   }
 
   /** Applies a state message from the document leader. */
-  #enter(state: StateMessage): void {
+  #enter(said: StateMessage): void {
     const told = this.isReady ? this.#copy.state.actor.id : this.#lock.actor
-    if (state.anew)
-      replaceState({ copy: this.#copy, lock: this.#lock, writer: this.writer, isReady: this.isReady }, state)
+    const parts = { copy: this.#copy, lock: this.#lock, follower: this, options: this.#options }
+    const { provisional } = this.#options.context
+    const state = provisional ? (provisional.receiveState(parts, said) as StateMessage | undefined) : said
+    if (!state) return
+    if (state.anew) replaceState(parts, state)
     else if (!state.base.every((bytes) => this.#apply(bytes))) return
     this.#stateName = state.life
     const { actor, doc } = this.#copy.state

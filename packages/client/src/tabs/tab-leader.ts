@@ -23,7 +23,7 @@ import { editIdOf, type LocalChange, nameOf, unwritten } from '../local/pending-
 import type { ParkedEdit } from '../local/records.ts'
 import { baseOf } from '../local/replica-state.ts'
 import type { Bus } from './bus.ts'
-import type { FromLeader, LeaderStatus, ToLeader } from './tab-messages.ts'
+import type { FromLeader, LeaderStatus, StateMessage, ToLeader } from './tab-messages.ts'
 
 export interface TabLeaderOptions<S extends FieldSpecs> {
   readonly bus: Bus
@@ -366,11 +366,11 @@ export class TabLeader<S extends FieldSpecs> {
     this.#send(tab, { is: 'state', life: this.#name, incarnation, base, unstored: changes, anew: true, goesOn })
   }
 
-  #send(tab: string, said: FromLeader): void {
+  #send(tab: string, said: StateMessage): void {
     const { bus, topic, copy } = this.#options
     const authors = copy.authors.all
     if (authors.length > 0) bus.post(topic, { is: 'authors', authors } satisfies FromLeader, tab)
-    bus.post(topic, said, tab)
+    bus.post(topic, copy.extension?.forTab(said) ?? said, tab)
     if (this.#peers.size > 0)
       bus.post(topic, { is: 'peers', peers: [...this.#peers.values()] } satisfies FromLeader, tab)
   }

@@ -1,31 +1,19 @@
-import { Doc, HybridClock, readChangeRecord } from '@joinery/core'
-import { expect, it } from 'vitest'
-import { startServer, type TestServerOptions } from '../../../server/test/live/harness.ts'
+import { Doc, HybridClock, isSnapshot, readChangeRecord } from '@joinery/core'
+import { afterEach, expect, it, vi } from 'vitest'
+import { Ledger } from '../../src/provisional/ledger.ts'
 import { addSource } from '../../src/provisional/sources.ts'
 import { until } from '../live/support.ts'
-import { type Device, join, schema } from './room.ts'
+import { converge, type Device, room, schema } from './room.ts'
 
-/** Anna is offline. Ben is too, unless he has `isOnline`. */
-async function room({
-  waitMsMax,
-  isOnline,
-  ...options
-}: TestServerOptions & { waitMsMax?: number; isOnline?: true } = {}) {
-  const { server } = await startServer(options)
-  const witness = await join(server.port, 'witness')
-  witness.type('>')
-  await witness.doc.saved()
-  const anna = await join(server.port, 'anna', waitMsMax)
-  const ben = await join(server.port, 'ben', waitMsMax)
-  await anna.disconnect()
-  if (!isOnline) await ben.disconnect()
-  return { anna, ben, witness }
-}
+const shortLog = { serviceLimits: { historyVersionsMin: 2, compactionMsMin: 1 } }
+afterEach(() => void vi.restoreAllMocks())
 
-async function converge(...devices: Device[]): Promise<void> {
-  for (const { line } of devices) line.restore()
-  await Promise.all(devices.map(({ doc }) => doc.saved()))
-  await until(() => new Set(devices.map(({ doc }) => doc.snapshot().join())).size === 1, 'equal snapshots')
+async function vote({ doc, line }: Device, times: number): Promise<void> {
+  line.restore()
+  for (let i = 0; i < times; i += 1) {
+    doc.change(({ votes }) => votes.increment())
+    await doc.saved()
+  }
 }
 
 /** Returns a change with the dots of the device's next one. */
@@ -106,32 +94,36 @@ it('removes a refused change, keeps the edits behind it, and parks those inside 
   expect(ben.doc.refused.list).toMatchObject([{ code: 'missing_dependencies', patches: [{ value: 'renamed' }] }])
 })
 
-it.each([0, 3_000])(
+it.each([0, 20])(
   'replaces a change whose dots the server has with other content, %i changes later',
   async (later) => {
-    const { anna, ben, witness } = await room()
+    const { anna, ben, witness } = await room(later > 0 ? shortLog : {})
     anna.type('a')
     await anna.showTo(ben)
     expect(ben.port.offer(forged(anna, 'lie'))).toBe('applied')
     ben.type('B')
+    const admits = vi.spyOn(Ledger.prototype, 'admits')
     anna.type('truth')
-    for (let i = 0; i < later; i += 1) anna.doc.change(({ votes }) => votes.increment())
+    await vote(anna, later)
     await converge(anna, witness)
     await converge(anna, ben, witness)
     expect(ben.text).toContain('B')
     expect(ben.text.replace('B', '')).toBe('>atruth')
+    expect(admits.mock.calls.some(([update]) => isSnapshot(update))).toBe(later > 0)
   },
 )
 
 it('confirms changes without a reset after a long absence', async () => {
-  const { anna, ben, witness } = await room()
+  const { anna, ben, witness } = await room(shortLog)
   anna.type('A')
   await anna.showTo(ben)
   ben.type('B')
-  for (let i = 0; i < 3_000; i += 1) anna.doc.change(({ votes }) => votes.increment())
+  const admits = vi.spyOn(Ledger.prototype, 'admits')
+  await vote(anna, 20)
   await converge(anna, witness)
   await converge(anna, ben, witness)
   expect([witness.text, ben.resets]).toEqual(['>AB', 0])
+  expect(admits.mock.calls.some(([update]) => isSnapshot(update))).toBe(true)
 })
 
 it('keeps a change while the connection is silently dead', async () => {

@@ -2,6 +2,7 @@
 import { type Dot, defineSchema, list, lww, pnCounter, struct, text } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { onTestFinished } from 'vitest'
+import { startServer, type TestServerOptions } from '../../../server/test/live/harness.ts'
 import type { Client, DocOf } from '../../src/index.ts'
 import { addSource } from '../../src/provisional/sources.ts'
 import type { ProvisionalDocument, Verdict } from '../../src/provisional/types.ts'
@@ -32,8 +33,10 @@ export class Device {
     this.#waitMsMax = waitMsMax
   }
 
+  connect = (): Client => client(this.line.url, this.#node, { storage: memoryStore({ medium: this.#medium }) })
+
   async start(): Promise<void> {
-    this.client = client(this.line.url, this.#node, { storage: memoryStore({ medium: this.#medium }) })
+    this.client = this.connect()
     const source = (port: ProvisionalDocument) => {
       this.port = port
       return { onWithdrawn: (from: readonly Dot[]) => void this.withdrawn.push(...from) }
@@ -78,4 +81,27 @@ export async function join(port: number, node: string, waitMsMax = 600_000): Pro
   await device.doc.loaded
   device.resets = 0
   return device
+}
+
+/** Anna is offline. Ben is too, unless he has `isOnline`. */
+export async function room({
+  waitMsMax,
+  isOnline,
+  ...options
+}: TestServerOptions & { waitMsMax?: number; isOnline?: true } = {}) {
+  const { server } = await startServer(options)
+  const witness = await join(server.port, 'witness')
+  witness.type('>')
+  await witness.doc.saved()
+  const anna = await join(server.port, 'anna', waitMsMax)
+  const ben = await join(server.port, 'ben', waitMsMax)
+  await anna.disconnect()
+  if (!isOnline) await ben.disconnect()
+  return { anna, ben, witness, server }
+}
+
+export async function converge(...devices: Device[]): Promise<void> {
+  for (const { line } of devices) line.restore()
+  await Promise.all(devices.map(({ doc }) => doc.saved()))
+  await until(() => new Set(devices.map(({ doc }) => doc.snapshot().join())).size === 1, 'equal snapshots')
 }
