@@ -53,7 +53,7 @@ export class LinkedList extends Handle {
     checkTerm(items)
     const property = this.#property()
     if (!property.list) this.#stored.writeProperty(this.#key, this.#definition.predicate, property.merged([[]]))
-    this.#property().editList()?.splice(index, 0, items)
+    this.#property().list?.sequence().splice(index, 0, items)
   }
 
   /** Appends items. */
@@ -64,13 +64,13 @@ export class LinkedList extends Handle {
   /** Deletes `count` items starting at an index. Throws `CORE_POSITION_INVALID`. */
   delete(index: number, count = 1): void {
     this.#checkRange(index, count)
-    this.#property().editList()?.splice(index, count, [])
+    this.#property().list?.sequence().splice(index, count, [])
   }
 
   /** Moves an item so that it has the index `to`. Throws `CORE_POSITION_INVALID`. */
   move(from: number, to: number): void {
     for (const index of [from, to]) this.#checkRange(index, 1)
-    if (from !== to) this.#property().editList()?.move(from, to)
+    if (from !== to) this.#property().list?.sequence().move(from, to)
   }
 
   /** Iterates over the items. */

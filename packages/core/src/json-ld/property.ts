@@ -4,7 +4,7 @@ import { takesMore } from '../codec/utf8.ts'
 import * as limits from '../limits.ts'
 import { pushTo } from '../lists.ts'
 import type { OrMap } from '../types/or-map.ts'
-import { duplicateLists, type Entry, type Mode, readEntries, type ValueKeys } from './entries.ts'
+import { type Entry, type Mode, readEntries, type ValueKeys } from './entries.ts'
 import { EditedSequence } from './sequence.ts'
 import { digest, isList, prefixOf, type Term, termKey } from './terms.ts'
 import { assignVersion, noteOriginal } from './undo.ts'
@@ -28,16 +28,13 @@ export class Property {
   readonly #node: () => OrMap
   readonly #predicate: string
   readonly #keys: ValueKeys
-  readonly #duplicates: readonly Entry[]
 
   constructor(node: () => OrMap, predicate: string, keys: ValueKeys, declared: Mode | undefined) {
     this.#node = node
     this.#predicate = predicate
     this.#keys = keys
-    const all = [...keys.keys()].sort().flatMap((key) => readEntries(node(), key, keys))
-    this.mode = declared ?? all.find(({ mode }) => mode)?.mode
-    this.#duplicates = this.mode ? [] : duplicateLists(all)
-    this.entries = all.filter((entry) => !this.#duplicates.includes(entry))
+    this.entries = [...keys.keys()].sort().flatMap((key) => readEntries(node(), key, keys))
+    this.mode = declared ?? this.entries.find(({ mode }) => mode)?.mode
     // Ties stay in the order of their keys, so that editing a text never changes the winner.
     this.entries.sort((a, b) => (this.mode ? b.timeMicros - a.timeMicros : byText(termKey(a.term), termKey(b.term))))
   }
@@ -56,12 +53,6 @@ export class Property {
   get list(): Entry | undefined {
     const lists = this.entries.slice(0, this.mode ? 1 : undefined).filter(({ term }) => isList(term))
     return lists.sort((a, b) => byText(a.key, b.key))[0]
-  }
-
-  /** Returns `list` for an edit. Removes its hidden duplicates, which would show once it differs from them. */
-  editList(): EditedSequence | undefined {
-    for (const { key } of this.#duplicates) this.#remove(key)
-    return this.list?.sequence()
   }
 
   /** Whether the visible values are exactly `terms`. */
@@ -108,16 +99,13 @@ export class Property {
       if (entry !== undefined) kept.add(entry.key)
       return entry === undefined
     })
-    // A repeated list needs a numbered key, or it would be hidden as a duplicate.
-    const present = new Set(this.entries.filter(({ key }) => kept.has(key)).map(({ term }) => termKey(term)))
-    const isRepeat = (term: Term): boolean => present.has(termKey(term))
-    const [entry, edited] = (!missing.some(isRepeat) && this.#editable(mode, [...spare.values()].flat(), missing)) || []
+    const [entry, edited] = this.#editable(mode, [...spare.values()].flat(), missing) ?? []
     if (entry && edited) {
       assignVersion(this.#node(), entry, edited)
       kept.add(entry.key)
     }
     for (const key of this.#keys.keys()) if (!kept.has(key)) this.#remove(key)
-    for (const term of missing) if (term !== edited) kept.add(this.#add(term, mode, kept, isRepeat(term)))
+    for (const term of missing) if (term !== edited) kept.add(this.#add(term, mode, kept))
   }
 
   /** Finds a text or list of which one of the missing terms is a new version. */
@@ -134,9 +122,9 @@ export class Property {
     for (const edit of this.#keys.get(key) ?? []) this.#node().remove(`${key}\t${edit}`)
   }
 
-  #add(term: Term, mode: Mode | undefined, taken: Set<string>, isRepeat: boolean): string {
+  #add(term: Term, mode: Mode | undefined, taken: Set<string>): string {
     const first = `${this.#predicate}\t${isList(term) ? '[' : ''}${digest(termKey(term))}`
-    let key = isRepeat ? `${first}1` : first
+    let key = first
     for (let count = 1; taken.has(key); count += 1) key = first + count
     const original = isList(term) && takesMore(termKey(term), limits.valueBytesMax / 2) ? [] : term
     const value = mode ? { [mode]: original } : original
