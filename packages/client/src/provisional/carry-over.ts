@@ -1,7 +1,6 @@
 /** Moves a follower tab's edits to the state from which the leader has removed provisional changes. */
 import { CoreError, encodeBundle, type FieldSpecs, type SchemaDoc } from '@joinery/core'
 import { SessionRefusal } from '@joinery/sync'
-import type { ReplicaOptions } from '../client/context.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { editIdOf, type LocalChange, localChange } from '../local/pending-changes.ts'
 import { isOfNode } from '../local/unsent.ts'
@@ -9,19 +8,20 @@ import { refusedError } from '../recovery/refused-error.ts'
 import type { TabParts } from '../tabs/replace-state.ts'
 import type { TabFollower } from '../tabs/tab-follower.ts'
 import type { StateMessage } from '../tabs/tab-messages.ts'
+import type { CarrierOptions } from './content.ts'
 import { type Repeated, repeatEdits } from './repeat.ts'
 import type { Recipe, Transition } from './tab-messages.ts'
 
 export interface FollowerParts<S extends FieldSpecs> extends TabParts<S> {
   readonly follower: TabFollower<S>
-  readonly options: ReplicaOptions<S>
+  readonly options: CarrierOptions<S>
 }
 
 const bytesOf = (changes: readonly LocalChange[]): Uint8Array[] => changes.map(({ bytes }) => bytes)
 
 /** Returns false, and changes nothing, if the edits do not fit the leader's history. */
 export function carryOver<S extends FieldSpecs>(
-  { copy, lock, follower: { writer }, options: { id, context } }: FollowerParts<S>,
+  { copy, lock, follower: { writer }, options: { id, context, content } }: FollowerParts<S>,
   { base, unstored }: StateMessage,
   transition: Transition,
 ): boolean {
@@ -30,7 +30,7 @@ export function carryOver<S extends FieldSpecs>(
   const actor = copy.drawActor(oldest ? undefined : copy.state.actor.id)
   const doc = copy.load([...base, ...unstored], actor)
   const inFlight = before.filter((edit) => edit.last > (transition.known.get(edit.actor) ?? 0))
-  const repeated = repeatInFlight(copy, transition, inFlight, doc)
+  const repeated = content?.carryOver(inFlight) ?? repeatInFlight(copy, transition, inFlight, doc)
   if (repeated === undefined) return false
 
   // The leader has merged this tab's edits with others, so `saved()` waits for all of them.

@@ -10,6 +10,7 @@ import { refusedError } from '../recovery/refused-error.ts'
 import type { Refused } from '../recovery/settle.ts'
 import { changesIn, nameOfPart, reachOf } from './changes.ts'
 import { compare } from './compare.ts'
+import type { CarrierOptions, Content } from './content.ts'
 import { Journal } from './journal.ts'
 import { provisionalLimits } from './limits.ts'
 import { forServer } from './own-changes.ts'
@@ -26,6 +27,7 @@ export class Ledger<S extends FieldSpecs> {
   readonly #context: ClientContext
   readonly #parts: Refused<S>
   readonly #copy: LocalCopy<S>
+  readonly #content: Content<S> | undefined
   #partition: Partition
   #journal: Journal<S> | undefined
   /** How the journal's document came about, if by a removal. */
@@ -33,11 +35,13 @@ export class Ledger<S extends FieldSpecs> {
   /** The changes that the update being applied confirms. */
   #confirming: readonly LocalChange[] = []
 
-  constructor(context: ClientContext, parts: Refused<S>) {
+  constructor({ context, content }: CarrierOptions<S>, parts: Refused<S>) {
     this.#context = context
     this.#parts = parts
     this.#copy = parts.copy
     this.#partition = new Partition(context.nodeId)
+    this.#content = content
+    content?.lead(this)
   }
 
   get pending(): Partition {
@@ -77,10 +81,11 @@ export class Ledger<S extends FieldSpecs> {
     this.#confirm(this.pending.provisional.filter(({ actor, last }) => reaches.some((each) => each.get(actor) >= last)))
   }
 
-  add({ header, bytes }: ChangeRecord, isRelayed: boolean): Verdict {
+  add(record: ChangeRecord, isRelayed: boolean): Verdict {
+    const { header, bytes } = record
     const { actor, first } = header
     if (isOfNode(actor, this.#context.nodeId)) return 'rejected'
-    const verdict = this.#copy.state.doc.known(actor) >= first ? 'applied' : this.#apply(bytes, header.timeMicros)
+    const verdict = this.#copy.state.doc.known(actor) >= first ? 'applied' : this.#apply(record)
     if (isRelayed && verdict === 'applied') {
       const change = this.pending.provisional.findLast((each) => each.first === first && each.actor === actor)
       if (change && isSame(change.bytes, bytes)) this.relayed.add(change)
@@ -88,7 +93,8 @@ export class Ledger<S extends FieldSpecs> {
     return verdict
   }
 
-  #apply(bytes: Uint8Array, timeMicros: number): Verdict {
+  #apply(record: ChangeRecord): Verdict {
+    const { header, bytes } = record
     const { changesMax, bytesMax, aheadMsMax } = provisionalLimits
     const { provisional, provisionalBytes } = this.pending
     if (provisional.length >= changesMax || provisionalBytes + bytes.length > bytesMax) return 'early'
@@ -98,8 +104,9 @@ export class Ledger<S extends FieldSpecs> {
     if (this.#currentJournal().isLong && this.#copy.state.remote?.state === 'live') return 'early'
     // A later time would advance this device's clock, and the server would refuse its edits.
     const timeMaxMicros = (this.#context.clock.nowMs() + aheadMsMax) * 1000
-    if (timeMicros > timeMaxMicros) return 'rejected'
+    if (header.timeMicros > timeMaxMicros) return 'rejected'
     try {
+      if (this.#content?.admits(record) === false) return 'rejected'
       return this.#copy.take(new Uint8Array(bytes), { timeMaxMicros }) ? 'applied' : 'early'
     } catch (error) {
       if (error instanceof CoreError) return 'rejected'
@@ -161,8 +168,25 @@ export class Ledger<S extends FieldSpecs> {
   }
 
   remove(removal: Removal): void {
+    if (this.#content) this.#removeLater(removal, this.#content)
+    else this.#removeNow(removal)
+  }
+
+  /** Ends the subscription first, so that no change is confirmed, refused or offered while the content prepares. */
+  #removeLater({ update, ...rest }: Removal, content: Content<S>): void {
+    const { state } = this.#copy
+    const removal = { ...rest, ...(update && { update: new Uint8Array(update) }) }
+    state.position = (state.remote ?? state).position
+    this.#parts.subscription.leave(state)
+    state.remote = undefined
+    content.prepare(() => {
+      if (state === this.#copy.state && state.remote === undefined) this.#removeNow(removal)
+    })
+  }
+
+  #removeNow(removal: Removal): void {
     const { copy, parked, subscription } = this.#parts
-    const rebuilt = stateWithout(copy, this.#currentJournal(), removal)
+    const rebuilt = stateWithout(copy, this.#currentJournal(), removal, this.#content)
     const { doc, base, pending, recipe, parked: edits = [] } = rebuilt
     this.#keep(base.length > 0 ? new Journal(doc, [...base, ...pending.map(({ bytes }) => bytes)]) : undefined)
     this.#transition = recipe && {

@@ -5,8 +5,9 @@ import type { LocalChange } from '../local/pending-changes.ts'
 import { baseOf, type RebuiltState } from '../local/replica-state.ts'
 import { emptyState } from '../recovery/rebuild.ts'
 import { reachOf, withDependents } from './changes.ts'
+import type { Content, Loss } from './content.ts'
 import type { Journal } from './journal.ts'
-import { repeatEdits } from './repeat.ts'
+import { type Repeated, repeatEdits } from './repeat.ts'
 import type { Recipe } from './tab-messages.ts'
 
 export interface Removal {
@@ -21,25 +22,36 @@ interface Rebuilt<S extends FieldSpecs> extends RebuiltState<S> {
   readonly recipe?: Recipe
 }
 
+type Repeat<S extends FieldSpecs> = (loss: Pick<Loss<S>, 'edits' | 'removed' | 'target'>) => Repeated
+
 /** If the journal cannot be loaded without the changes, parks all own edits and starts again from the server. */
 export function stateWithout<S extends FieldSpecs>(
   copy: LocalCopy<S>,
   journal: Journal<S>,
   removal: Removal,
+  content: Content<S> | undefined,
 ): Rebuilt<S> {
+  const repeat: Repeat<S> = (loss) => {
+    const repeatOuter = (edits: readonly LocalChange[]) => repeatEdits(copy, journal.parts, edits, loss.target)
+    return content?.repeat({ ...loss, repeatOuter, repeatEdits }) ?? repeatOuter(loss.edits)
+  }
   try {
-    const rebuilt = rebuild(copy, journal, removal)
+    const rebuilt = rebuild(copy, journal, removal, repeat)
     if (rebuilt) return rebuilt
   } catch (error) {
     if (!(error instanceof CoreError)) throw error
   }
-  return { ...emptyState(copy), parked: repeatEdits(copy, journal.parts, copy.own, undefined).parked }
+  return {
+    ...emptyState(copy),
+    parked: repeat({ edits: copy.own, removed: copy.state.pending, target: undefined }).parked,
+  }
 }
 
 function rebuild<S extends FieldSpecs>(
   copy: LocalCopy<S>,
   journal: Journal<S>,
   { lost, isUnsure, update }: Removal,
+  repeat: Repeat<S>,
 ): Rebuilt<S> | undefined {
   const { state } = copy
   const own = new Set(copy.own)
@@ -55,7 +67,7 @@ function rebuild<S extends FieldSpecs>(
   const doc = copy.load(start, actor)
   if (removed.some((change) => isUnstored(change) && doc.known(change.actor) >= change.first)) return undefined
 
-  const { changes, parked } = repeatEdits(copy, journal.parts, edits, isUnsure ? undefined : doc)
+  const { changes, parked } = repeat({ edits, removed, target: isUnsure ? undefined : doc })
   const gone = new Set(removed)
   const kept = state.pending.filter((change) => !gone.has(change) && isUnstored(change))
   const pending = [...kept.map((change): LocalChange => ({ ...change, state: 'made' })), ...changes]

@@ -46,7 +46,7 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
     const { copy, subscription } = parts
     this.options = options as unknown as ReplicaOptions<FieldSpecs>
     this.#copy = copy
-    this.#ledger = new Ledger(options.context, parts)
+    this.#ledger = new Ledger(options, parts)
     this.#deadline = new Deadline({
       host: options.context.host,
       waitMs: waitMsMax ?? provisionalLimits.waitMsMax,

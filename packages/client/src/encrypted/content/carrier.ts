@@ -14,9 +14,10 @@ import {
 export const ENVELOPES = 'joinery:envelopes'
 export const KEYS = 'joinery:keys'
 export const SALTS = 'joinery:salts'
+export const FILES = 'joinery:files'
 export const REVISION = 'joinery:revision'
 
-export type CarrierFields = Record<typeof ENVELOPES | typeof KEYS | typeof SALTS | 'joinery:files', Spec<OrMap>> &
+export type CarrierFields = Record<typeof ENVELOPES | typeof KEYS | typeof SALTS | typeof FILES, Spec<OrMap>> &
   Record<typeof REVISION, Spec<GCounter>>
 export type Carrier = Fields<CarrierFields>
 
@@ -24,7 +25,7 @@ export const carrierSchema: Schema<CarrierFields> = defineSchema<CarrierFields>(
   [ENVELOPES]: orMap(),
   [KEYS]: orMap(),
   [SALTS]: orMap(),
-  'joinery:files': orMap(),
+  [FILES]: orMap(),
   [REVISION]: gCounter(),
 })
 

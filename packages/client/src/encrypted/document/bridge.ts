@@ -5,11 +5,14 @@ import { Listeners } from '../../client/listeners.ts'
 import type { DocReplica } from '../../client/storage-provider.ts'
 import { mayWrite } from '../../document/access.ts'
 import type { LiveDocEvent } from '../../document/types.ts'
+import type { LocalChange } from '../../local/pending-changes.ts'
+import type { CarrierOptions } from '../../provisional/content.ts'
 import { type CarrierFields, carrierSchema } from '../content/carrier.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import type { Membership } from '../keys/membership.ts'
 import { isOffline } from '../requests.ts'
 import type { EncryptionState } from '../types.ts'
+import { Unconfirmed } from '../unconfirmed/unconfirmed.ts'
 import { until } from '../waiting.ts'
 import { Compactor } from './compactor.ts'
 import { Edits } from './edits.ts'
@@ -44,6 +47,8 @@ export class Bridge<S extends FieldSpecs> {
   readonly compactor: Compactor<S> = new Compactor(this)
   readonly repairer: Repairs
   readonly refusals: Refusals<S> = new Refusals(this)
+  /** Set if the client takes provisional changes. */
+  readonly unconfirmed: Unconfirmed<S> | undefined
   /** Emitted when the status of the carrier or of the document may have changed. */
   readonly changed: Listeners<[]> = new Listeners()
   /** The last failure of background work. */
@@ -70,15 +75,18 @@ export class Bridge<S extends FieldSpecs> {
       carrier: () => this.carrier,
       onSealed: (...sealed) => this.inbox.noteOwn(...sealed),
     })
-    this.carrier = openCarrier({
+    this.unconfirmed = options.context.extend && new Unconfirmed(this)
+    const carrierOptions: CarrierOptions<CarrierFields> = {
       ...options,
+      content: this.unconfirmed,
       schema: carrierSchema,
       type: 'doc',
       types: undefined,
       seed: undefined,
-      onChange: (event) => this.#onCarrierEvent(event),
+      onChange: (event, gone) => this.#onCarrierEvent(event, gone),
       onStatus: () => this.#onCarrierStatus(),
-    })
+    }
+    this.carrier = openCarrier(carrierOptions)
   }
 
   get membership(): Membership | undefined {
@@ -167,6 +175,7 @@ export class Bridge<S extends FieldSpecs> {
     if (!this.canMaintain) return
     this.outbox.flush()
     if (!this.refusals.hasWithdrawn) this.compactor.step()
+    if (this.unconfirmed?.exists) this.compactSoon()
   }
 
   compactSoon(): void {
@@ -220,7 +229,8 @@ export class Bridge<S extends FieldSpecs> {
     this.changed.emit()
   }
 
-  #onCarrierEvent(event: LiveDocEvent): void {
+  #onCarrierEvent(event: LiveDocEvent, gone: readonly LocalChange[] | undefined): void {
+    if (gone && this.passes.isStarted) this.unconfirmed?.onDropped(gone)
     if (event.origin === 'reset' && this.passes.isStarted) this.outbox.isHeld = true
     this.inbox.note(event)
     this.passes.readSoon()

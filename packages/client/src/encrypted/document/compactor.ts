@@ -19,6 +19,7 @@ interface CompactorParts<S extends FieldSpecs> {
   readonly outbox: Outbox
   readonly plaintext: Plaintext<S>
   readonly repairer: { readonly isDue: boolean }
+  readonly unconfirmed: { readonly mayExist: boolean } | undefined
 }
 
 /** Larger envelopes are not packed again, which bounds how often a change is rewritten. */
@@ -56,6 +57,7 @@ export class Compactor<S extends FieldSpecs> {
       .sort((a, b) => weightOf(b.part) - weightOf(a.part) || (a.id < b.id ? 1 : -1))
     void (
       this.#complete(all, current) ||
+      this.#keepsEnvelopes ||
       this.#check(all, latest) ||
       this.#shrink(all, latest) ||
       this.#pack(outbox.savedOf(current))
@@ -82,6 +84,11 @@ export class Compactor<S extends FieldSpecs> {
       if (error instanceof CoreError && error.code === 'CORE_FORMAT_UNSUPPORTED') return undefined
       throw error
     }
+  }
+
+  /** The envelopes behind a provisional change must stay, because their edits may have to be repeated. */
+  get #keepsEnvelopes(): boolean {
+    return this.#parts.unconfirmed?.mayExist === true
   }
 
   get #device(): string {
@@ -146,7 +153,7 @@ export class Compactor<S extends FieldSpecs> {
     if (snapshot === undefined) return false
     const needed = new Set(replay(partsOf(all)).steps.map(({ part }) => part))
     const isObsolete = ({ part }: Opened<Snapshot>): boolean => part.device === this.#device && !needed.has(part)
-    this.#parts.outbox.write(snapshot, all.filter(isSnapshot).filter(isObsolete))
+    this.#parts.outbox.write(snapshot, this.#keepsEnvelopes ? [] : all.filter(isSnapshot).filter(isObsolete))
     return true
   }
 

@@ -1,5 +1,5 @@
 /** Tracks what has changed in a carrier, and opens its key log and envelopes. */
-import { CoreError, type JsonValue, openSnapshot, type SchemaDoc } from '@joinery/core'
+import { type ChangeRecord, CoreError, type JsonValue, openSnapshot, type SchemaDoc } from '@joinery/core'
 import { randomBytes } from '@noble/hashes/utils.js'
 import type { LiveDocEvent } from '../../document/types.ts'
 import {
@@ -64,6 +64,12 @@ export class Inbox {
 
   get accepted(): Opened[] {
     return [...this.envelopes.values()].filter(isAccepted)
+  }
+
+  /** Returns the changes in these envelopes, except for packed ones. */
+  editsIn(ids: Iterable<string>): ChangeRecord[] {
+    const parts = [...ids].map((id) => this.envelopes.get(id)?.part)
+    return parts.flatMap((part) => (part?.kind === 'changes' ? part.records : []))
   }
 
   count(verdict: Inspected['verdict']): number {

@@ -26,6 +26,7 @@ interface IntakeParts<S extends FieldSpecs> {
   readonly refusals: Refusals<S>
   readonly edits: Edits<S>
   readonly membership: Membership | undefined
+  readonly unconfirmed: object | undefined
   inBackground(task: Promise<unknown>): void
   savePin(): Promise<void>
 }
@@ -57,7 +58,7 @@ export class Intake<S extends FieldSpecs> {
     const [before, stateBefore, wasReset] = [this.#bridge.membership, inbox.state, outbox.isHeld]
     const isOtherLog = this.#isOtherLog(reading)
     const gone = this.#dropped(reading)
-    const isLost = gone > 0 && !this.#isCovered(reading)
+    const isLost = gone > 0 && ((wasReset && this.#mayLoseProvisional(reading)) || !this.#isCovered(reading))
     // A reset gives content up on purpose. Any other loss is the server's doing.
     const isGivenUp = isLost && wasReset
     if (isGivenUp) this.#parkEdits()
@@ -119,6 +120,12 @@ export class Intake<S extends FieldSpecs> {
       if (now?.text !== before.text) gone += 1
     }
     return gone
+  }
+
+  /** Versions cannot tell whether such edits are still there, because their author may have used the dots again. */
+  #mayLoseProvisional({ envelopes }: Reading): boolean {
+    const { inbox, unconfirmed } = this.#bridge
+    return !!unconfirmed && inbox.editsIn([...envelopes.keys()].filter((id) => !envelopes.get(id))).length > 0
   }
 
   /** Whether the carrier still has everything that the document shows. */

@@ -20,14 +20,19 @@ import type { Bridge } from './bridge.ts'
 import { sealPart, stamp } from './outbox.ts'
 
 export async function carrierMigration<S extends FieldSpecs>(
-  { carrier, outbox }: Bridge<S>,
+  { carrier, outbox, plaintext, unconfirmed }: Bridge<S>,
   migration: Uint8Array,
 ): Promise<Uint8Array> {
+  const { doc } = plaintext
   while (carrier.pending > 0) await carrier.saved()
   const sealer = outbox.sealer ?? refuse('CLIENT_REFUSED', 'this device has no key for the document')
   const change = openChange(migration)
   const records = restampChanges([storedMigration(change).bytes], { incarnation: INCARNATION }).map(readChangeRecord)
-  return envelopeMigration(sealer, replicaOf(change.header.actor), records).change(carrier.doc.snapshot())
+  const snapshot = carrier.doc.snapshot()
+  // With this code, the migration is computed again.
+  if (unconfirmed && !((await unconfirmed.confirm()) && doc === plaintext.doc))
+    refuse('CLIENT_OFFLINE', 'the server has not confirmed the content to migrate')
+  return envelopeMigration(sealer, replicaOf(change.header.actor), records).change(snapshot)
 }
 
 /** @param key the replica id of the application's migration, or the number of a repair round. */

@@ -1,5 +1,5 @@
 /** Collects local changes, and writes them to the carrier as envelopes. */
-import { type ChangeRecord, editedPlace, isSeedActor } from '@joinery/core'
+import { type ChangeRecord, editedPlace, isSeedActor, type SchemaDoc } from '@joinery/core'
 import type { Host } from '@joinery/http-client/common'
 import type { DocReplica } from '../../client/storage-provider.ts'
 import {
@@ -18,6 +18,8 @@ import { toText } from '../crypto/base64url.ts'
 import { fail } from '../errors.ts'
 import { listFiles } from '../files/references.ts'
 import { onlyCompactionIsUnsent } from './compaction-changes.ts'
+
+type CarrierDoc = Pick<SchemaDoc<CarrierFields>, 'change'>
 
 interface OutboxOptions {
   readonly host: Host
@@ -83,7 +85,7 @@ export class Outbox {
   add(record: ChangeRecord): void {
     const hasMessage = record.header.message !== undefined
     if (hasMessage) this.flush()
-    this.#count(record)
+    this.#count(record, this.unsealed.length === 0)
     this.unsealed.push(record)
     if (hasMessage) this.flush()
     else if (this.#cancel === undefined && this.unsealed.length === 1) queueMicrotask(() => this.flush())
@@ -104,12 +106,36 @@ export class Outbox {
 
   /** Adds an envelope, and in the same change removes those that it replaces. */
   write(part: Part, replaced: readonly { readonly id: string }[] = [], sealer: Sealer = this.#requireSealer()): void {
+    this.#put(this.#options.carrier().doc, part, replaced, sealer)
+  }
+
+  /** Stops counting the carrier's last `count` changes, which are being taken out of it. */
+  forget(count: number): void {
+    const dropped = this.#written.splice(Math.max(0, this.#written.length - count))
+    const first = dropped.find(({ firstEdit }) => firstEdit)?.firstEdit
+    const lastKept = this.#written.findLast(({ firstEdit }) => firstEdit)?.firstEdit ?? 0
+    if (first) this.#edits = Math.max(lastKept, first - 1)
+    this.#place = undefined
+  }
+
+  /** Seals changes into a document that is about to replace the carrier's, and returns its new changes. */
+  writeInto(doc: CarrierDoc, all: readonly ChangeRecord[]): Uint8Array[] {
+    const hasMessage = (i: number): boolean => all[i]?.header.message !== undefined
+    const starts = [...all.keys()].filter((i) => i === 0 || hasMessage(i) || hasMessage(i - 1))
+    return starts.flatMap((start, i) => {
+      const records = all.slice(start, starts[i + 1])
+      for (const record of records) this.#count(record, record === records[0])
+      return this.#put(doc, { kind: 'changes', records }, [], this.#requireSealer())
+    })
+  }
+
+  #put(doc: CarrierDoc, part: Part, replaced: readonly { readonly id: string }[], sealer: Sealer): Uint8Array[] {
     const text = sealPart(sealer, part)
     const pieces = piecesOf(text)
     const hasMessage = part.kind === 'changes' && part.records.some(({ header }) => header.message !== undefined)
     this.#options.onSealed(text, part, sealer)
     const written = { id: idOf(text), ...(part.kind === 'changes' && { firstEdit: this.#firstEdit }) }
-    for (const piece of pieces) {
+    return pieces.flatMap((piece) => {
       this.#written.push(written)
       const isLast = piece === pieces.at(-1)
       const put = (root: Carrier): void => {
@@ -120,8 +146,8 @@ export class Outbox {
         stamp(root, sealer)
       }
       // A unique message gives the change its own entry in the server's history.
-      this.#options.carrier().doc.change(put, isLast && hasMessage ? { message: piece[0] } : undefined)
-    }
+      return doc.change(put, isLast && hasMessage ? { message: piece[0] } : undefined) ?? []
+    })
   }
 
   remove(envelopes: readonly { readonly id: string }[]): void {
@@ -152,11 +178,11 @@ export class Outbox {
     return this.sealer ?? fail('ENCRYPTION_STATE', 'this device has no key for the document')
   }
 
-  #count(record: ChangeRecord): void {
+  #count(record: ChangeRecord, isFirst: boolean): void {
     const isSeed = isSeedActor(record.header.actor)
     const place = isSeed ? undefined : editedPlace(record)
     if (!isSeed && (place === undefined || place !== this.#place)) this.#edits += 1
     this.#place = place
-    if (this.unsealed.length === 0) this.#firstEdit = isSeed ? this.#edits + 1 : this.#edits
+    if (isFirst) this.#firstEdit = isSeed ? this.#edits + 1 : this.#edits
   }
 }

@@ -2,7 +2,7 @@
  * Shows refused envelopes as edits of the decrypted document. The server cannot tell envelopes apart, and later ones
  * depend on earlier ones, so all that are refused together form one edit.
  */
-import { encodeBundle, type FieldSpecs, type JsonValue, type Patch } from '@joinery/core'
+import { type ChangeRecord, encodeBundle, type FieldSpecs, type JsonValue, type Patch } from '@joinery/core'
 import { toBase64 } from '@joinery/core/base64'
 import { ClientError, refuse } from '@joinery/http-client/common'
 import type { DocReplica } from '../../client/storage-provider.ts'
@@ -10,6 +10,7 @@ import { mayWrite } from '../../document/access.ts'
 import type { ParkedEdit } from '../../local/records.ts'
 import { type CarrierFields, envelopeIdsIn } from '../content/carrier.ts'
 import { replay, versionBefore } from '../content/replay.ts'
+import { fail } from '../errors.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import { isCompaction } from './compaction-changes.ts'
 import type { Inbox } from './inbox.ts'
@@ -31,10 +32,14 @@ interface Group {
   readonly ids: readonly string[]
 }
 
-/** Begins the id of a parked edit whose `change` is an encrypted `Group`. */
+type Reason = Omit<ParkedEdit, 'patches' | 'change'>
+
+/** Marks a parked edit whose `change` is an encrypted `Group`. Begins the id, or `change` if the id must be kept. */
 const SEALED = 'encrypted:'
 const NONE: readonly ParkedEdit[] = []
 const DISCARDED = { code: 'behind', message: 'depends on content that is no longer in the document' } as const
+
+const isSealed = ({ id, change }: ParkedEdit): boolean => id.startsWith(SEALED) || change.startsWith(SEALED)
 
 export class Refusals<S extends FieldSpecs> {
   /** Set while a refused compaction is being undone. */
@@ -101,8 +106,26 @@ export class Refusals<S extends FieldSpecs> {
     // Every tab parks the carrier's edits under the same id, unless it has more of its own.
     const reason = { id: SEALED + (outbox.unsealed.length > 0 ? drawActorId() : id), code, message, madeAtMs }
     const edit = { ...this.#describe(reason, rest), value: plaintext.doc.toJSON() as JsonValue }
-    const group: Group = { edit, ids: [edit.id, ...rest.map((each) => each.id)] }
-    await carrier.park?.([{ ...reason, patches: [], change: keyring.device.vault.seal('refused', group) }])
+    await carrier.park?.([this.#sealGroup(edit, rest)])
+  }
+
+  /** Returns the form in which the carrier stores a parked edit of the decrypted document. */
+  seal(edit: ParkedEdit): ParkedEdit {
+    return this.#sealGroup({ ...edit, id: SEALED + edit.id })
+  }
+
+  /** Like `seal`, for the edits in some envelopes. The result replaces the carrier's parked edit `id`. */
+  sealEnvelopes(id: string, envelopes: readonly string[]): ParkedEdit {
+    const reason = { ...DISCARDED, id, madeAtMs: this.#parts.options.context.clock.nowMs() }
+    const sealed = this.#sealGroup(this.#describeEnvelopes(reason, new Set(envelopes), []))
+    return { ...sealed, change: SEALED + sealed.change }
+  }
+
+  #sealGroup(edit: ParkedEdit, covered: readonly ParkedEdit[] = NONE): ParkedEdit {
+    const { vault } = this.#parts.keyring.device ?? fail('ENCRYPTION_STATE', 'this device has no keys')
+    const { id, code, message, madeAtMs } = edit
+    const group: Group = { edit, ids: [id, ...covered.map((each) => each.id)] }
+    return { id, code, message, madeAtMs, patches: [], change: vault.seal('refused', group) }
   }
 
   async discard(id = 'all'): Promise<void> {
@@ -114,7 +137,7 @@ export class Refusals<S extends FieldSpecs> {
       return
     }
     if (id !== 'all' && id !== rest[0]?.id) refuse('CLIENT_ARGUMENT', `no refused edit has the id "${id}"`)
-    const others = id === 'all' ? [] : carrier.refused.filter((edit) => edit.id.startsWith(SEALED))
+    const others = id === 'all' ? [] : carrier.refused.filter(isSealed)
     await carrier.discard('all')
     await carrier.park?.(others)
   }
@@ -128,20 +151,26 @@ export class Refusals<S extends FieldSpecs> {
       carrier: { refused },
       keyring: { device },
     } = this.#parts
-    const sealed = refused.filter(({ id }) => id.startsWith(SEALED))
-    const groups = sealed.flatMap(({ change }) => device?.vault.open<Group>('refused', change) ?? [])
+    const sealed = refused.filter(isSealed)
+    const groups = sealed.flatMap(
+      ({ change }) => device?.vault.open<Group>('refused', change.replace(SEALED, '')) ?? [],
+    )
     const grouped = new Set(groups.flatMap(({ ids }) => ids))
     return { groups, rest: refused.filter(({ id }) => !grouped.has(id)) }
   }
 
-  #describe(
-    { id, code, message, madeAtMs }: Omit<ParkedEdit, 'patches' | 'change'>,
-    refused: readonly ParkedEdit[],
-  ): ParkedEdit {
-    const { inbox, options, outbox, plaintext } = this.#parts
+  #describe(reason: Reason, refused: readonly ParkedEdit[]): ParkedEdit {
     const ids = new Set(refused.flatMap(({ patches }) => envelopeIdsIn(patches)))
-    const parts = [...ids].map((each) => inbox.envelopes.get(each)?.part)
-    const records = [...parts.flatMap((part) => (part?.kind === 'changes' ? part.records : [])), ...outbox.unsealed]
+    return this.#describeEnvelopes(reason, ids, this.#parts.outbox.unsealed)
+  }
+
+  #describeEnvelopes(
+    { id, code, message, madeAtMs }: Reason,
+    ids: ReadonlySet<string>,
+    unsealed: readonly ChangeRecord[],
+  ): ParkedEdit {
+    const { inbox, options, plaintext } = this.#parts
+    const records = [...inbox.editsIn(ids), ...unsealed]
     const all = [...inbox.envelopes.values()]
       .flatMap(({ id, part, verdict }) => (part && (verdict === 'accepted' || ids.has(id)) ? part : []))
       .filter((part) => !plaintext.failures.has(part))

@@ -2,12 +2,11 @@
  * The `encryption` member of a file value. It repeats the hash, so that it can be recognized in the bytes of a change,
  * whichever field type holds it, and no other content is mistaken for it.
  */
-import type { Carrier } from '../content/carrier.ts'
+import { type Carrier, FILES } from '../content/carrier.ts'
 import type { Part } from '../content/parts.ts'
 import { toBytes, toText } from '../crypto/base64url.ts'
 import { digest, KEY_BYTES } from '../crypto/symmetric.ts'
 
-const FILES = 'joinery:files'
 const REFERENCE = /joinery-file\.1\.[\w-]{8}\.([0-9a-f]{64})\./g
 const decoder = new TextDecoder()
 

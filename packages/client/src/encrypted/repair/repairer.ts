@@ -73,6 +73,7 @@ export class Repairer<S extends FieldSpecs> implements Repairs {
     if (sealer === undefined || outbox.unsealed.length > 0) return false
     const parts = inbox.accepted.map(({ part }) => part).filter((part) => !plaintext.failures.has(part))
     const [snapshot, version, { incarnation }] = [carrier.doc.snapshot(), carrier.doc.version(), carrier.doc]
+    const { doc } = carrier
     const { number, changes, isWaiting } = await this.#nextRound(replay(parts).steps)
     this.#stopWaiting?.()
     this.#stopWaiting = isWaiting ? this.#watchInsertions() : undefined
@@ -81,6 +82,7 @@ export class Repairer<S extends FieldSpecs> implements Repairs {
     // This device cannot read the round that has the number, and so cannot tell what is still missing.
     if (migration.isDone({ version: () => version, incarnation })) return true
     if (!bridge.canMaintain) return false
+    if (bridge.unconfirmed && !((await bridge.unconfirmed.confirm()) && doc === carrier.doc)) return false
     await this.#migrate(options.id, migration.change(snapshot))
     await bridge.expect(() => migration.isDone(carrier.doc))
     return false

@@ -1,0 +1,34 @@
+/** The interface to documents whose changes carry the changes of another document, as encrypted ones do. */
+import type { ChangeRecord, FieldSpecs, SchemaDoc } from '@joinery/core'
+import type { ReplicaOptions } from '../client/context.ts'
+import type { LocalChange } from '../local/pending-changes.ts'
+import type { Repeated, repeatEdits } from './repeat.ts'
+
+export interface Loss<S extends FieldSpecs> {
+  /** The own changes behind the removed provisional ones. */
+  readonly edits: readonly LocalChange[]
+  /** All changes that leave the document, including `edits`. */
+  readonly removed: readonly LocalChange[]
+  /** The document without them. Undefined if the edits must be parked. */
+  readonly target: SchemaDoc<S> | undefined
+  /** Repeats some of the edits as they are. */
+  repeatOuter(edits: readonly LocalChange[]): Repeated
+  /** Passed in, so that pages without provisional changes do not load it. */
+  readonly repeatEdits: typeof repeatEdits
+}
+
+export interface Content<S extends FieldSpecs> {
+  /** Called when this tab begins to lead the document. */
+  lead(provisional: { readonly isEmpty: boolean }): void
+  /** Whether the change may be provisional. Throws `CoreError`. */
+  admits(change: ChangeRecord): boolean
+  /** Calls `remove` later, at a moment when `repeat` can run, unless the document is closed first. */
+  prepare(remove: () => void): void
+  repeat(loss: Loss<S>): Repeated
+  /** Called in a follower tab, before its state is replaced, with the changes that had not reached the leader. */
+  carryOver(inFlight: readonly LocalChange[]): Repeated
+}
+
+export interface CarrierOptions<S extends FieldSpecs> extends ReplicaOptions<S> {
+  readonly content?: Content<S> | undefined
+}
