@@ -5,7 +5,8 @@ import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { onTestFinished } from 'vitest'
 import { documentEncryption, type EncryptionOptions, openEncryption } from '../../src/encrypted.ts'
-import { newOrigin } from '../live/origin.ts'
+import type { Client } from '../../src/index.ts'
+import { newOrigin, type TabOptions } from '../live/origin.ts'
 import { startProxy } from '../support/proxy.ts'
 import { ID, schema, startPeople, until } from './support.ts'
 
@@ -18,12 +19,18 @@ async function copyOf(from: Store): Promise<Store> {
   return to
 }
 
-async function startBrowser(port: number, user: string, limits: EncryptionOptions['limits']) {
+interface BrowserOptions extends TabOptions {
+  /** Called for each tab before it opens the document. */
+  readonly onTab?: (client: Client) => void
+}
+
+async function startBrowser(port: number, user: string, limits: EncryptionOptions['limits'], { onTab, ...more }: BrowserOptions = {}) {
   const line = await startProxy(port)
   const [origin, deviceKey] = [newOrigin(line.url), randomBytes(32)]
   onTestFinished(() => origin.close().then(line.close))
   async function openTab() {
-    const client = origin.openTab({ auth: user, nodeId: user })
+    const client = origin.openTab({ auth: user, nodeId: user, ...more })
+    onTab?.(client)
     const options = { deviceKey, acceptFrom: () => true, limits: { identityRetryMs: 50, ...limits } }
     const keys = openEncryption(client, { documents: 'private/', ...options })
     await keys.loaded
@@ -71,8 +78,8 @@ export async function startWorld(limits: EncryptionOptions['limits']) {
   return {
     browsers,
     /** Starts a browser. The person's first one, which must be online, approves it. */
-    async add(user: string): Promise<Browser> {
-      const browser = await startBrowser(portOf(server), user, limits)
+    async add(user: string, options?: BrowserOptions): Promise<Browser> {
+      const browser = await startBrowser(portOf(server), user, limits, options)
       const { keys } = browser.tab
       await browsers.find((each) => each.user === user)?.tab.keys.approveDevice(await keys.requestApproval())
       await until(() => keys.status.state === 'ready')
