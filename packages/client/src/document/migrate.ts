@@ -40,7 +40,12 @@ export async function migrate<S extends FieldSpecs>(
   // The step is no longer needed once any client has applied it, or the document has been replaced.
   const isOpen = (): boolean => replica.doc.incarnation === incarnation && !step.isDone(replica.doc)
   // Wait for pending edits and provisional changes, since the migration would depend on them.
-  while (replica.pending > 0 || replica.state?.pending.length) await (replica.pending > 0 ? replica.saved() : changed())
+  const isPending = () => replica.pending || replica.state?.pending.length
+  while (isPending()) {
+    if (replica.pending) await replica.saved()
+    // In a follower tab, `saved()` does not wait for the edits of other tabs.
+    if (isPending()) await changed()
+  }
   if (isOpen()) await context.migrate(id, changeOf(step, replica.doc, types, warn))
   while (isOpen()) await changed()
 }

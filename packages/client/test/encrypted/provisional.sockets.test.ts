@@ -141,6 +141,8 @@ it('repeats the edits of two tabs once, and parks what had not reached the leade
   type(ben.doc, '3')
   await bridgeOf(ben.doc).flush()
   ben.giveUp()
+  await expectBody(ben.doc, '>12')
+  ben.isSplit = false
   expect(await converge(witness, ben.browser)).toBe('>12')
   await expect.poll(() => leader.refused.list).toMatchObject([{ patches: [{ value: '3' }] }])
   await ben.browser.restart()

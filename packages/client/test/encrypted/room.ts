@@ -77,11 +77,11 @@ export async function converge(...browsers: Browser[]): Promise<string> {
   for (const browser of browsers) await browser.setOnline(true)
   const docs = browsers.flatMap(({ tabs }) => tabs.map(({ doc }) => doc))
   const look = () => ({
-    states: new Set(docs.map((doc) => versionOf(doc) + bodyOf(doc))).size,
+    states: [...new Set(docs.map((doc) => `${bodyOf(doc)} ${versionOf(doc)}`))],
     unsaved: docs.filter(({ status }) => status.pending > 0 || status.connection !== 'live').length,
     unread: docs.filter((doc) => bridgeOf(doc).inbox.hasNews).length,
     problems: docs.flatMap((doc) => [...problemsOf(doc), bridgeOf(doc).error ?? []].flat()),
   })
-  await expect.poll(look).toEqual({ states: 1, unsaved: 0, unread: 0, problems: [] })
+  await expect.poll(look).toEqual({ states: [expect.any(String)], unsaved: 0, unread: 0, problems: [] })
   return bodyOf(docs[0] as Note)
 }

@@ -20,11 +20,15 @@ import type { Bridge } from './bridge.ts'
 import { sealPart, stamp } from './outbox.ts'
 
 export async function carrierMigration<S extends FieldSpecs>(
-  { carrier, outbox, plaintext, unconfirmed }: Bridge<S>,
+  bridge: Bridge<S>,
   migration: Uint8Array,
 ): Promise<Uint8Array> {
+  const { carrier, outbox, plaintext, unconfirmed } = bridge
   const { doc } = plaintext
-  while (carrier.pending > 0) await carrier.saved()
+  if (carrier.pending > 0) await carrier.saved()
+  // In a follower tab, `saved()` does not wait for the changes of other tabs.
+  await bridge.until(() => carrier.pending === 0)
+  carrier.requireWritable()
   const sealer = outbox.sealer ?? refuse('CLIENT_REFUSED', 'this device has no key for the document')
   const change = openChange(migration)
   const records = restampChanges([storedMigration(change).bytes], { incarnation: INCARNATION }).map(readChangeRecord)
