@@ -30,6 +30,7 @@ const suites = {
   large: './large/suite.mjs',
   lists: './lists/suite.mjs',
   nats: './nats/suite.mjs',
+  prefetch: './prefetch/suite.mjs',
   semantics: './semantics/suite.mjs',
   richtext: './richtext/suite.mjs',
   records: './records/suite.mjs',

@@ -94,6 +94,8 @@ test('pages that somebody has never opened are there without a connection', asyn
   try {
     await ben.locator('nav a', { hasText: 'Ship’s log' }).click()
     await shows(ben, 'Calm sea.')
+    await choose(ben, 'Always keep offline')
+    await choose(ben, 'Stop keeping offline')
   } finally {
     await startAgain()
   }

@@ -9,7 +9,7 @@ import { PREFIX, pageOf, pageSchema } from '../model.ts'
 import { Outline } from './outline.ts'
 
 /** What lists have of each page. */
-export const shown = { schema: pageSchema, fields: ['title', 'parent', 'order', 'deletedAtMs'] } as const
+const shown = { schema: pageSchema, fields: ['title', 'parent', 'order', 'deletedAtMs'] } as const
 
 /** Of pages without a place, which older versions have made offline. */
 const LAST = 'zzzz'

@@ -21,7 +21,7 @@ export interface AppProps {
 
 export function App({ PrivateList, PrivatePage }: AppProps): ReactElement {
   const { outline, refusal } = useOutline(PREFIX)
-  useKeptPages()
+  useKeptPages(outline)
   const page = useRoute()
   const client = useClient()
   const invitation = useInvitation()

@@ -11,6 +11,7 @@ import { useMayEdit } from '../sharing/roles.ts'
 import { deletePages } from '../tree/changes.ts'
 import type { Outline } from '../tree/outline.ts'
 import { MoveDialog } from './move-dialog.tsx'
+import { usePin } from './use-pin.ts'
 
 interface PageHeadProps {
   readonly id: string
@@ -26,6 +27,7 @@ export function PageHead({ id, doc, outline, children }: PageHeadProps): ReactEl
   const others = usePresence<{ name?: string; color?: string }>(doc)
   const { canEdit } = useAccess(doc, 'body')
   const mayEdit = useMayEdit()
+  const pin = usePin(doc.id)
   const [isMoving, setMoving] = useState(false)
   const save = (): void => {
     if (client) void saveAsMarkdown(doc, openFiles(client), `${doc.root.title}`)
@@ -52,6 +54,7 @@ export function PageHead({ id, doc, outline, children }: PageHeadProps): ReactEl
         entries={[
           { label: 'Save as Markdown', run: save },
           { label: 'Print', run: () => window.print() },
+          { label: pin.isPinned ? 'Stop keeping offline' : 'Always keep offline', run: pin.toggle },
           ...(canEdit
             ? [
                 { label: 'Move page', run: () => setMoving(true) },

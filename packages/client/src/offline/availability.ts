@@ -1,0 +1,40 @@
+/** Implements `availability`. Whether a copy exists is read from the storage, since the catalog may lag behind it. */
+import type { ClientParts } from '../client/parts.ts'
+import type { Catalog, Entry, Summary } from './catalog.ts'
+import { handleOf } from './fetcher.ts'
+import type { Settings } from './settings.ts'
+import { readCopy, type StoredCopy } from './stored-copy.ts'
+import type { Availability } from './types.ts'
+
+export async function availabilityOf(
+  id: string,
+  parts: ClientParts,
+  catalog: Catalog,
+  settings: Settings,
+): Promise<Availability> {
+  const { context } = parts
+  const [copy, pins] = await Promise.all([readCopy(context, id), catalog.pins(), catalog.load(id)])
+  const entry = catalog.entry(id)
+  const [isAvailable, isPinned] = [copy.bytes > 0, [...settings.pinned, ...pins].includes(id)]
+  const isLive = handleOf(parts, id)?.status.connection === 'live'
+  const asOfMs = isLive ? context.host.nowMs() : catalog.asOfMs(entry)
+  return {
+    isAvailable,
+    isPinned,
+    reason: isAvailable ? whyKept(copy, entry, isPinned) : whyMissing(catalog.summary, entry, isPinned),
+    asOfMs: isAvailable ? asOfMs : undefined,
+    error: entry.error,
+  }
+}
+
+function whyKept(copy: StoredCopy, entry: Entry, isPinned: boolean): Availability['reason'] {
+  if (copy.hasPending || copy.hasParked) return 'unsent'
+  if (copy.isLacking || entry.isUnconfirmed) return 'unconfirmed'
+  if (isPinned) return 'pinned'
+  return entry.isPrefetched && !entry.opened ? 'predicted' : 'opened'
+}
+
+function whyMissing({ listedAtMs, completed }: Summary, entry: Entry, isPinned: boolean): Availability['reason'] {
+  if (listedAtMs !== undefined && !entry.listed) return 'unlisted'
+  return isPinned || entry.copy || !completed ? 'pending' : 'no-room'
+}

@@ -1,0 +1,125 @@
+/** Updates and evicts single documents during a refresh. Eviction requires a response about that very document. */
+import { ClientError } from '@joinery/http-client/common'
+import type { SessionRefusal } from '@joinery/sync'
+import { supports } from '@joinery/sync/internal'
+import type { ClientContext } from '../client/context.ts'
+import { partsOf } from '../client/parts.ts'
+import type { Client } from '../client/types.ts'
+import { refusedError } from '../recovery/refused-error.ts'
+import type { Catalog } from './catalog.ts'
+import type { Fetched } from './fetch.ts'
+import { type Fetcher, handleOf } from './fetcher.ts'
+import { isSameRevision } from './listing.ts'
+import { cacheFiles } from './pinned-files.ts'
+import { requireCollection, type Settings } from './settings.ts'
+import { readCopy, type StoredCopy } from './stored-copy.ts'
+import { Watchdog } from './watchdog.ts'
+
+export interface RefreshOptions {
+  readonly client: Client
+  /** The context of the user for whom the refresh began. */
+  readonly context: ClientContext
+  readonly settings: Settings
+  readonly catalog: Catalog
+  readonly fetcher: Fetcher
+  /** Aborted when the connection ends. */
+  readonly signal: AbortSignal
+}
+
+export class Copies {
+  readonly #options: RefreshOptions
+
+  constructor(options: RefreshOptions) {
+    this.#options = options
+  }
+
+  /** Reads a copy and records its size. */
+  async measure(id: string): Promise<StoredCopy> {
+    const copy = await readCopy(this.#options.context, id)
+    const entry = this.#options.catalog.entry(id)
+    entry.copy = copy.bytes > 0 ? (entry.copy ?? 'stale') : undefined
+    if (entry.copy) entry.bytes = copy.bytes
+    return copy
+  }
+
+  /** Fetches a document unless its copy is current. */
+  async update(id: string): Promise<void> {
+    const entry = this.#options.catalog.entry(id)
+    if (entry.copy === 'current') return
+    const copy = await this.measure(id)
+    const isConfirmed = !entry.isUnconfirmed && !copy.isLacking
+    if (isConfirmed && isSameRevision(copy.revision, entry.listed)) entry.copy = 'current'
+    else await this.#sync(id, copy)
+  }
+
+  /** Fetches a pinned document and its files, unless they are current and were recently renewed. */
+  async updatePin(id: string): Promise<void> {
+    const { client, context, catalog, settings, signal } = this.#options
+    const { files, limits } = settings
+    const [entry, atMs] = [catalog.entry(id), context.host.nowMs()]
+    if (entry.copy === 'current' && entry.pin && atMs - entry.pin.atMs < limits.pinRenewalMs) return
+    entry.pin = undefined
+    const fetched = await this.#sync(id, { ...(await this.measure(id)), openedAtMs: atMs }, true)
+    const content = fetched?.content ?? handleOf(partsOf(client), id)?.toJSON()
+    if (content === undefined) return
+    const watch = (): Watchdog => new Watchdog(context.host, limits.fetchTimeoutMs, signal)
+    const fileBytes = files ? await cacheFiles(files, id, content, watch) : 0
+    // An open document may not have caught up yet, so its pin remains due.
+    entry.pin = { atMs: fetched?.content ? atMs : 0, fileBytes }
+  }
+
+  /** Evicts a copy if the server confirms that it has all of it. */
+  async evict(id: string): Promise<void> {
+    const { context, catalog } = this.#options
+    const entry = catalog.entry(id)
+    if (!entry.listed || !supports(context.session.welcome, 'comparing')) return this.update(id)
+    const copy = await this.measure(id)
+    if (copy.hasParked) return this.update(id)
+    if ((await this.#sync(id, copy)) && !entry.isUnconfirmed) await this.#forget(id)
+  }
+
+  /** Returns undefined unless the copy has caught up with the server. */
+  async #sync(id: string, before: StoredCopy, needsContent = false): Promise<Fetched | undefined> {
+    const { context, catalog, settings, fetcher, signal } = this.#options
+    // Leave sending to the application, which has the seed and handles refusals.
+    if (before.hasPending) return undefined
+    const [entry, atMs] = [catalog.entry(id), context.host.nowMs()]
+    const [collection, { openedAtMs = atMs }] = [requireCollection(settings, id), before]
+    if (entry.copy && (before.isLacking || before.storeId !== context.session.storeId)) entry.isUnconfirmed = true
+    const fetched = await fetcher.fetch({ id, context, collection, openedAtMs, needsContent }, signal)
+    if (fetched === undefined) return undefined
+    if (fetched.refusal) {
+      await this.#refused(id, fetched.refusal)
+      return undefined
+    }
+    const { bytes } = await this.measure(id)
+    if (bytes === 0) return fetched
+    if (before.bytes === 0) entry.isPrefetched = true
+    entry.isUnconfirmed = fetched.isLacking || undefined
+    entry.copy = entry.listed ? 'current' : 'stale'
+    entry.asOfMs = atMs
+    return fetched
+  }
+
+  async #refused(id: string, refusal: SessionRefusal): Promise<void> {
+    if (refusal.code !== 'deleted' && refusal.code !== 'permission_denied') throw refusedError(refusal)
+    const { copy, listed, isUnconfirmed } = this.#options.catalog.entry(id)
+    if (listed) throw refusedError(refusal)
+    if (copy && !isUnconfirmed && !(await this.measure(id)).isLacking) await this.#forget(id)
+  }
+
+  async #forget(id: string): Promise<void> {
+    const { client, context, catalog, settings, signal } = this.#options
+    signal.throwIfAborted()
+    // `forget` acts for whoever is signed in now.
+    if (context.turn.isOver || handleOf(partsOf(client), id)) return
+    if (settings.files?.uploads.list.some(({ document }) => document === id)) return
+    try {
+      await client.forget(id)
+      catalog.entry(id).copy = undefined
+    } catch (error) {
+      const isInUse = error instanceof ClientError && ['CLIENT_UNSENT', 'CLIENT_DOCUMENT_OPEN'].includes(error.code)
+      if (!isInUse) throw error
+    }
+  }
+}

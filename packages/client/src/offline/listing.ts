@@ -1,0 +1,92 @@
+/** Lists the server's documents with their revisions, and records what has changed since the last listing. */
+import { ClientError } from '@joinery/http-client/common'
+import { send } from '@joinery/http-client/internal/send'
+import type { ClientContext } from '../client/context.ts'
+import type { Catalog, Revision } from './catalog.ts'
+import { increment } from './score.ts'
+import { collectionOf, type Settings } from './settings.ts'
+
+const PAGE_SIZE = 1_000
+
+interface Page {
+  readonly documents: readonly (Revision & { readonly id: string; readonly type: string })[]
+  readonly cursor?: string
+}
+
+export interface Listing {
+  readonly atMs: number
+  readonly revisions: Map<string, Revision>
+  /** Why the listing is incomplete. */
+  error?: Error
+}
+
+const problemOf = (error: unknown): ClientError['problem'] => (error instanceof ClientError ? error.problem : undefined)
+
+/** Returns a partial listing after a permanent refusal. Throws other errors. */
+export async function listDocuments(context: ClientContext, settings: Settings): Promise<Listing> {
+  const listing: Listing = { atMs: context.host.nowMs(), revisions: new Map() }
+  const { listedDocumentsMax } = settings.limits
+  for (const collection of settings.collections) {
+    let count = 0
+    try {
+      for await (const { id, type, storeId, incarnation, version } of documentsOf(context, collection.prefix)) {
+        count += 1
+        if (count > listedDocumentsMax) {
+          const message = `more than ${listedDocumentsMax} documents start with "${collection.prefix}"`
+          listing.error ??= new ClientError('CLIENT_ARGUMENT', `${message}: use a longer prefix`)
+          break
+        }
+        const isMember = collectionOf(settings, id) === collection && type === (collection.type ?? 'doc')
+        if (isMember) listing.revisions.set(id, { storeId, incarnation, version })
+      }
+    } catch (error) {
+      const problem = problemOf(error)
+      if (problem?.status !== 403 && problem?.code !== 'LIMIT_EXCEEDED') throw error
+      listing.error ??= error as Error
+    }
+  }
+  return listing
+}
+
+async function* documentsOf(context: ClientContext, prefix: string): AsyncGenerator<Page['documents'][number]> {
+  let limit = `&limit=${PAGE_SIZE}`
+  const read = async (after = ''): Promise<Page> => {
+    const path = `/docs?prefix=${encodeURIComponent(prefix)}${limit}${after}`
+    return (await context.request((options) => send({ method: 'GET', path }, options))) as unknown as Page
+  }
+  let page = await read().catch((error: unknown) => {
+    if (problemOf(error)?.status !== 400) throw error
+    // The server may be configured for smaller pages.
+    limit = ''
+    return read()
+  })
+  yield* page.documents
+  while (page.cursor !== undefined) {
+    page = await read(`&cursor=${encodeURIComponent(page.cursor)}`)
+    yield* page.documents
+  }
+}
+
+export function isSameRevision(a: Revision | undefined, b: Revision | undefined): boolean {
+  return a !== undefined && a.storeId === b?.storeId && a.incarnation === b.incarnation && a.version === b.version
+}
+
+export function applyListing(catalog: Catalog, { atMs, revisions }: Listing): void {
+  const { entries, summary } = catalog
+  // Versions only grow. A lower one reveals a restore, even if the store has kept its id.
+  const isRestored = [...revisions].some(([id, { version }]) => version < (entries.get(id)?.listed?.version ?? 0))
+  for (const id of new Set([...entries.keys(), ...revisions.keys()])) {
+    const [entry, listed] = [catalog.entry(id), revisions.get(id)]
+    if (listed && summary.listedAtMs !== undefined && listed.version !== entry.listed?.version) {
+      entry.changed = increment(entry.changed, atMs)
+      if (!entry.listed) entry.appearedAtMs ??= atMs
+    }
+    if (entry.copy && (isRestored || !isSameRevision(listed, entry.listed))) {
+      entry.asOfMs = catalog.asOfMs(entry)
+      entry.copy = 'stale'
+      if (isRestored) entry.isUnconfirmed = true
+    }
+    entry.listed = listed
+  }
+  summary.listedAtMs = atMs
+}

@@ -1,0 +1,41 @@
+/** Describes a stored document without decoding it. */
+import { refuse } from '@joinery/http-client/common'
+import type { ClientContext } from '../client/context.ts'
+import type { OpenStorage } from '../client/storage-provider.ts'
+import { loadReplica } from '../local/load.ts'
+import type { Revision } from './catalog.ts'
+
+export interface StoredCopy {
+  /** 0 if the device has no copy. */
+  readonly bytes: number
+  readonly revision: Revision | undefined
+  /** The server store that last had the document. */
+  readonly storeId: string | undefined
+  readonly openedAtMs: number | undefined
+  readonly hasPending: boolean
+  readonly hasParked: boolean
+  /** Whether the server has lost changes of this copy, or may have. */
+  readonly isLacking: boolean
+}
+
+/** Throws `CLIENT_STORAGE` if the client has no storage. */
+export async function requireStorage(context: ClientContext): Promise<OpenStorage> {
+  return (await context.storage()) ?? refuse('CLIENT_STORAGE', 'keepOffline() requires a client with a `storage`')
+}
+
+export async function readCopy(context: ClientContext, id: string): Promise<StoredCopy> {
+  const options = { id, context, drawn: context.drawActorId(), isTakingOver: false }
+  const { found, parts, position, pending, leftBehind, parked } = await loadReplica(
+    await requireStorage(context),
+    options,
+  )
+  return {
+    bytes: [...parts, ...leftBehind].reduce((sum, { length }) => sum + length, 0),
+    revision: position,
+    storeId: found?.storeId ?? position?.storeId,
+    openedAtMs: found?.openedAtMs,
+    hasPending: pending.length + leftBehind.length > 0,
+    hasParked: parked.length > 0,
+    isLacking: Boolean(found?.access?.lacking),
+  }
+}

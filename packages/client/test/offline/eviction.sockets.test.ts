@@ -1,0 +1,105 @@
+import { expect, test } from 'vitest'
+import { until } from '../live/support.ts'
+import { append, keep, reasons, schema, startWorld, storedBody } from './world.ts'
+
+test('deleted and revoked documents are evicted, even if pinned, and return with their access', async () => {
+  const world = await startWorld()
+  for (const id of ['n1', 'n2', 'n3']) await world.share(id)
+  const offline = keep(world.start(), { pinned: ['n2'] })
+  await offline.refresh()
+  await world.call('DELETE', 'n1')
+  await world.call('DELETE', 'n2/access/user:ann')
+  await offline.refresh()
+  expect(await reasons(offline, 'n1', 'n2', 'n3')).toEqual(['unlisted', 'unlisted', 'predicted'])
+  await world.share('n2')
+  await offline.refresh()
+  expect([await reasons(offline, 'n2'), offline.status.error]).toEqual([['pinned'], undefined])
+})
+
+test('unsent edits, parked edits and open documents are never evicted', async () => {
+  const world = await startWorld()
+  const ids = ['n-unsent', 'n-revoked', 'n-parked', 'n-open', 'n-clean']
+  for (const id of ids) await world.share(id)
+  const before = world.start()
+  await keep(before).refresh()
+  await world.disconnect(before)
+  for (const id of ids.slice(0, 3)) await append(before, id, '!', 'durable')
+  await before.close()
+  await world.call('DELETE', 'n-revoked/access/user:ann')
+  await world.call('DELETE', 'n-parked')
+  await world.call('PUT', 'n-parked', { type: 'doc', value: { body: { type: 'text', value: 'again' } } })
+  await world.share('n-parked')
+  world.line.restore()
+  const ann = world.start()
+  const parked = ann.open('n-parked', schema)
+  await until(() => parked.refused.list.length > 0 && parked.status.connection === 'live')
+  await parked.close()
+  ann.open('n-open', schema)
+  const offline = keep(ann, { bytesMax: 0, limits: { openMsMin: 1e9 } })
+  await offline.refresh()
+  await world.call('DELETE', 'n-parked')
+  await offline.refresh()
+  expect(await reasons(offline, ...ids)).toEqual(['unsent', 'unsent', 'unsent', 'predicted', 'no-room'])
+  expect(offline.status.error).toBeUndefined()
+})
+
+test.each(['truncated', 'refused'])('a %s listing evicts nothing, and copies are still refreshed', async (how) => {
+  let mayList = true
+  const world = await startWorld({ policy: ({ action }) => action !== 'list' || mayList })
+  for (const id of ['n1', 'n2', 'n3']) await world.share(id)
+  const ann = world.start()
+  const complete = keep(ann)
+  await complete.refresh()
+  await complete.close()
+  mayList = how !== 'refused'
+  await append(world.writer, 'n3', '!')
+  await world.share('n4')
+  const offline = keep(ann, { pinned: ['n4'], limits: { listedDocumentsMax: 1 } })
+  await offline.refresh()
+  expect(offline.status).toMatchObject({
+    documents: 4,
+    error: { code: mayList ? 'CLIENT_ARGUMENT' : 'CLIENT_REFUSED' },
+  })
+  await world.disconnect(ann)
+  expect(await storedBody(ann, 'n3')).toBe('n3!')
+})
+
+test.each([false, true])('a restored server evicts no only copy (store keeps its id: %s)', async (keepsId) => {
+  const world = await startWorld()
+  await world.share('n-behind', 'old', 'reader')
+  await world.share('n-owned', 'old', 'owner')
+  await append(world.writer, 'n-ungranted', 'old')
+  await world.call('PUT', 'n-ungranted/access/user:ben', { role: 'owner' })
+  await world.backUp()
+  const ids = ['n-behind', 'n-ungranted', 'n-missing']
+  for (const id of ids) await world.share(id, 'new', 'reader')
+  await append(world.writer, 'n-owned', 'new')
+  const ann = world.start()
+  const before = keep(ann)
+  await before.refresh()
+  await before.close()
+  await world.restore(ann, keepsId)
+  const offline = keep(ann, { bytesMax: 0 })
+  for (let round = 0; round < 3; round += 1) await offline.refresh()
+  expect(await reasons(offline, 'n-behind', 'n-ungranted')).toEqual(['unconfirmed', 'unconfirmed'])
+  await world.disconnect(ann)
+  for (const id of [...ids, 'n-owned']) {
+    expect(`${await storedBody(ann, id)} ${(await world.call('GET', id)).json.value?.body}`, id).toContain('new')
+  }
+})
+
+test('a silent restore is noticed even if the version has caught up', async () => {
+  const world = await startWorld()
+  await world.share('n1', 'old', 'reader')
+  await world.backUp()
+  await append(world.writer, 'n1', 'new')
+  const ann = world.start()
+  const before = keep(ann)
+  await before.refresh()
+  await before.close()
+  await world.restore(ann, true)
+  await world.call('PUT', 'n1/access/user:ben', { role: 'reader' })
+  const offline = keep(ann, { bytesMax: 0 })
+  for (let round = 0; round < 2; round += 1) await offline.refresh()
+  expect(await reasons(offline, 'n1')).toEqual(['unconfirmed'])
+})
