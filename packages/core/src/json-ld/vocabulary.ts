@@ -17,6 +17,7 @@ export interface Definition {
 
 /** Bounds the recursion through remote contexts. */
 const REMOTE_MAX = 256
+const NOT_A_VALUE = 'invalid value: expected @value, @list or only @id (add nodes with create())'
 /** Bounds chains of definitions, which are cyclic in a malformed context. */
 const DEPTH_MAX = 16
 
@@ -118,7 +119,9 @@ export class Vocabulary {
 
   /** Converts a value for storage. Throws `CORE_VALUE_INVALID`. */
   term(value: unknown, definition: Definition): Term {
-    if (isObject(value)) return this.#objectTerm(value, definition) ?? invalid('invalid value', value)
+    if (Object.prototype.toString.call(value) === '[object Date]')
+      invalid('invalid value: pass a Date as a string', value)
+    if (isObject(value)) return this.#objectTerm(value, definition) ?? invalid(NOT_A_VALUE, value)
     if (typeof value === 'string' && definition.type === '@id') return this.#reference(value)
     if (typeof value === 'string' && definition.type === '@vocab') return `<${this.#iri(value)}`
     return scalarTerm(value as JsonValue, definition) ?? invalid('invalid value', value)
