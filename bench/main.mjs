@@ -39,6 +39,7 @@ const suites = {
   storage: './storage/suite.mjs',
   replication: './replication/suite.mjs',
   reports: './reports/suite.mjs',
+  webrtc: './webrtc/suite.mjs',
 }
 
 const { values: flags, positionals } = parseArgs({

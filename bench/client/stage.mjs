@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
@@ -65,15 +65,20 @@ async function startJoinery(directory, origin) {
 }
 
 /** Runs with a stage that is gone afterwards. */
-export async function onStage(run, { script, startServer = startJoinery }) {
+export async function onStage(run, { script, startServer = startJoinery, flags }) {
   const directory = mkdtempSync(join(tmpdir(), 'joinery-bench-client-'))
   const pages = await servePage(script)
   const server = await startServer(directory, pages.url)
-  const { startBrowser } = await loadHarness()
+  const { startBrowser } = await loadHarness('browser/chromium.ts')
+  let stopped
+  const stopServer = () => {
+    stopped ??= server.stop()
+    return stopped
+  }
   const browsers = []
   /** Browsers with profiles on disk: what a private window stores stays in memory. */
   const newBrowser = async () => {
-    const browser = await startBrowser()
+    const browser = await startBrowser({ flags })
     browsers.push(browser)
     return browser
   }
@@ -81,6 +86,7 @@ export async function onStage(run, { script, startServer = startJoinery }) {
     const browser = await newBrowser()
     return await run({
       url: server.url,
+      stopServer,
       directory,
       browser,
       newBrowser,
@@ -109,17 +115,17 @@ export async function onStage(run, { script, startServer = startJoinery }) {
     })
   } finally {
     for (const browser of browsers) await browser.remove()
-    await server.stop()
+    await stopServer()
     pages.close()
     rmSync(directory, { recursive: true, force: true })
   }
 }
 
-/** The harness of the tests is TypeScript. */
-async function loadHarness() {
-  const outfile = join(pathOf('.'), `.harness-${process.pid}.mjs`)
+/** Imports a TypeScript module of the tests, by its path in `scripts`. */
+export async function loadHarness(path) {
+  const outfile = join(pathOf('.'), `.harness-${process.pid}-${basename(path)}.mjs`)
   await build({
-    entryPoints: [pathOf('../../scripts/browser/chromium.ts')],
+    entryPoints: [pathOf(`../../scripts/${path}`)],
     outfile,
     bundle: true,
     packages: 'external',

@@ -25,15 +25,14 @@ export interface Engine extends EnginePage {
 
 export type EngineName = 'firefox' | 'webkit'
 
-const open = { firefox: openFirefox, webkit: openWebKit }
-
 /** Starts a browser. Throws when something that it needs is not installed, and says how it is. */
-export async function startEngine(name: EngineName): Promise<Engine> {
+export async function startEngine(name: EngineName, firefoxPreferences: object = {}): Promise<Engine> {
   const profile = mkdtempSync(join(tmpdir(), `joinery-${name}-`))
   const removeProfile = () => rmSync(profile, { recursive: true, force: true, maxRetries: 10, retryDelay: 200 })
+  const open = () => (name === 'firefox' ? openFirefox(profile, { preferences: firefoxPreferences }) : openWebKit(profile))
   let opened: Opened
   try {
-    opened = await open[name](profile)
+    opened = await open()
   } catch (error) {
     removeProfile()
     throw error
@@ -52,7 +51,7 @@ export async function startEngine(name: EngineName): Promise<Engine> {
     },
     async restart() {
       await opened.end()
-      opened = await open[name](profile)
+      opened = await open()
     },
     async remove() {
       await opened.end()

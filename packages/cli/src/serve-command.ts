@@ -11,6 +11,7 @@ import type { ServeOptions } from './serve.ts'
 import { waitFlag } from './timeouts.ts'
 import { tokenFlags } from './token-flags.ts'
 import { traceFlags } from './trace-flags.ts'
+import { webRtcFlags } from './webrtc-flags.ts'
 
 const DEFAULT_ADDRESS = ':8080'
 
@@ -52,7 +53,7 @@ export function addServe(program: Command, environment: Environment, done: (stat
       `minimum interval between compactions of a document (env COMPACT_EVERY, default ${serviceLimits.compactionMsMin / 1000})`,
       (text) => wholeNumber('--compact-every (COMPACT_EVERY)', text) * 1000,
     )
-  logLevelFlag(serve).action(async (options: ServeOptions) => {
+  logLevelFlag(webRtcFlags(serve)).action(async (options: ServeOptions) => {
     const { serve } = await import('./serve.ts')
     done(await serve(options, environment))
   })

@@ -30,11 +30,13 @@ import { stopRequest, storeLoss } from './stop-request.ts'
 import { readTls } from './tls.ts'
 import { readTokenOptions, type TokenFlags } from './token-flags.ts'
 import { type TraceFlags, traceOptionsOf } from './trace-flags.ts'
+import type { WebRtcFlags } from './webrtc-flags.ts'
+import { webRtcOptionsOf } from './webrtc-options.ts'
 import { boundYoungGeneration } from './young-generation.ts'
 
 const DAY_MS = 86_400_000
 
-export interface ServeOptions extends HttpOptions, TokenFlags, FileFlags, PeerFlags, TraceFlags {
+export interface ServeOptions extends HttpOptions, TokenFlags, FileFlags, PeerFlags, TraceFlags, WebRtcFlags {
   readonly store: string
   /** The maximum time that a long-polling request may wait, in milliseconds. */
   readonly longestWait?: number
@@ -68,6 +70,7 @@ export async function serve(options: ServeOptions, environment: Environment): Pr
   const url = parseStoreUrl(options.store)
   const files = options.files === undefined ? undefined : { url: parseFilesUrl(options.files) }
   const tls = await readTls(options)
+  const webrtc = webRtcOptionsOf(options)
   const people = demoPeopleOf(options, environment)
   const tokens = people?.tokens ?? (await readTokenOptions(options))
   const policy = options.policy === undefined ? undefined : await readPolicy(options.policy)
@@ -86,6 +89,7 @@ export async function serve(options: ServeOptions, environment: Environment): Pr
     const parts = { store: { url }, files, variables, logger, metrics, random, nowMs, policy, audit, network, traces }
     opened = await openServer({
       ...parts,
+      webrtc,
       limits: defined({ historyVersionsMin: options.keepHistory, compactionMsMin: options.compactEvery }),
       historyLimits: defined({ checkpointKeptMs: options.keepHistoryDays && options.keepHistoryDays * DAY_MS }),
       fileLimits: fileLimitsOf(options),

@@ -19,6 +19,7 @@ import type { HistoryLimits } from './features/history/limits.ts'
 import { openHistory } from './features/history/open-history.ts'
 import { openQuotas } from './features/quotas/open-quotas.ts'
 import type { LimitAdmin } from './features/quotas/types.ts'
+import type { WebRtcOptions } from './features/signalling/ice.ts'
 import type { ApplicationTracer } from './features/tracing/application-spans.ts'
 import { EditTracer, type TraceOptions } from './features/tracing/edit-tracer.ts'
 import type { WebhookLimits } from './features/webhooks/limits.ts'
@@ -54,6 +55,8 @@ export interface BackendOptions {
   readonly fileLimits?: Partial<FileLimits> | undefined
   /** Overrides individual limits for named versions and checkpoints. */
   readonly historyLimits?: Partial<HistoryLimits> | undefined
+  /** The STUN and TURN servers for pages that connect to each other, or false to refuse such connections. */
+  readonly webrtc?: WebRtcOptions | false | undefined
   /** Sends traces of edits to an OpenTelemetry collector. */
   readonly traces?: TraceOptions | undefined
   /** Records writes in the application's own traces. Pass `trace.getTracer('joinery')` from `@opentelemetry/api`. */
@@ -134,6 +137,7 @@ async function startBackend(options: BackendOptions, started: Resources): Promis
     tracer,
     applicationTracer: options.tracer,
     earlyRelay: options.earlyRelay,
+    webrtc: options.webrtc,
     quotas,
     webhooks,
     rules,

@@ -26,6 +26,8 @@ import type { TenantQuotas } from './features/quotas/types.ts'
 import { sharingFeature } from './features/sharing/feature.ts'
 import type { People } from './features/sharing/people.ts'
 import type { DocumentAccess, DocumentInvitations, TenantAccess } from './features/sharing/types.ts'
+import { signallingFeature } from './features/signalling/feature.ts'
+import type { WebRtcOptions } from './features/signalling/ice.ts'
 import { type ApplicationTracer, applicationSpansFeature } from './features/tracing/application-spans.ts'
 import type { EditTracer } from './features/tracing/edit-tracer.ts'
 import { tracingFeature } from './features/tracing/feature.ts'
@@ -44,6 +46,8 @@ export interface DocumentServiceOptions extends BaseServiceOptions {
   readonly webhooks?: Webhooks
   /** Relays changes before they are durable to clients that use `receiveEarly`. Default: true. */
   readonly earlyRelay?: boolean | undefined
+  /** The STUN and TURN servers for pages that connect to each other, or false to refuse such connections. */
+  readonly webrtc?: WebRtcOptions | false | undefined
   /** Records traces of edits. */
   readonly tracer?: EditTracer | undefined
   /** Records writes in the application's own traces. */
@@ -70,6 +74,8 @@ export interface DocumentService extends BaseService {
   readonly keyLogs?: KeyLogs
   /** Serves the subscriptions that ask for changes before they are durable. Absent if that is disabled. */
   readonly earlyRelay?: ServeExtension
+  /** Introduces pages to each other. Used by sync connections. */
+  readonly signalling?: ServeExtension
   /** Reads who changed a document, when and why. */
   readonly history?: DocumentHistory
   /** Absent if no versions are kept after log compaction. */
@@ -93,6 +99,7 @@ export const builtInFeatures: readonly Feature<DocumentServiceOptions, Partial<D
   webhooksFeature,
   quotasFeature,
   earlyRelayFeature,
+  signallingFeature,
   tracingFeature,
   applicationSpansFeature,
 ]

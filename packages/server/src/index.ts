@@ -80,6 +80,7 @@ export {
   type TenantSettings,
   type TenantUse,
 } from './features/quotas/types.ts'
+export type { WebRtcOptions } from './features/signalling/ice.ts'
 export type { TraceOptions } from './features/tracing/edit-tracer.ts'
 export { type WebhookLimits, webhookLimits } from './features/webhooks/limits.ts'
 export type {

@@ -16,4 +16,11 @@ export { decodeRelayed, earlyRelayChannel, encodeRelayed } from './session/wire/
 export type { EventFrame, SentEvent } from './session/wire/event-frames.ts'
 export { type ExtensionFrame, signallingChannel } from './session/wire/extension-frames.ts'
 export { frameOverheadBytes } from './session/wire/limits.ts'
+export type {
+  IceServer,
+  LeaveReason,
+  ListedPage,
+  SignallingMessage,
+  SignallingRequest,
+} from './session/wire/signalling.ts'
 export { supports } from './session/wire/versions.ts'

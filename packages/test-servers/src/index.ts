@@ -1,3 +1,4 @@
+export { type Coturn, startCoturn } from './coturn.ts'
 export { joineryCommand } from './joinery.ts'
 export { type NatsSite, type NatsSites, type NatsSitesOptions, startNatsSites } from './nats.ts'
 export { type PgBouncer, type PgBouncerOptions, startPgBouncer } from './pgbouncer.ts'

@@ -45,6 +45,11 @@ export interface ClientContext {
   /** Set by `provisional/`. `parts` is the replica's `Refused`, which cannot be imported here without a cycle. */
   readonly extend?: <S extends FieldSpecs>(options: ReplicaOptions<S>, parts: unknown) => ReplicaExtension
   readonly provisional?: TabExtension
+  /** Set by `connectPages`. Returns whether a document's presence continues without a subscription. */
+  readonly keepsPresence?: (
+    document: { readonly facade: object; readonly isReady: boolean; readonly turn: Turn },
+    connection: 'connecting' | 'online' | 'offline',
+  ) => boolean
   readonly lists?: DeviceLists
   readonly host: Host
   readonly limits: LiveLimits

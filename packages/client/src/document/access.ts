@@ -6,7 +6,7 @@ import { Watched } from '../client/listeners.ts'
 import type { DocAccess } from './types.ts'
 
 /** Returns whether `field` is writable or, if `field` is omitted, whether any field is. */
-export function mayWrite({ role, fields }: AccessState, field?: string): boolean {
+export function mayWrite({ role, fields }: Pick<AccessState, 'role' | 'fields'>, field?: string): boolean {
   const isWriter = includesRole(role, 'writer')
   if (field === undefined) return isWriter || fields.some((each) => each.mayWrite)
   return fields.find(({ name }) => name === field)?.mayWrite ?? isWriter

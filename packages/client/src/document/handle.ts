@@ -312,7 +312,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     // Ignore status reports that the replica makes while this handle is still being constructed.
     if (this.#status === undefined) return
     this.#replica.touch?.()
-    this.#presence.live(this.#replica.isLive)
+    this.#presence.live(this.#replica.isLive, this.#options.context.keepsPresence?.(this, this.#options.connection()))
     this.#migrator?.touch()
     this.#undoHistory?.repair(this, this.#replica)
     this.#status.touch()

@@ -15,7 +15,11 @@ export interface PresenceOptions {
   readonly send: (state: Uint8Array) => void
 }
 
+/** A client's encoded state. A direct one came from its page, and outlasts the subscription. */
+export type PeerState = Peers['peers'][number] & { readonly isDirect?: true }
+
 interface Heard {
+  readonly isDirect: true | undefined
   readonly peer: PresencePeer
   readonly untilMs: number
 }
@@ -39,7 +43,8 @@ export class PresenceState implements DocPresence {
   readonly #heard = new Map<string, Heard>()
   #others: ReadonlyMap<string, PresencePeer> = new Map()
   #state: Uint8Array = GONE
-  #isLive = false
+  /** Who receives the state: 0 nobody, 1 directly connected pages, 2 also the server. */
+  #reach = 0
   #sentMs = Number.NEGATIVE_INFINITY
   #cancelSend: (() => void) | undefined
   #cancelSweep: (() => void) | undefined
@@ -87,34 +92,34 @@ export class PresenceState implements DocPresence {
     if (!isAtStart || this.#sentMs > Number.NEGATIVE_INFINITY) this.#state = GONE
   }
 
-  /** Called when the document's subscription starts or ends. */
-  live(isLive: boolean): void {
-    if (isLive === this.#isLive) return
-    this.#isLive = isLive
-    if (isLive) {
-      if (this.#state.length > 0) this.#sendSoon()
-      return
-    }
-    this.#cancelSend?.()
-    this.#cancelSend = undefined
-    // Clear the peers' states. The server resends them when this client resubscribes.
-    this.#heard.clear()
+  /**
+   * Called when the document's subscription starts or ends.
+   * @param isKept whether presence continues over direct connections.
+   */
+  live(isLive: boolean, isKept = false): void {
+    const before = this.#reach
+    this.#reach = isLive ? 2 : +isKept
+    if (this.#reach > before && this.#state.length > 0) this.#sendSoon()
+    if (this.#reach >= before) return
+    if (!isKept) this.#cancelSend?.()
+    // The server resends its states when this client resubscribes.
+    for (const [session, { isDirect }] of this.#heard) if (!(isKept && isDirect)) this.#heard.delete(session)
     this.#tell()
   }
 
-  heard(peers: Peers['peers']): void {
+  heard(peers: readonly PeerState[]): void {
     const untilMs = this.#options.host.nowMs() + this.#options.limits.presenceMsMax
-    for (const { session, node, state } of peers) {
+    for (const { session, node, state, isDirect } of peers) {
       const known = readState(state)
       if (known === undefined) this.#heard.delete(session)
-      else this.#heard.set(session, { peer: { session, node, state: known }, untilMs })
+      else this.#heard.set(session, { peer: { session, node, state: known }, untilMs, isDirect })
     }
     this.#tell()
     this.#sweepLater()
   }
 
   close(): void {
-    this.#isLive = false
+    this.#reach = 0
     this.#cancelSend?.()
     this.#cancelSweep?.()
     this.#listeners.clear()
@@ -122,7 +127,7 @@ export class PresenceState implements DocPresence {
 
   #sendSoon(): void {
     const { host, limits } = this.#options
-    if (!this.#isLive) return
+    if (!this.#reach) return
     this.#cancelSend?.()
     const waitMs = this.#sentMs + limits.presenceMsMin - host.nowMs()
     if (waitMs <= 0) this.#send()

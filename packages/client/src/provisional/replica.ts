@@ -167,6 +167,10 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
         this.#schedule()
         events.onStatus?.()
       },
+      onPeers: (peers) => {
+        const merged = this.#sources.reduce((all, source) => source.mergePeers?.(all) ?? all, peers)
+        if (merged.length > 0) events.onPeers?.(merged)
+      },
       onAccess: (access) => {
         this.#schedule()
         events.onAccess?.(access)

@@ -1,6 +1,6 @@
 /** The interface between provisional changes and their sources: other pages, and the server before its flush. */
 import type { ChangeRecord, Dot, FieldSpecs, VersionVector } from '@joinery/core'
-import type { AccessState, AuthorName } from '@joinery/sync'
+import type { AccessState, AuthorName, Peers } from '@joinery/sync'
 import type { DocumentSession, ExtensionFrame } from '@joinery/sync/internal'
 import type { ReplicaOptions } from '../client/context.ts'
 
@@ -46,6 +46,8 @@ export interface DocumentSource {
   onWithdrawn?(from: readonly Dot[]): void
   /** Called with this device's presence, also while there is no connection. */
   onPresent?(state: Uint8Array): void
+  /** Called with presence updates from the server. Returns the updates to show instead. */
+  mergePeers?(peers: Peers['peers']): Peers['peers']
   /** Called when the document closes, or another user signs in. */
   close?(): void
 }

@@ -23,6 +23,7 @@ const types: Readonly<Record<keyof SyncServerOptions, string | object>> = {
   audit: 'object',
   logger: 'object',
   peers: 'object',
+  webrtc: 'object or boolean',
   traces: 'object',
   tracer: 'object',
   limits: defaultServerLimits,

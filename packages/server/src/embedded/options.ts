@@ -10,6 +10,7 @@ import type { ServiceLimits } from '../documents/limits.ts'
 import type { FileLimits } from '../features/files/limits.ts'
 import type { HistoryLimits } from '../features/history/limits.ts'
 import type { LimitAdmin } from '../features/quotas/types.ts'
+import type { WebRtcOptions } from '../features/signalling/ice.ts'
 import type { ApplicationTracer } from '../features/tracing/application-spans.ts'
 import type { TraceOptions } from '../features/tracing/edit-tracer.ts'
 import type { WebhookLimits } from '../features/webhooks/limits.ts'
@@ -34,6 +35,8 @@ export interface SyncServerOptions {
   readonly fileLimits?: Partial<FileLimits>
   /** How long checkpoints are kept, and how many named versions a document may have. */
   readonly historyLimits?: Partial<HistoryLimits>
+  /** The STUN and TURN servers for pages that connect to each other, or false to refuse such connections. */
+  readonly webrtc?: WebRtcOptions | false | undefined
   /** Sends traces of edits to an OpenTelemetry collector. */
   readonly traces?: TraceOptions
   /** Records writes in the application's own traces. Pass `trace.getTracer('joinery')` from `@opentelemetry/api`. */

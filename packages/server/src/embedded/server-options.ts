@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { parseFilesUrl } from '@joinery/storage/files'
 import { defaultStoreUrl, parseStoreUrl, type StoreUrl } from '@joinery/storage/url'
 import { nodeScheduler } from '@joinery/transport/scheduler'
+import { type WebRtcOptions, webRtcProblem } from '../features/signalling/ice.ts'
 import type { OpenServerOptions } from '../open-server.ts'
 import { PeerNetwork } from '../peers/network.ts'
 import type { SyncServerOptions } from './options.ts'
@@ -27,6 +28,7 @@ export async function serverOptionsOf(
     network: peers && networkOf(peers, store),
     tracer,
     earlyRelay: isEnabled(options.earlyRelay ?? true),
+    webrtc: webRtcOf(options),
     limits,
     random: randomBytes,
     nowMs: Date.now,
@@ -36,6 +38,13 @@ export async function serverOptionsOf(
 /** Parses a flag that lifts a restriction. Strings such as "false", as from environment variables, count as off. */
 export function isEnabled(option: unknown): boolean {
   return Boolean(option) && !/^\s*(false|0|no|off)?\s*$/i.test(String(option))
+}
+
+function webRtcOf({ webrtc = {} }: SyncServerOptions): WebRtcOptions | false {
+  if (webrtc === false) return false
+  const problem = typeof webrtc === 'object' && webrtc !== null ? webRtcProblem(webrtc) : 'expected an object or false'
+  if (problem !== undefined) throw new TypeError(`option "webrtc": ${problem}`)
+  return webrtc
 }
 
 function storeUrlOf(given: string): StoreUrl {

@@ -79,6 +79,7 @@ export function liveSessions(options: SessionsOptions): Sessions {
   const host = sessionHost(options)
   const budgets = sessionBudgets(sessionLimits)
   const packer = new Packer(nodeCompression)
+  const extensions: Extensions = Object.assign({}, ...options.hooks.map((hooks) => hooks.extensions))
   const slots = new Budget(limits.connectionsMax, limits.sessionsTenantMax)
   return {
     budgets,
@@ -111,6 +112,7 @@ export function liveSessions(options: SessionsOptions): Sessions {
         limits: sessionLimits,
         budgets,
         packer,
+        extensions,
         observer: sessionJournal(name, options),
       })
       sessions.set(session, scheduler.nowMs())
@@ -251,11 +253,10 @@ const FULL_MS = 5_000
 
 const UNKNOWN: Sender = { remoteAddress: undefined, request: () => new Request('http://localhost') }
 
-function sessionHost({ service, limits, hooks }: SessionsOptions): Omit<SessionHost, 'admit' | 'renew'> {
+function sessionHost({ service, limits }: SessionsOptions): Omit<SessionHost, 'admit' | 'renew'> {
   const { lists } = service
   return {
     storeId: service.storeId,
-    extensions: Object.assign({}, ...hooks.map(({ extensions }) => extensions)),
     ...(lists && { list: (principal, tell) => lists.list(principal()?.tenant ?? '', principal, tell) }),
     async open(principal, request) {
       if (request.query !== undefined) return openList(service, principal, request)

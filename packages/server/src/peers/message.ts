@@ -67,6 +67,14 @@ export type Note =
   | { readonly kind: 'present'; readonly tenant: string; readonly id: string; readonly peers: readonly Presence[] }
   /** A one-off event from one of the sender's clients. The body is its payload. Older servers ignore it. */
   | ({ readonly kind: 'event'; readonly tenant: string; readonly id: string } & Omit<SentEvent, 'payload'>)
+  /** A message of an optional feature about a document. Servers without that feature ignore it. */
+  | {
+      readonly kind: 'feature'
+      readonly feature: string
+      readonly tenant: string
+      readonly id: string
+      readonly content: unknown
+    }
 
 export type Head =
   | { readonly call: number; readonly ask: Call | ConsoleCall }

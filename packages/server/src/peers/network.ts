@@ -68,6 +68,7 @@ export class PeerNetwork {
   readonly #leave = new Map<string, () => void>()
   /** Handles queries from the consoles of other servers. */
   answerConsole: ((question: unknown) => Promise<unknown>) | undefined
+  readonly #watchers: Pick<PeerEvents, 'connected' | 'disconnected' | 'told'>[] = []
   #address = ''
   #events: PeerEvents | undefined
   #list: ServerList | undefined
@@ -108,6 +109,11 @@ export class PeerNetwork {
     this.#events = events
   }
 
+  /** Registers additional handlers, for a feature that has its own messages. */
+  watch(watcher: Pick<PeerEvents, 'connected' | 'disconnected' | 'told'>): void {
+    this.#watchers.push(watcher)
+  }
+
   /** Listens, and connects to the other servers on the store. Throws `TRANSPORT_UNAVAILABLE`. */
   async open(store: Pick<Store, 'identity' | 'values' | 'setValue'>): Promise<void> {
     const { self, scheduler } = this
@@ -133,7 +139,7 @@ export class PeerNetwork {
       onFound: (server, at) => {
         // Only one side connects. If both did, closing the duplicate connection could lose messages.
         if (self < server) this.#leave.set(server, this.#transport.join(at))
-        if (this.#transport.reaches(server)) events.connected(server)
+        if (this.#transport.reaches(server)) this.#found(server)
       },
       onGone: (server) => {
         this.#leave.get(server)?.()
@@ -210,7 +216,7 @@ export class PeerNetwork {
     this.#calls.heard(from)
     try {
       const { head, body } = decodeMessage(bytes)
-      if ('note' in head) this.#events?.told(from, head.note, body)
+      if ('note' in head) this.#told(from, head.note, body)
       else if ('ask' in head) void this.#answer(from, head.call, this.#asked(from, head.ask, body))
       else if ('failed' in head) this.#calls.fail(head.call, head.failed)
       else this.#calls.answered(head.call, head.answer)
@@ -242,7 +248,7 @@ export class PeerNetwork {
   }
 
   #connected(server: string): void {
-    if (this.#list?.running.has(server)) this.#events?.connected(server)
+    if (this.#list?.running.has(server)) this.#found(server)
     else void this.#list?.refresh()
   }
 
@@ -251,9 +257,20 @@ export class PeerNetwork {
     this.#resting.delete(server)
   }
 
+  #told(server: string, note: Note, body: Uint8Array): void {
+    this.#events?.told(server, note, body)
+    for (const watcher of this.#watchers) watcher.told(server, note, body)
+  }
+
+  #found(server: string): void {
+    this.#events?.connected(server)
+    for (const watcher of this.#watchers) watcher.connected(server)
+  }
+
   #lost(server: string): void {
     this.#calls.lost(server)
     this.#events?.disconnected(server)
+    for (const watcher of this.#watchers) watcher.disconnected(server)
   }
 
   /** Stops looking for other servers, and closes the connections to them. */

@@ -26,8 +26,8 @@ async function subscribed(version: number) {
       storeId: 'store',
       admit: async (hello) => hello,
       open: async () => ({ document, known: 0, knownCheck: 0, isLacking: false }),
-      extensions: { 9: echo },
     },
+    extensions: { 9: echo },
   })
   const names = { tenant: 't', node: 'n', credential: '', agent: '' }
   session.receive(encodeFrame({ kind: 'hello', versions: [1, version], features: 0, ...names }))

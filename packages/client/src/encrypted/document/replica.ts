@@ -7,6 +7,7 @@ import type { ClientContext, ReplicaOptions } from '../../client/context.ts'
 import { onHide } from '../../client/host.ts'
 import type { DocReplica, OpenStorage, ServerContact } from '../../client/storage-provider.ts'
 import { mayWrite } from '../../document/access.ts'
+import type { PeerState } from '../../document/presence.ts'
 import type { ParkedEdit } from '../../local/records.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import type { Membership } from '../keys/membership.ts'
@@ -38,8 +39,15 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
 
   constructor(options: BridgeOptions<S>, keyring: Keyring, openCarrier: ClientContext['replica']) {
     const receivers: Pick<ReplicaOptions<S>, 'onPeers' | 'onEvent'> = {
-      onPeers: (peers) => this.#receive(async (membership) => options.onPeers(await openPeers(membership, peers))),
-      onEvent: (frame) => this.#receive(async (membership) => options.onEvent?.(await openEvent(membership, frame))),
+      onPeers: (peers: readonly PeerState[]) =>
+        this.#receive(async (membership, isLive) => {
+          const current = peers.filter(({ isDirect }) => isLive || isDirect)
+          options.onPeers(await openPeers(membership, current))
+        }),
+      onEvent: (frame) =>
+        this.#receive(async (membership, isLive) => {
+          if (isLive) options.onEvent?.(await openEvent(membership, frame))
+        }),
     }
     const bridge = new Bridge({ ...options, ...receivers }, keyring, openCarrier)
     this.bridge = bridge
@@ -234,11 +242,11 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   /** Opens signals in order, each after the changes that arrived before it, to which a cursor may refer. */
-  #receive(open: (membership: Membership | undefined) => Promise<void>): void {
+  #receive(open: (membership: Membership | undefined, isLive: boolean) => Promise<void>): void {
     const task = async (): Promise<void> => {
       await this.loaded
       await this.bridge.read()
-      if (!this.bridge.isClosed && this.bridge.carrier.isLive) await open(this.#membership)
+      if (!this.bridge.isClosed) await open(this.#membership, this.bridge.carrier.isLive)
     }
     this.bridge.inBackground(this.#signals.run(task))
   }

@@ -4,7 +4,6 @@ import type { From, Hello, Known, Listed, Subscribe } from '../wire/frames.ts'
 import type { SessionRefusal } from '../wire/refusal.ts'
 import type { AccessState, Role } from '../wire/roles.ts'
 import type { AuthorBoard } from './author-board.ts'
-import type { Extensions } from './extensions.ts'
 import type { Feed } from './feed.ts'
 import type { PresenceBoard } from './presence-board.ts'
 
@@ -141,8 +140,6 @@ export interface HostedList {
 export interface SessionHost {
   /** Identifies the server's store. Versions from different stores cannot be compared. */
   readonly storeId: string
-  /** The extension channels that the host serves. */
-  readonly extensions?: Extensions
   /** Checks the credential and returns the client's identity. Throws `SessionRefusal`. */
   admit(hello: Hello): Promise<Principal>
   /**

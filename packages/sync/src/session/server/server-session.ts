@@ -14,6 +14,7 @@ import { quotaExceeded, type RefusalCode, SessionRefusal } from '../wire/refusal
 import { protocolVersions, supports } from '../wire/versions.ts'
 import { Batches, type BatchOwner, type RefusedBatch } from './batches.ts'
 import type { Budget } from './budget.ts'
+import type { Extensions } from './extensions.ts'
 import { Greeting } from './greeting.ts'
 import { listedFrames } from './listed-frames.ts'
 import type { HostedList, Principal, SessionHost } from './ports.ts'
@@ -37,6 +38,8 @@ export interface ServerSessionOptions {
   readonly budgets?: SessionBudgets
   /** Enables payload compression for clients that support it. Shared by all connections of a host. */
   readonly packer?: Packer
+  /** The extension channels that the host serves. */
+  readonly extensions?: Extensions
   /** Receives session events, for logging. */
   readonly observer?: SessionObserver
 }
@@ -254,7 +257,8 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     if (!supports(this.#greeting, 'extensions')) {
       throw new SessionRefusal('malformed', 'extensions require protocol version 8')
     }
-    this.#subscriptions.extension(frame, principal)
+    const serve = this.#options.extensions?.[frame.channel]
+    if (serve) this.#subscriptions.extension(frame, principal, serve)
   }
 
   #greet(hello: Hello): void {

@@ -12,7 +12,7 @@ import { AccessWatch } from './access-watch.ts'
 import type { Batches } from './batches.ts'
 import type { Budget } from './budget.ts'
 import { Channel, type ChannelOwner } from './channel.ts'
-import type { ServedExtension } from './extensions.ts'
+import type { ServedExtension, ServeExtension } from './extensions.ts'
 import { peersFrames } from './peers-frames.ts'
 import type { Opened, Principal, SessionHost } from './ports.ts'
 import type { PresenceWatcher } from './presence-board.ts'
@@ -230,12 +230,11 @@ export class Subscriptions implements ChannelOwner {
     for (const served of this.#open.get(handle)?.extensions?.values() ?? []) served.accessChanged?.()
   }
 
-  /** Passes a message to the feature that serves its channel. Ignores unknown channels and handles, and lists. */
-  extension({ handle, channel, payload }: ExtensionRequest, principal: Principal): void {
+  /** Passes a message to the feature that serves its channel. Ignores unknown handles, and lists. */
+  extension({ handle, channel, payload }: ExtensionRequest, principal: Principal, serve: ServeExtension): void {
     const owner = this.#owner
     const open = this.#open.get(handle)
-    const serve = owner.host.extensions?.[channel]
-    if (open === undefined || serve === undefined || open.channel.request.query !== undefined) return
+    if (open === undefined || open.channel.request.query !== undefined) return
     open.extensions ??= new Map()
     const served =
       open.extensions.get(channel) ??

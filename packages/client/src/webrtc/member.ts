@@ -1,0 +1,142 @@
+/** Another page in one document: decides whether its role is valid, and runs the exchange while it is. */
+import type { Dot } from '@joinery/core'
+import type { ListedPage } from '@joinery/sync/internal'
+import { includesRole } from '@joinery/sync/internal/device'
+import type { PeerState } from '../document/presence.ts'
+import type { ProvisionalDocument } from '../provisional/types.ts'
+import { Exchange } from './exchange.ts'
+import type { WebRtcLimits } from './limits.ts'
+import type { Message } from './messages.ts'
+import type { Peer, PeerDocument, Route } from './peer.ts'
+import { ABSENT } from './presence.ts'
+
+export interface MemberOwner {
+  readonly document: ProvisionalDocument
+  readonly limits: WebRtcLimits
+  routeTo(page: string): Route | undefined
+  schedule(): void
+}
+
+export class Member implements PeerDocument {
+  readonly peer: Peer
+  listed: ListedPage
+  readonly #owner: MemberOwner
+  #exchange: Exchange | undefined
+  /** Since when a revocation could go unnoticed, because one of the two pages is not subscribed. */
+  #unconfirmedMs: number | undefined
+  /** Set while the server is reachable but does not list the page. Nothing is exchanged meanwhile. */
+  #cancelPause: (() => void) | undefined
+  #cancelExpiry: (() => void) | undefined
+  #isHidden = false
+  #isOverdue = false
+
+  constructor(listed: ListedPage, peer: Peer, owner: MemberOwner) {
+    this.listed = listed
+    this.peer = peer
+    this.#owner = owner
+    peer.add(this)
+  }
+
+  get route(): Route | undefined {
+    return this.#unconfirmedMs === undefined ? this.#owner.routeTo(this.listed.page) : undefined
+  }
+
+  /** Whether only a new listing could make the page usable again. */
+  get isOver(): boolean {
+    if (this.#unconfirmedMs === undefined) return false
+    // Timers stop while a device sleeps, and its clock can be set back, so either one ends the role.
+    const isExpired = this.#isOverdue || this.#nowMs() - this.#unconfirmedMs >= this.#owner.limits.roleMsMax
+    return isExpired || this.peer.link === undefined || this.#exchange?.hasLeft === true
+  }
+
+  get presence(): PeerState | undefined {
+    const { session, node, access } = this.listed
+    const state = this.#exchange?.presence
+    const isShown = state !== undefined && !this.#isHidden && includesRole(access.role, 'commenter')
+    return isShown ? { session, node, state, isDirect: true } : undefined
+  }
+
+  confirm(listed: ListedPage): void {
+    this.listed = listed
+    this.#unconfirmedMs = undefined
+    this.#isOverdue = false
+    this.#cancelExpiry?.()
+    this.#resume()
+    this.peer.connect()
+  }
+
+  /** Starts the time for which the last role is trusted. */
+  unconfirm(): void {
+    if (this.#unconfirmedMs !== undefined) return
+    this.#unconfirmedMs = this.#nowMs()
+    this.#cancelExpiry = this.#after(this.#owner.limits.roleMsMax, () => {
+      this.#isOverdue = true
+    })
+  }
+
+  pause(): void {
+    this.unconfirm()
+    this.#cancelPause ??= this.#after(this.#owner.limits.graceMs, () => {
+      this.#isHidden = true
+    })
+  }
+
+  /** Continues on the last role, and asks for what the server can no longer deliver. */
+  onOffline(): void {
+    this.#resume()
+    this.#exchange?.restart()
+  }
+
+  onLink(): void {
+    this.#owner.schedule()
+  }
+
+  receive(document: string, message: Message): void {
+    if (document !== this.#owner.document.options.id) return
+    this.#currentExchange()?.receive(message, this.listed)
+    this.#owner.schedule()
+  }
+
+  advance(presence: Uint8Array | undefined): void {
+    const exchange = this.#currentExchange()
+    if (this.#cancelPause === undefined) {
+      exchange?.advance(this.listed)
+      if (presence) exchange?.present(presence)
+    } else if (this.#isHidden && presence) exchange?.present(ABSENT)
+  }
+
+  withdraw(from: readonly Dot[]): void {
+    this.#exchange?.withdraw(from)
+  }
+
+  close(): void {
+    this.#cancelExpiry?.()
+    this.#cancelPause?.()
+    this.#exchange?.leave()
+    this.peer.remove(this)
+  }
+
+  #resume(): void {
+    this.#cancelPause?.()
+    this.#cancelPause = undefined
+    this.#isHidden = false
+  }
+
+  #currentExchange(): Exchange | undefined {
+    const { document, limits } = this.#owner
+    const link = this.peer.link?.isOpen ? this.peer.link : undefined
+    if (this.#exchange?.channel !== link) this.#exchange = link && new Exchange(document, link, limits)
+    return this.#exchange
+  }
+
+  #nowMs(): number {
+    return this.#owner.document.options.context.host.nowMs()
+  }
+
+  #after(delayMs: number, run: () => void): () => void {
+    return this.#owner.document.options.context.host.setTimer(delayMs, () => {
+      run()
+      this.#owner.schedule()
+    })
+  }
+}

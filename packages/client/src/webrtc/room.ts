@@ -1,0 +1,189 @@
+/** The other pages of one document, as the server lists them on the signalling channel. */
+import { type Dot, decodeUtf8, encodeUtf8 } from '@joinery/core'
+import {
+  type DocumentSession,
+  type ExtensionFrame,
+  type IceServer,
+  type LeaveReason,
+  type ListedPage,
+  type SignallingMessage,
+  type SignallingRequest,
+  signallingChannel,
+  supports,
+} from '@joinery/sync/internal'
+import type { PeerState } from '../document/presence.ts'
+import type { DocumentSource, ProvisionalDocument } from '../provisional/types.ts'
+import { countersOf } from './inbox.ts'
+import type { WebRtcLimits } from './limits.ts'
+import { Member, type MemberOwner } from './member.ts'
+import type { Mesh } from './mesh.ts'
+import type { Route } from './peer.ts'
+import { MergedPresence } from './presence.ts'
+
+interface RoomOptions {
+  readonly mesh: Mesh
+  /** The server derives this page's id from it. */
+  readonly secret: string
+  readonly onClose: () => void
+}
+
+export class Room implements DocumentSource, MemberOwner {
+  readonly document: ProvisionalDocument
+  readonly limits: WebRtcLimits
+  readonly #options: RoomOptions
+  readonly #members = new Map<string, Member>()
+  readonly #presence = new MergedPresence()
+  #ownPresence: Uint8Array | undefined
+  /** The session of the latest subscription, until its connection is lost. */
+  #session: DocumentSession | undefined
+  /** Set while the subscription lasts, if the server has extension channels. */
+  #handle: number | undefined
+  #self = ''
+  #iceServers: IceServer[] = []
+  #isScheduled = false
+  #isClosed = false
+
+  constructor(document: ProvisionalDocument, options: RoomOptions) {
+    this.document = document
+    this.limits = options.mesh.limits
+    this.#options = options
+  }
+
+  onSynced(session: DocumentSession, handle: number): void {
+    const { mesh, secret } = this.#options
+    if (this.#isClosed || this.#handle !== undefined || session.welcome === undefined) return
+    this.#session = session
+    if (supports(session.welcome, 'extensions')) this.#handle = handle
+    else mesh.onError(new Error('the server is too old for direct connections'))
+    for (const member of this.#members.values()) member.pause()
+    this.#request({ kind: 'join', secret })
+    mesh.announce(session.welcome)
+  }
+
+  onSuspended(): void {
+    this.#handle = undefined
+    this.#presence.clearFromServer()
+    for (const member of this.#members.values()) member.unconfirm()
+    this.schedule()
+  }
+
+  onFrame({ channel, payload }: ExtensionFrame): void {
+    if (channel !== signallingChannel || this.#isClosed) return
+    this.#receive(JSON.parse(decodeUtf8(payload)))
+    this.schedule()
+  }
+
+  onProgress(): void {
+    this.schedule()
+  }
+
+  onWithdrawn(from: readonly Dot[]): void {
+    for (const member of this.#members.values()) member.withdraw(from)
+  }
+
+  onPresent(state: Uint8Array): void {
+    // A copy, so that a renewal counts as a new state.
+    this.#ownPresence = state.slice()
+    this.schedule()
+  }
+
+  mergePeers(peers: readonly PeerState[]): readonly PeerState[] {
+    this.#presence.addFromServer(peers)
+    return this.#presenceUpdates()
+  }
+
+  routeTo(to: string): Route {
+    return { iceServers: this.#iceServers, send: (data) => this.#request({ kind: 'signal', to, data }) }
+  }
+
+  schedule(): void {
+    if (this.#isScheduled) return
+    this.#isScheduled = true
+    queueMicrotask(() => {
+      this.#isScheduled = false
+      this.#advance()
+    })
+  }
+
+  close(): void {
+    if (this.#isClosed) return
+    this.#isClosed = true
+    this.#request({ kind: 'leave' })
+    this.#removeAll()
+    this.schedule()
+    this.#options.onClose()
+  }
+
+  #receive(message: SignallingMessage): void {
+    switch (message.kind) {
+      case 'ice':
+        this.#iceServers = message.servers
+        break
+      case 'joined':
+        if (message.page !== this.#self) this.#removeAll()
+        this.#self = message.page
+        break
+      case 'page':
+        if (message.node !== this.document.options.context.nodeId) this.#list(message)
+        break
+      case 'left':
+        this.#left(message.page, message.reason)
+        break
+      case 'signal':
+        this.#members.get(message.from)?.peer.onSignal(message.data)
+        break
+      case 'refused':
+        this.#options.mesh.onError(new Error(message.message))
+        break
+    }
+  }
+
+  #list(listed: ListedPage): void {
+    const member =
+      this.#members.get(listed.page) ?? new Member(listed, this.#options.mesh.peer(this.#self, listed), this)
+    this.#members.set(listed.page, member)
+    member.confirm(listed)
+  }
+
+  #left(page: string, reason: LeaveReason): void {
+    const member = this.#members.get(page)
+    if (member === undefined) return
+    if (reason === 'gone') member.pause()
+    else this.#remove(member)
+    if (reason !== 'revoked') return
+    this.document.withdraw(countersOf(member.listed.node, this.document).map(([actor]) => ({ actor, counter: 1 })))
+  }
+
+  #advance(): void {
+    if (this.#session && this.#session.welcome === undefined) {
+      this.#session = undefined
+      for (const member of this.#members.values()) member.onOffline()
+    }
+    const role = this.document.access?.role
+    for (const member of this.#members.values()) {
+      if (member.isOver || role === 'none') this.#remove(member)
+      else member.advance(role === 'reader' ? undefined : this.#ownPresence)
+    }
+    const updates = this.#presenceUpdates()
+    if (updates.length > 0) this.document.options.onPeers(updates)
+  }
+
+  #presenceUpdates(): readonly PeerState[] {
+    return this.#presence.update([...this.#members.values()].flatMap(({ presence }) => presence ?? []))
+  }
+
+  #remove(member: Member): void {
+    this.#members.delete(member.listed.page)
+    member.close()
+  }
+
+  #removeAll(): void {
+    for (const member of this.#members.values()) this.#remove(member)
+  }
+
+  #request(request: SignallingRequest): void {
+    if (this.#handle === undefined) return
+    const payload = encodeUtf8(JSON.stringify(request))
+    this.#session?.send({ kind: 'request-extension', handle: this.#handle, channel: signallingChannel, payload })
+  }
+}
