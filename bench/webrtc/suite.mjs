@@ -11,7 +11,7 @@ async function measure(stage, { isDirect, isOutage, runs }) {
   if (isOutage) await stage.stopServer()
   const typedMs = await call(writer, 'type', runs)
   await reader.waitForFunction((count) => globalThis.bench.shown().length === count, runs)
-  const times = (await call(reader, 'shown')).map((ms, i) => ms - typedMs[i]).sort((a, b) => a - b)
+  const times = (await call(reader, 'shown')).map((ms, i) => ms - typedMs[i])
   return [
     { metric: 'median', value: percentile(times, 0.5), unit: 'ms', runs, ...(isDirect && { atMost: 20 }) },
     { metric: 'p95', value: percentile(times, 0.95), unit: 'ms', runs },

@@ -1,4 +1,4 @@
-/** Runs the coturn TURN server on a free loopback port. It relays only to loopback addresses. */
+/** Runs the coturn TURN server on a free loopback port. */
 import { randomBytes } from 'node:crypto'
 import { mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -50,8 +50,7 @@ export class Exchange {
         this.#inbox.withdraw(message.from, page)
         break
       case 'presence':
-        if (message.state.length <= this.#document.options.context.limits.presenceBytesMax)
-          this.presence = message.state
+        this.presence = message.state.length <= this.#document.options.context.limits.presenceBytesMax ? message.state : undefined
         break
       case 'leave':
         this.hasLeft = true

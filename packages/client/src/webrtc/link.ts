@@ -13,7 +13,8 @@ interface LinkOptions {
   readonly connectMsMax: number
   readonly signal: (signal: Signal) => void
   readonly onOpen: () => void
-  readonly onDrain: () => void
+  /** Called when `isCongested` or `isStalled` may have changed. */
+  readonly onFlow: () => void
   readonly onMessage: (document: string, message: Message) => void
   readonly onError: (error: unknown) => void
   readonly onClose: () => void
@@ -45,13 +46,14 @@ export class Link {
     channel.onmessage = ({ data }) => this.#guarded(() => this.#receive(data))
     channel.onbufferedamountlow = () => {
       this.#guarded(() => this.#sender?.resume())
-      options.onDrain()
+      options.onFlow()
     }
     connection.onicecandidate = ({ candidate }) => {
       if (candidate?.candidate) this.#step(() => options.signal({ type: 'candidate', candidate }))
     }
     connection.onconnectionstatechange = () => {
       if (connection.connectionState === 'failed') this.#fail(new Error('the connection to a page failed'))
+      else options.onFlow()
     }
     const timeOut = (): void => this.#fail(new Error('a page could not be reached in time'))
     this.#cancelTimeout = options.host.setTimer(options.connectMsMax, timeOut)
@@ -63,6 +65,11 @@ export class Link {
 
   get isCongested(): boolean {
     return this.#sender?.isCongested ?? true
+  }
+
+  /** Whether the other page has stopped responding. The connection may still recover. */
+  get isStalled(): boolean {
+    return this.#connection.connectionState === 'disconnected'
   }
 
   nextRound(): number {

@@ -51,7 +51,7 @@ export class Member implements PeerDocument {
 
   get presence(): PeerState | undefined {
     const { session, node, access } = this.listed
-    const state = this.#exchange?.presence
+    const state = this.peer.link?.isStalled ? undefined : this.#exchange?.presence
     const isShown = state !== undefined && !this.#isHidden && includesRole(access.role, 'commenter')
     return isShown ? { session, node, state, isDirect: true } : undefined
   }

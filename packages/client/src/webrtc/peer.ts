@@ -18,7 +18,7 @@ export interface PeerDocument {
   /** Undefined unless the server lists the page. */
   readonly route: Route | undefined
   receive(document: string, message: Message): void
-  /** Called when the link opens, drains or closes. */
+  /** Called when the link opens, drains, stalls or closes. */
   onLink(): void
 }
 
@@ -117,7 +117,7 @@ export class Peer {
         connectMsMax: owner.limits.connectMsMax,
         signal: (signal) => this.#signal(attempt, signal),
         onOpen: () => this.#opened(),
-        onDrain: () => this.#wakeDocuments(),
+        onFlow: () => this.#wakeDocuments(),
         onMessage: (id, message) => this.#receive(id, message),
         onError: (error) => owner.onError(error),
         onClose: () => this.#closed(),

@@ -41,11 +41,18 @@ it('continues during an outage, and ends when the page leaves', async () => {
   await sees(ben)
 })
 
-it('falls back to the server when the connection fails', async () => {
+it('falls back to the server when the connection stalls or fails', async () => {
   const { pair, network, outage } = await startPages()
   const [ann, ben] = await pair()
   ann.doc.presence.set(1)
   await sees(ben, 1)
+  network.hold()
+  for (const connection of network.open) {
+    connection.connectionState = 'disconnected'
+    connection.onconnectionstatechange?.()
+  }
+  ann.doc.presence.set('stalled')
+  await sees(ben, 'stalled')
   network.isBlocked = true
   network.cut()
   ann.doc.presence.set(2)
