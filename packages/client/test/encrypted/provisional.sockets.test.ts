@@ -1,6 +1,14 @@
 import { Doc, defineMigration, defineSchema, HybridClock, list, lww, readChangeRecord, struct } from '@joinery/core'
 import { describe, expect, it } from 'vitest'
-import { type Carrier, carrierSchema, ENVELOPES, FILES, KEYS, piecesOf, SALTS } from '../../src/encrypted/content/carrier.ts'
+import {
+  type Carrier,
+  carrierSchema,
+  ENVELOPES,
+  FILES,
+  KEYS,
+  piecesOf,
+  SALTS,
+} from '../../src/encrypted/content/carrier.ts'
 import { sealPart } from '../../src/encrypted/document/outbox.ts'
 import { bridgeOf, compact, kindsOf, manual } from './carriers.ts'
 import { bodyOf, converge, type Peer, startRoom, type } from './room.ts'
@@ -45,6 +53,20 @@ it('saves edits behind those of an author who has left, after a reload, and merg
   expect([...(await converge(witness, ann.browser, ben.browser))].sort().join('')).toBe('>ABC')
 })
 
+it('shows and repeats the first edit after a reload, which restates the removals of a compaction', async () => {
+  const { ann, ben, witness } = await startRoom(undefined, { ...manual, looseEnvelopesMax: 2 })
+  for (const word of 'bb') await write(ben.doc, word)
+  await compact(ben.doc)
+  await converge(witness, ann.browser, ben.browser)
+  await ann.browser.setOnline(false)
+  await ben.browser.restart()
+  await converge(ben.browser)
+  await show(ann, ben, 'A')
+  await show(ben, ann, 'B')
+  ben.giveUp()
+  expect(await converge(witness, ben.browser)).toBe('>bbB')
+})
+
 it('repeats and counts unsealed edits, and those made during the removal', async () => {
   const { ann, ben, witness } = await startRoom(undefined, { ...manual, envelopeMsMin: 600_000 })
   await ben.browser.setOnline(false)
@@ -85,7 +107,9 @@ it('removes a refused change, and parks an edit inside it: readable, and sealed 
 function nextChange({ doc }: Peer, mutate: (root: Carrier) => void) {
   const carrier = bridgeOf(doc).carrier.doc
   const actor = { id: carrier.actor.id, clock: new HybridClock(Date.now) }
-  return readChangeRecord(Doc.load(carrier.snapshot(), { actor, schema: carrierSchema }).change(mutate) ?? expect.fail())
+  return readChangeRecord(
+    Doc.load(carrier.snapshot(), { actor, schema: carrierSchema }).change(mutate) ?? expect.fail(),
+  )
 }
 
 it('repeats edits if the server contradicts a change while the page is loading', async () => {
@@ -110,7 +134,9 @@ it('takes only new envelopes with edits', async () => {
   const { ann, ben } = await startRoom()
   const { inbox, outbox, compactor } = bridgeOf(ann.doc)
   const { id } = inbox.accepted[0] ?? expect.fail()
-  const [snapshot = expect.fail()] = piecesOf(sealPart(outbox.sealer ?? expect.fail(), compactor.snapshot() ?? expect.fail()))
+  const [snapshot = expect.fail()] = piecesOf(
+    sealPart(outbox.sealer ?? expect.fail(), compactor.snapshot() ?? expect.fail()),
+  )
   const others: ((root: Carrier) => void)[] = [
     (root) => root[KEYS].setLww('entry', 'text'),
     (root) => root[ENVELOPES].remove(id),
@@ -189,7 +215,9 @@ describe.each(['leader', 'follower'])('provisional content in a %s tab', (role) 
 
   it.each(['lost', 'stored'])('is migrated only once it is known to be %s', async (fate) => {
     const { ann, ben, witness } = await start()
-    const copy = defineMigration({ name: 'copy', from: schema, to: schema }, (root, old) => root.title.set(`${old.body}`))
+    const copy = defineMigration({ name: 'copy', from: schema, to: schema }, (root, old) =>
+      root.title.set(`${old.body}`),
+    )
     ben.browser.tab.client.open(ID, schema, { migrations: [copy] })
     await until(() => bridgeOf(ben.doc).carrier.pending > 0)
     if (fate === 'lost') ben.giveUp()

@@ -24,7 +24,12 @@ interface BrowserOptions extends TabOptions {
   readonly onTab?: (client: Client) => void
 }
 
-async function startBrowser(port: number, user: string, limits: EncryptionOptions['limits'], { onTab, ...more }: BrowserOptions = {}) {
+async function startBrowser(
+  port: number,
+  user: string,
+  limits: EncryptionOptions['limits'],
+  { onTab, ...more }: BrowserOptions = {},
+) {
   const line = await startProxy(port)
   const [origin, deviceKey] = [newOrigin(line.url), randomBytes(32)]
   onTestFinished(() => origin.close().then(line.close))
@@ -70,8 +75,8 @@ async function startBrowser(port: number, user: string, limits: EncryptionOption
 export type Browser = Awaited<ReturnType<typeof startBrowser>>
 export type World = Awaited<ReturnType<typeof startWorld>>
 
-export async function startWorld(limits: EncryptionOptions['limits']) {
-  let [store, backup] = [memoryStore(), memoryStore()]
+export async function startWorld(limits: EncryptionOptions['limits'], first: Store = memoryStore()) {
+  let [store, backup] = [first, memoryStore()]
   const start = () => startPeople({ store, sessionLimits: { retryAfterMs: 10 } })
   let server = await start()
   const browsers: Browser[] = []

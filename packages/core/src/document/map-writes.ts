@@ -15,8 +15,10 @@ import type { FieldName } from './change-fields.ts'
 export interface MapWrites extends FieldName {
   /** The plain values that it writes. Empty for other types than maps. */
   readonly entries: readonly (readonly [key: string, value: JsonValue])[]
-  /** Whether the field is a map, and the change neither removes, overwrites nor nests anything in it. */
-  readonly onlyAdds: boolean
+  /** The keys that it removes or overwrites. An actor's first change after loading may repeat earlier removals. */
+  readonly removed: readonly string[]
+  /** Whether the field is a map, and the change touches no nested container in it. */
+  readonly isPlain: boolean
 }
 
 const claim = { has: () => true, covers: () => true }
@@ -31,9 +33,9 @@ export function mapWritesIn({ bytes, payloadAt, actors, header }: Change, actor:
   const root = new Reader(bytes, payloadAt)
   return Array.from({ length: root.count(3) }, () => {
     const [name, tag, reader] = [root.string(limits.keyBytesMax), root.byte(), new Reader(root.view(root.varint()))]
-    if (tag !== tags.ormap) return { name, tag, entries: [], onlyAdds: false }
+    if (tag !== tags.ormap) return { name, tag, entries: [], removed: [], isPlain: false }
     const delta = readWrites(new Decoder(reader, site, frame))
     const entries = writesOf(delta).map(({ key, write }) => [key, write.value] as const)
-    return { name, tag, entries, onlyAdds: delta.removed.length === 0 && reader.endsInZeros(1) }
+    return { name, tag, entries, removed: delta.removed.map(({ key }) => key), isPlain: reader.endsInZeros(1) }
   })
 }

@@ -2,13 +2,25 @@
 import { type ChangeRecord, readChangeRecord, type SchemaDoc } from '@joinery/core'
 import { type MapWrites, mapWritesIn } from '@joinery/core/internal'
 import type { LocalChange } from '../../local/pending-changes.ts'
-import { type CarrierFields, carrierSchema, ENVELOPES, FILES, idOf, REVISION, SALTS } from '../content/carrier.ts'
+import {
+  type Carrier,
+  type CarrierFields,
+  carrierSchema,
+  ENVELOPES,
+  FILES,
+  idOf,
+  REVISION,
+  SALTS,
+} from '../content/carrier.ts'
 import { readHeader } from '../content/envelope.ts'
 
 type CarrierDoc = Pick<SchemaDoc<CarrierFields>, 'root' | 'actor'>
 
-const isAddition = ({ name, tag, onlyAdds }: MapWrites): boolean =>
-  name === REVISION ? tag === carrierSchema.fields[REVISION].tag : onlyAdds && [ENVELOPES, SALTS, FILES].includes(name)
+function isAddition(root: Carrier, { name, tag, isPlain, removed }: MapWrites): boolean {
+  if (name === REVISION) return tag === carrierSchema.fields[REVISION].tag
+  if (name !== ENVELOPES && name !== SALTS && name !== FILES) return false
+  return isPlain && !removed.some((key) => root[name].has(key))
+}
 
 const piecesIn = (fields: readonly MapWrites[]) =>
   fields.flatMap(({ name, entries }) => (name === ENVELOPES ? entries : []))
@@ -20,11 +32,16 @@ export function addsOnlyEdits({ root, actor }: CarrierDoc, change: ChangeRecord)
     if (typeof value !== 'string' || root[ENVELOPES].has(key) || root[ENVELOPES].has(idOf(key))) return false
     return key !== idOf(key) || readHeader(key + value)?.kind === 'changes'
   }
-  return fields.every(isAddition) && piecesIn(fields).every(isNewEdit)
+  return fields.every((field) => isAddition(root, field)) && piecesIn(fields).every(isNewEdit)
 }
 
-export function onlyAdds({ actor }: CarrierDoc, { bytes }: LocalChange): boolean {
-  return mapWritesIn(readChangeRecord(bytes), actor).every(isAddition)
+/** Returns those of the changes that would remove an envelope from the carrier, if applied in order. */
+export function removalsAmong({ root, actor }: CarrierDoc, changes: readonly LocalChange[]): LocalChange[] {
+  const present = new Set(root[ENVELOPES].keys())
+  return changes.filter(({ bytes }) => {
+    const keys = mapWritesIn(readChangeRecord(bytes), actor).flatMap(({ removed }) => removed)
+    return keys.filter((key) => present.delete(key)).length > 0
+  })
 }
 
 /** Returns the ids of the envelopes of which the changes add a piece. */

@@ -13,7 +13,7 @@ import type { Inbox } from '../document/inbox.ts'
 import type { Outbox } from '../document/outbox.ts'
 import { type DocSettings, loadDoc, type Plaintext } from '../document/plaintext.ts'
 import type { Refusals } from '../document/refusals.ts'
-import { addedBy, onlyAdds } from './additions.ts'
+import { addedBy, removalsAmong } from './additions.ts'
 
 export interface ResealParts<S extends FieldSpecs> {
   readonly options: DocSettings<S>
@@ -38,7 +38,7 @@ export function reseal<S extends FieldSpecs>(
   const { carrier, inbox, outbox, refusals } = parts
   const [first] = loss.edits
   if (first === undefined) return { changes: [], parked: [] }
-  const unchanged = unchangedOf(parts, loss.edits)
+  const unchanged = unchangedOf(parts, loss)
   const outer = loss.repeatOuter([...unchanged])
   const others = loss.edits.filter((edit) => !unchanged.has(edit))
   const { records, parked } = repeatInner(parts, loss, inbox.editsIn(addedBy(carrier.doc, others)), gone)
@@ -56,9 +56,9 @@ export function reseal<S extends FieldSpecs>(
 /** Returns the changes with which the person discarded or moved envelopes, and those that cannot be opened. */
 function unchangedOf<S extends FieldSpecs>(
   { carrier: { doc }, inbox }: ResealParts<S>,
-  edits: readonly LocalChange[],
+  { edits, target }: Loss<CarrierFields>,
 ): Set<LocalChange> {
-  const removals = edits.filter((edit) => !onlyAdds(doc, edit))
+  const removals = target ? removalsAmong(target, edits) : []
   const moved = addedBy(doc, removals)
   const isKept = (id: string): boolean => moved.includes(id) || inbox.envelopes.get(id)?.part === undefined
   return new Set(edits.filter((edit) => removals.includes(edit) || addedBy(doc, [edit]).some(isKept)))
