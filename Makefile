@@ -55,6 +55,12 @@ basic-tools:
 	$(call install,chromium chromium-browser google-chrome,chromium,JOINERY_CHROMIUM)
 	$(call install,python3,python3)
 	$(call unpack,nats-server,nats-server,JOINERY_NATS_SERVER)
+	@command -v mosquitto /usr/sbin/mosquitto .joinery-tools/usr/sbin/mosquitto >/dev/null || [ -n "$$JOINERY_MOSQUITTO" ] || \
+	if [ "$$(id -u)" = 0 ] && command -v apt-get >/dev/null; then \
+		apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -yq --no-install-recommends \
+			$$(LC_ALL=C apt-cache depends mosquitto | awk '/Depends: lib/ { print $$2 }'); \
+	fi
+	$(call unpack,mosquitto,mosquitto,JOINERY_MOSQUITTO)
 
 # The programs of all tests. Debian has no SeaweedFS, so that comes from conda-forge.
 test-tools: basic-tools

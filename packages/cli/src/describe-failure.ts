@@ -3,6 +3,7 @@
  * of all packages.
  */
 import { Refusal, StartError } from '@joinery/http'
+import { MqttError } from '@joinery/mqtt/errors'
 import { NatsKvError } from '@joinery/nats-kv/errors'
 import { NodeError, NodeRefusal } from '@joinery/node'
 import { ServerStartError } from '@joinery/server/start-error'
@@ -83,7 +84,7 @@ export function describeFailure(error: unknown): Failure {
   if (error instanceof NodeError || error instanceof TransportError || error instanceof NodeRefusal) {
     return withCode(error, nodeAdvice[error.code])
   }
-  const isAdvised = [StartError, ServerStartError, NatsKvError, HostRefusal, Refusal].some(
+  const isAdvised = [StartError, ServerStartError, MqttError, NatsKvError, HostRefusal, Refusal].some(
     (type) => error instanceof type,
   )
   if (isAdvised) return withCode(error as HostRefusal, (error as HostRefusal).advice)

@@ -17,6 +17,7 @@ import { addInit } from './init/init-command.ts'
 import { addKeys } from './keys-command.ts'
 import { addLimits } from './limits-command.ts'
 import { addMcp } from './mcp/mcp-command.ts'
+import { addMqtt } from './mqtt/mqtt-command.ts'
 import { longFlags } from './nats-kv/go-flags.ts'
 import { addNatsKv } from './nats-kv/nats-kv-command.ts'
 import { addNode } from './node/node-command.ts'
@@ -72,5 +73,6 @@ function buildProgram(environment: Environment, done: (status: number) => void):
   addCluster(program, environment, done)
   addCatalog(program, environment, done)
   addNatsKv(program, environment, done)
+  addMqtt(program, environment, done)
   return program
 }

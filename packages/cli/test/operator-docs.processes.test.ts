@@ -83,7 +83,7 @@ test('the webhook of the guide gets the documented event', async () => {
 })
 
 // Some of their commands need PostgreSQL, NATS or closed documents, and are not run here.
-test.each(['deployment', 'nats-kv', 'permissions'])('the commands of %s use options that exist', async (guide) => {
+test.each(['deployment', 'mqtt', 'nats-kv', 'permissions'])('the commands of %s use options that exist', async (guide) => {
   const commands = commandsOf(guide)
   expect(commands.length).toBeGreaterThan(3)
   for (const args of commands) {

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
-import { startNatsSites } from '@joinery/test-servers'
+import { startMosquitto, startNatsSites } from '@joinery/test-servers'
 import { expect, test } from 'vitest'
 import { command, joinery, ROOT, spawnCommand, temporaryDirectory } from './joinery.ts'
 
@@ -71,9 +71,19 @@ test('the NATS agent', async () => {
   }
 })
 
+test('the MQTT agent', async () => {
+  const broker = await startMosquitto()
+  try {
+    const variables = { MQTT_URL: broker.url, MQTT_RELAY: 'true', TENANT: 'acme' }
+    expect(await run('joinery-mqtt', variables, /connected to the broker/)).toEqual([])
+  } finally {
+    await broker.kill()
+  }
+})
+
 test.skipIf(!hasSystemd())('systemd finds nothing wrong with them', async () => {
   const units = readdirSync(UNITS).filter((name) => name.endsWith('.service'))
-  expect(units).toHaveLength(5)
+  expect(units).toHaveLength(6)
   const verified = await command('systemd-analyze', ['verify', '--man=no', ...units], {
     SYSTEMD_UNIT_PATH: `${UNITS}:`,
   })

@@ -1,5 +1,6 @@
 export { type Coturn, startCoturn } from './coturn.ts'
 export { joineryCommand } from './joinery.ts'
+export { type Mosquitto, type MosquittoOptions, startMosquitto } from './mosquitto.ts'
 export { type NatsSite, type NatsSites, type NatsSitesOptions, startNatsSites } from './nats.ts'
 export { type PgBouncer, type PgBouncerOptions, startPgBouncer } from './pgbouncer.ts'
 export { freePort, freePorts } from './ports.ts'

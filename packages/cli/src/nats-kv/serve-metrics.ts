@@ -1,52 +1,17 @@
-/** Serves the health and the metrics of an agent over HTTP. */
-import { asRefusal, HttpError, httpErrors, type RunningHost, serveApi } from '@joinery/http'
+/** Serves the health and the metrics of a NATS KV agent. */
+import type { RunningHost } from '@joinery/http'
 import type { Agent } from '@joinery/nats-kv'
 import { natsKvMetrics } from '@joinery/nats-kv/metrics'
-import { nodeScheduler } from '@joinery/transport/scheduler'
 import type { Logger } from 'pino'
+import { type MetricsAddress, serveAgentMetrics } from '../agent-metrics.ts'
 import type { Environment } from '../environment.ts'
-import { withLog } from '../log-metrics.ts'
 
-/** Starts the metrics server. It requires no API key, even on a public address, as the metrics hold no secrets. */
-export async function serveMetrics(
-  { address, keepAliveTimeoutMs }: { readonly address: string; readonly keepAliveTimeoutMs: number },
+export function serveMetrics(
+  at: MetricsAddress,
   agent: Agent,
   logger: Logger,
-  { random, stderr, version }: Environment,
+  environment: Environment,
 ): Promise<RunningHost> {
-  const now = (): number => performance.now()
   const metrics = natsKvMetrics(() => agent.status())
-  const host = await serveApi(
-    {
-      address: address.startsWith(':') ? `127.0.0.1${address}` : address,
-      keys: { required: () => false, isValid: () => false },
-      logger,
-      metrics: withLog(metrics, stderr),
-      random,
-      now,
-      scheduler: nodeScheduler(now),
-      version,
-      insecure: true,
-      limits: { keepAliveTimeoutMs },
-    },
-    {
-      info: { title: 'Joinery NATS KV agent', description: 'Health and metrics of an agent.' },
-      headers: [],
-      gated: [],
-      table: httpErrors,
-      parameters: {},
-      routeOf: (path) => (path === '/metrics' ? path : 'other'),
-      asRefusal,
-      // Add a NATS check in front of the shared /readyz handler.
-      addRoutes: ({ app }) => {
-        app.get('/readyz', async (_, next) => {
-          const trouble = agent.trouble()
-          if (trouble !== undefined) throw new HttpError('STORE_UNAVAILABLE', trouble)
-          await next()
-        })
-      },
-    },
-  )
-  logger.info({ url: `${host.url}/metrics` }, 'serving metrics')
-  return host
+  return serveAgentMetrics(at, { name: 'NATS KV', metrics, trouble: () => agent.trouble() }, logger, environment)
 }

@@ -1,0 +1,141 @@
+/** Collects the values that devices send for one document, and writes them in one change. */
+import type { OpenDoc } from '@joinery/client'
+import { isSameJson, type JsonValue, type OrMap } from '@joinery/core'
+import type { Message } from '../broker.ts'
+import { fail } from '../errors.ts'
+import { mqttLimits } from '../limits.ts'
+import { type Rule, takesTotals } from '../map/rule.ts'
+import { TOTALS } from '../map/schema.ts'
+import type { Baseline } from './baseline.ts'
+import type { Context } from './context.ts'
+import { fieldAt } from './field.ts'
+import { applyTotals, Totals, totalOf } from './totals.ts'
+
+interface Reading extends Omit<Message, 'payload'> {
+  readonly rule: Rule
+  readonly path: readonly string[]
+  readonly value: JsonValue | Totals
+  readonly bytes: number
+}
+
+export class Incoming {
+  readonly #context: Context
+  readonly #doc: OpenDoc
+  readonly #baseline: Baseline
+  readonly #waiting = new Map<string, Reading>()
+  readonly #seen = new Set<string>()
+
+  constructor(context: Context, doc: OpenDoc, baseline: Baseline) {
+    this.#context = context
+    this.#doc = doc
+    this.#baseline = baseline
+  }
+
+  get size(): number {
+    return this.#waiting.size
+  }
+
+  /** Queues a value in place of the one that waits for the same field. Throws `MQTT_LIMIT` or `MQTT_VALUE`. */
+  add({ topic, isRetained }: Message, rule: Rule, path: readonly string[], received: JsonValue): void {
+    const total = takesTotals(rule.type) ? totalOf(rule, received as number) : undefined
+    const key = JSON.stringify(total === undefined ? path : [path, topic, ...rule.member])
+    const before = this.#waiting.get(key)
+    if (total !== undefined && before?.value instanceof Totals) before.value.add(total, isRetained)
+    else if (isRetained && before?.isRetained === false) this.#context.report.count('ignored')
+    else {
+      const bytes = key.length + topic.length + JSON.stringify(received).length
+      this.#reserve(key, bytes - (before?.bytes ?? 0))
+      const value = total === undefined ? received : new Totals(total, isRetained)
+      this.#waiting.set(key, { topic, isRetained, rule, path, value, bytes })
+    }
+  }
+
+  #reserve(key: string, bytes: number): void {
+    const { usage } = this.#context
+    if (usage.waitingBytes + bytes > mqttLimits.waitingBytesMax) fail('MQTT_LIMIT', 'too much data waits to be written')
+    if (!this.#seen.has(key)) {
+      if (usage.fields >= mqttLimits.fieldsMax) fail('MQTT_LIMIT', `more than ${mqttLimits.fieldsMax} fields`)
+      usage.fields += 1
+      this.#seen.add(key)
+    }
+    usage.waitingBytes += bytes
+  }
+
+  /** Removes the value that waits for a field. */
+  drop(key: string): void {
+    this.#context.usage.waitingBytes -= this.#waiting.get(key)?.bytes ?? 0
+    this.#waiting.delete(key)
+  }
+
+  /** Writes the values that are due. Returns whether the document changed. */
+  flush(): boolean {
+    const batch = this.#takeBatch()
+    if (batch.size === 0) return false
+    try {
+      const { connection, lastError } = this.#doc.status
+      if (connection === 'refused') throw lastError
+      return this.#doc.change(() => this.#writeAll(batch), { undo: false })
+    } catch (error) {
+      for (const reading of batch.values()) this.#reject(reading, error)
+      return false
+    }
+  }
+
+  close(): void {
+    for (const key of this.#waiting.keys()) this.drop(key)
+    this.#context.usage.fields -= this.#seen.size
+  }
+
+  #takeBatch(): Map<string, Reading> {
+    const batch = new Map<string, Reading>()
+    const { connection } = this.#doc.status
+    let bytes = 0
+    for (const [key, reading] of this.#waiting) {
+      if (bytes >= mqttLimits.batchBytesMax) break
+      // These depend on the document's content, and the local copy may be outdated.
+      const needsServer = reading.isRetained || reading.value instanceof Totals
+      if (needsServer && connection !== 'live' && connection !== 'refused') continue
+      bytes += reading.bytes
+      batch.set(key, reading)
+      this.drop(key)
+    }
+    return batch
+  }
+
+  #writeAll(batch: ReadonlyMap<string, Reading>): void {
+    for (const [key, reading] of batch) {
+      try {
+        this.#context.report.count(this.#write(key, reading) ? 'written' : 'ignored')
+      } catch (error) {
+        this.#reject(reading, error)
+      }
+    }
+  }
+
+  #write(key: string, { rule, path, value, isRetained }: Reading): boolean {
+    const { root } = this.#doc
+    const { type } = rule
+    this.#requireAccess(path)
+    const field = fieldAt(root, rule, path)
+    if (value instanceof Totals) {
+      this.#requireAccess([TOTALS])
+      return applyTotals(value, { field, type, ledger: root[TOTALS] as OrMap, key, agent: this.#context.nodeId })
+    }
+    if (!this.#baseline.isUnset(key, field.value, type)) {
+      const current = field.value as JsonValue
+      if (isSameJson(current, value)) return false
+      if (isRetained && this.#baseline.originOf(key, current) !== 'device') return false
+    }
+    field.set(value)
+    this.#baseline.set(key, field.value as JsonValue, 'device')
+    return true
+  }
+
+  #requireAccess(path: readonly string[]): void {
+    if (!this.#doc.access.mayWrite(path)) fail('MQTT_REFUSED', `the agent may not write ${path.join('.')}`)
+  }
+
+  #reject({ topic, rule }: Reading, error: unknown): void {
+    this.#context.report.fail('rejected', error, { topic, line: rule.line, document: this.#doc.id })
+  }
+}

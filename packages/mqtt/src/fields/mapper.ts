@@ -1,0 +1,121 @@
+/** Routes messages to documents, and keeps open the documents that outgoing rules read. */
+import { setTimeout as delay } from 'node:timers/promises'
+import { type SharedDocuments, sharedDocuments } from '@joinery/client'
+import type { Message } from '../broker.ts'
+import { fail } from '../errors.ts'
+import { mqttLimits } from '../limits.ts'
+import { decodePayload } from '../map/payload.ts'
+import type { Rule } from '../map/rule.ts'
+import { matchTopic, topicLevel } from '../topics.ts'
+import type { Context } from './context.ts'
+import { pathOf } from './field.ts'
+import { MappedDocument } from './mapped-document.ts'
+
+export class Mapper {
+  readonly documents: Map<string, MappedDocument> = new Map()
+  readonly #context: Context
+  readonly #rules: readonly Rule[]
+  readonly #timer = setInterval(() => this.#tick(), mqttLimits.batchMs)
+  readonly #shared: SharedDocuments | undefined
+  #listed: SharedDocuments['list'] | undefined
+  #watched = new Set<string>()
+
+  /** @param unsent the documents with changes that an earlier process did not send. */
+  constructor(context: Context, rules: readonly Rule[], unsent: readonly string[]) {
+    const { broker, client, report } = context
+    this.#context = context
+    this.#rules = rules
+    const filters = rules.filter((rule) => rule.isIncoming).map((rule) => rule.filter)
+    broker.subscribe(filters, (message) => this.#receive(message))
+    broker.client.on('connect', () => {
+      for (const { outgoing } of this.documents.values()) outgoing.reconnected()
+    })
+    let reported: unknown
+    client.onStatus(() => {
+      const { lastError } = client.status
+      if (lastError && lastError !== reported) report.fail('syncErrors', lastError)
+      reported = lastError
+    })
+    if (rules.some((rule) => rule.isOutgoing)) this.#shared = sharedDocuments(client)
+    for (const id of unsent) this.#guard(id, () => this.#open(id))
+  }
+
+  get trouble(): string | undefined {
+    const { online, lastError } = this.#context.client.status
+    if (!online) return 'not connected to the sync server'
+    const needsList = this.#rules.some((rule) => rule.isOutgoing && rule.document.uses.length > 0)
+    return needsList && this.#shared?.refusal ? 'the server refused to list the documents' : lastError?.code
+  }
+
+  get pending(): number {
+    let count = this.#context.client.status.pending
+    for (const { incoming } of this.documents.values()) count += incoming.size
+    return count
+  }
+
+  async stop(): Promise<void> {
+    clearInterval(this.#timer)
+    const drained = Promise.all(Array.from(this.documents.values(), (document) => document.drain()))
+    await Promise.race([drained, delay(mqttLimits.stopMsMax, undefined, { ref: false })])
+    await this.#context.client.close()
+  }
+
+  #receive(message: Message): void {
+    const { report } = this.#context
+    const levels = message.topic.split('/')
+    report.count('messages')
+    for (const rule of this.#rules) {
+      const captures = rule.isIncoming && matchTopic(rule.filter, levels)
+      if (!captures) continue
+      try {
+        const value = decodePayload(rule, message.payload)
+        const id = rule.document.fill(captures.map(topicLevel))
+        if (value === undefined) report.count('ignored')
+        else this.#open(id).incoming.add(message, rule, pathOf(rule, captures), value)
+      } catch (error) {
+        report.fail('rejected', error, { topic: message.topic, line: rule.line })
+      }
+    }
+  }
+
+  #open(id: string): MappedDocument {
+    const open = this.documents.get(id)
+    if (open) return open
+    const { documentsMax } = mqttLimits
+    if (this.documents.size >= documentsMax) fail('MQTT_LIMIT', `more than ${documentsMax} documents`)
+    const rules = this.#rules.filter((rule) => rule.document.match(id))
+    const document = new MappedDocument(this.#context, id, rules)
+    this.documents.set(id, document)
+    return document
+  }
+
+  #tick(): void {
+    const nowMs = performance.now()
+    if (this.#shared && this.#shared.list !== this.#listed) this.#watch(this.#shared.list)
+    if (this.#shared?.refusal && this.trouble) this.#context.report.fail('syncErrors', this.#shared.refusal)
+    for (const [id, document] of this.documents) {
+      this.#guard(id, () => document.tick(nowMs))
+      if (this.#watched.has(id) || !document.isIdle(nowMs)) continue
+      document.close()
+      this.documents.delete(id)
+    }
+  }
+
+  #watch(list: SharedDocuments['list']): void {
+    this.#listed = list
+    const templates = this.#rules.filter((rule) => rule.isOutgoing).map((rule) => rule.document)
+    const fixed = templates.filter(({ uses }) => uses.length === 0).map(({ text }) => text)
+    const matching = list.map(({ id }) => id).filter((id) => templates.some((template) => template.match(id)))
+    this.#watched = new Set([...fixed, ...matching])
+    for (const id of this.#watched) this.#guard(id, () => this.#open(id))
+  }
+
+  /** A failure in one document must not affect the others. */
+  #guard(document: string, run: () => void): void {
+    try {
+      run()
+    } catch (error) {
+      this.#context.report.fail('syncErrors', error, { document })
+    }
+  }
+}

@@ -1,0 +1,1 @@
+export { type MqttSocketOptions, mqttSocket } from './link/device-socket.ts'

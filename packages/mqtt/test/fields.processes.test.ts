@@ -1,0 +1,143 @@
+/** Mapped topics, with the map files of the guide. */
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { defineSchema, gCounter, lww, orMap, struct, text } from '@joinery/core'
+import { expect, test } from 'vitest'
+import { codeBlocks } from '../../../scripts/vitest/guides.ts'
+import { serverApi } from '../../cli/src/access.ts'
+import { temporaryDirectory } from '../../cli/test/joinery.ts'
+import { startPlant } from './plant.ts'
+
+const [PLANT, HOME] = codeBlocks('docs/guides/mqtt.md', 'text')
+const schema = defineSchema({ temp: lww(), cycles: gCounter(), target: lww(), notes: text() })
+
+test.each([4, 5] as const)('protocol level %i: edits survive echoes, retained values and restarts', async (level) => {
+  const plant = await startPlant()
+  const start = () => plant.agent(PLANT, { broker: { protocolVersion: level } })
+  const { send, heard } = await plant.device(['plant/+/target'])
+  const doc = plant.client().open('plant/a', schema)
+  await send('plant/a/temp', 20, true)
+  await send('plant/a/target', 1, true)
+  await send('plant/a/cycles', 10, true)
+  const first = await start()
+  await send('plant/a/temp', 'nan')
+  await send('plant/a/cycles', 50)
+  await expect.poll(doc.toJSON).toMatchObject({ temp: 20, target: 1, cycles: 50 })
+  expect(plant.warnings).toMatchObject([{ topic: 'plant/a/temp', code: 'MQTT_VALUE' }])
+  doc.change((root) => root.notes.append('a field that no rule names'))
+  doc.change((root) => root.target.set(2))
+  await expect.poll(() => first.metric('published_total')).toBe(1)
+  await send('plant/a/cycles', 51)
+  await expect.poll(() => doc.root.cycles.value).toBe(51)
+  expect(first.metric('messages_total')).toBe(6)
+  await first.stop()
+
+  doc.change((root) => root.target.set(3))
+  await doc.saved()
+  await send('plant/a/temp', 22, true)
+  await start()
+  await send('plant/a/cycles', 4)
+  await expect.poll(doc.toJSON).toMatchObject({ temp: 22, target: 3, cycles: 55 })
+  await expect.poll(() => heard).toEqual(['plant/a/target 2', 'plant/a/target 3'])
+
+  await plant.broker.kill()
+  await plant.broker.start()
+  const late = await plant.device(['plant/+/target'])
+  await expect.poll(() => late.heard).toEqual(['plant/a/target 3'])
+})
+
+test('Tasmota, Zigbee2MQTT and Shelly', async () => {
+  const plant = await startPlant()
+  const agent = await plant.agent(HOME)
+  const { send, heard } = await plant.device(['cmnd/#', '+/+/set', '+/command/+'])
+  const things = orMap(struct({ on: lww(), level: lww(), kWh: lww(), online: lww() }))
+  const doc = plant.client().open('home', defineSchema({ plugs: things, lamps: things, relays: things }))
+  await send('tele/p/SENSOR', '{"Time":"2025-01-01T10:00:00","ENERGY":{"Total":3.185,"Power":45}}')
+  await send('tele/p/LWT', 'Online', true)
+  await send('stat/p/POWER', 'OFF')
+  await send('zigbee2mqtt/Küche 1', '{"brightness":254,"linkquality":87,"state":"ON"}')
+  await send('zigbee2mqtt/door', '{"contact":true}')
+  await send('shelly1/status/switch:0', '{"id":0, "source":"init", "output":true}')
+  await expect.poll(doc.toJSON).toMatchObject({
+    plugs: { p: { kWh: 3.185, online: true, on: false } },
+    lamps: { 'Küche 1': { level: 254 } },
+    relays: { shelly1: { on: true } },
+  })
+  doc.change(({ plugs, lamps, relays }) => {
+    for (const key of ['p', 'a/#']) plugs.open(key).on.set(true)
+    plugs.open('p').online.set(false)
+    lamps.open('Küche 1').level.set(9)
+    relays.open('shelly1').on.set(false)
+  })
+  const commands = ['cmnd/p/POWER ON', 'shelly1/command/switch:0 off', 'zigbee2mqtt/Küche 1/set {"brightness":9}']
+  await expect.poll(() => agent.metric('published_total')).toBe(3)
+  expect(plant.warnings).toMatchObject([{ code: 'MQTT_TOPIC' }])
+  await agent.stop()
+  const second = await plant.agent(HOME)
+  await expect.poll(() => second.metric('ignored_total'), { message: 'the retained value' }).toBe(1)
+  await second.stop()
+  expect(heard.toSorted()).toEqual(commands)
+})
+
+test('values wait for the server, across a restart, and a second agent does not count twice', async () => {
+  const plant = await startPlant()
+  const first = await plant.agent(PLANT)
+  const { send } = await plant.device()
+  await plant.server.stop()
+  for (let i = 1; i <= 50; i += 1) await send('plant/a/temp', i)
+  await expect.poll(() => first.metric('messages_total')).toBe(50)
+  expect(first.trouble()).toMatch('sync server')
+  await first.stop()
+  await plant.restartServer()
+  await plant.agent(PLANT)
+  const doc = plant.client().open('plant/a', schema)
+  await expect.poll(doc.toJSON).toEqual({ temp: 50 })
+  await send('plant/a/cycles', 5)
+  await expect.poll(() => doc.root.cycles.value).toBe(5)
+  const second = await plant.agent(PLANT, { nodeId: 'second' })
+  await send('plant/a/cycles', 7)
+  await expect.poll(() => [doc.root.cycles.value, second.metric('rejected_total')]).toEqual([7, 1])
+})
+
+test('a restricted key; new, forbidden and deleted documents', async () => {
+  const plant = await startPlant()
+  const owner = await plant.key()
+  const client = plant.client({ auth: owner })
+  const auth = await plant.key('--role', 'writer', '--documents', 'plant/*')
+  const agent = await plant.agent(`${PLANT}\nother -> other temp`, { auth })
+  const { send, heard } = await plant.device(['plant/+/target'])
+  await send('other', 1)
+  const doc = client.open('plant/new', schema)
+  await doc.loaded
+  doc.change((root) => root.target.set('eco'))
+  await expect.poll(() => heard).toEqual(['plant/new/target eco'])
+  await expect.poll(() => agent.metric('refused_total') + agent.metric('rejected_total')).toBe(1)
+  await send('plant/b/temp', 1)
+  await expect.poll(client.open('plant/b', schema).toJSON).toEqual({ temp: 1 })
+  await client.delete('plant/new')
+  await expect.poll(() => agent.metric('refused_documents')).toBe(2)
+  await send('plant/new/temp', 1)
+  await expect.poll(() => plant.warnings).toContainEqual(expect.objectContaining({ topic: 'plant/new/temp' }))
+  const api = serverApi({ url: plant.server.url, tenant: 'acme', key: owner, json: true })
+  await api.send('PUT', '/v1/docs/plant%2Fnew', { type: 'doc', value: {} })
+  const again = plant.client({ auth: owner }).open('plant/new', schema)
+  await expect.poll(() => send('plant/new/temp', 2).then(again.toJSON)).toEqual({ temp: 2 })
+})
+
+test('a refused change does not block later ones, and sends nothing to the device', async () => {
+  const policy = join(temporaryDirectory(), 'policy.mjs')
+  const isLocked = "r.principal.node === 'agent' && r.fields?.includes('target')"
+  writeFileSync(policy, `export const policy = (r) => ${isLocked} ? 'locked' : true`)
+  const plant = await startPlant({}, ['--policy', policy])
+  const agent = await plant.agent(PLANT)
+  const { send, heard } = await plant.device(['plant/+/target'])
+  const doc = plant.client().open('plant/a', schema)
+  await doc.loaded
+  doc.change((root) => root.target.set(1))
+  await expect.poll(() => agent.metric('published_total')).toBe(1)
+  await send('plant/a/target', 2)
+  await expect.poll(() => agent.metric('refused_total')).toBe(1)
+  await send('plant/a/temp', 3)
+  await expect.poll(doc.toJSON).toEqual({ target: 1, temp: 3 })
+  expect(heard).toEqual(['plant/a/target 1'])
+})

@@ -1,0 +1,104 @@
+import { expect, test } from 'vitest'
+import { codeBlocks } from '../../../scripts/vitest/guides.ts'
+import { section } from '../../core/test/source-tables.ts'
+import { Totals } from '../src/fields/totals.ts'
+import { encodeMessage, kinds, requireTls } from '../src/link/wire.ts'
+import { parseMap } from '../src/map/parse-map.ts'
+import { decodePayload, encodePayload } from '../src/map/payload.ts'
+import { instruments } from '../src/metrics.ts'
+import { Report } from '../src/report.ts'
+
+const rule = (options: string) => parseMap(`t -> d f ${options}`)[0]!
+
+test('accepts a BOM, CRLF, quotes and comments', () => {
+  expect(parseMap('\ufeff# a 5" pipe\r\n\r\n"z/Living room"\t-> d f # why\r\n')).toMatchObject([
+    { line: 3, filter: ['z', 'Living room'], path: ['f'] },
+  ])
+})
+
+test.each([
+  ['a -> d', 'expected TOPIC'],
+  ['a => d g', 'expected one of ->'],
+  ['a/# -> d g', 'wildcard #'],
+  ['a+ -> d g', 'topic level'],
+  ['"a -> d g', 'quote'],
+  ['a/+ -> $2 g', 'no wildcard'],
+  ['a/+ <- d g', 'must appear'],
+  ['+/+ <- $1-$2 g', 'slash'],
+  ['+ -> d $1', 'expected a field'],
+  ['a -> d f.g', 'as in line 1'],
+  ['a <-> d g type=gCounter', 'requires'],
+  ['a -> d g words=a,b scale=2', 'both'],
+  ['a <- d g retain=false', 'expected type='],
+])('refuses %s', (line, reason) => {
+  expect(() => parseMap(`t -> d f\n${line}`)).toThrow(new RegExp(`^line 2: .*${reason}`))
+})
+
+test.each([
+  ['', 'ON', 'ON'],
+  ['', '21.5\0', 21.5],
+  ['', '', undefined],
+  ['as=string', '1.10', '1.10'],
+  ['as=number', ' +021.50\r\n', 21.5],
+  ['scale=1000', '1.005', 1005],
+  ['type=ewFlag', 'Off', false],
+  ['json=a.1', '{"a":[1,2]}', 2],
+  ['json=a as=number', '{"a":null}', undefined],
+  ['json=constructor', '{}', undefined],
+])('with "%s", decodes %j', (options, payload, value) => {
+  expect(decodePayload(rule(options), Buffer.from(payload))).toEqual(value)
+})
+
+test.each([
+  ['as=number', 'nan', 'number'],
+  ['as=number', ' ', 'number'],
+  ['json=a', '{"a":', 'JSON'],
+  ['as=boolean', 'maybe', 'one of'],
+  ['', '\xff', 'UTF-8'],
+  ['', 'x'.repeat(262_145), 'at most'],
+])('with "%s", rejects payload %#', (options, payload, reason) => {
+  expect(() => decodePayload(rule(options), Buffer.from(payload, 'latin1'))).toThrow(reason)
+})
+
+test('encodes only values of the right format', () => {
+  expect(encodePayload(rule('json=a.b scale=0.1'), 0.3)).toBe('{"a":{"b":3}}')
+  expect(() => encodePayload(rule('words=ON,OFF'), 'false')).toThrow('expected a boolean')
+})
+
+test('totals give the same sum wherever a batch ends', () => {
+  const values = [100, 101, 100, 101, 110, 2, 2, 9, 0, 4]
+  for (let cut = 1; cut < values.length; cut += 1) {
+    const [first, second] = [values.slice(0, cut), values.slice(cut)].map((batch) => {
+      const totals = new Totals(batch[0]!, false)
+      for (const value of batch.slice(1)) totals.add(value, false)
+      return totals
+    })
+    const { growth, total } = first!.since(0)
+    expect(growth + second!.since(total).growth).toBe(123)
+  }
+  expect(new Totals(3, true).since(100)).toEqual({ growth: 0, total: 100 })
+})
+
+test('a flood of failures is counted in full and logged in part', () => {
+  const lines: object[] = []
+  const report = new Report({ info() {}, warn: (fields) => lines.push(fields) })
+  for (let topic = 0; topic < 1000; topic += 1) report.fail('rejected', 'bad', { topic })
+  expect([report.counts.rejected, lines.length]).toEqual([1000, 101])
+})
+
+test('links need TLS unless the broker is local', () => {
+  expect(() => requireTls({ protocol: 'ws', host: 'broker.invalid' })).toThrow('TLS')
+  requireTls({ protocol: 'wss', host: 'broker.invalid' })
+})
+
+test('the example of the protocol page is correct', () => {
+  const bytes = encodeMessage({ kind: kinds.last, link: 1n, session: 2, number: 3, data: Uint8Array.of(0xca, 0xfe) })
+  expect(Buffer.from(bytes).toString('hex')).toBe(codeBlocks('docs/protocol/mqtt.md', 'text')[0]?.replace(/\s/g, ''))
+})
+
+test('docs/reference/metrics.md lists all metrics (JOINERY_UPDATE_DOCS=1 updates it)', () => {
+  const rows = instruments.map(({ name, type, help }) => `| \`${name}\` | ${type} |  | ${help} |`)
+  const lines = ['| Metric | Type | Labels | Meaning |', '|---|---|---|---|', ...rows]
+  const { found, expected } = section('reference/metrics.md', 'packages/mqtt/src/metrics.ts', lines)
+  expect(found).toBe(expected)
+})
