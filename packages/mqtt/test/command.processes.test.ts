@@ -27,7 +27,12 @@ test('the guide, with TLS, passwords, an ACL and a crash', async () => {
   const variables = { MQTT_URL: plant.broker.url, JOINERY_URL: plant.server.url, TENANT: 'acme', MQTT_USER: 'agent' }
   const flags = ['--map', file(`\ufeff${map}`), '--relay', '--tls-ca', ca, '--metrics-addr', address]
   const start = (password: string) =>
-    spawnCommand(process.execPath, [joineryCommand(), 'mqtt', ...flags], { ...variables, MQTT_PASSWORD: password }, plant.directory)
+    spawnCommand(
+      process.execPath,
+      [joineryCommand(), 'mqtt', ...flags],
+      { ...variables, MQTT_PASSWORD: password },
+      plant.directory,
+    )
   const readiness = async () => (await fetch(`http://${address}/readyz`)).status
   const refused = start('wrong')
   await refused.says(/Not authorized/)
@@ -46,7 +51,10 @@ test('the guide, with TLS, passwords, an ACL and a crash', async () => {
   first.child.kill('SIGKILL')
   await first.exited
   const second = start('s3cret')
-  const program = codeBlocks(GUIDE, 'js').join('').replace('mqtt://localhost:1883', plant.broker.url).replace('http://localhost:8080', plant.server.url)
+  const program = codeBlocks(GUIDE, 'js')
+    .join('')
+    .replace('mqtt://localhost:1883', plant.broker.url)
+    .replace('http://localhost:8080', plant.server.url)
   const secrets = { MQTT_PASSWORD: 'other', NODE_EXTRA_CA_CERTS: ca }
   const device = spawnCommand(process.execPath, ['--input-type=module', '-e', program], secrets, ROOT)
   expect((await device.exited).code).toBe(0)

@@ -1,7 +1,7 @@
 /** Mapped topics, with the map files of the guide. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { defineSchema, gCounter, lww, orMap, struct, text } from '@joinery/core'
+import { defineSchema, ewFlag, gCounter, lww, orMap, pnCounter, struct, text } from '@joinery/core'
 import { expect, test } from 'vitest'
 import { codeBlocks } from '../../../scripts/vitest/guides.ts'
 import { serverApi } from '../../cli/src/access.ts'
@@ -38,6 +38,8 @@ test.each([4, 5] as const)('protocol level %i: edits survive echoes, retained va
   await start()
   await send('plant/a/cycles', 4)
   await expect.poll(doc.toJSON).toMatchObject({ temp: 22, target: 3, cycles: 55 })
+  for (const total of [4, 6, 4, 7]) await send('plant/a/cycles', total)
+  await expect.poll(() => doc.root.cycles.value).toBe(58)
   await expect.poll(() => heard).toEqual(['plant/a/target 2', 'plant/a/target 3'])
 
   await plant.broker.kill()
@@ -64,7 +66,7 @@ test('Tasmota, Zigbee2MQTT and Shelly', async () => {
     relays: { shelly1: { on: true } },
   })
   doc.change(({ plugs, lamps, relays }) => {
-    for (const key of ['p', 'a/#']) plugs.open(key).on.set(true)
+    for (const key of ['p', '#']) plugs.open(key).on.set(true)
     plugs.open('p').online.set(false)
     lamps.open('Küche 1').level.set(9)
     relays.open('shelly1').on.set(false)
@@ -140,4 +142,19 @@ test('a refused change does not block later ones, and sends nothing to the devic
   await send('plant/a/temp', 3)
   await expect.poll(doc.toJSON).toEqual({ target: 1, temp: 3 })
   expect(heard).toEqual(['plant/a/target 1'])
+})
+
+test('flags and counters in maps, and a document per topic', async () => {
+  const count = process.env.JOINERY_SOAK ? 1_500 : 20
+  const plant = await startPlant()
+  const agent = await plant.agent('on/+ <-> d on[$1] type=ewFlag\nn/+ -> d sums[all] type=pnCounter\nn/+ -> n/$1 value')
+  const { send, heard } = await plant.device(['on/+'])
+  const doc = plant.client().open('d', defineSchema({ on: orMap(ewFlag()), sums: orMap(pnCounter()) }))
+  await send('on/a', 'ON')
+  for (let i = 0; i < count; i += 1) await send(`n/${i}`, 2.5)
+  await expect.poll(doc.toJSON).toMatchObject({ on: { a: true }, sums: { all: 2 * count } })
+  doc.change((root) => root.on.open('a').disable())
+  await expect.poll(() => heard).toEqual(['on/a false'])
+  await expect.poll(() => [agent.metric('documents'), agent.metric('pending')]).toEqual([count + 1, 0])
+  expect(plant.warnings).toEqual([])
 })

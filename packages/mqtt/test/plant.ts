@@ -28,7 +28,8 @@ export async function startPlant(options: MosquittoOptions = {}, flags: readonly
     warnings,
     restartServer: () => serve(args),
     async key(...more: string[]): Promise<string> {
-      return JSON.parse((await joineryHere(['keys', 'create', ...store, '--tenant', tenant, '--json', ...more])).stdout).key
+      return JSON.parse((await joineryHere(['keys', 'create', ...store, '--tenant', tenant, '--json', ...more])).stdout)
+        .key
     },
     async agent(map?: string, { auth, nodeId = 'agent', ...more }: Partial<AgentOptions> & { auth?: string } = {}) {
       const url = parseStoreUrl(`sqlite:${join(directory, nodeId)}`)
@@ -54,12 +55,20 @@ export async function startPlant(options: MosquittoOptions = {}, flags: readonly
       mqtt.on('error', (error) => warnings.push(error))
       mqtt.on('message', (topic, payload) => heard.push(`${topic} ${payload}`))
       for (const filter of filters) await mqtt.subscribeAsync(filter, { qos: 1, nl: true })
-      const send = (topic: string, value: unknown, retain = false) => mqtt.publishAsync(topic, `${value}`, { qos: 1, retain })
+      const send = (topic: string, value: unknown, retain = false) =>
+        mqtt.publishAsync(topic, `${value}`, { qos: 1, retain })
       return { mqtt, heard, send }
     },
     client(more: Partial<ClientOptions> = {}) {
       const limits = { connectRetryMsMax: 500 }
-      const client = createClient({ url: server.url, tenant, nodeId: `client-${++clients}`, openSocket, limits, ...more })
+      const client = createClient({
+        url: server.url,
+        tenant,
+        nodeId: `client-${++clients}`,
+        openSocket,
+        limits,
+        ...more,
+      })
       onTestFinished(() => client.close())
       return client
     },

@@ -1,6 +1,6 @@
 /** Collects the values that devices send for one document, and writes them in one change. */
 import type { OpenDoc } from '@joinery/client'
-import { isSameJson, type JsonValue, type OrMap } from '@joinery/core'
+import { isSameJson, type JsonValue, type Struct } from '@joinery/core'
 import type { Message } from '../broker.ts'
 import { fail } from '../errors.ts'
 import { mqttLimits } from '../limits.ts'
@@ -119,7 +119,7 @@ export class Incoming {
     const field = fieldAt(root, rule, path)
     if (value instanceof Totals) {
       this.#requireAccess([TOTALS])
-      return applyTotals(value, { field, type, ledger: root[TOTALS] as OrMap, key, agent: this.#context.nodeId })
+      return applyTotals(value, { field, type, ledger: root[TOTALS] as Struct, key, agent: this.#context.nodeId })
     }
     if (!this.#baseline.isUnset(key, field.value, type)) {
       const current = field.value as JsonValue

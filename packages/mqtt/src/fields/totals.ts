@@ -1,8 +1,9 @@
 /** Adds the growth of a device's running total to a field. */
-import type { OrMap } from '@joinery/core'
+import { type Struct, specOf } from '@joinery/core'
 import { fail } from '../errors.ts'
 import { rounded } from '../map/payload.ts'
 import type { Rule } from '../map/rule.ts'
+import { leaves } from '../map/schema.ts'
 import type { Field } from './field.ts'
 
 /** A smaller decrease is a repeated message or jitter. */
@@ -53,19 +54,30 @@ interface Target {
   readonly field: Field
   readonly type: Rule['type']
   /** The document's last totals, and the key of this field and topic in them. */
-  readonly ledger: OrMap
+  readonly ledger: Struct
   readonly key: string
   readonly agent: string
 }
 
 /** Updates the field and its last total in the same change. Returns whether anything was written. */
 export function applyTotals(totals: Totals, { field, type, ledger, key, agent }: Target): boolean {
-  const last = ledger.getLww(key) as { total: number; agent: string } | undefined
-  if (last !== undefined && last.agent !== agent) fail('MQTT_REFUSED', `the agent ${last.agent} counts this topic`)
-  const { growth, total } = totals.since(last?.total ?? 0)
-  if (growth === 0 && total === last?.total) return false
-  ledger.setLww(key, { total, agent })
-  if (type === 'total') field.set(rounded((typeof field.value === 'number' ? field.value : 0) + growth))
-  else if (growth > 0) field.increment(growth)
+  const agents = recordIn(ledger, key)
+  const [owner = agent] = Object.keys(agents.toJSON() ?? {}).sort()
+  if (owner !== agent) fail('MQTT_REFUSED', `the agent ${owner} counts this topic`)
+  // Use only the field's own type: a page cannot open a document with a type that its schema lacks.
+  const member = (name: string) => recordIn(agents, agent).field(name, leaves[type]()) as unknown as Field
+  const last = type === 'total' ? numberIn(member('last')) : numberIn(member('up')) - numberIn(member('down'))
+  const { growth, total } = totals.since(last)
+  if (growth === 0 && total === last && field.value !== undefined) return false
+  if (type === 'total') {
+    field.set(rounded(numberIn(field) + growth))
+    member('last').set(total)
+  } else {
+    if (growth > 0) field.increment(growth)
+    if (total !== last) member(total > last ? 'up' : 'down').increment(Math.abs(total - last))
+  }
   return true
 }
+
+const recordIn = (parent: Struct, name: string): Struct => parent.field(name, specOf('struct')) as Struct
+const numberIn = ({ value }: Field): number => (typeof value === 'number' ? value : 0)

@@ -10,6 +10,7 @@ import {
   pnCounter,
   type Schema,
   type Spec,
+  specOf,
   struct,
 } from '@joinery/core'
 import { fail } from '../errors.ts'
@@ -18,11 +19,18 @@ import type { Rule } from './rule.ts'
 /** The root field with the last total of each topic. */
 export const TOTALS = 'mqttTotals'
 
-const leaves: Readonly<Record<Rule['type'], () => Spec>> = { lww, total: lww, ewFlag, dwFlag, gCounter, pnCounter }
+export const leaves: Readonly<Record<Rule['type'], () => Spec>> = {
+  lww,
+  total: lww,
+  ewFlag,
+  dwFlag,
+  gCounter,
+  pnCounter,
+}
 
 /** Throws `MQTT_MAP` if two rules give one field different types. */
 export function schemaOf(rules: readonly Rule[]): Schema {
-  return defineSchema({ ...fieldsAt(rules, 0), [TOTALS]: orMap() })
+  return defineSchema({ ...fieldsAt(rules, 0), [TOTALS]: specOf('struct') })
 }
 
 function fieldsAt(rules: readonly Rule[], depth: number): FieldSpecs {
