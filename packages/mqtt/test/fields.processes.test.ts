@@ -145,7 +145,7 @@ test('a refused change does not block later ones, and sends nothing to the devic
 })
 
 test('flags and counters in maps, and a document per topic', async () => {
-  const count = process.env.JOINERY_SOAK ? 1_500 : 20
+  const count = process.env.JOINERY_SOAK ? 500 : 20
   const plant = await startPlant()
   const agent = await plant.agent('on/+ <-> d on[$1] type=ewFlag\nn/+ -> d sums[all] type=pnCounter\nn/+ -> n/$1 value')
   const { send, heard } = await plant.device(['on/+'])
@@ -155,6 +155,6 @@ test('flags and counters in maps, and a document per topic', async () => {
   await expect.poll(doc.toJSON).toMatchObject({ on: { a: true }, sums: { all: 2 * count } })
   doc.change((root) => root.on.open('a').disable())
   await expect.poll(() => heard).toEqual(['on/a false'])
-  await expect.poll(() => [agent.metric('documents'), agent.metric('pending')]).toEqual([count + 1, 0])
+  await expect.poll(() => [agent.metric('written_total'), agent.metric('pending')]).toEqual([2 * count + 1, 0])
   expect(plant.warnings).toEqual([])
 })

@@ -1,5 +1,5 @@
 /** One open document: decides when to publish, write, store and discard. */
-import type { OpenDoc } from '@joinery/client'
+import type { DocStatus, OpenDoc } from '@joinery/client'
 import { allTypes } from '@joinery/core'
 import { mqttLimits } from '../limits.ts'
 import type { Rule } from '../map/rule.ts'
@@ -18,6 +18,8 @@ export class MappedDocument {
   /** Loading or discarding, during which the document is left alone. */
   #task: Promise<void> | undefined
   #saving: Promise<void> | undefined
+  /** Cached, because `doc.status` is computed on each read. */
+  #status: DocStatus
   #unsavedChanges = 0
   #flushedMs = performance.now()
   #savedMs = 0
@@ -27,6 +29,10 @@ export class MappedDocument {
   constructor(context: Context, id: string, rules: readonly Rule[]) {
     this.#context = context
     this.#doc = context.client.open(id, schemaOf(rules), { types: allTypes })
+    this.#status = this.#doc.status
+    this.#doc.onStatus(() => {
+      this.#status = this.#doc.status
+    })
     this.#baseline = new Baseline(context, id)
     this.incoming = new Incoming(context, this.#doc, this.#baseline)
     const outgoing = rules.filter((rule) => rule.isOutgoing)
@@ -35,7 +41,7 @@ export class MappedDocument {
   }
 
   get isRefused(): boolean {
-    return this.#doc.status.connection === 'refused'
+    return this.#status.connection === 'refused'
   }
 
   isIdle(nowMs: number): boolean {
@@ -45,7 +51,7 @@ export class MappedDocument {
 
   tick(nowMs: number): void {
     if (this.#task) return
-    const { refused, pending, lastError } = this.#doc.status
+    const { refused, pending, lastError } = this.#status
     if (refused > 0) {
       this.#pauseFor(this.#discard())
       return
@@ -61,13 +67,13 @@ export class MappedDocument {
   }
 
   /** Writes what is waiting, and resolves when a connected server has stored it. */
-  async drain(): Promise<void> {
+  async drain(isOnline: boolean): Promise<void> {
     await this.#task
     await this.#saving
     for (let before = Infinity; this.incoming.size < before; this.#write(performance.now(), 0))
       before = this.incoming.size
     if (this.#baseline.isDirty) await this.#save()
-    if (this.#context.client.status.online) await this.#doc.saved().catch(this.#failed)
+    if (isOnline) await this.#doc.saved().catch(this.#failed)
   }
 
   close(): void {

@@ -16,13 +16,14 @@ export class Mapper {
   readonly #context: Context
   readonly #rules: readonly Rule[]
   readonly #timer = setInterval(() => this.#tick(), mqttLimits.batchMs)
+  readonly #statusTimer = setInterval(() => this.#reportErrors(), mqttLimits.retryMs)
   readonly #shared: SharedDocuments | undefined
   #listed: SharedDocuments['list'] | undefined
   #watched = new Set<string>()
 
   /** @param unsent the documents with changes that an earlier process did not send. */
   constructor(context: Context, rules: readonly Rule[], unsent: readonly string[]) {
-    const { broker, client, report } = context
+    const { broker } = context
     this.#context = context
     this.#rules = rules
     const filters = rules.filter((rule) => rule.isIncoming).map((rule) => rule.filter)
@@ -30,21 +31,16 @@ export class Mapper {
     broker.client.on('connect', () => {
       for (const { outgoing } of this.documents.values()) outgoing.reconnected()
     })
-    let reported: unknown
-    client.onStatus(() => {
-      const { lastError } = client.status
-      if (lastError && lastError !== reported) report.fail('syncErrors', lastError)
-      reported = lastError
-    })
-    if (rules.some((rule) => rule.isOutgoing)) this.#shared = sharedDocuments(client)
+    if (rules.some((rule) => rule.isOutgoing && rule.document.uses.length > 0))
+      this.#shared = sharedDocuments(context.client)
+    this.#watch([])
     for (const id of unsent) this.#guard(id, () => this.#open(id))
   }
 
   get trouble(): string | undefined {
     const { online, lastError } = this.#context.client.status
     if (!online) return 'not connected to the sync server'
-    const needsList = this.#rules.some((rule) => rule.isOutgoing && rule.document.uses.length > 0)
-    return needsList && this.#shared?.refusal ? 'the server refused to list the documents' : lastError?.code
+    return this.#shared?.refusal ? 'the server refused to list the documents' : lastError?.code
   }
 
   get pending(): number {
@@ -55,9 +51,16 @@ export class Mapper {
 
   async stop(): Promise<void> {
     clearInterval(this.#timer)
-    const drained = Promise.all(Array.from(this.documents.values(), (document) => document.drain()))
+    clearInterval(this.#statusTimer)
+    const { online } = this.#context.client.status
+    const drained = Promise.all(Array.from(this.documents.values(), (document) => document.drain(online)))
     await Promise.race([drained, delay(mqttLimits.stopMsMax, undefined, { ref: false })])
     await this.#context.client.close()
+  }
+
+  #reportErrors(): void {
+    const error = this.#context.client.status.lastError ?? this.#shared?.refusal
+    if (error) this.#context.report.fail('syncErrors', error)
   }
 
   #receive(message: Message): void {
@@ -92,7 +95,6 @@ export class Mapper {
   #tick(): void {
     const nowMs = performance.now()
     if (this.#shared && this.#shared.list !== this.#listed) this.#watch(this.#shared.list)
-    if (this.#shared?.refusal && this.trouble) this.#context.report.fail('syncErrors', this.#shared.refusal)
     for (const [id, document] of this.documents) {
       this.#guard(id, () => document.tick(nowMs))
       if (this.#watched.has(id) || !document.isIdle(nowMs)) continue
