@@ -141,7 +141,8 @@ test.each(['role', 'policy', 'quota', 'author', 'gap'])(
   'a change refused for its %s is not relayed',
   async (reason) => {
     let isAllowed = true
-    const { disk, at, grant, ann, ben } = await start({ policy: () => isAllowed })
+    const { disk, at, grant, ben } = await start({ policy: () => isAllowed || 'not now' })
+    const ann = await join(at, 'ann', false)
     const eve = await join(at, 'eve')
     const doc = ann.newDoc(reason === 'author' ? 'ben' : 'ann')
     if (reason === 'role') await grant('ann', 'reader')
