@@ -7,9 +7,11 @@ export const chromiumFlags: readonly string[] = [
   '--use-fake-ui-for-media-stream',
 ]
 
-export const firefoxPreferences: Readonly<Record<string, boolean>> = {
+export const firefoxPreferences: Readonly<Record<string, boolean | number>> = {
   'media.peerconnection.ice.loopback': true,
   'media.peerconnection.ice.obfuscate_host_addresses': false,
   'media.navigator.permission.disabled': true,
+  'permissions.default.camera': 1,
+  'permissions.default.microphone': 1,
   'network.manage-offline-status': false,
 }
