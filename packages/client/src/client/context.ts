@@ -86,6 +86,8 @@ export interface ReplicaOptions<S extends FieldSpecs> {
   readonly seed: Seed | undefined
   /** Appended to the incarnation id of a locally created document, to mark the migrations that it can skip. */
   readonly incarnationSuffix?: string
+  /** Set for a prefetch, of which other pages must not learn. */
+  readonly isBackground?: true
   /** The document's type name on the server. */
   readonly type: string
   readonly context: ClientContext

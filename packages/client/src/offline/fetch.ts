@@ -48,6 +48,7 @@ export async function fetchDocument(request: FetchRequest, watchdog: Watchdog): 
     context,
     incarnationSuffix: incarnationSuffixOf(migrations),
     seed: undefined,
+    isBackground: true,
     after: undefined,
     onChange: () => watchdog.progress(),
     onPeers: () => {},

@@ -3,6 +3,7 @@ import { refuse } from '@joinery/http-client/common'
 import type { ClientContext } from '../client/context.ts'
 import type { OpenStorage } from '../client/storage-provider.ts'
 import { loadReplica } from '../local/load.ts'
+import { isMadeBy } from '../local/unsent.ts'
 import type { Revision } from './catalog.ts'
 
 export interface StoredCopy {
@@ -34,7 +35,7 @@ export async function readCopy(context: ClientContext, id: string): Promise<Stor
     revision: position,
     storeId: found?.storeId ?? position?.storeId,
     openedAtMs: found?.openedAtMs,
-    hasPending: pending.length + leftBehind.length > 0,
+    hasPending: [...pending, ...leftBehind].some((change) => isMadeBy(change, context.nodeId)),
     hasParked: parked.length > 0,
     isLacking: Boolean(found?.access?.lacking),
   }

@@ -30,7 +30,11 @@ export function addSource(client: Client, source: Source, { waitMsMax }: Pick<Se
   settingsOf.set(context, settings)
   Object.assign(context, {
     extend: <S extends FieldSpecs>(options: ReplicaOptions<S>, parts: unknown) =>
-      new ProvisionalReplica(options, parts as Refused<S>, settings),
+      new ProvisionalReplica(
+        options,
+        parts as Refused<S>,
+        options.isBackground ? { ...settings, sources: [] } : settings,
+      ),
     provisional: {
       isAmong: (changes) => changes.some((change) => !isMadeBy(change, context.nodeId)),
       hasMissedRemoval,

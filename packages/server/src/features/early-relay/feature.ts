@@ -6,7 +6,9 @@ import type { Feature } from '../../feature.ts'
 import { Relay } from './relay.ts'
 
 export const earlyRelayFeature: Feature<{ earlyRelay?: boolean | undefined }, { earlyRelay?: ServeExtension }> = {
-  attach: (parts, { earlyRelay = true }) => (earlyRelay ? { api: { earlyRelay: serveRelays(parts) } } : undefined),
+  // On a shared store, only a commit proves that no other server has revoked a reader's access.
+  attach: (parts, { earlyRelay = parts.store.watch === undefined }) =>
+    earlyRelay ? { api: { earlyRelay: serveRelays(parts) } } : undefined,
   http: ({ earlyRelay }) => earlyRelay && { extensions: { [earlyRelayChannel]: earlyRelay } },
 }
 
