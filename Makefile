@@ -34,6 +34,16 @@ define unpack
 	fi
 endef
 
+# Like `unpack`, and installs the libraries that the package depends on.
+define unpack-linked
+@command -v $(1) >/dev/null || [ -x /usr/sbin/$(1) ] || ls .joinery-tools/usr/*/$(1) >/dev/null 2>&1 || [ -n "$$$(3)" ] || \
+	if [ "$$(id -u)" = 0 ] && command -v apt-get >/dev/null; then \
+		apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -yq --no-install-recommends \
+			$$(LC_ALL=C apt-cache depends $(2) | awk '/Depends: lib/ { print $$2 }'); \
+	fi
+$(call unpack,$(1),$(2),$(3))
+endef
+
 # Installs a browser or its driver.
 # Arguments: programs of which one is enough, packages, and the variable that names another copy.
 define install
@@ -55,12 +65,7 @@ basic-tools:
 	$(call install,chromium chromium-browser google-chrome,chromium,JOINERY_CHROMIUM)
 	$(call install,python3,python3)
 	$(call unpack,nats-server,nats-server,JOINERY_NATS_SERVER)
-	@command -v mosquitto /usr/sbin/mosquitto .joinery-tools/usr/sbin/mosquitto >/dev/null || [ -n "$$JOINERY_MOSQUITTO" ] || \
-	if [ "$$(id -u)" = 0 ] && command -v apt-get >/dev/null; then \
-		apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -yq --no-install-recommends \
-			$$(LC_ALL=C apt-cache depends mosquitto | awk '/Depends: lib/ { print $$2 }'); \
-	fi
-	$(call unpack,mosquitto,mosquitto,JOINERY_MOSQUITTO)
+	$(call unpack-linked,mosquitto,mosquitto,JOINERY_MOSQUITTO)
 
 # The programs of all tests. Debian has no SeaweedFS, so that comes from conda-forge.
 test-tools: basic-tools
@@ -74,6 +79,8 @@ test-tools: basic-tools
 	@command -v weed >/dev/null || [ -x .joinery-tools/conda/bin/weed ] || [ -n "$$JOINERY_WEED" ] || \
 	if command -v micromamba >/dev/null; then micromamba create -yq -p .joinery-tools/conda -c conda-forge seaweedfs; fi
 	$(call unpack,promtool,prometheus,JOINERY_PROMTOOL)
+	$(call install,ip,iproute2)
+	$(call unpack-linked,turnserver,coturn,JOINERY_TURNSERVER)
 	$(call unpack,serf,serf,JOINERY_SERF)
 	$(call unpack,nginx,nginx,JOINERY_NGINX)
 	$(call unpack,caddy,caddy,JOINERY_CADDY)

@@ -29,7 +29,8 @@ export type EngineName = 'firefox' | 'webkit'
 export async function startEngine(name: EngineName, firefoxPreferences: object = {}): Promise<Engine> {
   const profile = mkdtempSync(join(tmpdir(), `joinery-${name}-`))
   const removeProfile = () => rmSync(profile, { recursive: true, force: true, maxRetries: 10, retryDelay: 200 })
-  const open = () => (name === 'firefox' ? openFirefox(profile, { preferences: firefoxPreferences }) : openWebKit(profile))
+  const open = () =>
+    name === 'firefox' ? openFirefox(profile, { preferences: firefoxPreferences }) : openWebKit(profile)
   let opened: Opened
   try {
     opened = await open()

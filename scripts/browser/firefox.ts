@@ -15,12 +15,17 @@ export interface Firefox extends Opened {
   runInWindow(expression: string): Promise<string>
 }
 
-export async function openFirefox(profile: string, { hasWindowAccess = false, preferences = {} } = {}): Promise<Firefox> {
+export async function openFirefox(
+  profile: string,
+  { hasWindowAccess = false, preferences = {} } = {},
+): Promise<Firefox> {
   const { JOINERY_FIREFOX: named } = process.env
   const mac = '/Applications/Firefox.app/Contents/MacOS/firefox'
   const program = findProgram([...(named ? [named] : []), 'firefox-esr', 'firefox', mac], advice)
   const settings = { 'app.update.enabled': false, 'datareporting.policy.dataSubmissionEnabled': false }
-  const lines = Object.entries({ ...settings, ...preferences }).map(([name, value]) => `user_pref("${name}", ${value});`)
+  const lines = Object.entries({ ...settings, ...preferences }).map(
+    ([name, value]) => `user_pref("${name}", ${value});`,
+  )
   writeFileSync(join(profile, 'user.js'), lines.join('\n'))
   const firefox = startProgram(program, [
     '--headless',

@@ -50,7 +50,8 @@ export class Exchange {
         this.#inbox.withdraw(message.from, page)
         break
       case 'presence':
-        this.presence = message.state.length <= this.#document.options.context.limits.presenceBytesMax ? message.state : undefined
+        this.presence =
+          message.state.length <= this.#document.options.context.limits.presenceBytesMax ? message.state : undefined
         break
       case 'leave':
         this.hasLeft = true

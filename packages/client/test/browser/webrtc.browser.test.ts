@@ -38,7 +38,8 @@ async function openTab(engine: string, ...start: Parameters<DirectPage['start']>
     await call('start', ...start)
   }
   await load()
-  const shows = (state: Partial<ReturnType<DirectPage['state']>>) => expect.poll(() => call('state')).toMatchObject(state)
+  const shows = (state: Partial<ReturnType<DirectPage['state']>>) =>
+    expect.poll(() => call('state')).toMatchObject(state)
   return { call, load, shows, leave: () => page.goto('about:blank') }
 }
 

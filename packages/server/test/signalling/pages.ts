@@ -24,7 +24,8 @@ export async function join(at: PeopleServer, who: string, { id = 'doc', node = w
     raw.send({ kind: 'ping', nonce: 0 })
     await raw.next('pong')
   }
-  const hears = (kind: SignallingMessage['kind'], last: object) => expect.poll(() => heard(kind).at(-1)).toMatchObject(last)
+  const hears = (kind: SignallingMessage['kind'], last: object) =>
+    expect.poll(() => heard(kind).at(-1)).toMatchObject(last)
   send({ kind: 'join', secret })
   await settled()
   return { raw, send, heard, hears, settled, page: heard('joined')[0]?.page }

@@ -8,7 +8,10 @@ it('introduces the pages of different servers', async () => {
   const postgres = await startPostgres()
   onTestFinished(() => postgres.remove())
   const start = async () =>
-    startPeople({ store: postgres.url, peers: { listen: `tcp://127.0.0.1:${await freePort()}`, secret: 's'.repeat(32) } })
+    startPeople({
+      store: postgres.url,
+      peers: { listen: `tcp://127.0.0.1:${await freePort()}`, secret: 's'.repeat(32) },
+    })
   const [here, there] = [await start(), await start()]
   await expectIntroduction(here, there)
   const [ann, ben] = [await join(here, 'ann', { id: 'other' }), await join(there, 'ben', { id: 'other' })]
