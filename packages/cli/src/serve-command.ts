@@ -35,7 +35,7 @@ export function addServe(program: Command, environment: Environment, done: (stat
     )
     .option(
       '--early-relay <on|off>',
-      'let clients ask for edits before they are stored (env EARLY_RELAY, default on)',
+      'let clients ask for edits before they are stored (env EARLY_RELAY, default on except with PostgreSQL)',
       (text) => choice('--early-relay (EARLY_RELAY)', text, ['on', 'off']),
     )
     .option(

@@ -52,7 +52,7 @@ export interface ServeOptions extends HttpOptions, TokenFlags, FileFlags, PeerFl
   readonly audit?: string
   /** Whether to serve the console at `/console`. Default: on. */
   readonly console?: 'on' | 'off'
-  /** Whether clients may receive changes before they are durable. Default: on. */
+  /** Whether clients may receive changes before they are durable. Default: on, except with PostgreSQL. */
   readonly earlyRelay?: 'on' | 'off'
   /** Let webhooks call this machine and private networks. */
   readonly privateWebhooks?: boolean
@@ -93,7 +93,7 @@ export async function serve(options: ServeOptions, environment: Environment): Pr
       limits: defined({ historyVersionsMin: options.keepHistory, compactionMsMin: options.compactEvery }),
       historyLimits: defined({ checkpointKeptMs: options.keepHistoryDays && options.keepHistoryDays * DAY_MS }),
       fileLimits: fileLimitsOf(options),
-      earlyRelay: options.earlyRelay !== 'off',
+      earlyRelay: options.earlyRelay && options.earlyRelay === 'on',
       privateWebhooks: options.privateWebhooks,
     })
     const { store, keys, service } = opened

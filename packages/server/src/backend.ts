@@ -61,7 +61,7 @@ export interface BackendOptions {
   readonly traces?: TraceOptions | undefined
   /** Records writes in the application's own traces. Pass `trace.getTracer('joinery')` from `@opentelemetry/api`. */
   readonly tracer?: ApplicationTracer | undefined
-  /** Relays changes before they are durable to clients that use `receiveEarly`. Default: true. */
+  /** Whether clients can use `receiveEarly`. Default: true, except on a store that servers can share. */
   readonly earlyRelay?: boolean | undefined
   /** Allows webhooks to call this machine and private networks. */
   readonly privateWebhooks?: boolean | undefined

@@ -44,7 +44,7 @@ export interface DocumentServiceOptions extends BaseServiceOptions {
   readonly quotas?: Quotas
   /** Sends events about document changes. */
   readonly webhooks?: Webhooks
-  /** Relays changes before they are durable to clients that use `receiveEarly`. Default: true. */
+  /** Whether clients can use `receiveEarly`. Default: true, except on a store that servers can share. */
   readonly earlyRelay?: boolean | undefined
   /** The STUN and TURN servers for pages that connect to each other, or false to refuse such connections. */
   readonly webrtc?: WebRtcOptions | false | undefined

@@ -4,6 +4,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { identityOf } from '../../../server/test/live/people.ts'
 import { documentEncryption } from '../../src/encrypted.ts'
 import { openFiles } from '../../src/files.ts'
+import { addSource } from '../../src/provisional/sources.ts'
 import * as encrypted from '../encrypted/support.ts'
 import { newOrigin } from '../live/origin.ts'
 import { until } from '../live/support.ts'
@@ -28,6 +29,23 @@ test('tabs fetch once, share pins, and keep what another tab has open', async ()
   await one.close()
   await offline.unpin('n1')
   await expect.poll(() => offline.status).toMatchObject({ documents: 0, error: undefined })
+})
+
+test('a prefetch does not join direct connections', async () => {
+  const world = await startWorld()
+  for (const id of ['n1', 'n2']) await world.share(id)
+  const origin = newOrigin(world.line.url)
+  onTestFinished(() => origin.close())
+  const tab = origin.openTab({ auth: 'ann' })
+  const joined: string[] = []
+  addSource(tab, ({ options }) => {
+    joined.push(options.id)
+    return {}
+  })
+  const offline = keep(tab)
+  await until(() => offline.status.documents === 2)
+  await tab.open('n2', schema).loaded
+  expect(joined).toEqual(['n2'])
 })
 
 test('edits survive while another tab keeps fetching and evicting their document', async () => {

@@ -41,7 +41,7 @@ export interface SyncServerOptions {
   readonly traces?: TraceOptions
   /** Records writes in the application's own traces. Pass `trace.getTracer('joinery')` from `@opentelemetry/api`. */
   readonly tracer?: ApplicationTracer | undefined
-  /** Relays changes before they are durable to clients that use `receiveEarly`. Default: true. */
+  /** Whether clients can use `receiveEarly`. Default: true, except on a store that servers can share. */
   readonly earlyRelay?: boolean | undefined
   /** Allows webhooks to call this machine and private networks. By default, only public addresses are allowed. */
   readonly privateWebhooks?: boolean

@@ -27,7 +27,7 @@ export async function serverOptionsOf(
     files: typeof files === 'string' ? { url: parseFilesUrl(files) } : files && { open: files },
     network: peers && networkOf(peers, store),
     tracer,
-    earlyRelay: isEnabled(options.earlyRelay ?? true),
+    earlyRelay: options.earlyRelay === undefined ? undefined : isEnabled(options.earlyRelay),
     webrtc: webRtcOf(options),
     limits,
     random: randomBytes,
