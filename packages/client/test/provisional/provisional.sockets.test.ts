@@ -94,24 +94,21 @@ it('removes a refused change, keeps the edits behind it, and parks those inside 
   expect(ben.doc.refused.list).toMatchObject([{ code: 'missing_dependencies', patches: [{ value: 'renamed' }] }])
 })
 
-it.each([0, 20])(
-  'replaces a change whose dots the server has with other content, %i changes later',
-  async (later) => {
-    const { anna, ben, witness } = await room(later > 0 ? shortLog : {})
-    anna.type('a')
-    await anna.showTo(ben)
-    expect(ben.port.offer(forged(anna, 'lie'))).toBe('applied')
-    ben.type('B')
-    const admits = vi.spyOn(Ledger.prototype, 'admits')
-    anna.type('truth')
-    await vote(anna, later)
-    await converge(anna, witness)
-    await converge(anna, ben, witness)
-    expect(ben.text).toContain('B')
-    expect(ben.text.replace('B', '')).toBe('>atruth')
-    expect(admits.mock.calls.some(([update]) => isSnapshot(update))).toBe(later > 0)
-  },
-)
+it.each([0, 20])('replaces a change whose dots the server has with other content, %i changes later', async (later) => {
+  const { anna, ben, witness } = await room(later > 0 ? shortLog : {})
+  anna.type('a')
+  await anna.showTo(ben)
+  expect(ben.port.offer(forged(anna, 'lie'))).toBe('applied')
+  ben.type('B')
+  const admits = vi.spyOn(Ledger.prototype, 'admits')
+  anna.type('truth')
+  await vote(anna, later)
+  await converge(anna, witness)
+  await converge(anna, ben, witness)
+  expect(ben.text).toContain('B')
+  expect(ben.text.replace('B', '')).toBe('>atruth')
+  expect(admits.mock.calls.some(([update]) => isSnapshot(update))).toBe(later > 0)
+})
 
 it('confirms changes without a reset after a long absence', async () => {
   const { anna, ben, witness } = await room(shortLog)
