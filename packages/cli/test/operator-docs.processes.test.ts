@@ -83,12 +83,15 @@ test('the webhook of the guide gets the documented event', async () => {
 })
 
 // Some of their commands need PostgreSQL, NATS or closed documents, and are not run here.
-test.each(['deployment', 'mqtt', 'nats-kv', 'permissions'])('the commands of %s use options that exist', async (guide) => {
-  const commands = commandsOf(guide)
-  expect(commands.length).toBeGreaterThan(3)
-  for (const args of commands) {
-    const { stdout } = await joineryHere([...args, '--help'])
-    const used = args.filter((arg) => arg.startsWith('--'))
-    expect(stdout.match(/--[\w-]+/g), args.join(' ')).toEqual(expect.arrayContaining(used))
-  }
-})
+test.each(['deployment', 'mqtt', 'nats-kv', 'permissions'])(
+  'the commands of %s use options that exist',
+  async (guide) => {
+    const commands = commandsOf(guide)
+    expect(commands.length).toBeGreaterThan(3)
+    for (const args of commands) {
+      const { stdout } = await joineryHere([...args, '--help'])
+      const used = args.filter((arg) => arg.startsWith('--'))
+      expect(stdout.match(/--[\w-]+/g), args.join(' ')).toEqual(expect.arrayContaining(used))
+    }
+  },
+)
