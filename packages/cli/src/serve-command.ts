@@ -35,7 +35,7 @@ export function addServe(program: Command, environment: Environment, done: (stat
     )
     .option(
       '--early-relay <on|off>',
-      'let clients ask for edits before they are stored (env EARLY_RELAY, default on except with PostgreSQL)',
+      'let clients ask for edits before they are stored; on unless the store is PostgreSQL (env EARLY_RELAY)',
       (text) => choice('--early-relay (EARLY_RELAY)', text, ['on', 'off']),
     )
     .option(

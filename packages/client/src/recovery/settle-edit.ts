@@ -23,6 +23,10 @@ export function withoutEdit<S extends FieldSpecs>(
   const { stored, isPossible, base, edits } = trial
   if (!isPossible) return undefined
   if (edits.length === 1) return stored
+  if (trial.provisional.size > 0) {
+    trial.replay((i) => i === index || trial.provisional.has(i))
+    return trial.state
+  }
   const building = new Set([...tools.buildingOn(copy, base, edits, new Set([index])), ...trial.dependentOn(index)])
   for (;;) {
     const rebuilding = new Rebuilding(copy, tools, true)
@@ -39,7 +43,7 @@ export function withEditFirst<S extends FieldSpecs>(
   tools: SettleTools,
 ): RebuiltState<S> | undefined {
   const rebuilding = new Rebuilding(copy, tools, false)
-  if (!rebuilding.isPossible) return undefined
+  if (!rebuilding.isPossible || rebuilding.provisional.size > 0) return undefined
   rebuilding.replay((i) => i !== index)
   if (!rebuilding.isComplete || rebuilding.state.pending.length === rebuilding.seed.length) return undefined
   rebuilding.replay((i) => i === index)
@@ -54,6 +58,8 @@ export function withEditFirst<S extends FieldSpecs>(
 class Rebuilding<S extends FieldSpecs> {
   readonly seed: readonly LocalChange[]
   readonly edits: readonly LocalChange[]
+  /** The indices of other devices' changes that an earlier client stored. Repeating them would double them. */
+  readonly provisional: ReadonlySet<number>
   /** The state without its pending changes. */
   readonly stored: RebuiltState<S>
   /** The content of `stored` plus the seed, as loadable parts. */
@@ -70,13 +76,15 @@ class Rebuilding<S extends FieldSpecs> {
   #hasFailed = false
 
   constructor(copy: LocalCopy<S>, tools: SettleTools, isDiscarding: boolean) {
-    const { splitSeed, storedState, storedVersion } = tools
+    const { splitSeed, storedState, storedVersion, replicaOf } = tools
     this.#copy = copy
     this.#tools = tools
     this.#again = new RepeatedEdits({ isDiscarding, anchoring: tools.anchoringIn(copy.schema) })
     const [seed, edits] = splitSeed(copy.state.pending)
     this.seed = seed
     this.edits = edits
+    const node = replicaOf(copy.state.actor.id)
+    this.provisional = new Set(edits.flatMap(({ actor }, i) => (replicaOf(actor) === node ? [] : i)))
     this.stored = storedState(copy)
     this.base = [...this.stored.base, ...seed.map(({ bytes }) => bytes)]
     this.isPossible = this.stored.base.length > 0 || storedVersion(copy.state).size === 0

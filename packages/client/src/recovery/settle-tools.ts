@@ -2,7 +2,7 @@
  * Functions that `settle.ts` shares with the main bundle. It is loaded on demand, so it receives them as arguments
  * instead of importing them (see "Code that loads on demand" in docs/architecture.md).
  */
-import { CoreError, openChange } from '@joinery/core'
+import { CoreError, openChange, replicaOf } from '@joinery/core'
 import { anchoringIn, writtenFields } from '@joinery/core/internal'
 import { editIdOf, localChange, splitSeed } from '../local/pending-changes.ts'
 import { storedVersion } from '../local/replica-state.ts'
@@ -20,6 +20,7 @@ export interface SettleTools {
   readonly openChange: typeof openChange
   readonly placeOf: typeof placeOf
   readonly replayOn: typeof replayOn
+  readonly replicaOf: typeof replicaOf
   readonly splitSeed: typeof splitSeed
   readonly storedState: typeof storedState
   readonly storedVersion: typeof storedVersion
@@ -37,6 +38,7 @@ export const settleTools: SettleTools = {
   openChange,
   placeOf,
   replayOn,
+  replicaOf,
   splitSeed,
   storedState,
   storedVersion,

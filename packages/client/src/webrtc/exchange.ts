@@ -59,6 +59,9 @@ export class Exchange {
         this.presence = undefined
         this.#inbox.clear()
         break
+      case 'online':
+        // `Peer` handles this for all documents.
+        break
     }
   }
 

@@ -76,3 +76,16 @@ it('a client without the feature lists the change as refused, until one with it 
   await converge(anna, ben, witness)
   expect([witness.text, ben.doc.refused.list]).toEqual(['>AB', []])
 })
+
+it('a client without the feature discards all provisional changes, and sends none as its own', async () => {
+  const { anna, ben, witness } = await shown(600_000)
+  anna.type('C')
+  await anna.showTo(ben)
+  await ben.client.close()
+  ben.line.restore()
+  const doc = ben.connect().open('notes', schema)
+  await expect.poll(() => doc.status.refused).toBe(3)
+  await doc.refused.discard()
+  await doc.saved()
+  await expect.poll(() => witness.text).toBe('>B')
+})

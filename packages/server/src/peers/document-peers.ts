@@ -228,6 +228,9 @@ export class DocumentPeers implements Peers, PeerEvents {
       case 'stored':
         this.#take(note, body)
         break
+      case 'feature':
+        // The feature has its own listener.
+        break
     }
   }
 
