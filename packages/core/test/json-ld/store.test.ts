@@ -97,6 +97,18 @@ test('a transaction does not overwrite typing that arrives while it runs', async
   expect(await select(':a :about ?x')).toEqual(['An oak!'])
 })
 
+test.each(['about', 'name'])('a transaction does not overwrite the %s that it found absent', async (name) => {
+  const { doc, store, select } = await prepared()
+  doc.change(() => nodeIn(doc).delete(name))
+  const update = `INSERT { :a :${name} "default" } WHERE { FILTER NOT EXISTS { :a :${name} ?x } }`
+  const transaction = store.transaction(async (to: Store) => {
+    await engine.queryVoid(PREFIXES + update, { sources: [to] })
+    doc.change(() => nodeIn(doc).set(name, 'typed'))
+  })
+  await expect(transaction).rejects.toMatchObject({ code: 'CORE_PRECONDITION_FAILED' })
+  expect(await select(`:a :${name} ?x`)).toEqual(['typed'])
+})
+
 test('a transaction does not see a single value that it has replaced', async () => {
   const { update, select } = await prepared()
   await update(`INSERT DATA { :a :name "Ash" }; INSERT DATA { :a :name "Elm" };

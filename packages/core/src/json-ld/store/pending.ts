@@ -5,7 +5,8 @@ import { addValue, type Dataset, nodeKey, propertiesIn, renameNodes } from '../d
 import { without } from '../property.ts'
 import { foldLists, isCell, NIL, type Statement, statementKey, valueStatements } from '../statements.ts'
 import type { Stored } from '../stored.ts'
-import { isList } from '../terms.ts'
+import { isList, type Term } from '../terms.ts'
+import { Reads } from './reads.ts'
 import { fits, type Pattern } from './statement-index.ts'
 
 export class Pending {
@@ -13,6 +14,7 @@ export class Pending {
   readonly #removed = new Map<string, Statement>()
   /** The first literal that the transaction has read of each property. */
   readonly #read = new Map<string, string>()
+  readonly #queries = new Reads()
   #isClosed = false
 
   record(does: 'add' | 'remove', statements: readonly Statement[]): void {
@@ -35,6 +37,7 @@ export class Pending {
 
   /** Applies the pending writes to the stored statements that match a pattern. */
   over(stored: Statement[], pattern: Pattern): Statement[] {
+    this.#queries.add(pattern, stored)
     for (const [subject, predicate, object, graph] of stored) {
       const property = `${nodeKey(graph.slice(1), subject.slice(1))}\t${predicate.slice(1)}`
       if (!object.startsWith('<') && !this.#read.has(property)) this.#read.set(property, object)
@@ -64,7 +67,10 @@ export class Pending {
     }
     const changes = stored.changes(added, (property, terms, key, predicate) => {
       const read = property.mode && this.#read.get(`${key}\t${predicate}`)
-      if (read && !property.shows([read])) {
+      const hasAppeared = (term: Term, index: number) =>
+        (property.mode || isList(term)) &&
+        valueStatements(key, predicate, term, index).some((each) => this.#queries.missed(each))
+      if ((read && !property.shows([read])) || property.terms.some(hasAppeared)) {
         refuse('CORE_PRECONDITION_FAILED', `${predicate} has changed since it was read: repeat the update`)
       }
       if (property.mode && terms.length === 1) return terms
