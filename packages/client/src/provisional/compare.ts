@@ -1,5 +1,5 @@
 /** Compares provisional changes with what the server has stored under the same dots. */
-import { CoreError, type FieldSpecs, isSnapshot } from '@joinery/core'
+import { type ActorId, CoreError, type FieldSpecs, isSnapshot, openChange, replicaOf } from '@joinery/core'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { type LocalChange, nameOf } from '../local/pending-changes.ts'
 import { isSame } from '../local/stored-document.ts'
@@ -57,4 +57,14 @@ function agreesWith<S extends FieldSpecs>(copy: LocalCopy<S>, journal: Journal<S
     if (error instanceof CoreError) return false
     throw error
   }
+}
+
+/** Returns the actors whose changes an update repeats: a new actor of the same node begins at the time of one. */
+export function repeatedIn(update: Uint8Array, provisional: readonly LocalChange[]): ActorId[] {
+  return changesIn(update).flatMap((bytes) => {
+    const { actor, first, timeMicros } = openChange(bytes).header
+    const isOriginal = (change: LocalChange): boolean =>
+      change.timeMicros === timeMicros && change.actor !== actor && replicaOf(change.actor) === replicaOf(actor)
+    return (first === 1 && provisional.find(isOriginal)?.actor) || []
+  })
 }

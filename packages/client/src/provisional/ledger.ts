@@ -1,5 +1,5 @@
 /** Adds provisional changes to a document's pending list, and confirms or removes them. */
-import { type ChangeRecord, CoreError, type FieldSpecs, isSnapshot } from '@joinery/core'
+import { type ActorId, type ChangeRecord, CoreError, type FieldSpecs, isSnapshot } from '@joinery/core'
 import type { Outgoing } from '@joinery/sync'
 import type { ClientContext } from '../client/context.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
@@ -9,7 +9,7 @@ import { isOfNode } from '../local/unsent.ts'
 import { refusedError } from '../recovery/refused-error.ts'
 import type { Refused } from '../recovery/settle.ts'
 import { changesIn, nameOfPart, reachOf } from './changes.ts'
-import { compare } from './compare.ts'
+import { compare, repeatedIn } from './compare.ts'
 import type { CarrierOptions, Content } from './content.ts'
 import { Journal } from './journal.ts'
 import { provisionalLimits } from './limits.ts'
@@ -24,6 +24,8 @@ export class Ledger<S extends FieldSpecs> {
   readonly relayed: Set<LocalChange> = new Set()
   /** Set until the next catch-up if own changes behind provisional ones may have been sent. */
   isUnsure = false
+  /** The actors whose changes their author has repeated under another actor, so that they show twice. */
+  readonly repeated: Set<ActorId> = new Set()
   readonly #context: ClientContext
   readonly #parts: Refused<S>
   readonly #copy: LocalCopy<S>
@@ -129,6 +131,7 @@ export class Ledger<S extends FieldSpecs> {
     }
     if (isSnapshot(update)) journal.add(update)
     this.#confirming = confirmed
+    for (const actor of repeatedIn(update, this.pending.provisional)) this.repeated.add(actor)
     return true
   }
 

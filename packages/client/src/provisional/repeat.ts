@@ -1,9 +1,18 @@
 /** Makes own edits again in a document that lacks changes on which they depend. */
-import { CoreError, type FieldSpecs, type Patch, type SchemaDoc } from '@joinery/core'
+import {
+  type Container,
+  CoreError,
+  type Dot,
+  type FieldSpecs,
+  type Patch,
+  replicaOf,
+  type SchemaDoc,
+} from '@joinery/core'
 import { toBase64 } from '@joinery/core/base64'
 import { anchoringIn, writtenFields } from '@joinery/core/internal'
 import { typingIn } from '@joinery/core/internal/repeat-typing'
-import { RepeatedEdits, stepsIn } from '@joinery/core/repeat'
+import { WritesSince } from '@joinery/core/internal/repeat-writes'
+import { type Difference, RepeatedEdits, stepsIn } from '@joinery/core/repeat'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { editIdOf, type LocalChange, localChange, nameOf } from '../local/pending-changes.ts'
 import type { ParkedEdit } from '../local/records.ts'
@@ -55,6 +64,13 @@ function describe(edit: LocalChange, patches: readonly Patch[]): ParkedEdit {
   }
 }
 
+const fieldsOf = (edit: LocalChange): string[] => writtenFields(recordOf(edit)).map(({ name }) => name)
+
+function continues(last: LocalChange, edit: LocalChange): boolean {
+  if (edit.place === undefined || edit.place !== last.place) return false
+  return recordOf(last).header.message === undefined && fieldsOf(edit).join() === fieldsOf(last).join()
+}
+
 interface Made {
   readonly edit: LocalChange
   readonly patches: readonly Patch[]
@@ -81,8 +97,7 @@ class Repetition<S extends FieldSpecs> implements Repeated {
 
   repeat(edit: LocalChange): void {
     const last = this.#run.at(-1)?.edit
-    const hasMessage = last && recordOf(last).header.message !== undefined
-    if (edit.place === undefined || edit.place !== last?.place || hasMessage) this.flush()
+    if (last && !continues(last, edit)) this.flush()
     this.#run.push({ edit, patches: this.#after.apply(edit.bytes) ?? [] })
   }
 
@@ -102,27 +117,31 @@ class Repetition<S extends FieldSpecs> implements Repeated {
     }
   }
 
+  #differenceOf(run: readonly Made[]): Difference {
+    const [before, after] = [this.#before, this.#after.doc]
+    const patches = run.flatMap((each) => each.patches)
+    const fields = new Set(run.flatMap(({ edit }) => fieldsOf(edit)))
+    const writes = new WritesSince(before)
+    // Adding an element that a set already has makes no patch, so the patches do not lead to that set.
+    const added = run[0]?.edit.place === undefined ? writes.added(after.find([]) as Container).length : 0
+    const steps = added > patches.filter(({ type }) => type === 'add').length ? undefined : stepsIn(after, patches)
+    return { before, after, fields, steps, writes, typing: typingIn(after, patches) }
+  }
+
   /** Returns whether all of the difference could be applied. */
   #apply(target: SchemaDoc<S>, run: readonly Made[]): boolean {
     const { edit } = run.at(-1) as Made
     const record = recordOf(edit)
-    const after = this.#after.doc
-    const patches = run.flatMap((each) => each.patches)
-    const fields = writtenFields(record).map(({ name }) => name)
-    const difference = {
-      before: this.#before,
-      after,
-      fields,
-      steps: stepsIn(after, patches),
-      typing: typingIn(after, patches),
-    }
     // Keep the original timestamp, which decides conflicts.
     this.#lastMicros = Math.max(edit.timeMicros, this.#lastMicros + 1)
     const { message } = record.header
-    const options = { timeMicros: this.#lastMicros, ...(message !== undefined && { message }) }
+    // The edit overwrites only what its author had seen, although the target may have later changes.
+    const sees = ({ actor, counter }: Dot): boolean =>
+      counter <= this.#before.known(actor) || replicaOf(actor) === replicaOf(target.actor.id)
+    const options = { timeMicros: this.#lastMicros, observed: { sees }, ...(message !== undefined && { message }) }
     this.#again.isComplete = true
     try {
-      const bytes = this.#again.repeat(target, difference, options)
+      const bytes = this.#again.repeat(target, this.#differenceOf(run), options)
       // The first order of the run, so that `saved()` of any of its edits waits for this change.
       if (bytes) this.changes.push(localChange(bytes, (run[0] as Made).edit.order, 'made'))
       return this.#again.isComplete

@@ -239,9 +239,11 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
 
   /** A withdrawal is a peer's claim. It is ignored if the server may have the change; the deadline decides then. */
   #takeWithdrawn(): readonly LocalChange[] {
-    const { isUnsure, pending, relayed } = this.#ledger
+    const { isUnsure, pending, relayed, repeated } = this.#ledger
     const dots = this.#withdrawn.splice(0)
-    if (isUnsure || dots.length === 0) return []
+    if (isUnsure || dots.length + repeated.size === 0) return []
+    for (const actor of repeated) dots.push({ actor, counter: 1 })
+    repeated.clear()
     const isWithdrawn = ({ actor, last }: LocalChange) => dots.some((dot) => dot.actor === actor && dot.counter <= last)
     return pending.provisional.filter((change) => !relayed.has(change) && isWithdrawn(change))
   }

@@ -1,11 +1,35 @@
-import { type Actor, Doc, defineSchema, Text, text } from '@joinery/core'
+import {
+  type Actor,
+  Doc,
+  defineSchema,
+  ewFlag,
+  type Fields,
+  list,
+  lww,
+  mvRegister,
+  orMap,
+  orSet,
+  pnCounter,
+  struct,
+  Text,
+  text,
+} from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { seededRandom } from '@joinery/testing'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { localChange } from '../../src/local/pending-changes.ts'
 import { repeatEdits } from '../../src/provisional/repeat.ts'
 
-const schema = defineSchema({ body: text() })
+const schema = defineSchema({
+  body: text(),
+  title: lww(),
+  done: ewFlag(),
+  owner: mvRegister(),
+  tags: orSet(),
+  prefs: orMap(),
+  cards: list(struct({ name: lww(), tags: orSet() })),
+  notes: orMap(struct({ body: text(), votes: pnCounter() })),
+})
 const loader = {
   schema,
   drawActor: () => newActor('ben'),
@@ -57,4 +81,64 @@ it('does not compare the whole text for each key', () => {
   onTestFinished(() => ids.mockRestore())
   typeTogether(1)
   expect(ids).not.toHaveBeenCalled()
+})
+
+type Edit = (root: Fields<typeof schema.fields>) => unknown
+
+/** Repeats Ben's edits without Anna's, in a document where Cara has since made hers. */
+function repeated(lost: Edit, own: readonly Edit[], later: Edit = () => {}) {
+  const anna = new Doc({ schema, actor: newActor('anna'), incarnation: 'one', copies: true })
+  anna.change(({ cards, notes, prefs }) => {
+    for (const name of ['one', 'two']) cards.create({ name })
+    notes.open('old').body.insert(0, 'text')
+    notes.open('old').votes.increment()
+    prefs.set('old', 0)
+  })
+  const base = anna.snapshot()
+  const history = [base, anna.change(lost) ?? expect.fail()]
+  const ben = loader.load(history, newActor('ben'))
+  const edits = own.map((edit, i) => localChange(ben.change(edit) ?? expect.fail(), i, 'written'))
+  const cara = loader.load([base], newActor('cara'))
+  cara.change(later, { timeMicros: (edits.at(-1)?.timeMicros ?? 0) + 1_000 })
+  const target = loader.load([cara.snapshot()], newActor('ben'))
+  const { parked } = repeatEdits(loader, [...history, ...edits.map(({ bytes }) => bytes)], edits, target)
+  return { parked, value: target.toJSON() }
+}
+
+const writeAll =
+  (value: string): Edit =>
+  ({ title, done, owner, tags, prefs, cards }) => {
+    for (const register of [title, owner, cards.at(0)?.name]) register?.set(value)
+    for (const set of [tags, cards.at(1)?.tags]) set?.add(value)
+    prefs.set('key', value)
+    done.enable()
+  }
+
+it('repeats writes of the values that the lost change had written', () => {
+  expect(repeated(writeAll('x'), [writeAll('x')]).value).toMatchObject({
+    title: 'x',
+    done: true,
+    owner: ['x'],
+    tags: ['x'],
+    prefs: { key: 'x' },
+    cards: [{ name: 'x' }, { tags: ['x'] }],
+  })
+})
+
+it('does not overwrite or remove later writes', () => {
+  const remove: Edit = ({ prefs, notes }) => [prefs.remove('old'), notes.remove('old')]
+  const later: Edit = (root) => [writeAll('new')(root), root.prefs.set('old', 1)]
+  const { value } = repeated(writeAll('lost'), [writeAll('old'), remove], later)
+  expect(value).toMatchObject({ title: 'new', prefs: { key: 'new', old: 1 }, cards: [{ name: 'new' }, {}] })
+  expect([value.owner?.toSorted(), value.tags?.toSorted(), value.notes ?? {}]).toEqual([
+    ['new', 'old'],
+    ['new', 'old'],
+    {},
+  ])
+})
+
+it('parks an edit of a lost record that came with typing, but not the typing after it', () => {
+  const both: Edit = ({ cards, body }) => [cards.at(2)?.name.set('his'), body.insert(0, 'a')]
+  const { parked, value } = repeated(({ cards }) => cards.create(), [both, ({ body }) => body.insert(1, 'b')])
+  expect([parked.length, value.body]).toEqual([1, 'ab'])
 })

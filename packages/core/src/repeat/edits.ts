@@ -15,7 +15,7 @@ import type { Tree } from '../types/tree.ts'
 import { RepeatedElements } from './elements.ts'
 import * as $ from './keys.ts'
 import { RepeatedNodes } from './nodes.ts'
-import { isSame, type Merging, type Repetition, type Target, type Typing } from './target.ts'
+import { isSame, type Merging, type Repetition, type Target, type Typing, type Writes } from './target.ts'
 
 type AnyDoc = Pick<SchemaDoc, 'find'>
 
@@ -28,6 +28,8 @@ export interface Difference {
   readonly steps?: ReadonlySet<string> | undefined
   /** Limits the diff of texts to the ranges found by `typingIn`. */
   readonly typing?: Typing | undefined
+  /** Repeats writes with their original times, including those that changed no value. */
+  readonly writes?: Writes
 }
 
 export interface RepeatOptions {
@@ -45,6 +47,7 @@ export class RepeatedEdits {
   isDependent = false
   readonly #anchoring: Anchoring | undefined
   #typing: Typing | undefined
+  #writes: Writes | undefined
   readonly #edit = {
     steps: undefined as Repetition['steps'],
     isDiscarding: false,
@@ -70,12 +73,13 @@ export class RepeatedEdits {
   /** Returns the new change, or undefined if nothing was applied. Errors from containers propagate. */
   repeat(
     doc: Pick<SchemaDoc, 'find' | 'change'>,
-    { before, after, fields, steps, typing }: Difference,
+    { before, after, fields, steps, typing, writes }: Difference,
     options?: ChangeOptions,
   ): Uint8Array | undefined {
     const [was, is, to] = [before, after, doc].map((each) => each.find([]) as Target) as [Target, Target, Target]
     this.#edit.steps = steps
     this.#typing = typing
+    this.#writes = writes
     this.isDependent = false
     return doc.change(() => {
       for (const name of fields) this.#field(was, is, to, name)
@@ -104,7 +108,11 @@ export class RepeatedEdits {
     else if (tag === tags.ormap) this.#keys(was, is, to)
     else if (tag === tags.rga || tag === tags.text) this.#elements.repeat(was, is, to)
     else if (tag === tags.struct) this.#fields(was, is, to)
-    else if (!isSame(was, is) && !this.#reverts(is, to)) this.#write(was, is, to)
+    else if (this.#isEdited(was, is) && !this.#reverts(is, to)) this.#write(was, is, to)
+  }
+
+  #isEdited(was: Target | undefined, is: Target): boolean | undefined {
+    return !isSame(was, is) || this.#writes?.has(is)
   }
 
   /** Whether an edit merely reverts discarded edits, so that the target already has its result. */
@@ -128,7 +136,11 @@ export class RepeatedEdits {
         else to.disable()
         break
       case tags.lww:
-        setLww(to, is.value === undefined ? undefined : now, this.#edit.merging?.stamp(was, is, to))
+        setLww(
+          to,
+          is.value === undefined ? undefined : now,
+          this.#edit.merging?.stamp(was, is, to) ?? this.#writes?.stamp(is),
+        )
         break
       case tags.mvreg:
         // A single edit leaves at most one value in the register.
@@ -138,6 +150,7 @@ export class RepeatedEdits {
       default:
         if (is[$.tag] <= tags.bcounter) this.#count(to, Number(now), Number(before ?? 0))
         else this.#members(this.#elements.renamed(before ?? []) as JsonValue[], now as JsonValue[], to)
+        for (const elem of this.#writes?.added(is) ?? []) to.add(this.#elements.renamed(elem))
     }
   }
 
@@ -178,11 +191,11 @@ export class RepeatedEdits {
     const [former, present] = [was?.[$.find](key, tag), to[$.find](name)]
     // A key may hold values of several types. The most recently written one is visible.
     const hasShown = former !== undefined && was?.[$.find](key)?.[$.tag] === tag
-    if (hasShown && isSame(former, value)) return
+    if (hasShown && !this.#isEdited(former, value)) return
     const isReplaced = present && was?.[$.find](key, present[$.tag]) && !is[$.find](key, present[$.tag])
     if (isReplaced) this.#remove(was as Target, to, key)
     if (tag === tags.lww) {
-      const stamp = this.#edit.merging?.stamp(former, value, present)
+      const stamp = this.#edit.merging?.stamp(former, value, present) ?? this.#writes?.stamp(value)
       if (stamp !== false) to.setLww(name, this.#anchored(is, to, key, this.#elements.renamed(value.toJSON())), stamp)
     } else if (hasShown ? tag === tags.struct && present === undefined : this.#reverts(value, present))
       this.#edit.skip()

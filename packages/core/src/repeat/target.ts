@@ -55,6 +55,16 @@ export interface IdMap {
 /** Reapplies an edit to a text without comparing all of it. Returns false, and changes nothing, if it cannot. */
 export type Typing = (was: Target, is: Target, to: Target, ids: IdMap) => boolean
 
+/** What an edit wrote, whether or not that changed a value. */
+export interface Writes {
+  /** Whether the edit wrote a register, key or set element in the container. */
+  has(is: Container): boolean
+  /** Returns the set elements that the edit added. */
+  added(is: Container): JsonValue[]
+  /** Returns the time of a register's value. */
+  stamp(is: Container): Stamp
+}
+
 /** The edit being reapplied. Throughout, `was` and `is` are a value before and after it, and `to` is the target. */
 export interface Repetition {
   /** The field names, keys and ids on the changed paths; undefined if everything must be compared. */

@@ -204,8 +204,8 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   }
 
   /** @internal */
-  override [$.visitTags](visit: (dot: number) => void): void {
-    for (const dot of this.#table.dots()) visit(dot)
+  override [$.visitTags](visit: (dot: number, elem: T) => void): void {
+    for (const row of this.#table.rows()) for (const dot of this.#table.dotsOf(row)) visit(dot, this.#table.elemAt(row))
   }
 
   /** @deprecated Not part of the public API. */
