@@ -12,6 +12,7 @@ import { facadeOf, unproxied } from '@joinery/http-client/internal'
 import { browserFileStorage } from './browser/file-storage.ts'
 import { type ClientParts, partsOf } from './client/parts.ts'
 import type { Client } from './client/types.ts'
+import { fileCaches } from './files/cache.ts'
 import { blobOf, checkFile, harmlessType, hashOf } from './files/content.ts'
 import { Downloads } from './files/downloads.ts'
 import { giveWayToDocuments } from './files/give-way.ts'
@@ -107,14 +108,17 @@ class ClientFiles implements Files {
     chosen.tabs?.listen((note) => {
       if (note.kind === 'changed' && note.written !== undefined) void this.#downloads.noteStored(note.written)
     })
-    this.#uploads = new UploadQueue({
+    const cache = {
       parts: this.#parts,
       ledger: this.#ledger,
       tabs: chosen.tabs,
       transfer: this.#transfer,
       owner: this.#owner,
       keptBytesMax: this.#limits.keptBytesMax,
-    })
+      downloads: this.#downloads,
+    }
+    fileCaches.set(this.#parts, cache)
+    this.#uploads = new UploadQueue(cache)
     this.uploads = facadeOf(this.#uploads, ['list', 'subscribe', 'retry', 'discard'])
     this.facade = facadeOf(this as ClientFiles, ['add', 'read', 'url', 'uploads', 'saved', 'close'])
     let known: unknown
@@ -170,6 +174,7 @@ class ClientFiles implements Files {
             seen: {},
             ...origin,
             ...(storeId && { storeId }),
+            isPinned: kept?.isPinned,
             usedMs: addedMs,
             upload: { addedMs },
           }

@@ -151,7 +151,10 @@ export class FileLedger {
     const needed = content && isInPlace && (await this.content(file)) ? undefined : content
     const write = (): Promise<boolean> => fits(this.#write(file, needed))
     if (needed !== content && (await write())) return true
-    const spare = spareFiles([...this.#files.values()]).filter((each) => nameOfKey(each) !== nameOfKey(file))
+    // Only an unsent file may displace a pinned one.
+    const spare = spareFiles([...this.#files.values()]).filter(
+      (each) => nameOfKey(each) !== nameOfKey(file) && (file.upload || !each.isPinned),
+    )
     if (spare.length === 0) return false
     const excess = needed?.slice(bytesOf(spare))
     if (excess?.size && !(await hasRoomFor(this.#storage, excess))) return false

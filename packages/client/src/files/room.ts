@@ -9,9 +9,11 @@ export function isFull(error: unknown): boolean {
   return name === 'QuotaExceededError' || FULL.has(code)
 }
 
-/** Returns the evictable files (those not queued for upload), least recently used first. */
+/** Returns the evictable files (those not queued for upload), least recently used first and pinned ones last. */
 export function spareFiles(files: readonly KeptFile[]): KeptFile[] {
-  return files.filter(({ upload }) => upload === undefined).sort((a, b) => a.usedMs - b.usedMs)
+  return files
+    .filter(({ upload }) => upload === undefined)
+    .sort((a, b) => Number(!b.isPinned) - Number(!a.isPinned) || a.usedMs - b.usedMs)
 }
 
 export const bytesOf = (files: readonly KeptFile[]): number => files.reduce((sum, { file }) => sum + file.size, 0)

@@ -16,6 +16,8 @@ export interface KeptFile extends FileKey {
   readonly file: FileValue
   /** When the file was added or last read, in milliseconds since 1970. */
   readonly usedMs: number
+  /** Set by `keepOffline`. Exempts the file from `keptBytesMax`. */
+  readonly isPinned?: boolean | undefined
   /** Absent once the file is uploaded. */
   readonly upload?: PendingUpload
   /** For locally added files: the id of the server store that received the upload. */

@@ -2,6 +2,7 @@
 import type { ClientParts } from '../client/parts.ts'
 import type { Catalog, Entry, Summary } from './catalog.ts'
 import { handleOf } from './fetcher.ts'
+import type { PinnedFiles } from './pinned-files.ts'
 import type { Settings } from './settings.ts'
 import { readCopy, type StoredCopy } from './stored-copy.ts'
 import type { Availability } from './types.ts'
@@ -11,6 +12,7 @@ export async function availabilityOf(
   parts: ClientParts,
   catalog: Catalog,
   settings: Settings,
+  files: PinnedFiles,
 ): Promise<Availability> {
   const { context } = parts
   const [copy, pins] = await Promise.all([readCopy(context, id), catalog.pins(), catalog.load(id)])
@@ -18,12 +20,13 @@ export async function availabilityOf(
   const [isAvailable, isPinned] = [copy.bytes > 0, [...settings.pinned, ...pins].includes(id)]
   const isLive = handleOf(parts, id)?.status.connection === 'live'
   const asOfMs = isLive ? context.host.nowMs() : catalog.asOfMs(entry)
+  const missing = isAvailable && isPinned ? await files.countMissing(id, entry.files) : 0
   return {
     isAvailable,
     isPinned,
     reason: isAvailable ? whyKept(copy, entry, isPinned) : whyMissing(catalog.summary, entry, isPinned),
     asOfMs: isAvailable ? asOfMs : undefined,
-    error: entry.error,
+    error: entry.error ?? (missing > 0 ? `the device lacks ${missing} of the document's files` : undefined),
   }
 }
 

@@ -17,8 +17,12 @@ export interface Entry extends Usage {
   asOfMs?: number | undefined
   /** The size of the copy. Outlives it, so that a document that does not fit is not fetched again. */
   bytes?: number
-  /** Set once a pinned copy is complete with its files. */
-  pin?: { readonly atMs: number; readonly fileBytes: number } | undefined
+  /** The revision in the last listing, if the document's type is not that of its collection. */
+  otherType?: Revision | undefined
+  /** When a pinned copy was last complete with its files. */
+  renewedAtMs?: number | undefined
+  /** The hashes of the files that a pinned copy refers to. The device may lack some. */
+  files?: readonly string[] | undefined
   /** Set from a sign of a restore until the server has confirmed that it has all of the copy. */
   isUnconfirmed?: true | undefined
   isPrefetched?: true

@@ -10,7 +10,7 @@ import type { Catalog } from './catalog.ts'
 import type { Fetched } from './fetch.ts'
 import { type Fetcher, handleOf } from './fetcher.ts'
 import { isSameRevision } from './listing.ts'
-import { cacheFiles } from './pinned-files.ts'
+import { filesIn, PinnedFiles } from './pinned-files.ts'
 import { requireCollection, type Settings } from './settings.ts'
 import { readCopy, type StoredCopy } from './stored-copy.ts'
 import { Watchdog } from './watchdog.ts'
@@ -57,15 +57,25 @@ export class Copies {
     const { client, context, catalog, settings, signal } = this.#options
     const { files, limits } = settings
     const [entry, atMs] = [catalog.entry(id), context.host.nowMs()]
-    if (entry.copy === 'current' && entry.pin && atMs - entry.pin.atMs < limits.pinRenewalMs) return
-    entry.pin = undefined
+    const pinned = new PinnedFiles(client, context)
+    const isRecent = entry.renewedAtMs !== undefined && atMs - entry.renewedAtMs < limits.pinRenewalMs
+    const hasFiles = !files || (entry.files && (await pinned.countMissing(id, entry.files)) === 0)
+    if (entry.copy === 'current' && isRecent && hasFiles) return
+    entry.renewedAtMs = undefined
     const fetched = await this.#sync(id, { ...(await this.measure(id)), openedAtMs: atMs }, true)
     const content = fetched?.content ?? handleOf(partsOf(client), id)?.toJSON()
     if (content === undefined) return
     const watch = (): Watchdog => new Watchdog(context.host, limits.fetchTimeoutMs, signal)
-    const fileBytes = files ? await cacheFiles(files, id, content, watch) : 0
+    if (files) {
+      const values = filesIn(content)
+      const hashes = values.map(({ hash }) => hash)
+      // A handle that is still loading shows no files, which must not release them.
+      const isComplete = fetched?.content || handleOf(partsOf(client), id)?.status.connection === 'live'
+      entry.files = isComplete ? hashes : [...new Set([...(entry.files ?? []), ...hashes])]
+      await pinned.keep(id, values, watch)
+    }
     // An open document may not have caught up yet, so its pin remains due.
-    entry.pin = { atMs: fetched?.content ? atMs : 0, fileBytes }
+    if (fetched?.content) entry.renewedAtMs = atMs
   }
 
   /** Evicts a copy if the server confirms that it has all of it. */
@@ -102,10 +112,19 @@ export class Copies {
   }
 
   async #refused(id: string, refusal: SessionRefusal): Promise<void> {
-    if (refusal.code !== 'deleted' && refusal.code !== 'permission_denied') throw refusedError(refusal)
+    const isReplaced = refusal.code === 'schema_mismatch' && (await this.#isReplaced(id))
+    if (!isReplaced && refusal.code !== 'deleted' && refusal.code !== 'permission_denied') throw refusedError(refusal)
     const { copy, listed, isUnconfirmed } = this.#options.catalog.entry(id)
     if (listed) throw refusedError(refusal)
     if (copy && !isUnconfirmed && !(await this.measure(id)).isLacking) await this.#forget(id)
+  }
+
+  /** Whether the copy's store has a later incarnation of another type. A mismatch alone may be a wrong option. */
+  async #isReplaced(id: string): Promise<boolean> {
+    const { otherType } = this.#options.catalog.entry(id)
+    const { revision } = await this.measure(id)
+    if (!otherType || otherType.storeId !== revision?.storeId) return false
+    return otherType.incarnation !== revision.incarnation && otherType.version > revision.version
   }
 
   async #forget(id: string): Promise<void> {

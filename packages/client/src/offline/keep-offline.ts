@@ -9,6 +9,7 @@ import { availabilityOf } from './availability.ts'
 import { Catalog } from './catalog.ts'
 import { Fetcher } from './fetcher.ts'
 import { watchOpenings } from './openings.ts'
+import { PinnedFiles } from './pinned-files.ts'
 import { closedError, Scheduler } from './scheduler.ts'
 import { collectionOf, requireCollection, type Settings, settingsOf } from './settings.ts'
 import { requireStorage } from './stored-copy.ts'
@@ -39,6 +40,7 @@ export function keepOffline(client: Client, options?: OfflineOptions): Offline {
 }
 
 class ClientOffline implements Offline {
+  readonly #client: Client
   readonly #parts: ClientParts
   readonly #settings: Settings
   readonly #scheduler: Scheduler
@@ -46,6 +48,7 @@ class ClientOffline implements Offline {
   #closed: Promise<void> | undefined
 
   constructor(client: Client, settings: Settings) {
+    this.#client = client
     this.#parts = partsOf(client)
     this.#settings = settings
     const { context, documents } = this.#parts
@@ -77,7 +80,7 @@ class ClientOffline implements Offline {
   async availability(id: string): Promise<Availability> {
     if (typeof id !== 'string') refuse('CLIENT_ARGUMENT', 'expected a document id')
     return this.#withCatalog((catalog, context) =>
-      availabilityOf(id, { ...this.#parts, context }, catalog, this.#settings),
+      availabilityOf(id, { ...this.#parts, context }, catalog, this.#settings, new PinnedFiles(this.#client, context)),
     )
   }
 

@@ -16,15 +16,26 @@ interface Page {
 export interface Listing {
   readonly atMs: number
   readonly revisions: Map<string, Revision>
+  /** Documents whose type is not that of their collection. */
+  readonly otherTypes: Map<string, Revision>
   /** Why the listing is incomplete. */
   error?: Error
 }
 
 const problemOf = (error: unknown): ClientError['problem'] => (error instanceof ClientError ? error.problem : undefined)
 
-/** Returns a partial listing after a permanent refusal. Throws other errors. */
+/** Whether the server or a proxy has refused a request. An outage must not make clients fetch every copy. */
+function isRefusal(error: unknown): boolean {
+  if (!(error instanceof ClientError)) return false
+  const { code, problem, message } = error
+  // Only the message has the status of a proxy's response.
+  if (code === 'CLIENT_BAD_ANSWER') return /status 40[0-5]$/.test(message)
+  return problem?.status === 403 || problem?.code === 'LIMIT_EXCEEDED'
+}
+
+/** Returns a partial listing after a refusal. Throws other errors. */
 export async function listDocuments(context: ClientContext, settings: Settings): Promise<Listing> {
-  const listing: Listing = { atMs: context.host.nowMs(), revisions: new Map() }
+  const listing: Listing = { atMs: context.host.nowMs(), revisions: new Map(), otherTypes: new Map() }
   const { listedDocumentsMax } = settings.limits
   for (const collection of settings.collections) {
     let count = 0
@@ -36,12 +47,11 @@ export async function listDocuments(context: ClientContext, settings: Settings):
           listing.error ??= new ClientError('CLIENT_ARGUMENT', `${message}: use a longer prefix`)
           break
         }
-        const isMember = collectionOf(settings, id) === collection && type === (collection.type ?? 'doc')
-        if (isMember) listing.revisions.set(id, { storeId, incarnation, version })
+        const revisions = type === (collection.type ?? 'doc') ? listing.revisions : listing.otherTypes
+        if (collectionOf(settings, id) === collection) revisions.set(id, { storeId, incarnation, version })
       }
     } catch (error) {
-      const problem = problemOf(error)
-      if (problem?.status !== 403 && problem?.code !== 'LIMIT_EXCEEDED') throw error
+      if (!isRefusal(error)) throw error
       listing.error ??= error as Error
     }
   }
@@ -71,10 +81,12 @@ export function isSameRevision(a: Revision | undefined, b: Revision | undefined)
   return a !== undefined && a.storeId === b?.storeId && a.incarnation === b.incarnation && a.version === b.version
 }
 
-export function applyListing(catalog: Catalog, { atMs, revisions }: Listing): void {
+export function applyListing(catalog: Catalog, { atMs, revisions, otherTypes }: Listing): void {
   const { entries, summary } = catalog
   // Versions only grow. A lower one reveals a restore, even if the store has kept its id.
-  const isRestored = [...revisions].some(([id, { version }]) => version < (entries.get(id)?.listed?.version ?? 0))
+  const isRestored = [...revisions, ...otherTypes].some(
+    ([id, { version }]) => version < (entries.get(id)?.listed?.version ?? 0),
+  )
   for (const id of new Set([...entries.keys(), ...revisions.keys()])) {
     const [entry, listed] = [catalog.entry(id), revisions.get(id)]
     if (listed && summary.listedAtMs !== undefined && listed.version !== entry.listed?.version) {
@@ -87,6 +99,7 @@ export function applyListing(catalog: Catalog, { atMs, revisions }: Listing): vo
       if (isRestored) entry.isUnconfirmed = true
     }
     entry.listed = listed
+    entry.otherType = otherTypes.get(id)
   }
   summary.listedAtMs = atMs
 }

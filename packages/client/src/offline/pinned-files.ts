@@ -1,9 +1,19 @@
-/** Finds and downloads the files that a document refers to. */
-import type { FileValue } from '../files/storage.ts'
-import type { Files } from '../files/types.ts'
+/** Keeps the files of pinned documents in the file cache. */
+import { refuse } from '@joinery/http-client/common'
+import type { ClientContext } from '../client/context.ts'
+import { partsOf } from '../client/parts.ts'
+import type { Client } from '../client/types.ts'
+import { type FileCache, fileCaches } from '../files/cache.ts'
+import { checkFile } from '../files/content.ts'
+import { bytesOf } from '../files/room.ts'
+import type { FileValue, KeptFile } from '../files/storage.ts'
+import { trimFiles } from '../files/trim.ts'
+import { turnOverError } from '../files/turn.ts'
+import type { ReadOptions } from '../files/types.ts'
+import type { Catalog } from './catalog.ts'
 import type { Watchdog } from './watchdog.ts'
 
-function filesIn(content: unknown): FileValue[] {
+export function filesIn(content: unknown): FileValue[] {
   const found = new Map<string, FileValue>()
   const values = [content]
   for (const value of values) {
@@ -16,20 +26,75 @@ function filesIn(content: unknown): FileValue[] {
   return [...found.values()]
 }
 
-/** Reads the files into the cache and returns their size. Tries all of them before it throws the first error. */
-export async function cacheFiles(files: Files, id: string, content: unknown, watch: () => Watchdog): Promise<number> {
-  let bytes = 0
-  let failure: unknown
-  for (const file of filesIn(content)) {
-    const watchdog = watch()
-    try {
-      bytes += (await files.read(id, file, { signal: watchdog.signal, onProgress: () => watchdog.progress() })).size
-    } catch (error) {
-      failure ??= error
-    } finally {
-      watchdog.abort()
-    }
+/** One user's pinned files. */
+export class PinnedFiles {
+  readonly #cache: FileCache | undefined
+  readonly #context: ClientContext
+
+  constructor(client: Client, context: ClientContext) {
+    const cache = fileCaches.get(partsOf(client))
+    this.#cache = cache?.transfer.isClosed ? undefined : cache
+    this.#context = context
   }
-  if (failure !== undefined) throw failure
-  return bytes
+
+  async bytes(): Promise<number> {
+    return bytesOf(await this.#list())
+  }
+
+  async countMissing(id: string, hashes: readonly string[] = []): Promise<number> {
+    if (hashes.length === 0) return 0
+    const stored = new Set((await this.#list()).filter(({ document }) => document === id).map(({ hash }) => hash))
+    return hashes.filter((hash) => !stored.has(hash)).length
+  }
+
+  /** Stores and pins the files. Tries all of them before it throws the first error. */
+  async keep(id: string, files: readonly FileValue[], watch: () => Watchdog): Promise<void> {
+    let failure: unknown
+    for (const file of files) {
+      const watchdog = watch()
+      try {
+        await this.#keepOne(id, file, { signal: watchdog.signal, onProgress: () => watchdog.progress() })
+      } catch (error) {
+        failure ??= error
+      } finally {
+        watchdog.abort()
+      }
+    }
+    if (failure !== undefined) throw failure
+  }
+
+  /** Unpins the files that no pinned document refers to. */
+  async release({ entries }: Catalog): Promise<void> {
+    const unused = (await this.#list()).filter(({ document, hash }) => !entries.get(document)?.files?.includes(hash))
+    if (!this.#cache || unused.length === 0) return
+    const { ledger, keptBytesMax } = this.#cache
+    for (const file of unused) await ledger.update(file, (kept) => ({ ...kept, isPinned: undefined }))
+    await trimFiles(ledger, keptBytesMax)
+  }
+
+  async #keepOne(document: string, value: FileValue, options: ReadOptions): Promise<void> {
+    const { parts, owner, ledger, downloads } = this.#cache ?? refuse('CLIENT_CLOSED', 'the file store was closed')
+    const key = { scope: await owner.scope(), document, hash: value.hash }
+    const store = async (file: FileValue): Promise<Blob> => {
+      const stored = await ledger.content(key).catch(() => {
+        // An unreadable file is downloaded again.
+        return undefined
+      })
+      if (stored && (await ledger.get(key))?.isPinned) return stored
+      const content = stored ?? (await downloads.read(key, file, options))
+      // The download may have used the next user's permissions.
+      if (this.#context.turn.isOver) throw turnOverError()
+      const usedMs = this.#context.host.nowMs()
+      await ledger.put(key, (kept) => ({ ...key, file, usedMs, ...kept, isPinned: true }), content)
+      return content
+    }
+    await (parts.cipher?.(document)?.open(value, options, store) ?? store(checkFile(value)))
+  }
+
+  async #list(): Promise<KeptFile[]> {
+    if (!this.#cache) return []
+    const own = await this.#cache.owner.scope()
+    if (this.#context.turn.isOver) return []
+    return (await this.#cache.ledger.list()).filter(({ scope, isPinned }) => isPinned && scope === own)
+  }
 }

@@ -1,19 +1,20 @@
 /** One refresh: learns from openings, lists the server's documents, and spends the budget in order of rank. */
 import { ClientError } from '@joinery/http-client/common'
-import { documentOf, recordPrefix } from '../local/record-listing.ts'
 import type { Entry } from './catalog.ts'
 import { Copies, type RefreshOptions } from './copies.ts'
 import { applyListing, listDocuments } from './listing.ts'
+import { PinnedFiles } from './pinned-files.ts'
 import { countOpening, rank } from './score.ts'
 import { collectionOf } from './settings.ts'
+import { storedIds } from './stored-copy.ts'
 import { abortable } from './watchdog.ts'
 
 /** The budget counts as spent once this many documents in a row do not fit. */
 const MISFITS_MAX = 4
 
 /** Returns the size of the copies among `entries`. */
-export function bytesOf(entries: readonly Entry[]): number {
-  return entries.reduce((sum, { copy, bytes = 0, pin }) => sum + (copy ? bytes + (pin?.fileBytes ?? 0) : 0), 0)
+function bytesOf(entries: readonly Entry[]): number {
+  return entries.reduce((sum, { copy, bytes = 0 }) => sum + (copy ? bytes : 0), 0)
 }
 
 function savesData(): boolean {
@@ -56,8 +57,7 @@ export class Refresh {
   /** Reconciles the catalog with the storage, where the application adds and removes copies too. */
   async #findCopies(): Promise<void> {
     const { context, settings, catalog } = this.#options
-    const records = await catalog.store.values(recordPrefix(context.scope))
-    const stored = new Set(records.map(({ name }) => documentOf(name)).filter((id) => collectionOf(settings, id)))
+    const stored = await storedIds(context, settings)
     for (const [id, entry] of catalog.entries) {
       entry.error = undefined
       if (!stored.has(id)) Object.assign(entry, { copy: undefined, asOfMs: undefined })
@@ -79,19 +79,23 @@ export class Refresh {
   }
 
   async #spend(isListingComplete: boolean): Promise<void> {
-    const { context, settings, catalog } = this.#options
+    const { client, context, settings, catalog } = this.#options
     const pins = new Set([...settings.pinned, ...(await catalog.pins())].filter((id) => collectionOf(settings, id)))
     for (const [id, entry] of catalog.entries) {
-      if (!pins.has(id)) entry.pin = undefined
+      if (!pins.has(id)) entry.renewedAtMs = undefined
+      if (!pins.has(id) || !settings.files) entry.files = undefined
       if (!entry.listed && !entry.copy) catalog.entries.delete(id)
     }
     const existing = [...pins].filter((id) => !isListingComplete || catalog.entries.has(id))
     await this.#each(existing, (id) => this.#copies.updatePin(id))
+    const files = new PinnedFiles(client, context)
+    await files.release(catalog)
     const others = rank(catalog.summary.weights, catalog.entries, context.host.nowMs()).filter((id) => !pins.has(id))
     const unlisted = others.filter((id) => !catalog.entry(id).listed)
     if (isListingComplete || !savesData()) await this.#each(unlisted, (id) => this.#copies.update(id))
     if (savesData()) return
-    const room = settings.bytesMax - bytesOf([...existing, ...unlisted].map((id) => catalog.entry(id)))
+    const room =
+      settings.bytesMax - (await files.bytes()) - bytesOf([...existing, ...unlisted].map((id) => catalog.entry(id)))
     const listed = others.filter((id) => catalog.entry(id).listed)
     await this.#fill(listed, room)
     await this.#trim(listed, room)

@@ -4,8 +4,9 @@ import { type ClientContext, ofPresentPerson } from '../client/context.ts'
 import { Watched } from '../client/listeners.ts'
 import { Catalog } from './catalog.ts'
 import type { RefreshOptions } from './copies.ts'
-import { bytesOf, Refresh } from './refresh.ts'
+import { Refresh } from './refresh.ts'
 import { requireStorage } from './stored-copy.ts'
+import { totalsOf } from './totals.ts'
 import type { OfflineStatus } from './types.ts'
 import { abortable } from './watchdog.ts'
 
@@ -23,6 +24,8 @@ export class Scheduler {
   /** Callers that are waiting for a refresh that has not begun. */
   readonly #waiting: ((error: Error | undefined) => void)[] = []
   #connection = new AbortController()
+  /** Aborted once the initial count is obsolete. */
+  #counting = new AbortController()
   #session: string | undefined
   #turn: ClientContext['turn']
   #running: Promise<void> | undefined
@@ -32,6 +35,7 @@ export class Scheduler {
   constructor(options: SchedulerOptions) {
     this.#options = options
     this.#turn = options.context.turn
+    void this.#count()
   }
 
   /** Called when the connection or the user may have changed. */
@@ -39,7 +43,10 @@ export class Scheduler {
     const { session, turn } = this.#options.context
     const current = session.online ? session.welcome?.session : undefined
     if (current === this.#session && turn === this.#turn) return
-    if (turn !== this.#turn) this.report(INITIAL)
+    if (turn !== this.#turn) {
+      this.report(INITIAL)
+      void this.#count()
+    }
     this.#turn = turn
     this.#session = current
     this.#connection.abort()
@@ -61,10 +68,29 @@ export class Scheduler {
 
   async close(): Promise<void> {
     this.#isClosed = true
+    this.#counting.abort()
     this.#cancelTimer?.()
     this.#connection.abort()
     await this.#running
     for (const done of this.#waiting.splice(0)) done(closedError())
+  }
+
+  /** Reports what the user already has on the device, since a refresh requires a connection. */
+  async #count(): Promise<void> {
+    this.#counting.abort()
+    this.#counting = new AbortController()
+    const { signal } = this.#counting
+    try {
+      // The storage records the last user.
+      const { store } = await requireStorage(this.#options.context)
+      const context = ofPresentPerson(this.#options.context)
+      const catalog = new Catalog(store, context.scope)
+      await catalog.load()
+      const totals = await totalsOf({ ...this.#options, context, catalog, signal })
+      if (!signal.aborted) this.report(totals)
+    } catch (error) {
+      if (!signal.aborted) this.report({ error: error as Error })
+    }
   }
 
   #start(): void {
@@ -105,9 +131,11 @@ export class Scheduler {
       const catalog = new Catalog(store, context.scope)
       await catalog.load()
       const isDue = isRequested || !this.#isRecent(catalog)
-      const error = isDue ? await new Refresh({ ...this.#options, context, catalog, signal }).run() : undefined
-      const copies = [...catalog.entries.values()].filter(({ copy }) => copy)
-      return { documents: copies.length, bytes: bytesOf(copies), error }
+      const options = { ...this.#options, context, catalog, signal }
+      const error = isDue ? await new Refresh(options).run() : undefined
+      const totals = await totalsOf(options)
+      if (!signal.aborted) this.#counting.abort()
+      return { ...totals, error }
     } finally {
       lock
         .then((unlock) => unlock?.())

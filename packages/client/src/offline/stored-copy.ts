@@ -3,8 +3,10 @@ import { refuse } from '@joinery/http-client/common'
 import type { ClientContext } from '../client/context.ts'
 import type { OpenStorage } from '../client/storage-provider.ts'
 import { loadReplica } from '../local/load.ts'
+import { documentOf, recordPrefix } from '../local/record-listing.ts'
 import { isMadeBy } from '../local/unsent.ts'
 import type { Revision } from './catalog.ts'
+import { collectionOf, type Settings } from './settings.ts'
 
 export interface StoredCopy {
   /** 0 if the device has no copy. */
@@ -39,4 +41,11 @@ export async function readCopy(context: ClientContext, id: string): Promise<Stor
     hasParked: parked.length > 0,
     isLacking: Boolean(found?.access?.lacking),
   }
+}
+
+/** Returns the collections' documents that have a record in the storage. */
+export async function storedIds(context: ClientContext, settings: Settings): Promise<Set<string>> {
+  const { store } = await requireStorage(context)
+  const records = await store.values(recordPrefix(context.scope))
+  return new Set(records.map(({ name }) => documentOf(name)).filter((id) => collectionOf(settings, id)))
 }

@@ -39,7 +39,7 @@ export interface Availability {
   readonly reason: 'unsent' | 'unconfirmed' | 'pinned' | 'opened' | 'predicted' | 'pending' | 'no-room' | 'unlisted'
   /** When the copy was last known to be current, in milliseconds since 1970 by the device's clock. */
   readonly asOfMs: number | undefined
-  /** Why the last refresh failed for this document or one of its files. */
+  /** Why the last refresh failed for this document or one of its files, or how many pinned files are missing. */
   readonly error: string | undefined
 }
 
@@ -47,7 +47,7 @@ export interface Availability {
 export interface OfflineStatus {
   /** Whether this client is refreshing, or waiting for another tab that is. */
   readonly isRefreshing: boolean
-  /** The number of the collections' documents on the device. 0 until the first refresh. */
+  /** The number of the collections' documents on the device. 0 until the storage has been read. */
   readonly documents: number
   /** Their size, including pinned files. */
   readonly bytes: number

@@ -103,3 +103,36 @@ test('a silent restore is noticed even if the version has caught up', async () =
   for (let round = 0; round < 2; round += 1) await offline.refresh()
   expect(await reasons(offline, 'n1')).toEqual(['unconfirmed'])
 })
+
+test.each([false, true])('an id that is reused for another type is evicted (after a restore: %s)', async (restores) => {
+  const world = await startWorld()
+  await world.share('n1')
+  await world.backUp()
+  await append(world.writer, 'n1', '!')
+  const ann = world.start()
+  const before = keep(ann)
+  await before.refresh()
+  await before.close()
+  if (restores) await world.restore(ann, false)
+  await world.call('DELETE', 'n1')
+  await world.call('PUT', 'n1', { type: 'lww', value: 1 })
+  await world.call('PUT', 'n1/access/user:ann', { role: 'reader' })
+  const offline = keep(ann)
+  await offline.refresh()
+  expect(await offline.availability('n1')).toMatchObject(
+    restores
+      ? { reason: 'unconfirmed', error: expect.stringContaining('schema_mismatch') }
+      : { reason: 'unlisted', error: undefined },
+  )
+})
+
+test('a collection with the wrong type evicts nothing', async () => {
+  const world = await startWorld()
+  await world.share('n1')
+  const ann = world.start()
+  await append(ann, 'n1', '!')
+  await append(world.writer, 'n1', '!')
+  const offline = keep(ann, { collections: [{ prefix: 'n', schema, type: 'lww' }] })
+  await offline.refresh()
+  expect(await offline.availability('n1')).toMatchObject({ isAvailable: true })
+})

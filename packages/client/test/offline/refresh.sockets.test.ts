@@ -156,3 +156,15 @@ test('invalid options and a missing storage are reported', async () => {
   expect(() => keep(writer)).toThrow('already running')
   await expect(keepOffline(writer).refresh()).rejects.toThrow('requires a client with a `storage`')
 })
+
+test('pins are fetched although a proxy refuses the listing', async () => {
+  const world = await startWorld()
+  await world.share('n1')
+  const proxy = vi.spyOn(globalThis, 'fetch').mockImplementation(async () => new Response('<html>', { status: 403 }))
+  onTestFinished(() => proxy.mockRestore())
+  const offline = keep(world.start(), { pinned: ['n1'] })
+  await offline.refresh()
+  expect(offline.status).toMatchObject({ documents: 1, error: { code: 'CLIENT_BAD_ANSWER' } })
+  proxy.mockImplementation(async () => new Response('<html>', { status: 502 }))
+  await expect(offline.refresh()).rejects.toThrow('status 502')
+})
