@@ -1,5 +1,13 @@
 /** Serves the health and the metrics of an agent over HTTP. */
-import { asRefusal, HttpError, httpErrors, type RunningHost, serveApi } from '@joinery/http'
+import {
+  asRefusal,
+  defaultHttpLimits,
+  HttpError,
+  httpErrors,
+  problemOf,
+  type RunningHost,
+  serveApi,
+} from '@joinery/http'
 import { nodeScheduler } from '@joinery/transport/scheduler'
 import type { Logger } from 'pino'
 import type { Environment } from './environment.ts'
@@ -48,10 +56,17 @@ export async function serveAgentMetrics(
       asRefusal,
       // Add the agent's check in front of the shared /readyz handler.
       addRoutes: ({ app }) => {
-        app.get('/readyz', async (_, next) => {
+        app.get('/readyz', async (c, next) => {
           const trouble = agent.trouble()
-          if (trouble !== undefined) throw new HttpError('STORE_UNAVAILABLE', trouble)
-          await next()
+          if (trouble === undefined) return next()
+          // A thrown error would be logged as a failure of the store.
+          const error = new HttpError('STORE_UNAVAILABLE', trouble)
+          const state = c.get('state')
+          state.code = error.code
+          return c.body(JSON.stringify(problemOf(error, state.requestId)), 503, {
+            'Content-Type': 'application/problem+json',
+            'Retry-After': String(defaultHttpLimits.retryAfterSeconds),
+          })
         })
       },
     },

@@ -52,6 +52,7 @@ export { anchoringIn } from './kernel/spec.ts'
 export { dotCounterMax } from './limits.ts'
 export { batches, pushTo } from './lists.ts'
 export { isPlain } from './reads/is-plain.ts'
+export { lastWriterOf } from './reads/last-writer.ts'
 export { readTools } from './reads/read-tools.ts'
 export { byRootField } from './reads/root-fields.ts'
 export {

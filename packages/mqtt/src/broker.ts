@@ -12,6 +12,8 @@ export interface Message {
   readonly payload: Buffer
   /** Whether the broker replayed it for a new subscription, so that its age is unknown. */
   readonly isRetained: boolean
+  /** Whether the broker is known to keep it. Only MQTT 5 reports this for live messages. */
+  readonly isKept: boolean
 }
 
 export class Broker {
@@ -41,7 +43,9 @@ export class Broker {
     this.client.on('connect', () => void this.#connected())
     this.client.on('close', () => this.#closed())
     this.client.on('error', (error) => report.fail('brokerErrors', error))
-    this.client.on('message', (topic, payload, { retain }) => this.#receive({ topic, payload, isRetained: retain }))
+    this.client.on('message', (topic, payload, { retain, properties }) =>
+      this.#receive({ topic, payload, isKept: retain, isRetained: retain && !properties?.subscriptionIdentifier }),
+    )
   }
 
   /** Must be called before `client.connect()`. */
@@ -72,6 +76,7 @@ export class Broker {
     if (!connected) throw new Error(this.trouble)
     const bytesMax = Math.min(mqttLimits.payloadBytesMax, maximumPacketSize - packetOverhead(topic))
     if (Buffer.byteLength(payload) > bytesMax) fail('MQTT_LIMIT', `the payload exceeds ${bytesMax} bytes`)
+    if (retain && payload === '') fail('MQTT_VALUE', 'an empty payload would clear the retained message; use as=json')
     if (retain && retainAvailable === false) fail('MQTT_LIMIT', 'the broker does not support retained messages')
     if (options.protocolVersion !== 5 && this.#subscriptionOf(topic))
       this.#echoes.set(topic, [...(this.#echoes.get(topic) ?? []).slice(-mqttLimits.windowMessagesMax), payload])
@@ -102,8 +107,15 @@ export class Broker {
   }
 
   async #trySubscribe(topic: string): Promise<boolean> {
+    const { client } = this
+    const rap =
+      client.options.protocolVersion === 5 && client.serverProperties?.subscriptionIdentifiersAvailable !== false
+    // QoS 1 adds nothing to a clean session, and brokers drop what exceeds their queue for it.
+    const options = { qos: 0, nl: true, rap } as const
     try {
-      await this.client.subscribeAsync(topic, { qos: 1, nl: true })
+      await client.subscribeAsync(topic, options)
+      // "Retain as published" makes live messages look replayed, so mark them by subscribing again without a replay.
+      if (rap) await client.subscribeAsync(topic, { ...options, rh: 2, properties: { subscriptionIdentifier: 1 } })
       return true
     } catch (error) {
       this.#report.fail('brokerErrors', error, { topic })

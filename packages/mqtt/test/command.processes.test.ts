@@ -35,10 +35,13 @@ test('the guide, with TLS, passwords, an ACL and a crash', async () => {
     )
   const readiness = async () => (await fetch(`http://${address}/readyz`)).status
   const refused = start('wrong')
+  const log: Buffer[] = []
+  refused.child.stderr?.on('data', (data) => log.push(data))
   await refused.says(/Not authorized/)
   await expect.poll(readiness).toBe(503)
   refused.child.kill()
   expect((await refused.exited).code).toBe(0)
+  expect(log.join('')).not.toContain('the store failed')
 
   const first = start('s3cret')
   await expect.poll(readiness).toBe(200)

@@ -76,7 +76,9 @@ test('totals give the same sum wherever a batch ends', () => {
     const { growth, total } = first!.since(0)
     expect(growth + second!.since(total).growth).toBe(123)
   }
-  expect(new Totals(3, true).since(100)).toEqual({ growth: 0, total: 100 })
+  expect(new Totals(3, true).since(100)).toEqual({ growth: 0, total: 100, ceiling: 0 })
+  const { ceiling } = new Totals(5, false).since(200)
+  expect([200, 201].map((total) => new Totals(total, true).since(5, ceiling).growth)).toEqual([0, 196])
 })
 
 test('a flood of failures is counted in full and logged in part', () => {

@@ -6,16 +6,18 @@ import { fail } from '../errors.ts'
 import { mqttLimits } from '../limits.ts'
 import { type Rule, takesTotals } from '../map/rule.ts'
 import { TOTALS } from '../map/schema.ts'
-import type { Baseline } from './baseline.ts'
+import { type Baseline, digestOf } from './baseline.ts'
 import type { Context } from './context.ts'
 import { fieldAt } from './field.ts'
 import { applyTotals, Totals, totalOf } from './totals.ts'
 
-interface Reading extends Omit<Message, 'payload'> {
+interface Reading extends Pick<Message, 'topic' | 'isRetained'> {
   readonly rule: Rule
   readonly path: readonly string[]
   readonly value: JsonValue | Totals
   readonly bytes: number
+  /** The last retained message among those that this reading combines. */
+  readonly kept: readonly [topic: string, digest: string] | undefined
 }
 
 export class Incoming {
@@ -36,7 +38,7 @@ export class Incoming {
   }
 
   /** Queues a value in place of the one that waits for the same field. Throws `MQTT_LIMIT` or `MQTT_VALUE`. */
-  add({ topic, isRetained }: Message, rule: Rule, path: readonly string[], received: JsonValue): void {
+  add({ topic, payload, isRetained, isKept }: Message, rule: Rule, path: readonly string[], received: JsonValue): void {
     const total = takesTotals(rule.type) ? totalOf(rule, received as number) : undefined
     const key = JSON.stringify(total === undefined ? path : [path, topic, ...rule.member])
     const before = this.#waiting.get(key)
@@ -46,7 +48,8 @@ export class Incoming {
       const bytes = key.length + topic.length + JSON.stringify(received).length
       this.#reserve(key, bytes - (before?.bytes ?? 0))
       const value = total === undefined ? received : new Totals(total, isRetained)
-      this.#waiting.set(key, { topic, isRetained, rule, path, value, bytes })
+      const kept = isKept ? ([topic, digestOf(payload.toString())] as const) : before?.kept
+      this.#waiting.set(key, { topic, isRetained, rule, path, value, bytes, kept })
     }
   }
 
@@ -61,8 +64,14 @@ export class Incoming {
     usage.waitingBytes += bytes
   }
 
-  /** Removes the value that waits for a field. */
+  /** Discards the value that waits for a field, so that a replay does not bring it back either. */
   drop(key: string): void {
+    const kept = this.#waiting.get(key)?.kept
+    if (kept) this.#baseline.setRetained(key, ...kept)
+    this.#remove(key)
+  }
+
+  #remove(key: string): void {
     this.#context.usage.waitingBytes -= this.#waiting.get(key)?.bytes ?? 0
     this.#waiting.delete(key)
   }
@@ -82,7 +91,7 @@ export class Incoming {
   }
 
   close(): void {
-    for (const key of this.#waiting.keys()) this.drop(key)
+    for (const key of this.#waiting.keys()) this.#remove(key)
     this.#context.usage.fields -= this.#seen.size
   }
 
@@ -97,7 +106,7 @@ export class Incoming {
       if (needsServer && connection !== 'live' && connection !== 'refused') continue
       bytes += reading.bytes
       batch.set(key, reading)
-      this.drop(key)
+      this.#remove(key)
     }
     return batch
   }
@@ -112,7 +121,7 @@ export class Incoming {
     }
   }
 
-  #write(key: string, { rule, path, value, isRetained }: Reading): boolean {
+  #write(key: string, { rule, path, value, isRetained, kept }: Reading): boolean {
     const { root } = this.#doc
     const { type } = rule
     this.#requireAccess(path)
@@ -121,10 +130,18 @@ export class Incoming {
       this.#requireAccess([TOTALS])
       return applyTotals(value, { field, type, ledger: root[TOTALS] as Struct, key, agent: this.#context.nodeId })
     }
+    const isNew = kept && this.#baseline.setRetained(key, ...kept)
+    this.#baseline.recover(key, field)
     if (!this.#baseline.isUnset(key, field.value, type)) {
       const current = field.value as JsonValue
-      if (isSameJson(current, value)) return false
-      if (isRetained && this.#baseline.originOf(key, current) !== 'device') return false
+      const origin = this.#baseline.originOf(key, current)
+      if (isRetained && !isNew) return false
+      if (isSameJson(current, value)) {
+        // The device has confirmed the edit.
+        if (origin === 'edit') this.#baseline.set(key, current, 'device')
+        return false
+      }
+      if (isRetained && origin !== 'device') return false
     }
     field.set(value)
     this.#baseline.set(key, field.value as JsonValue, 'device')

@@ -6,7 +6,7 @@ import { mqttLimits } from '../limits.ts'
 import { encodePayload } from '../map/payload.ts'
 import type { Rule } from '../map/rule.ts'
 import { fillTopic } from '../topics.ts'
-import type { Baseline } from './baseline.ts'
+import { type Baseline, digestOf } from './baseline.ts'
 import type { Context } from './context.ts'
 import { capturesIn, fieldAt, pathOf } from './field.ts'
 
@@ -69,7 +69,9 @@ export class Outgoing {
       for (const captures of capturesIn(root, rule.path, rule.document.match(id) ?? [])) {
         const path = pathOf(rule, captures)
         const key = JSON.stringify(path)
-        const { value } = fieldAt(root, rule, path)
+        const field = fieldAt(root, rule, path)
+        const { value } = field
+        this.#baseline.recover(key, field)
         if (this.#baseline.isUnset(key, value, rule.type)) continue
         const targets = [...(fields.get(key)?.targets ?? []), { rule, captures }]
         fields.set(key, { value: value as JsonValue, targets })
@@ -81,18 +83,20 @@ export class Outgoing {
   async #publish(key: string, value: JsonValue, targets: readonly Target[]): Promise<void> {
     this.#baseline.invalidate(key)
     this.sending.add(key)
-    const results = await Promise.all(targets.map((target) => this.#send(value, target)))
+    const results = await Promise.all(targets.map((target) => this.#send(key, value, target)))
     this.sending.delete(key)
     if (results.includes('retry')) this.#dueMs = Math.min(this.#dueMs, performance.now() + mqttLimits.retryMs)
     else this.#baseline.set(key, value, 'edit')
   }
 
-  async #send(value: JsonValue, { rule, captures }: Target): Promise<'done' | 'retry'> {
+  async #send(key: string, value: JsonValue, { rule, captures }: Target): Promise<'done' | 'retry'> {
     const { broker, report } = this.#context
     let topic = rule.filter.join('/')
     try {
       topic = fillTopic(rule.filter, captures)
-      await broker.publish(topic, encodePayload(rule, value), rule.retain)
+      const payload = encodePayload(rule, value)
+      await broker.publish(topic, payload, rule.retain)
+      if (rule.retain) this.#baseline.setRetained(key, topic, digestOf(payload))
       report.count('published')
       return 'done'
     } catch (error) {

@@ -11,36 +11,50 @@ const isReset = (last: number, total: number): boolean => total < last / 2
 
 /** The totals of one topic since the last change, in constant space. */
 export class Totals {
-  /** The highest total before the first reset. */
-  #peak: number
+  /** The highest retained total before the first live one. */
+  #retained = 0
+  /** The highest live total before the first reset. */
+  #peak = 0
+  /** The lowest live total before the first reset. */
+  #lowest = Infinity
   /** The sum of the highest totals between later resets. */
   #between = 0
   /** The highest total since the last reset, if there was one. */
   #latest: number | undefined
-  /** The lowest total before the first reset that was not a retained message. */
-  #lowest: number
+  /** The highest total that a reset followed. */
+  #ceiling = 0
 
   constructor(total: number, isRetained: boolean) {
-    this.#peak = total
-    this.#lowest = isRetained ? Infinity : total
+    this.add(total, isRetained)
   }
 
   add(total: number, isRetained: boolean): void {
     const last = this.#latest ?? this.#peak
-    if (!isRetained && isReset(last, total)) {
+    if (isRetained) {
+      if (this.#lowest === Infinity) this.#retained = Math.max(this.#retained, total)
+    } else if (isReset(last, total)) {
+      this.#ceiling = Math.max(this.#ceiling, last)
       this.#between += this.#latest ?? 0
       this.#latest = total
     } else if (this.#latest === undefined) {
       this.#peak = Math.max(last, total)
-      if (!isRetained) this.#lowest = Math.min(this.#lowest, total)
-    } else if (!isRetained) this.#latest = Math.max(last, total)
+      this.#lowest = Math.min(this.#lowest, total)
+    } else this.#latest = Math.max(last, total)
   }
 
-  /** Returns the growth since the total `last`, and the total to remember. */
-  since(last: number): { growth: number; total: number } {
-    const base = isReset(last, this.#lowest) ? 0 : last
+  /**
+   * Returns the growth since the total `last`, and the total and ceiling to remember.
+   * @param ceiling the highest total that a reset has followed. A retained total up to it may be counted already.
+   */
+  since(last: number, ceiling = 0): { growth: number; total: number; ceiling: number } {
+    const start = this.#retained > ceiling ? Math.max(last, this.#retained) : last
+    const base = isReset(start, this.#lowest) ? 0 : start
     const peak = Math.max(base, this.#peak)
-    return { growth: peak - base + this.#between + (this.#latest ?? 0), total: this.#latest ?? peak }
+    return {
+      growth: start - last + (peak - base) + this.#between + (this.#latest ?? 0),
+      total: this.#latest ?? peak,
+      ceiling: Math.max(ceiling, this.#ceiling, base < start || this.#latest !== undefined ? start : 0),
+    }
   }
 }
 
@@ -67,14 +81,17 @@ export function applyTotals(totals: Totals, { field, type, ledger, key, agent }:
   // Use only the field's own type: a page cannot open a document with a type that its schema lacks.
   const member = (name: string) => recordIn(agents, agent).field(name, leaves[type]()) as unknown as Field
   const last = type === 'total' ? numberIn(member('last')) : numberIn(member('up')) - numberIn(member('down'))
-  const { growth, total } = totals.since(last)
+  const lastCeiling = numberIn(member('ceiling'))
+  const { growth, total, ceiling } = totals.since(last, lastCeiling)
   if (growth === 0 && total === last && field.value !== undefined) return false
   if (type === 'total') {
     field.set(rounded(numberIn(field) + growth))
     member('last').set(total)
+    if (ceiling > lastCeiling) member('ceiling').set(ceiling)
   } else {
     if (growth > 0) field.increment(growth)
     if (total !== last) member(total > last ? 'up' : 'down').increment(Math.abs(total - last))
+    if (ceiling > lastCeiling) member('ceiling').increment(ceiling - lastCeiling)
   }
   return true
 }
