@@ -10,6 +10,7 @@ import {
 } from '@joinery/core'
 import { toBase64 } from '@joinery/core/base64'
 import { anchoringIn, writtenFields } from '@joinery/core/internal'
+import { sameMeaning } from '@joinery/core/internal/repeat-guard'
 import { typingIn } from '@joinery/core/internal/repeat-typing'
 import { WritesSince } from '@joinery/core/internal/repeat-writes'
 import { type Difference, RepeatedEdits, stepsIn } from '@joinery/core/repeat'
@@ -92,7 +93,7 @@ class Repetition<S extends FieldSpecs> implements Repeated {
     this.#target = target
     this.#before = loader.load(base, loader.drawActor())
     this.#after = replayOn(loader.load(base, loader.drawActor()))
-    this.#again = new RepeatedEdits({ anchoring: anchoringIn(loader.schema) })
+    this.#again = new RepeatedEdits({ anchoring: anchoringIn(loader.schema), guard: sameMeaning })
   }
 
   repeat(edit: LocalChange): void {

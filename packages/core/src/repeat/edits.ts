@@ -15,7 +15,7 @@ import type { Tree } from '../types/tree.ts'
 import { RepeatedElements } from './elements.ts'
 import * as $ from './keys.ts'
 import { RepeatedNodes } from './nodes.ts'
-import { isSame, type Merging, type Repetition, type Target, type Typing, type Writes } from './target.ts'
+import { type Guard, isSame, type Merging, type Repetition, type Target, type Typing, type Writes } from './target.ts'
 
 type AnyDoc = Pick<SchemaDoc, 'find'>
 
@@ -38,6 +38,8 @@ export interface RepeatOptions {
   /** Hooks that reattach formatting to recreated characters. Needed if the schema contains rich text. */
   readonly anchoring?: Anchoring | undefined
   readonly merging?: Merging
+  /** Selects further parts of edits to skip. */
+  readonly guard?: Guard
 }
 
 export class RepeatedEdits {
@@ -46,6 +48,7 @@ export class RepeatedEdits {
   /** Whether part of the last edit was skipped or adapted because it depends on edits that the target lacks. */
   isDependent = false
   readonly #anchoring: Anchoring | undefined
+  readonly #guard: Guard | undefined
   #typing: Typing | undefined
   #writes: Writes | undefined
   readonly #edit = {
@@ -64,7 +67,8 @@ export class RepeatedEdits {
   readonly #elements = new RepeatedElements(this.#edit)
   readonly #nodes = new RepeatedNodes(this.#edit)
 
-  constructor({ isDiscarding = false, anchoring, merging }: RepeatOptions = {}) {
+  constructor({ isDiscarding = false, anchoring, merging, guard }: RepeatOptions = {}) {
+    this.#guard = guard
     this.#edit.merging = merging
     this.#edit.isDiscarding = isDiscarding
     this.#anchoring = anchoring
@@ -104,7 +108,8 @@ export class RepeatedEdits {
     if (tag === tags.text && was && to && this.#typing?.(was, is, to, this.#elements)) return
     if (to === undefined) {
       if (!isSame(was, is)) this.#edit.skip()
-    } else if (tag === tags.tree) this.#nodes.repeat(...([was, is, to] as unknown as [Tree | undefined, Tree, Tree]))
+    } else if (was && this.#guard?.refuses(was, is, to, this.#elements)) this.#edit.skip()
+    else if (tag === tags.tree) this.#nodes.repeat(...([was, is, to] as unknown as [Tree | undefined, Tree, Tree]))
     else if (tag === tags.ormap) this.#keys(was, is, to)
     else if (tag === tags.rga || tag === tags.text) this.#elements.repeat(was, is, to)
     else if (tag === tags.struct) this.#fields(was, is, to)
@@ -192,6 +197,10 @@ export class RepeatedEdits {
     // A key may hold values of several types. The most recently written one is visible.
     const hasShown = former !== undefined && was?.[$.find](key)?.[$.tag] === tag
     if (hasShown && !this.#isEdited(former, value)) return
+    if (this.#guard?.refusesKey(was, is, to, key, this.#elements)) {
+      this.#edit.skip()
+      return
+    }
     const isReplaced = present && was?.[$.find](key, present[$.tag]) && !is[$.find](key, present[$.tag])
     if (isReplaced) this.#remove(was as Target, to, key)
     if (tag === tags.lww) {

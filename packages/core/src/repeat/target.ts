@@ -55,6 +55,14 @@ export interface IdMap {
 /** Reapplies an edit to a text without comparing all of it. Returns false, and changes nothing, if it cannot. */
 export type Typing = (was: Target, is: Target, to: Target, ids: IdMap) => boolean
 
+/** Decides which parts of an edit are skipped. */
+export interface Guard {
+  /** Whether to skip the edit of a container. */
+  refuses(was: Target, is: Target, to: Target, ids: IdMap): boolean
+  /** Whether to skip the edit of one key of a map. */
+  refusesKey(was: Target | undefined, is: Target, to: Target, key: string, ids: IdMap): boolean
+}
+
 /** What an edit wrote, whether or not that changed a value. */
 export interface Writes {
   /** Whether the edit wrote a register, key or set element in the container. */

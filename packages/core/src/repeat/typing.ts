@@ -61,7 +61,7 @@ function idsOf(text: Target, from: number, end: number): string[] {
 }
 
 /** Returns the id in `to` of the nearest character before `position` that both texts show. */
-function predecessor(is: Target, to: Target, position: number, ids: IdMap): string | undefined {
+export function predecessor(is: Target, to: Target, position: number, ids: IdMap): string | undefined {
   for (let at = position - 1; at >= 0; at -= 1) {
     const index = ids.indexIn(to, is.idAt(at))
     if (index !== undefined) return to.idAt(index)

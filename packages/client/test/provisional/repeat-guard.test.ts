@@ -1,0 +1,62 @@
+import { type Actor, Doc, defineSchema, type Fields, json, lww, richText, struct, tree } from '@joinery/core'
+import { newActor } from '@joinery/core/system'
+import { expect, it } from 'vitest'
+import { localChange } from '../../src/local/pending-changes.ts'
+import { repeatEdits } from '../../src/provisional/repeat.ts'
+
+const schema = defineSchema({ body: richText(), grid: richText(), files: tree(struct({ name: lww() })), data: json() })
+type Edit = (root: Fields<typeof schema.fields>) => unknown
+const drawActor = () => newActor('ben')
+const load = (parts: readonly Uint8Array[], actor: Actor) => Doc.load(parts, { actor, schema, copies: true })
+const cell = (text: string) => ({
+  type: 'table_cell',
+  content: [{ type: 'paragraph', content: [{ type: 'text', text }] }],
+})
+const row = (text: string) => ({ type: 'table_row', content: [cell(text)] })
+const table = (...rows: string[]) => ({ type: 'doc' as const, content: [{ type: 'table', content: rows.map(row) }] })
+const addParagraph: Edit = ({ body }) => body.insert(3, '\nAAA')
+const addRow: Edit = ({ grid }) => grid.set(table('10', '2'))
+
+function repeated(lost: Edit, ...own: Edit[]) {
+  const anna = new Doc({ schema, actor: newActor('anna'), incarnation: 'one', copies: true })
+  anna.change(({ body, grid, files, data }) => {
+    body.insert(0, 'one')
+    grid.set(table('10'))
+    for (const id of 'pr') files.create({}, { id })
+    files.create({}, { id: 'q', parent: 'p' })
+    for (const [key, value] of Object.entries({ s: 'str', o: { k: 1 }, a: [1, 2, 3] })) data.set([key], value)
+  })
+  const target = load([anna.snapshot()], drawActor())
+  const stored = target.toJSON()
+  const history = [anna.snapshot(), anna.change(lost) ?? expect.fail()]
+  const ben = load(history, drawActor())
+  const edits = own.map((edit, i) => localChange(ben.change(edit) ?? expect.fail(), i, 'written'))
+  history.push(...edits.map(({ bytes }) => bytes))
+  return { parked: repeatEdits({ schema, drawActor, load }, history, edits, target).parked, stored, target }
+}
+
+it.each<[string, Edit, Edit[]]>([
+  ['typing in a converted string', (r) => r.data.text(['s']).append('A'), [(r) => r.data.text(['s']).append('B')]],
+  ['a push to a former object', (r) => r.data.set(['o'], [1]), [(r) => r.data.push(['o'], 2)]],
+  ['a second assignment', (r) => r.data.set(['a', 1], 'A'), [(r) => r.data.set(['a', 1], 'B')]],
+  ['typing in a lost cell', addRow, [({ grid }) => grid.insert(grid.length, '5')]],
+  ['a heading on a lost block', addParagraph, [({ body }) => body.setBlocks(5, 5, { type: 'heading' })]],
+  ['a mark on lost text', addParagraph, [({ body }) => body.mark(4, 6, 'strong')]],
+  [
+    'removing an emptied folder',
+    (r) => r.files.move('q', { parent: 'r' }),
+    [(r) => r.files.delete('p'), (r) => r.files.purge('p')],
+  ],
+])('parks %s', (_, lost, own) => {
+  const { parked, stored, target } = repeated(lost, ...own)
+  expect([parked.length, target.toJSON()]).toEqual([own.length, stored])
+})
+
+it('saves typing in a lost paragraph and in a stored cell', () => {
+  const { parked, target } = repeated(
+    (r) => [addParagraph(r), addRow(r)],
+    (r) => r.body.insert(7, 'B'),
+    (r) => r.grid.insert(2, '0'),
+  )
+  expect([parked, `${target.root.body}`, `${target.root.grid}`]).toEqual([[], 'oneB', '100'])
+})

@@ -1,0 +1,49 @@
+/** Refuses the parts of an edit that would mean something else in the target. */
+import * as tags from '../types/tag-numbers.ts'
+import type { Tree } from '../types/tree.ts'
+import * as $ from './keys.ts'
+import { changesContainer, formatsLostText } from './rich-guard.ts'
+import type { Guard, IdMap, Target } from './target.ts'
+
+export const sameMeaning: Guard = {
+  refuses(was, is, to, ids) {
+    const tag = is[$.tag]
+    if (tag === tags.tree) return removesOtherNodes(...([was, is, to] as unknown as [Tree, Tree, Tree]))
+    if (tag === tags.rga) return replacesLostValue(was, is, to, ids)
+    return tag === tags.struct && changesContainer(was, is, to, ids)
+  },
+
+  refusesKey(was, is, to, key, ids) {
+    const [former, tag, present] = [was, is, to].map((map) => map?.[$.find](key)?.[$.tag])
+    if (tag === tags.lww) return formatsLostText(is, to, key, ids)
+    // An edit inside a value must not replace a stored value of another type.
+    return former === tag && present !== undefined && present !== tag
+  },
+}
+
+/** Whether the edit deletes or purges a node that only a lost edit had emptied or deleted. */
+function removesOtherNodes(was: Tree, is: Tree, to: Tree): boolean {
+  const [before, now] = [was[$.shape], is[$.shape]]
+  for (const { id, shows, parent } of to[$.shape].all()) {
+    const [former, node] = [before.get(id), now.get(id)]
+    if (former && !node && shows && !former.shows) return true
+    if (!node || !parent || node.slot !== former?.slot || !before.get(parent.id)) continue
+    if (!now.get(parent.id) || (shows && node.shows && was.has(parent.id) && !is.has(parent.id))) return true
+  }
+  return false
+}
+
+/** Whether the edit replaces a lost element, in whose place the target has another one. */
+function replacesLostValue(was: Target, is: Target, to: Target, ids: IdMap): boolean {
+  const [before, now] = [was.ids(), is.ids()]
+  const [known, kept] = [new Set(before), new Set(now)]
+  if (now.every((id) => known.has(id)) || before.every((id) => kept.has(id))) return false
+  const indices = before.map((id) => ids.indexIn(to, id))
+  const seen = new Set(indices)
+  let next = 0
+  for (const [at, index] of indices.entries()) {
+    if (index !== undefined) next = index + 1
+    else if (!kept.has(before[at] as string) && next < to.length && !seen.has(next)) return true
+  }
+  return false
+}
