@@ -18,7 +18,7 @@ function groupBy(items, keyOf) {
 const descending = (pairs, key) => [...pairs].sort((a, b) => b[1][key] - a[1][key]).map(([id]) => id)
 
 function list(catalog, revisions, atMs) {
-  applyListing(catalog, { atMs, revisions })
+  applyListing(catalog, { atMs, otherTypes: new Map(), revisions })
   for (const [id, { listed }] of catalog.entries) if (!listed) catalog.entries.delete(id)
 }
 

@@ -20,14 +20,21 @@ export async function availabilityOf(
   const [isAvailable, isPinned] = [copy.bytes > 0, [...settings.pinned, ...pins].includes(id)]
   const isLive = handleOf(parts, id)?.status.connection === 'live'
   const asOfMs = isLive ? context.host.nowMs() : catalog.asOfMs(entry)
-  const missing = isAvailable && isPinned ? await files.countMissing(id, entry.files) : 0
+  const needsFiles = isAvailable && isPinned && settings.files
   return {
     isAvailable,
     isPinned,
     reason: isAvailable ? whyKept(copy, entry, isPinned) : whyMissing(catalog.summary, entry, isPinned),
     asOfMs: isAvailable ? asOfMs : undefined,
-    error: entry.error ?? (missing > 0 ? `the device lacks ${missing} of the document's files` : undefined),
+    error: entry.error ?? (needsFiles ? await filesError(id, copy, entry, files) : undefined),
   }
+}
+
+async function filesError(id: string, copy: StoredCopy, entry: Entry, files: PinnedFiles): Promise<string | undefined> {
+  const missing = await files.countMissing(id, entry.files)
+  if (missing > 0) return `the device lacks ${missing} of the document's files`
+  const isChecked = entry.files && entry.filesVersion === copy.revision?.version
+  return isChecked ? undefined : 'files may be missing: the document was pinned or changed after the last refresh'
 }
 
 function whyKept(copy: StoredCopy, entry: Entry, isPinned: boolean): Availability['reason'] {

@@ -23,6 +23,8 @@ export interface Entry extends Usage {
   renewedAtMs?: number | undefined
   /** The hashes of the files that a pinned copy refers to. The device may lack some. */
   files?: readonly string[] | undefined
+  /** The version of the copy in which `files` were found. */
+  filesVersion?: number | undefined
   /** Set from a sign of a restore until the server has confirmed that it has all of the copy. */
   isUnconfirmed?: true | undefined
   isPrefetched?: true

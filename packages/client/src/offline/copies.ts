@@ -63,6 +63,7 @@ export class Copies {
     if (entry.copy === 'current' && isRecent && hasFiles) return
     entry.renewedAtMs = undefined
     const fetched = await this.#sync(id, { ...(await this.measure(id)), openedAtMs: atMs }, true)
+    const { revision } = await this.measure(id)
     const content = fetched?.content ?? handleOf(partsOf(client), id)?.toJSON()
     if (content === undefined) return
     const watch = (): Watchdog => new Watchdog(context.host, limits.fetchTimeoutMs, signal)
@@ -72,6 +73,7 @@ export class Copies {
       // A handle that is still loading shows no files, which must not release them.
       const isComplete = fetched?.content || handleOf(partsOf(client), id)?.status.connection === 'live'
       entry.files = isComplete ? hashes : [...new Set([...(entry.files ?? []), ...hashes])]
+      if (isComplete) entry.filesVersion = revision?.version
       await pinned.keep(id, values, watch)
     }
     // An open document may not have caught up yet, so its pin remains due.
