@@ -4,7 +4,7 @@ export const webRtcLimits = {
   connectionsMax: 8,
   /** How long a page's last role is trusted without the server. */
   roleMsMax: 600_000,
-  /** How long an unused connection stays open, and the presence of a page that the server no longer lists is shown. */
+  /** How long an unused connection stays open, and a page that has left the server keeps its presence and role. */
   graceMs: 5_000,
   /** How long an attempt to connect may take. The server passes on edits meanwhile. */
   connectMsMax: 20_000,

@@ -27,7 +27,7 @@ export class Member implements PeerDocument {
   /** Set while the server is reachable but does not list the page. Nothing is exchanged meanwhile. */
   #cancelPause: (() => void) | undefined
   #cancelExpiry: (() => void) | undefined
-  #isHidden = false
+  #isAbsent = false
   #isOverdue = false
 
   constructor(listed: ListedPage, peer: Peer, owner: MemberOwner) {
@@ -52,7 +52,7 @@ export class Member implements PeerDocument {
   get presence(): PeerState | undefined {
     const { session, node, access } = this.listed
     const state = this.peer.link?.isStalled ? undefined : this.#exchange?.presence
-    const isShown = state !== undefined && !this.#isHidden && includesRole(access.role, 'commenter')
+    const isShown = state !== undefined && !this.#isAbsent && includesRole(access.role, 'commenter')
     return isShown ? { session, node, state, isDirect: true } : undefined
   }
 
@@ -77,12 +77,14 @@ export class Member implements PeerDocument {
   pause(): void {
     this.unconfirm()
     this.#cancelPause ??= this.#after(this.#owner.limits.graceMs, () => {
-      this.#isHidden = true
+      this.#isAbsent = true
     })
   }
 
   /** Continues on the last role, and asks for what the server can no longer deliver. */
   onOffline(): void {
+    // The page left long before this outage, so it may have been revoked without a report.
+    if (this.#isAbsent) return
     this.#resume()
     this.#exchange?.restart()
   }
@@ -102,7 +104,7 @@ export class Member implements PeerDocument {
     if (this.#cancelPause === undefined) {
       exchange?.advance(this.listed)
       if (presence) exchange?.present(presence)
-    } else if (this.#isHidden && presence) exchange?.present(ABSENT)
+    } else if (this.#isAbsent && presence) exchange?.present(ABSENT)
   }
 
   withdraw(from: readonly Dot[]): void {
@@ -119,7 +121,7 @@ export class Member implements PeerDocument {
   #resume(): void {
     this.#cancelPause?.()
     this.#cancelPause = undefined
-    this.#isHidden = false
+    this.#isAbsent = false
   }
 
   #currentExchange(): Exchange | undefined {

@@ -1,7 +1,8 @@
 import { systemHost } from '@joinery/http-client/common'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { connectPages } from '../../src/webrtc.ts'
 import { until } from '../live/support.ts'
+import { startProxy } from '../support/proxy.ts'
 import { bodyOf, linked, schema, sees, shows, startPages, type } from './pages.ts'
 
 it('continues during outages over one connection for all documents, and saves each edit once', async () => {
@@ -85,8 +86,11 @@ it('serves a reader, and sends nothing once it is revoked', async () => {
   await shows(ben, 'a')
   line.restore()
   await ann.doc.saved()
-  type(ann, 'b')
-  await until(() => ben.doc.status.connection === 'live' && bodyOf(ben) === 'ab')
+  // Ann sends her presence directly only once the server lists Ben again.
+  await until(() => ann.doc.status.connection === 'live')
+  const unlistedBytes = network.sentBytes
+  ann.doc.presence.set('x'.repeat(900))
+  await until(() => network.sentBytes - unlistedBytes > 900)
   // Ann must not depend on hearing from Ben.
   network.hold()
   await grant({ ben: undefined })
@@ -114,11 +118,31 @@ it('sends nothing to a page that a reachable server does not list', async () => 
   expect(network.sentBytes - sentBytes).toBeLessThan(1_000)
 })
 
+it('sends nothing during an outage to a page that had left the server before it', async () => {
+  const { at, attach, client, open, outage, network } = await startPages()
+  const annsLine = await startProxy(Number(new URL(at.url).port))
+  onTestFinished(() => annsLine.close())
+  const ann = await attach(client('ann', { url: annsLine.url }), { limits: { graceMs: 1 } })
+  const ben = await open('ben')
+  await linked(1, ann, ben)
+  ben.doc.presence.set('x'.repeat(900))
+  await until(() => network.sentBytes > 900 && ann.doc.presence.others.size === 1)
+  await outage()
+  await sees(ann)
+  annsLine.cut()
+  await until(() => !ann.client.status.online)
+  const { sentBytes } = network
+  type(ann, 'secret'.repeat(1_000))
+  annsLine.restore()
+  await ann.doc.saved()
+  expect(network.sentBytes - sentBytes).toBeLessThan(1_000)
+})
+
 it('trusts the last roles for ten minutes, also if timers stand still', async () => {
   const { attach, client, open, outage } = await startPages()
   let aheadMs = 0
   const host = { ...systemHost, nowMs: () => Date.now() + aheadMs }
-  const [ann, ben] = [await open('ann'), await attach(client('ben', { host }), { limits: { graceMs: 1 } })]
+  const [ann, ben] = [await open('ann'), await attach(client('ben', { host }))]
   await linked(1, ann, ben)
   await outage()
   aheadMs = 500_000
