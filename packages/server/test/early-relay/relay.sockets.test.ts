@@ -188,3 +188,15 @@ test('earlyRelay: false turns the relay off', async () => {
   await ann.write('new')
   expect(await ben.relayed()).toEqual([])
 })
+
+test.each([
+  [undefined, 0],
+  [true, 1],
+])('on a store that servers share, earlyRelay: %s relays %i changes', async (earlyRelay, count) => {
+  const disk = new HeldStore()
+  Object.assign(disk.inner, { watch: () => () => undefined })
+  const { ann, ben } = await start({ store: disk.store, earlyRelay })
+  disk.hold()
+  await ann.write('new')
+  expect(await ben.relayed()).toHaveLength(count)
+})

@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { signallingLimits } from '../../src/features/signalling/limits.ts'
 import { startPeople } from '../live/people.ts'
 import { expectIntroduction, join } from './pages.ts'
@@ -57,6 +57,16 @@ it('hands out expiring TURN passwords', async () => {
   expect(turn?.credential).toBe(createHmac('sha1', turnSecret).update(turn!.username!).digest('base64'))
   expect(Number.parseInt(turn!.username!, 10) - Date.now() / 1000).toBeCloseTo(3_600, -3)
   expect(at.logged.join()).not.toContain(turnSecret)
+})
+
+it('renews a TURN password before it expires', async () => {
+  const timers = vi.spyOn(globalThis, 'setTimeout')
+  onTestFinished(() => timers.mockRestore())
+  const ann = await join(await startPeople({ webrtc: { iceServers: ['turn:127.0.0.1'], turnSecret } }), 'ann')
+  const renewals = () => timers.mock.calls.filter(([, delayMs]) => delayMs === signallingLimits.turnPasswordMs / 2)
+  renewals()[0]![0]()
+  await ann.settled()
+  expect([ann.heard('ice').length, renewals().length]).toEqual([2, 2])
 })
 
 it('can be turned off', async () => {
