@@ -123,10 +123,11 @@ class Repetition<S extends FieldSpecs> implements Repeated {
     const patches = run.flatMap((each) => each.patches)
     const fields = new Set(run.flatMap(({ edit }) => fieldsOf(edit)))
     const writes = new WritesSince(before)
+    const isOnePlace = run[0]?.edit.place !== undefined
     // Adding an element that a set already has makes no patch, so the patches do not lead to that set.
-    const added = run[0]?.edit.place === undefined ? writes.added(after.find([]) as Container).length : 0
+    const added = isOnePlace ? 0 : writes.added(after.find([]) as Container).length
     const steps = added > patches.filter(({ type }) => type === 'add').length ? undefined : stepsIn(after, patches)
-    return { before, after, fields, steps, writes, typing: typingIn(after, patches) }
+    return { before, after, fields, steps, writes, typing: typingIn(after, patches, isOnePlace) }
   }
 
   /** Returns whether all of the difference could be applied. */

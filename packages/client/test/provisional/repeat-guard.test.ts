@@ -1,10 +1,16 @@
-import { type Actor, Doc, defineSchema, type Fields, json, lww, richText, struct, tree } from '@joinery/core'
+import { type Actor, Doc, defineSchema, type Fields, json, lww, richText, struct, Text, tree } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { localChange } from '../../src/local/pending-changes.ts'
 import { repeatEdits } from '../../src/provisional/repeat.ts'
 
-const schema = defineSchema({ body: richText(), grid: richText(), files: tree(struct({ name: lww() })), data: json() })
+const schema = defineSchema({
+  body: richText(),
+  grid: richText(),
+  files: tree(struct({ name: lww() })),
+  data: json(),
+  card: struct({ note: richText(), by: lww() }),
+})
 type Edit = (root: Fields<typeof schema.fields>) => unknown
 const drawActor = () => newActor('ben')
 const load = (parts: readonly Uint8Array[], actor: Actor) => Doc.load(parts, { actor, schema, copies: true })
@@ -39,6 +45,7 @@ it.each<[string, Edit, Edit[]]>([
   ['typing in a converted string', (r) => r.data.text(['s']).append('A'), [(r) => r.data.text(['s']).append('B')]],
   ['a push to a former object', (r) => r.data.set(['o'], [1]), [(r) => r.data.push(['o'], 2)]],
   ['a second assignment', (r) => r.data.set(['a', 1], 'A'), [(r) => r.data.set(['a', 1], 'B')]],
+  ['deleting an assigned element', (r) => r.data.set(['a', 1], 'A'), [(r) => r.data.delete(['a', 1])]],
   ['typing in a lost cell', addRow, [({ grid }) => grid.insert(grid.length, '5')]],
   ['a heading on a lost block', addParagraph, [({ body }) => body.setBlocks(5, 5, { type: 'heading' })]],
   ['a mark on lost text', addParagraph, [({ body }) => body.mark(4, 6, 'strong')]],
@@ -59,4 +66,19 @@ it('saves typing in a lost paragraph and in a stored cell', () => {
     (r) => r.grid.insert(2, '0'),
   )
   expect([parked, `${target.root.body}`, `${target.root.grid}`]).toEqual([[], 'oneB', '100'])
+})
+
+it('repeats typing in a stored cell without listing the characters of the whole text', () => {
+  const ids = vi.spyOn(Text.prototype, 'ids')
+  onTestFinished(() => ids.mockRestore())
+  const { target } = repeated(addParagraph, (r) => r.grid.insert(2, '0'))
+  expect([`${target.root.grid}`, ids.mock.calls.length]).toEqual(['100', 0])
+})
+
+it('repeats a register that was set together with typing', () => {
+  const { target } = repeated(
+    (r) => r.card.note.insert(0, 'A'),
+    ({ card }) => [card.note.insert(1, 'B'), card.by.set('ben')],
+  )
+  expect([`${target.root.card.note}`, target.root.card.by.value]).toEqual(['B', 'ben'])
 })

@@ -105,10 +105,10 @@ export class RepeatedEdits {
   /** Applies the difference between `was` and `is` to `to`. Must run inside a change of `to`'s document. */
   repeatIn(was: Target | undefined, is: Target, to: Target | undefined): void {
     const tag = is[$.tag]
-    if (tag === tags.text && was && to && this.#typing?.(was, is, to, this.#elements)) return
+    if (tag === tags.text && was && to && this.#typing?.repeat(was, is, to, this.#elements)) return
     if (to === undefined) {
       if (!isSame(was, is)) this.#edit.skip()
-    } else if (was && this.#guard?.refuses(was, is, to, this.#elements)) this.#edit.skip()
+    } else if (was && this.#guard?.refuses(was, is, to, this.#elements, this.#typing)) this.#edit.skip()
     else if (tag === tags.tree) this.#nodes.repeat(...([was, is, to] as unknown as [Tree | undefined, Tree, Tree]))
     else if (tag === tags.ormap) this.#keys(was, is, to)
     else if (tag === tags.rga || tag === tags.text) this.#elements.repeat(was, is, to)
@@ -126,7 +126,9 @@ export class RepeatedEdits {
   }
 
   #fields(was: Target | undefined, is: Target, to: Target): void {
-    const names = Object.keys({ ...(was?.toJSON() as object), ...(is.toJSON() as object) })
+    const names =
+      (was && this.#typing?.only?.fieldsOf(was, is)) ??
+      Object.keys({ ...(was?.toJSON() as object), ...(is.toJSON() as object) })
     // In a rich text, `text` must be written before `formats`, which refers to its characters.
     for (const name of names.sort().reverse()) this.#field(was, is, to, name)
   }

@@ -6,11 +6,11 @@ import { changesContainer, formatsLostText } from './rich-guard.ts'
 import type { Guard, IdMap, Target } from './target.ts'
 
 export const sameMeaning: Guard = {
-  refuses(was, is, to, ids) {
+  refuses(was, is, to, ids, typing) {
     const tag = is[$.tag]
     if (tag === tags.tree) return removesOtherNodes(...([was, is, to] as unknown as [Tree, Tree, Tree]))
     if (tag === tags.rga) return replacesLostValue(was, is, to, ids)
-    return tag === tags.struct && changesContainer(was, is, to, ids)
+    return tag === tags.struct && changesContainer(was, is, to, ids, typing?.only?.range)
   },
 
   refusesKey(was, is, to, key, ids) {
@@ -33,11 +33,10 @@ function removesOtherNodes(was: Tree, is: Tree, to: Tree): boolean {
   return false
 }
 
-/** Whether the edit replaces a lost element, in whose place the target has another one. */
+/** Whether the edit replaces or deletes a lost element, in whose place the target has another one. */
 function replacesLostValue(was: Target, is: Target, to: Target, ids: IdMap): boolean {
-  const [before, now] = [was.ids(), is.ids()]
-  const [known, kept] = [new Set(before), new Set(now)]
-  if (now.every((id) => known.has(id)) || before.every((id) => kept.has(id))) return false
+  const [before, kept] = [was.ids(), new Set(is.ids())]
+  if (before.every((id) => kept.has(id))) return false
   const indices = before.map((id) => ids.indexIn(to, id))
   const seen = new Set(indices)
   let next = 0

@@ -7,6 +7,7 @@ import type * as members from '../kernel/members.ts'
 export const childAt: typeof members.childAt = Symbol.for('joinery.childAt') as never
 export const find: typeof members.find = Symbol.for('joinery.find') as never
 export const known: typeof members.known = Symbol.for('joinery.known') as never
+export const parts: typeof members.parts = Symbol.for('joinery.parts') as never
 export const place: typeof members.place = Symbol.for('joinery.place') as never
 export const reset: typeof members.reset = Symbol.for('joinery.reset') as never
 export const shape: typeof members.shape = Symbol.for('joinery.shape') as never

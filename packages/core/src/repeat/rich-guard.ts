@@ -6,7 +6,7 @@ import type { OrMap } from '../types/or-map.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Text } from '../types/text.ts'
 import * as $ from './keys.ts'
-import { type IdMap, isSame, type Target } from './target.ts'
+import { type EditedRange, type IdMap, isSame, type Target } from './target.ts'
 import { predecessor } from './typing.ts'
 
 const textOf = (rich: Target | undefined) => rich?.[$.find]?.('text', tags.text)
@@ -32,7 +32,14 @@ function containerAt(rich: Target, position: number): unknown {
 }
 
 /** Whether inserted text would land in another container, such as a table cell, or new containers follow lost ones. */
-export function changesContainer(was: Target, is: Target, to: Target, ids: IdMap): boolean {
+export function changesContainer(
+  was: Target,
+  is: Target,
+  to: Target,
+  ids: IdMap,
+  typed: EditedRange | undefined,
+): boolean {
+  if (typed && followsStoredText(textOf(was), textOf(to), typed, ids)) return false
   const [former, present] = [containersOf(was), new Set(containersOf(to))]
   if (former.length + present.size === 0) return false
   if (former.some((id) => !present.has(id)) && !isSame(former, containersOf(is))) return true
@@ -43,6 +50,18 @@ export function changesContainer(was: Target, is: Target, to: Target, ids: IdMap
     const landing = last === undefined ? 0 : (ids.indexIn(target, last) as number) + 1
     return !isSame(containerAt(was, position), containerAt(to, landing))
   })
+}
+
+/** Whether typing only deletes, or continues characters that the target has. This avoids reading all formats. */
+function followsStoredText(before: Target | undefined, target: Target | undefined, typed: EditedRange, ids: IdMap) {
+  const { from, end, growth } = typed
+  if (from === end) return true
+  if (!before || !target || from === 0) return false
+  const content = `${before.toJSON()}`
+  for (let at = from - 1; at < end - growth; at += 1) {
+    if ((content[at] ?? MARKER) === MARKER || ids.indexIn(target, before.idAt(at)) === undefined) return false
+  }
+  return true
 }
 
 /** Returns the positions in `before` at which the edit inserted text. */

@@ -52,13 +52,25 @@ export interface IdMap {
   pair(originals: readonly string[], written: readonly string[]): void
 }
 
-/** Reapplies an edit to a text without comparing all of it. Returns false, and changes nothing, if it cannot. */
-export type Typing = (was: Target, is: Target, to: Target, ids: IdMap) => boolean
+/** The edited part of a text: its bounds after the edit, and by how much it grew. */
+export interface EditedRange {
+  readonly from: number
+  readonly end: number
+  readonly growth: number
+}
+
+/** What an edit did to texts. */
+export interface Typing {
+  /** Present if the edit changed one text, and otherwise only registers outside maps. */
+  readonly only: { readonly range: EditedRange; fieldsOf(was: Target, is: Target): string[] } | undefined
+  /** Reapplies the edit to a text without comparing all of it. Returns false, and changes nothing, if it cannot. */
+  repeat(was: Target, is: Target, to: Target, ids: IdMap): boolean
+}
 
 /** Decides which parts of an edit are skipped. */
 export interface Guard {
   /** Whether to skip the edit of a container. */
-  refuses(was: Target, is: Target, to: Target, ids: IdMap): boolean
+  refuses(was: Target, is: Target, to: Target, ids: IdMap, typing: Typing | undefined): boolean
   /** Whether to skip the edit of one key of a map. */
   refusesKey(was: Target | undefined, is: Target, to: Target, key: string, ids: IdMap): boolean
 }

@@ -1,20 +1,21 @@
 /** Reapplies typing in time that depends on the edited range, where comparing whole texts takes linear time. */
 import type { SchemaDoc } from '../document/doc.ts'
 import type { Patch } from '../kernel/patch.ts'
+import type { Struct } from '../types/struct.ts'
 import * as tags from '../types/tag-numbers.ts'
 import * as $ from './keys.ts'
-import type { IdMap, Target, Typing } from './target.ts'
+import type { EditedRange, IdMap, Target, Typing } from './target.ts'
 
-/** The edited part of a text: its bounds after the edit, and by how much it grew. */
-interface Range {
-  readonly from: number
-  readonly end: number
-  readonly growth: number
-}
-
-/** Returns undefined if the patches remove keys or shift list indices, since their paths are then ambiguous. */
-export function typingIn(after: Pick<SchemaDoc, 'find'>, patches: readonly Patch[]): Typing | undefined {
-  const ranges = new Map<unknown, Range>()
+/**
+ * Returns undefined if the patches remove keys or shift list indices, since their paths are then ambiguous.
+ * @param isOnePlace whether the edit has an `editedPlace`.
+ */
+export function typingIn(
+  after: Pick<SchemaDoc, 'find'>,
+  patches: readonly Patch[],
+  isOnePlace: boolean,
+): Typing | undefined {
+  const ranges = new Map<unknown, EditedRange>()
   for (const patch of patches) {
     if (patch.type === 'unset') return undefined
     if (patch.type !== 'insert' && patch.type !== 'delete') continue
@@ -28,18 +29,29 @@ export function typingIn(after: Pick<SchemaDoc, 'find'>, patches: readonly Patch
       growth: growth + added - removed,
     })
   }
-  return (was, is, to, ids) => {
-    const range = ranges.get(is)
-    if (range === undefined) return was.toJSON() === is.toJSON()
-    // A text that undo has copied has other ids in the target. Only the full comparison pairs them.
-    const isCopy = was.length > 0 && was.length === to.length && ids.indexIn(to, was.idAt(0)) === undefined
-    if (isCopy || was.length + range.growth !== is.length) return false
-    repeatRange(was, is, to, range, ids)
-    return true
+  const [range] = ranges.values()
+  return {
+    only: isOnePlace && range && ranges.size === 1 ? { range, fieldsOf } : undefined,
+    repeat: (was, is, to, ids) => repeatText(was, is, to, ranges.get(is), ids),
   }
 }
 
-function repeatRange(was: Target, is: Target, to: Target, { from, end, growth }: Range, ids: IdMap) {
+/** Returns the fields of a struct without its maps, such as the formats of a rich text. */
+function fieldsOf(...versions: Target[]): string[] {
+  const fields = (versions as unknown as Struct[]).flatMap((struct) => struct[$.parts]())
+  return [...new Set(fields.filter(({ tag }) => tag !== tags.ormap).map(({ name }) => name))]
+}
+
+function repeatText(was: Target, is: Target, to: Target, range: EditedRange | undefined, ids: IdMap): boolean {
+  if (range === undefined) return was.toJSON() === is.toJSON()
+  // A text that undo has copied has other ids in the target. Only the full comparison pairs them.
+  const isCopy = was.length > 0 && was.length === to.length && ids.indexIn(to, was.idAt(0)) === undefined
+  if (isCopy || was.length + range.growth !== is.length) return false
+  repeatRange(was, is, to, range, ids)
+  return true
+}
+
+function repeatRange(was: Target, is: Target, to: Target, { from, end, growth }: EditedRange, ids: IdMap) {
   const [before, now] = [idsOf(was, from, end - growth), idsOf(is, from, end)]
   const [known, kept] = [new Set(before), new Set(now)]
   for (const id of before) {
