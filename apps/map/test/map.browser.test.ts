@@ -140,6 +140,15 @@ test('Delete spares the shape once the selected vertex is gone, and shortcuts wo
   expect(await outlines(ann)).toEqual([])
 })
 
+test('Backspace spares the shape after somebody has removed the focused property', async () => {
+  const [ann, ben] = await withPlot()
+  await ben.field('zip').click()
+  await ann.button('Remove zip').click()
+  await ben.field('zip').waitFor({ state: 'detached' })
+  await ben.page.keyboard.press('Backspace')
+  expect(await outlines(ben)).toHaveLength(3)
+})
+
 test('properties keep their types, a focused field shows remote edits, and a reader cannot edit', async () => {
   const [ann, ben] = await withPlot()
   await ann.field('zip').fill('12')

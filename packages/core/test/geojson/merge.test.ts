@@ -201,6 +201,14 @@ describe('undo', () => {
     expect(ann.map.get('f')).toMatchObject({ geometry: square, properties: { trees: 3 } })
   })
 
+  it('lists an undone drawing as a conflict if somebody has edited it', () => {
+    const [ann, ben] = merged(square, line('0,0 9,0'), square)
+    ben.draw(line('0,0 9,0 9,9'))
+    sync(ann, ben)
+    ann.undo.undo()
+    expect([ann.geometry, ann.map.conflicts()]).toMatchObject([square, [{ value: line('0,0 9,0 9,9') }]])
+  })
+
   it('keeps vertices that others added after an undone one', () => {
     const [ann, ben] = merged(line('0,0 9,0'), line('0,0 1,1 9,0'), line('0,0 9,0'))
     ben.draw(line('0,0 1,1 2,2 9,0'))
