@@ -106,9 +106,9 @@ export class ForeignAgent {
     for await (const item of items) this.#do(() => take(item))
   }
 
-  /** Failed operations are repaired by the periodic publication. */
+  /** The periodic publication repairs a failed message, but not a failed stamp. */
   #do(work: () => Promise<void>): void {
-    this.#work = this.#work.then(work).catch(() => {})
+    this.#work = this.#work.then(work).catch((error) => console.warn(`${this.#node}: ${error}`))
   }
 
   /** Handles a write of a user. */
@@ -118,7 +118,8 @@ export class ForeignAgent {
     const isStamped = meta !== null && meta.created >= created && meta.json<Meta>().deleted === (content === undefined)
     if (!this.#own.has(revision) && !isStamped) await this.#stamp(key, content)
     this.#seen = revision
-    this.#own.delete(revision)
+    // The watch skips a write that has already been replaced.
+    for (const own of this.#own) if (own <= revision) this.#own.delete(own)
   }
 
   async #stamp(key: string, value: Uint8Array | undefined): Promise<void> {
