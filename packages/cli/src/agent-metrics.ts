@@ -2,9 +2,9 @@
 import {
   asRefusal,
   defaultHttpLimits,
-  HttpError,
   httpErrors,
   problemOf,
+  type Refusal,
   type RunningHost,
   serveApi,
 } from '@joinery/http'
@@ -22,7 +22,7 @@ interface Agent {
   readonly name: string
   readonly metrics: { text(): Promise<string> }
   /** Returns why the agent is not ready, if so. */
-  trouble(): string | undefined
+  trouble(): Refusal | undefined
 }
 
 /** Starts the metrics server. It requires no API key, even on a public address, as the metrics hold no secrets. */
@@ -57,10 +57,9 @@ export async function serveAgentMetrics(
       // Add the agent's check in front of the shared /readyz handler.
       addRoutes: ({ app }) => {
         app.get('/readyz', async (c, next) => {
-          const trouble = agent.trouble()
-          if (trouble === undefined) return next()
+          const error = agent.trouble()
+          if (error === undefined) return next()
           // A thrown error would be logged as a failure of the store.
-          const error = new HttpError('STORE_UNAVAILABLE', trouble)
           const state = c.get('state')
           state.code = error.code
           return c.body(JSON.stringify(problemOf(error, state.requestId)), 503, {

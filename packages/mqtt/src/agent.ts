@@ -4,6 +4,7 @@ import { openSocket } from '@joinery/client/node'
 import type { Store } from '@joinery/sync'
 import type { IClientOptions } from 'mqtt'
 import { Broker } from './broker.ts'
+import { MqttError } from './errors.ts'
 import { Mapper } from './fields/mapper.ts'
 import { mqttLimits } from './limits.ts'
 import { Relay } from './link/relay.ts'
@@ -34,7 +35,7 @@ export interface AgentOptions {
 
 export interface Agent {
   /** Returns why the agent is not ready, if so. */
-  trouble(): string | undefined
+  trouble(): MqttError | undefined
   metrics(): string
   stop(): Promise<void>
 }
@@ -49,7 +50,7 @@ export async function startAgent(options: AgentOptions): Promise<Agent> {
   const relay = options.relay ? new Relay(broker, report, server, tenant) : undefined
   const mapper = map && (await startMapper(options, map, broker, report))
   broker.client.connect()
-  const trouble = () => broker.trouble ?? mapper?.trouble
+  const trouble = () => (broker.trouble ? new MqttError('MQTT_BROKER', broker.trouble) : mapper?.trouble)
   return {
     trouble,
     metrics: () =>

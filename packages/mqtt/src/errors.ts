@@ -14,16 +14,25 @@ export type MqttErrorCode =
   | 'MQTT_INSECURE'
   /** The link between a device and the agent failed. The client reconnects and resumes. */
   | 'MQTT_LINK'
+  /** The agent is not ready, because the broker is unreachable or refuses it. */
+  | 'MQTT_BROKER'
+  /** The agent is not ready, because the sync server is unreachable or refuses it. */
+  | 'MQTT_SERVER'
+  /** The agent is not ready, because its local store has failed. */
+  | 'MQTT_STORE'
 
 /** The suggested fix for each error code. */
 export const mqttAdvice: Readonly<Record<MqttErrorCode, string>> = {
   MQTT_MAP: 'See docs/guides/mqtt.md for the format of rules.',
   MQTT_VALUE: 'Compare the value with the options of the rule.',
-  MQTT_TOPIC: 'Use a name without slashes, plus signs, number signs and control characters.',
+  MQTT_TOPIC: 'Use a name without slashes, plus signs, number signs, control characters and a leading $.',
   MQTT_LIMIT: 'Use smaller values or narrower topic filters.',
   MQTT_REFUSED: 'Check the API key and --node-id of the agent, and the permissions of the document.',
   MQTT_INSECURE: 'Use mqtts:// or wss://. On a trusted network, set the insecure option.',
   MQTT_LINK: 'If it persists, check that the agent runs with --relay, and that the broker allows both topics.',
+  MQTT_BROKER: 'Check --broker, the credentials and the ACL. The log of the agent has the reason.',
+  MQTT_SERVER: 'Check --server, --tenant and JOINERY_API_KEY.',
+  MQTT_STORE: 'Check --store and the free disk space.',
 }
 
 /** An error with a stable code and advice for the operator. */

@@ -2,9 +2,13 @@
 import { fail } from './errors.ts'
 import { mqttLimits } from './limits.ts'
 
+export function isTopicLevel(name: string): boolean {
+  return Boolean(name) && !/[/+#\p{Cc}\p{Cs}\p{NChar}]/u.test(name) && byteLength(name) <= mqttLimits.levelBytesMax
+}
+
 /** Returns `name` if it is a valid level. Brokers disconnect a client that publishes to an invalid topic. */
 export function topicLevel(name: string): string {
-  if (!name || /[/+#\p{Cc}\p{Cs}\p{NChar}]/u.test(name) || byteLength(name) > mqttLimits.levelBytesMax)
+  if (!isTopicLevel(name))
     fail('MQTT_TOPIC', `${JSON.stringify(name?.slice(0, mqttLimits.levelBytesMax))} is not a valid topic level`)
   return name
 }
@@ -19,7 +23,9 @@ export function matchTopic(filter: readonly string[], levels: readonly string[])
 /** Replaces the wildcards of a filter. Throws `MQTT_TOPIC`. */
 export function fillTopic(filter: readonly string[], captures: readonly string[]): string {
   let next = 0
-  return filter.map((level) => (level === '+' ? topicLevel(captures[next++] ?? '') : level)).join('/')
+  const topic = filter.map((level) => (level === '+' ? topicLevel(captures[next++] ?? '') : level)).join('/')
+  if (filter[0] === '+' && topic.startsWith('$')) fail('MQTT_TOPIC', `the topic ${topic} is reserved for the broker`)
+  return topic
 }
 
 /** An upper bound for the size of a PUBLISH packet without its payload. */

@@ -34,11 +34,13 @@ test('the guide, with TLS, passwords, an ACL and a crash', async () => {
       plant.directory,
     )
   const readiness = async () => (await fetch(`http://${address}/readyz`)).status
+  const problem = async () => (await fetch(`http://${address}/readyz`)).json()
   const refused = start('wrong')
   const log: Buffer[] = []
   refused.child.stderr?.on('data', (data) => log.push(data))
   await refused.says(/Not authorized/)
   await expect.poll(readiness).toBe(503)
+  expect(await problem()).toMatchObject({ code: 'MQTT_BROKER', advice: expect.stringContaining('--broker') })
   refused.child.kill()
   expect((await refused.exited).code).toBe(0)
   expect(log.join('')).not.toContain('the store failed')
@@ -62,6 +64,8 @@ test('the guide, with TLS, passwords, an ACL and a crash', async () => {
   const device = spawnCommand(process.execPath, ['--input-type=module', '-e', program], secrets, ROOT)
   expect((await device.exited).code).toBe(0)
   await expect.poll(() => doc.root.cycles.value).toBe(43)
+  await plant.server.stop()
+  await expect.poll(problem).toMatchObject({ status: 503, code: 'MQTT_SERVER' })
   second.child.kill()
   expect((await second.exited).code).toBe(0)
 })

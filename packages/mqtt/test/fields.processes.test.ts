@@ -78,7 +78,7 @@ test('Tasmota, Zigbee2MQTT and Shelly', async () => {
   const second = await plant.agent(HOME)
   await expect.poll(() => second.metric('ignored_total'), { message: 'the retained value' }).toBe(1)
   await second.stop()
-  expect(heard.toSorted()).toEqual(commands)
+  await expect.poll(() => heard.toSorted()).toEqual(commands)
 })
 
 test('values wait for the server, across a restart, and a second agent does not count twice', async () => {
@@ -88,7 +88,7 @@ test('values wait for the server, across a restart, and a second agent does not 
   await plant.server.stop()
   for (let i = 1; i <= 50; i += 1) await send('plant/a/temp', i)
   await expect.poll(() => first.metric('messages_total')).toBe(50)
-  expect(first.trouble()).toMatch('sync server')
+  await expect.poll(() => first.trouble()?.code).toBe('MQTT_SERVER')
   await first.stop()
   await plant.restartServer()
   await plant.agent(PLANT)
@@ -108,29 +108,81 @@ test('a restricted key; new, forbidden and deleted documents', async () => {
   const auth = await plant.key('--role', 'writer', '--documents', 'plant/*')
   const agent = await plant.agent(`${PLANT}\nother -> other temp`, { auth })
   const { send, heard } = await plant.device(['plant/+/target'])
+  // A value that arrives while the agent is requesting the document is written first, and then refused.
+  const dropped = () => agent.metric('refused_total') + agent.metric('rejected_total')
   await send('other', 1)
   const doc = client.open('plant/new', schema)
   await doc.loaded
   doc.change((root) => root.target.set('eco'))
   await expect.poll(() => heard).toEqual(['plant/new/target eco'])
-  await expect.poll(() => agent.metric('refused_total') + agent.metric('rejected_total')).toBe(1)
+  await expect.poll(dropped).toBe(1)
   await send('plant/b/temp', 1)
   await expect.poll(client.open('plant/b', schema).toJSON).toEqual({ temp: 1 })
   await client.delete('plant/new')
   await expect.poll(() => agent.metric('refused_documents')).toBe(2)
   await send('plant/new/temp', 1)
-  await expect.poll(() => plant.warnings).toContainEqual(expect.objectContaining({ topic: 'plant/new/temp' }))
+  await expect.poll(dropped).toBe(2)
   const api = serverApi({ url: plant.server.url, tenant: 'acme', key: owner, json: true })
   await api.send('PUT', '/v1/docs/plant%2Fnew', { type: 'doc', value: {} })
   const again = plant.client({ auth: owner }).open('plant/new', schema)
   await expect.poll(() => send('plant/new/temp', 2).then(again.toJSON)).toEqual({ temp: 2 })
 })
 
-test('a refused change does not block later ones, and sends nothing to the device', async () => {
+/** Starts a server that refuses the agent's changes to `target`. */
+function startLockedPlant() {
   const policy = join(temporaryDirectory(), 'policy.mjs')
   const isLocked = "r.principal.node === 'agent' && r.fields?.includes('target')"
   writeFileSync(policy, `export const policy = (r) => ${isLocked} ? 'locked' : true`)
-  const plant = await startPlant({}, ['--policy', policy])
+  return startPlant({}, ['--policy', policy])
+}
+
+test('totals behind a refused reset count once, and those behind an unsaved change survive a stop', async () => {
+  const plant = await startLockedPlant()
+  const agent = await plant.agent(
+    'm -> d cycles json=n type=gCounter\nm -> d target json=target\nm -> d temp json=temp',
+  )
+  const { send } = await plant.device()
+  const doc = plant.client().open('d', schema)
+  const sendWhileServerPauses = async (...messages: object[]) => {
+    await expect.poll(() => agent.metric('pending')).toBe(0)
+    plant.server.child.kill('SIGSTOP')
+    try {
+      for (const message of messages) {
+        const written = agent.metric('written_total')
+        await send('m', JSON.stringify(message))
+        await expect.poll(() => agent.metric('written_total')).toBeGreaterThan(written)
+      }
+    } finally {
+      plant.server.child.kill('SIGCONT')
+    }
+  }
+  await send('m', '{"n":100}')
+  await expect.poll(() => doc.root.cycles.value).toBe(100)
+  await sendWhileServerPauses({ n: 2, target: 1 }, { n: 5, temp: 1 })
+  await expect.poll(() => doc.root.temp.value).toBe(1)
+  await sendWhileServerPauses({ n: 6, temp: 2 }, { n: 7, temp: 3 })
+  await agent.stop()
+  await expect.poll(doc.toJSON).toMatchObject({ cycles: 107, temp: 3 })
+  expect(agent.metric('refused_total')).toBe(1)
+})
+
+test('keys that fit no topic are logged and counted', async () => {
+  const plant = await startPlant()
+  const agent = await plant.agent('+/set <- d on[$1]\nroom/+/set <- d on[room/$1]')
+  const { heard } = await plant.device(['#'])
+  const doc = plant.client().open('d', defineSchema({ on: orMap(lww()) }))
+  const invalid = ['a/b', '/', '', '+', 'a\nb', '$a', 'a'.repeat(201)]
+  await doc.loaded
+  doc.change((root) => {
+    for (const key of [...invalid, 'a', 'room/b']) root.on.open(key).set(1)
+  })
+  await expect.poll(() => heard.toSorted()).toEqual(['a/set 1', 'room/b/set 1'])
+  expect(agent.metric('unpublished_total')).toBe(invalid.length)
+  expect(plant.warnings).toMatchObject(invalid.map(() => ({ code: 'MQTT_TOPIC', document: 'd', line: 1 })))
+})
+
+test('a refused change does not block later ones, and sends nothing to the device', async () => {
+  const plant = await startLockedPlant()
   const agent = await plant.agent(PLANT)
   const { send, heard } = await plant.device(['plant/+/target'])
   const doc = plant.client().open('plant/a', schema)
@@ -141,7 +193,7 @@ test('a refused change does not block later ones, and sends nothing to the devic
   await expect.poll(() => agent.metric('refused_total')).toBe(1)
   await send('plant/a/temp', 3)
   await expect.poll(doc.toJSON).toEqual({ target: 1, temp: 3 })
-  expect(heard).toEqual(['plant/a/target 1'])
+  await expect.poll(() => heard).toEqual(['plant/a/target 1'])
 })
 
 test('flags and counters in maps, and a document per topic', async () => {

@@ -81,6 +81,15 @@ test('totals give the same sum wherever a batch ends', () => {
   expect([200, 201].map((total) => new Totals(total, true).since(5, ceiling).growth)).toEqual([0, 196])
 })
 
+test('a retained total counts behind a waiting live one, unless it may precede a reset', () => {
+  const totals = new Totals(10, false)
+  totals.add(30, true)
+  expect(totals.since(8)).toEqual({ growth: 22, total: 30, ceiling: 0 })
+  expect(totals.since(30)).toEqual({ growth: 10, total: 10, ceiling: 30 })
+  totals.add(1, false)
+  expect(totals.since(8).total).toBe(1)
+})
+
 test('a flood of failures is counted in full and logged in part', () => {
   const lines: object[] = []
   const report = new Report({ info() {}, warn: (fields) => lines.push(fields) })

@@ -1,6 +1,6 @@
 /** `joinery mqtt`: runs an agent until it is stopped. */
-import type { RunningHost } from '@joinery/http'
-import { startAgent } from '@joinery/mqtt/agent'
+import { type Refusal, type RunningHost, refusalClass } from '@joinery/http'
+import { type Agent, startAgent } from '@joinery/mqtt/agent'
 import { parseMap } from '@joinery/mqtt/map'
 import { decodeText } from '@joinery/node/text-file'
 import { openStore, parseStoreUrl } from '@joinery/storage/url'
@@ -13,6 +13,16 @@ import { tenantOptions } from '../tenant-flags.ts'
 import { brokerOptions } from './broker-options.ts'
 import type { MqttFlags } from './flags.ts'
 import { optionFile } from './option-file.ts'
+
+function troubleOf(agent: Agent): Refusal | undefined {
+  const error = agent.trouble()
+  if (error === undefined) return undefined
+  const { name, code, message, advice } = error
+  const NotReady = refusalClass<string, string>(name, {
+    [code]: { status: 503, title: 'The agent is not ready', advice },
+  })
+  return new NotReady(code, message)
+}
 
 /** Resolves to the exit status. */
 export async function runAgent(flags: MqttFlags, environment: Environment): Promise<number> {
@@ -34,7 +44,12 @@ export async function runAgent(flags: MqttFlags, environment: Environment): Prom
     if (flags.metricsAddr !== undefined) {
       const at = { address: flags.metricsAddr, keepAliveTimeoutMs: flags.keepAlive }
       const metrics = { text: async () => agent.metrics() }
-      host = await serveAgentMetrics(at, { name: 'MQTT', metrics, trouble: agent.trouble }, logger, environment)
+      host = await serveAgentMetrics(
+        at,
+        { name: 'MQTT', metrics, trouble: () => troubleOf(agent) },
+        logger,
+        environment,
+      )
     }
     return await (map ? Promise.race([stop, storeLoss(map.store, logger)]) : stop)
   } finally {

@@ -1,5 +1,5 @@
 /** Serves the health and the metrics of a NATS KV agent. */
-import type { RunningHost } from '@joinery/http'
+import { HttpError, type RunningHost } from '@joinery/http'
 import type { Agent } from '@joinery/nats-kv'
 import { natsKvMetrics } from '@joinery/nats-kv/metrics'
 import type { Logger } from 'pino'
@@ -13,5 +13,9 @@ export function serveMetrics(
   environment: Environment,
 ): Promise<RunningHost> {
   const metrics = natsKvMetrics(() => agent.status())
-  return serveAgentMetrics(at, { name: 'NATS KV', metrics, trouble: () => agent.trouble() }, logger, environment)
+  const trouble = () => {
+    const reason = agent.trouble()
+    return reason === undefined ? undefined : new HttpError('STORE_UNAVAILABLE', reason)
+  }
+  return serveAgentMetrics(at, { name: 'NATS KV', metrics, trouble }, logger, environment)
 }

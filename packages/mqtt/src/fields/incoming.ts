@@ -1,5 +1,5 @@
 /** Collects the values that devices send for one document, and writes them in one change. */
-import type { OpenDoc } from '@joinery/client'
+import type { DocStatus, OpenDoc } from '@joinery/client'
 import { isSameJson, type JsonValue, type Struct } from '@joinery/core'
 import type { Message } from '../broker.ts'
 import { fail } from '../errors.ts'
@@ -18,6 +18,14 @@ interface Reading extends Pick<Message, 'topic' | 'isRetained'> {
   readonly bytes: number
   /** The last retained message among those that this reading combines. */
   readonly kept: readonly [topic: string, digest: string] | undefined
+}
+
+/** Totals and retained values depend on the document's content, so they wait while the local copy may be outdated. */
+function mustWait({ value, isRetained }: Reading, { connection, pending }: DocStatus): boolean {
+  if (connection === 'refused') return false
+  // An unsaved change may still be refused, together with the last total in it.
+  if (value instanceof Totals) return connection !== 'live' || pending > 0
+  return isRetained && connection !== 'live'
 }
 
 export class Incoming {
@@ -97,13 +105,11 @@ export class Incoming {
 
   #takeBatch(): Map<string, Reading> {
     const batch = new Map<string, Reading>()
-    const { connection } = this.#doc.status
+    const { status } = this.#doc
     let bytes = 0
     for (const [key, reading] of this.#waiting) {
       if (bytes >= mqttLimits.batchBytesMax) break
-      // These depend on the document's content, and the local copy may be outdated.
-      const needsServer = reading.isRetained || reading.value instanceof Totals
-      if (needsServer && connection !== 'live' && connection !== 'refused') continue
+      if (mustWait(reading, status)) continue
       bytes += reading.bytes
       batch.set(key, reading)
       this.#remove(key)

@@ -70,15 +70,25 @@ export class MappedDocument {
   async drain(isOnline: boolean): Promise<void> {
     await this.#task
     await this.#saving
-    for (let before = Infinity; this.incoming.size < before; this.#write(performance.now(), 0))
-      before = this.incoming.size
-    if (this.#baseline.isDirty) await this.#save()
-    if (isOnline) await this.#doc.saved().catch(this.#failed)
+    this.#writeAll()
+    do {
+      if (this.#baseline.isDirty) await this.#save()
+      if (isOnline) await this.#doc.saved().catch(this.#failed)
+      // Totals wait until the earlier changes are saved.
+    } while (this.#writeAll())
   }
 
   close(): void {
     this.incoming.close()
     this.#doc.close().catch(this.#failed)
+  }
+
+  /** Writes all values that are due. Returns whether there were any. */
+  #writeAll(): boolean {
+    const { size } = this.incoming
+    for (let before = Infinity; this.incoming.size < before; this.#write(performance.now(), 0))
+      before = this.incoming.size
+    return this.incoming.size < size
   }
 
   #write(nowMs: number, delayMs: number): void {

@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type SharedDocuments, sharedDocuments } from '@joinery/client'
 import type { Message } from '../broker.ts'
-import { fail } from '../errors.ts'
+import { fail, MqttError } from '../errors.ts'
 import { mqttLimits } from '../limits.ts'
 import { decodePayload } from '../map/payload.ts'
 import type { Rule } from '../map/rule.ts'
@@ -37,10 +37,13 @@ export class Mapper {
     for (const id of unsent) this.#guard(id, () => this.#open(id))
   }
 
-  get trouble(): string | undefined {
+  get trouble(): MqttError | undefined {
     const { online, lastError } = this.#context.client.status
-    if (!online) return 'not connected to the sync server'
-    return this.#shared?.refusal ? 'the server refused to list the documents' : lastError?.code
+    if (lastError?.code === 'CLIENT_STORAGE') return new MqttError('MQTT_STORE', 'the local store has failed')
+    const reason = lastError ? ` (${lastError.code})` : ''
+    if (!online) return new MqttError('MQTT_SERVER', `not connected to the sync server${reason}`)
+    if (this.#shared?.refusal) return new MqttError('MQTT_SERVER', 'the server refused to list the documents')
+    return lastError && new MqttError('MQTT_SERVER', `cannot sync${reason}`)
   }
 
   get pending(): number {

@@ -5,7 +5,7 @@ import { MqttError } from '../errors.ts'
 import { mqttLimits } from '../limits.ts'
 import { encodePayload } from '../map/payload.ts'
 import type { Rule } from '../map/rule.ts'
-import { fillTopic } from '../topics.ts'
+import { fillTopic, isTopicLevel } from '../topics.ts'
 import { type Baseline, digestOf } from './baseline.ts'
 import type { Context } from './context.ts'
 import { capturesIn, fieldAt, pathOf } from './field.ts'
@@ -13,6 +13,12 @@ import { capturesIn, fieldAt, pathOf } from './field.ts'
 interface Target {
   readonly rule: Rule
   readonly captures: readonly string[]
+}
+
+/** A key such as `a/b` is not an error of the rule for `[$1]` if a rule for `[$1/$2]` publishes it. */
+function preferValid(targets: readonly Target[]): readonly Target[] {
+  const valid = targets.filter(({ captures }) => captures.every(isTopicLevel))
+  return valid.length > 0 ? valid : targets
 }
 
 export class Outgoing {
@@ -47,7 +53,8 @@ export class Outgoing {
     for (const [key, { value, targets }] of this.#fields()) {
       const origin = this.#baseline.originOf(key, value)
       const isRestored = origin === 'edit' && this.#restoresRetained
-      const due = targets.filter(({ rule }) => origin === undefined || (isRestored && rule.retain))
+      if (origin !== undefined && !isRestored) continue
+      const due = preferValid(targets).filter(({ rule }) => origin === undefined || rule.retain)
       if (this.sending.has(key)) this.#dueMs = 0
       else if (due.length > 0) void this.#publish(key, value, due)
     }

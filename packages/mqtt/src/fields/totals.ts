@@ -23,16 +23,23 @@ export class Totals {
   #latest: number | undefined
   /** The highest total that a reset followed. */
   #ceiling = 0
+  /** The highest retained total after the last live one. */
+  #replayed = 0
 
   constructor(total: number, isRetained: boolean) {
     this.add(total, isRetained)
   }
 
   add(total: number, isRetained: boolean): void {
+    if (!isRetained) this.#addLive(total)
+    else if (this.#lowest === Infinity) this.#retained = Math.max(this.#retained, total)
+    else this.#replayed = Math.max(this.#replayed, total)
+  }
+
+  #addLive(total: number): void {
     const last = this.#latest ?? this.#peak
-    if (isRetained) {
-      if (this.#lowest === Infinity) this.#retained = Math.max(this.#retained, total)
-    } else if (isReset(last, total)) {
+    this.#replayed = 0
+    if (isReset(last, total)) {
       this.#ceiling = Math.max(this.#ceiling, last)
       this.#between += this.#latest ?? 0
       this.#latest = total
@@ -50,11 +57,11 @@ export class Totals {
     const start = this.#retained > ceiling ? Math.max(last, this.#retained) : last
     const base = isReset(start, this.#lowest) ? 0 : start
     const peak = Math.max(base, this.#peak)
-    return {
-      growth: start - last + (peak - base) + this.#between + (this.#latest ?? 0),
-      total: this.#latest ?? peak,
-      ceiling: Math.max(ceiling, this.#ceiling, base < start || this.#latest !== undefined ? start : 0),
-    }
+    const live = this.#latest ?? peak
+    const nextCeiling = Math.max(ceiling, this.#ceiling, base < start || this.#latest !== undefined ? start : 0)
+    const total = this.#replayed > nextCeiling ? Math.max(live, this.#replayed) : live
+    const growth = start - last + (peak - base) + this.#between + (this.#latest ?? 0) + (total - live)
+    return { growth, total, ceiling: nextCeiling }
   }
 }
 

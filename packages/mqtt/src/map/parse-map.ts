@@ -41,7 +41,7 @@ function parseRule([topic, arrow = '', document, field, ...options]: readonly st
     filter: topic.split('/').map((level) => (level === '+' || level === '' ? level : topicLevel(level))),
     isIncoming: direction !== '<-',
     isOutgoing: direction !== '->',
-    document: new Template(document),
+    document: new Template(document, 'id'),
     path: parsePath(field),
     ...parseOptions(options),
   }
@@ -64,7 +64,9 @@ function checkWildcards({ filter, document, path, isOutgoing }: Rule): void {
 function parsePath(field: string): Step[] {
   if (!/^[^.[\]$]+(?:\.[^.[\]$]+|\[[^[\]]+\])*$/.test(field))
     refuse(`expected a field such as temp, pump.speed or rooms[$1].temp, got "${field}"`)
-  const path = Array.from(field.matchAll(/\[([^\]]+)\]|[^.[]+/g), ([name, key]) => (key ? new Template(key) : name))
+  const path = Array.from(field.matchAll(/\[([^\]]+)\]|[^.[]+/g), ([name, key]) =>
+    key ? new Template(key, 'key') : name,
+  )
   if (path[0] === TOTALS) refuse(`the field ${TOTALS} is reserved`)
   return path
 }

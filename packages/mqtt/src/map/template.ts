@@ -5,11 +5,14 @@ export class Template {
   readonly uses: readonly number[]
   readonly #pattern: RegExp
 
-  constructor(text: string) {
+  /** @param kind a key also matches with empty or extra levels, so that the failure to publish it can be reported. */
+  constructor(text: string, kind: 'id' | 'key') {
     this.text = text
     this.uses = Array.from(text.matchAll(/\$(\d)/g), ([, digit]) => Number(digit) - 1)
     const literals = text.split(/\$\d/).map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
-    this.#pattern = new RegExp(`^${literals.join('([^/]+)')}$`)
+    const [inner, last] = kind === 'key' ? ['([^/]*)', '(.*)'] : ['([^/]+)', '([^/]+)']
+    const source = literals.reduce((before, literal, i) => before + (i < this.uses.length ? inner : last) + literal)
+    this.#pattern = new RegExp(`^${source}$`, 's')
   }
 
   fill(captures: readonly string[]): string {
