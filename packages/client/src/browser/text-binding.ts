@@ -6,7 +6,7 @@
 import type { FieldSpecs, Fields, Text } from '@joinery/core'
 import type { LiveDoc } from '../document/types.ts'
 import { listen } from './listen.ts'
-import { applied, type Edit, editBetween, moved, rebased } from './text-edit.ts'
+import { applied, type Edit, editBetween, moved, rebased, relocated } from './text-edit.ts'
 import { type Field, fieldOf, type TextElement } from './text-field.ts'
 import { guardValue } from './value-guard.ts'
 
@@ -165,5 +165,5 @@ function stay({ selection, text: before }: Field, next: string, caret: Caret | u
     // The document was reset, so the cursors no longer resolve. Fall back to a diff.
   }
   const edit = editBetween(before, next)
-  return edit && selection?.map((at) => moved(at, edit))
+  return edit && selection?.map((at) => relocated(at, edit, before))
 }

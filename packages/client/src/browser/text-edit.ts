@@ -1,5 +1,8 @@
 /** The replacement of one range of text. Typing, pasting, deleting and autocorrection all reduce to this. */
 
+/** How many characters before a caret identify its place. */
+const CONTEXT_MAX = 32
+
 export interface Edit {
   readonly at: number
   readonly removed: number
@@ -46,6 +49,16 @@ export function applied(text: string, { at, removed, inserted }: Edit): string {
 export function moved(position: number, { at, removed, inserted }: Edit): number {
   if (position <= at) return position
   return position < at + removed ? at : position + inserted.length - removed
+}
+
+/** Like `moved`, for an edit that may span several changes. Inside it, looks for the text before the position. */
+export function relocated(position: number, edit: Edit, before: string): number {
+  const { at, removed, inserted } = edit
+  for (let length = Math.min(position - at, CONTEXT_MAX); length > 0 && position < at + removed; length -= 1) {
+    const found = inserted.lastIndexOf(before.slice(position - length, position), position - at - length)
+    if (found >= 0) return at + found + length
+  }
+  return moved(position, edit)
 }
 
 /** Rebases an edit over concurrent edits. Removals are ordered last to first, so that their offsets stay valid. */

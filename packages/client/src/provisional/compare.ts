@@ -59,12 +59,15 @@ function agreesWith<S extends FieldSpecs>(copy: LocalCopy<S>, journal: Journal<S
   }
 }
 
-/** Returns the actors whose changes an update repeats: a new actor of the same node begins at the time of one. */
+/** Returns the actors whose changes an update repeats: a new actor of the same node writes at the time of one. */
 export function repeatedIn(update: Uint8Array, provisional: readonly LocalChange[]): ActorId[] {
-  return changesIn(update).flatMap((bytes) => {
-    const { actor, first, timeMicros } = openChange(bytes).header
-    const isOriginal = (change: LocalChange): boolean =>
-      change.timeMicros === timeMicros && change.actor !== actor && replicaOf(change.actor) === replicaOf(actor)
-    return (first === 1 && provisional.find(isOriginal)?.actor) || []
-  })
+  const headers = changesIn(update).map((bytes) => openChange(bytes).header)
+  const begun = new Set(headers.filter(({ first }) => first === 1).map(({ actor }) => actor))
+  if (begun.size === 0) return []
+  const momentOf = (change: Pick<LocalChange, 'actor' | 'timeMicros'>) =>
+    `${change.timeMicros} ${replicaOf(change.actor)}`
+  const moments = new Set(headers.filter(({ actor }) => begun.has(actor)).map(momentOf))
+  return provisional
+    .filter((change) => !begun.has(change.actor) && moments.has(momentOf(change)))
+    .map(({ actor }) => actor)
 }

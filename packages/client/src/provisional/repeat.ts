@@ -67,8 +67,18 @@ function describe(edit: LocalChange, patches: readonly Patch[]): ParkedEdit {
 
 const fieldsOf = (edit: LocalChange): string[] => writtenFields(recordOf(edit)).map(({ name }) => name)
 
-function continues(last: LocalChange, edit: LocalChange): boolean {
-  if (edit.place === undefined || edit.place !== last.place) return false
+/** Whether typing goes on where the previous keystroke ended. Both are repeated or parked together. */
+function isAdjacent(previous: readonly Patch[], patches: readonly Patch[]): boolean {
+  const isTyping = (patch: Patch) => patch.type === 'insert' || patch.type === 'delete'
+  const [last, next] = [previous.findLast(isTyping), patches.find(isTyping)]
+  if (!last || !next) return last === next
+  const caret = last.index + (last.type === 'insert' ? `${last.value}`.length : 0)
+  return next.index === caret || (next.type === 'delete' && next.index + next.count === caret)
+}
+
+function continues({ edit: last, patches: previous }: Made, { edit, patches }: Made): boolean {
+  if (edit.place === undefined || edit.place !== last.place || edit.actor !== last.actor) return false
+  if (!isAdjacent(previous, patches)) return false
   return recordOf(last).header.message === undefined && fieldsOf(edit).join() === fieldsOf(last).join()
 }
 
@@ -83,29 +93,32 @@ class Repetition<S extends FieldSpecs> implements Repeated {
   readonly parked: ParkedEdit[] = []
   readonly #target: SchemaDoc<S> | undefined
   readonly #before: SchemaDoc<S>
-  readonly #after: Replay<S>
+  readonly #after: SchemaDoc<S>
+  /** Provides an edit's patches before the run in `#after` has ended. */
+  readonly #ahead: Replay<S>
   readonly #again: RepeatedEdits
-  /** Consecutive edits of one text or register. They are repeated as one change. */
+  /** Consecutive edits of one register, or at one position of a text. They are repeated as one change. */
   #run: Made[] = []
   #lastMicros = 0
 
   constructor(loader: Loader<S>, base: readonly Uint8Array[], target: SchemaDoc<S> | undefined) {
     this.#target = target
     this.#before = loader.load(base, loader.drawActor())
-    this.#after = replayOn(loader.load(base, loader.drawActor()))
+    this.#after = loader.load(base, loader.drawActor())
+    this.#ahead = replayOn(loader.load(base, loader.drawActor()))
     this.#again = new RepeatedEdits({ anchoring: anchoringIn(loader.schema), guard: sameMeaning })
   }
 
   repeat(edit: LocalChange): void {
-    const last = this.#run.at(-1)?.edit
-    if (last && !continues(last, edit)) this.flush()
-    this.#run.push({ edit, patches: this.#after.apply(edit.bytes) ?? [] })
+    const [last, made] = [this.#run.at(-1), { edit, patches: this.#ahead.apply(edit.bytes) ?? [] }]
+    if (last && !continues(last, made)) this.flush()
+    this.#after.apply(edit.bytes)
+    this.#run.push(made)
   }
 
   pass(part: Uint8Array): void {
     this.flush()
-    this.#before.apply(part)
-    this.#after.doc.apply(part)
+    for (const doc of [this.#before, this.#after, this.#ahead.doc]) doc.apply(part)
   }
 
   flush(): void {
@@ -119,7 +132,7 @@ class Repetition<S extends FieldSpecs> implements Repeated {
   }
 
   #differenceOf(run: readonly Made[]): Difference {
-    const [before, after] = [this.#before, this.#after.doc]
+    const [before, after] = [this.#before, this.#after]
     const patches = run.flatMap((each) => each.patches)
     const fields = new Set(run.flatMap(({ edit }) => fieldsOf(edit)))
     const writes = new WritesSince(before)

@@ -1,12 +1,26 @@
-import { type Actor, Doc, defineSchema, type Fields, json, lww, richText, struct, Text, tree } from '@joinery/core'
+import {
+  type Actor,
+  Doc,
+  defineSchema,
+  encodeBundle,
+  type Fields,
+  json,
+  lww,
+  richText,
+  struct,
+  Text,
+  tree,
+} from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { localChange } from '../../src/local/pending-changes.ts'
+import { repeatedIn } from '../../src/provisional/compare.ts'
 import { repeatEdits } from '../../src/provisional/repeat.ts'
 
 const schema = defineSchema({
   body: richText(),
   grid: richText(),
+  figure: richText(),
   files: tree(struct({ name: lww() })),
   data: json(),
   card: struct({ note: richText(), by: lww() }),
@@ -21,11 +35,17 @@ const cell = (text: string) => ({
 const row = (text: string) => ({ type: 'table_row', content: [cell(text)] })
 const table = (...rows: string[]) => ({ type: 'doc' as const, content: [{ type: 'table', content: rows.map(row) }] })
 const addParagraph: Edit = ({ body }) => body.insert(3, '\nAAA')
+const illustrated = (...texts: string[]) => ({
+  type: 'doc' as const,
+  content: [{ type: 'horizontal_rule' }, ...texts.flatMap((text) => cell(text).content)],
+})
+const addCaption: Edit = ({ figure }) => [figure.insert(0, '\nA'), figure.setBlocks(1, 1, { type: 'paragraph' })]
 const addRow: Edit = ({ grid }) => grid.set(table('10', '2'))
 
 function repeated(lost: Edit, ...own: Edit[]) {
   const anna = new Doc({ schema, actor: newActor('anna'), incarnation: 'one', copies: true })
-  anna.change(({ body, grid, files, data }) => {
+  anna.change(({ body, grid, figure, files, data }) => {
+    figure.set(illustrated('two'))
     body.insert(0, 'one')
     grid.set(table('10'))
     for (const id of 'pr') files.create({}, { id })
@@ -46,6 +66,8 @@ it.each<[string, Edit, Edit[]]>([
   ['a push to a former object', (r) => r.data.set(['o'], [1]), [(r) => r.data.push(['o'], 2)]],
   ['a second assignment', (r) => r.data.set(['a', 1], 'A'), [(r) => r.data.set(['a', 1], 'B')]],
   ['deleting an assigned element', (r) => r.data.set(['a', 1], 'A'), [(r) => r.data.delete(['a', 1])]],
+  ['typing that would land in a rule', addCaption, [({ figure }) => figure.insert(2, 'B')]],
+  ['a join that would land in a rule', addCaption, [({ figure }) => figure.delete(2, 1)]],
   ['typing in a lost cell', addRow, [({ grid }) => grid.insert(grid.length, '5')]],
   ['a heading on a lost block', addParagraph, [({ body }) => body.setBlocks(5, 5, { type: 'heading' })]],
   ['a mark on lost text', addParagraph, [({ body }) => body.mark(4, 6, 'strong')]],
@@ -81,4 +103,29 @@ it('repeats a register that was set together with typing', () => {
     ({ card }) => [card.note.insert(1, 'B'), card.by.set('ben')],
   )
   expect([`${target.root.card.note}`, target.root.card.by.value]).toEqual(['B', 'ben'])
+})
+
+it('saves typing elsewhere that follows a parked keystroke', () => {
+  const { parked, target } = repeated(
+    addRow,
+    ({ grid }) => grid.insert(grid.length, '5'),
+    ({ grid }) => grid.insert(2, '0'),
+  )
+  expect([parked.length, `${target.root.grid}`]).toEqual([1, '100'])
+})
+
+it('recognises the repeated edits of each tab', () => {
+  const first = new Doc({ schema, actor: drawActor(), incarnation: 'one' })
+  const base = [first.change(({ body }) => body.insert(0, 'one')) ?? expect.fail()]
+  const edits = [0, 3].map((at) => {
+    const options = { timeMicros: (Date.now() + 1_000 + at) * 1_000 }
+    return localChange(
+      load(base, drawActor()).change(({ body }) => body.insert(at, 'B'), options) ?? expect.fail(),
+      at,
+      'written',
+    )
+  })
+  const history = [...base, ...edits.map(({ bytes }) => bytes)]
+  const { changes } = repeatEdits({ schema, drawActor, load }, history, edits, load(base, drawActor()))
+  expect(repeatedIn(encodeBundle(changes.map(({ bytes }) => bytes)), edits)).toEqual(edits.map(({ actor }) => actor))
 })

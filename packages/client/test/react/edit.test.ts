@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { share } from '../../src/binding/share.ts'
-import { type Edit, editBetween, moved, rebased } from '../../src/browser/text-edit.ts'
+import { type Edit, editBetween, moved, rebased, relocated } from '../../src/browser/text-edit.ts'
 
 const apply = (text: string, { at, removed, inserted }: Edit) => text.slice(0, at) + inserted + text.slice(at + removed)
 /** Few letters, so that much looks alike, and pairs that must stay whole. */
@@ -82,4 +82,9 @@ describe('sharing', () => {
     const map = new Map([[1, {}]])
     expect(share(new Map([[1, {}]]), map)).toBe(map)
   })
+})
+
+it('keeps a caret after its word if text on both sides disappears', () => {
+  const before = 'AAAA one two three ZZZ'
+  expect(relocated(12, editBetween(before, 'one two three') as Edit, before)).toBe(7)
 })

@@ -127,7 +127,7 @@ export class RepeatedEdits {
 
   #fields(was: Target | undefined, is: Target, to: Target): void {
     const names =
-      (was && this.#typing?.only?.fieldsOf(was, is)) ??
+      (was && this.#typing?.fieldsOf?.(was, is)) ??
       Object.keys({ ...(was?.toJSON() as object), ...(is.toJSON() as object) })
     // In a rich text, `text` must be written before `formats`, which refers to its characters.
     for (const name of names.sort().reverse()) this.#field(was, is, to, name)

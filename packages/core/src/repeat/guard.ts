@@ -2,7 +2,7 @@
 import * as tags from '../types/tag-numbers.ts'
 import type { Tree } from '../types/tree.ts'
 import * as $ from './keys.ts'
-import { changesContainer, formatsLostText } from './rich-guard.ts'
+import { formatsLostText, misplacesText } from './rich-guard.ts'
 import type { Guard, IdMap, Target } from './target.ts'
 
 export const sameMeaning: Guard = {
@@ -10,7 +10,7 @@ export const sameMeaning: Guard = {
     const tag = is[$.tag]
     if (tag === tags.tree) return removesOtherNodes(...([was, is, to] as unknown as [Tree, Tree, Tree]))
     if (tag === tags.rga) return replacesLostValue(was, is, to, ids)
-    return tag === tags.struct && changesContainer(was, is, to, ids, typing?.only?.range)
+    return tag === tags.struct && misplacesText(was, is, to, ids, typing)
   },
 
   refusesKey(was, is, to, key, ids) {

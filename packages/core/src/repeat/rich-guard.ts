@@ -1,13 +1,13 @@
 /** Detects rich text edits that depend on blocks or characters that the target lacks. */
-import { MARKER } from '../rich/blocks.ts'
+import { MARKER, PARAGRAPH } from '../rich/blocks.ts'
 import { Anchors, byAge, type Format, place, readFormat } from '../rich/formats.ts'
-import { BLOCK, INSIDE } from '../rich/names.ts'
+import { BLOCK, INSIDE, TYPE } from '../rich/names.ts'
 import type { OrMap } from '../types/or-map.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Text } from '../types/text.ts'
 import * as $ from './keys.ts'
-import { type EditedRange, type IdMap, isSame, type Target } from './target.ts'
-import { predecessor } from './typing.ts'
+import { type EditedRange, type IdMap, isSame, type Target, type Typing } from './target.ts'
+import { idsOf, predecessor } from './typing.ts'
 
 const textOf = (rich: Target | undefined) => rich?.[$.find]?.('text', tags.text)
 const containersOf = (rich: Target) => rich[$.find]('containers', tags.ormap)?.keys() ?? []
@@ -21,60 +21,62 @@ function formatsOf(rich: Target, keys?: readonly string[]): Format[] {
   return formats.sort(byAge)
 }
 
-/** Returns the index of the marker of the block at `position`; -1 for the first block. */
-function markerAt(rich: Target, position: number): number {
-  return `${textOf(rich)?.toJSON() ?? ''}`.slice(0, position).lastIndexOf(MARKER)
+/** Describes the block at `position`. The first block's marker is at -1. */
+function blockAt(rich: Target, formats: readonly Format[], position: number) {
+  const content = `${textOf(rich)?.toJSON() ?? ''}`
+  const at = position === 0 ? -1 : content.lastIndexOf(MARKER, position - 1)
+  const read = (wanted: string) => formats.findLast(({ name, from, to }) => name === wanted && from <= at && at < to)
+  const isEmpty = (content[at + 1] ?? MARKER) === MARKER
+  return { container: read(INSIDE)?.value ?? null, type: read(TYPE)?.value ?? PARAGRAPH, isEmpty }
 }
 
-function containerAt(rich: Target, position: number): unknown {
-  const at = markerAt(rich, position)
-  return formatsOf(rich).findLast(({ name, from, to }) => name === INSIDE && from <= at && at < to)?.value ?? null
-}
-
-/** Whether inserted text would land in another container, such as a table cell, or new containers follow lost ones. */
-export function changesContainer(
-  was: Target,
-  is: Target,
-  to: Target,
-  ids: IdMap,
-  typed: EditedRange | undefined,
-): boolean {
-  if (typed && followsStoredText(textOf(was), textOf(to), typed, ids)) return false
-  const [former, present] = [containersOf(was), new Set(containersOf(to))]
-  if (former.length + present.size === 0) return false
-  if (former.some((id) => !present.has(id)) && !isSame(former, containersOf(is))) return true
+/**
+ * Whether text would land in another container, such as a table cell, or in a block that may hold no text, such as an
+ * image. Also true if new containers follow lost ones.
+ */
+export function misplacesText(was: Target, is: Target, to: Target, ids: IdMap, typing: Typing | undefined): boolean {
   const [before, now, target] = [was, is, to].map(textOf)
-  if (!before || !now || !target) return false
-  return insertionPoints(before, now).some((position) => {
+  const typed = typing?.rangeOf(now)
+  if (typing?.fieldsOf && (!typed || (before && target && followsStoredText(before, target, typed, ids)))) return false
+  const [former, present] = [containersOf(was), new Set(containersOf(to))]
+  if (former.some((id) => !present.has(id)) && !isSame(former, containersOf(is))) return true
+  const [formats, targetFormats] = [formatsOf(was), formatsOf(to)]
+  if (!before || !now || !target || formats.length + targetFormats.length === 0) return false
+  const growth = now.length - before.length
+  const range = typed?.growth === growth ? typed : { from: 0, end: now.length, growth }
+  return [...seamsOf(before, now, range)].some(([position, next]) => {
     const last = predecessor(before, target, position, ids)
-    const landing = last === undefined ? 0 : (ids.indexIn(target, last) as number) + 1
-    return !isSame(containerAt(was, position), containerAt(to, landing))
+    const landing = blockAt(to, targetFormats, last === undefined ? 0 : (ids.indexIn(target, last) as number) + 1)
+    const { container, type } = blockAt(was, formats, position)
+    if (!isSame(container, landing.container)) return true
+    return next !== MARKER && landing.isEmpty && landing.type !== type && landing.type !== PARAGRAPH
   })
 }
 
-/** Whether typing only deletes, or continues characters that the target has. This avoids reading all formats. */
-function followsStoredText(before: Target | undefined, target: Target | undefined, typed: EditedRange, ids: IdMap) {
-  const { from, end, growth } = typed
-  if (from === end) return true
-  if (!before || !target || from === 0) return false
+/** Whether typing stays within a block, and only deletes or continues characters that the target has. */
+function followsStoredText(before: Target, target: Target, { from, end, growth }: EditedRange, ids: IdMap): boolean {
   const content = `${before.toJSON()}`
+  if (from === end && !content.slice(from, end - growth).includes(MARKER)) return true
   for (let at = from - 1; at < end - growth; at += 1) {
     if ((content[at] ?? MARKER) === MARKER || ids.indexIn(target, before.idAt(at)) === undefined) return false
   }
   return true
 }
 
-/** Returns the positions in `before` at which the edit inserted text. */
-function insertionPoints(before: Target, now: Target): number[] {
-  const indices = new Map(before.ids().map((id, index) => [id, index]))
-  const points = new Set<number>()
-  let position = 0
-  for (const id of now.ids()) {
-    const index = indices.get(id)
-    if (index === undefined) points.add(position)
-    else position = index + 1
+/** Maps each position in `before` at which the edit inserted text, or joined a block, to the character that follows. */
+function seamsOf(before: Target, now: Target, { from, end, growth }: EditedRange): Map<number, string> {
+  const [former, content] = [`${before.toJSON()}`, `${now.toJSON()}`]
+  const known = idsOf(before, from, Math.min(end - growth + 1, before.length))
+  const indices = new Map(known.map((id, i) => [id, from + i]))
+  const seams = new Map<number, string>()
+  let position = from
+  for (const [i, id] of idsOf(now, from, Math.min(end + 1, now.length)).entries()) {
+    const [index, next] = [indices.get(id), content.charAt(from + i)]
+    const isSeam = index === undefined || (next !== MARKER && former.slice(position, index).includes(MARKER))
+    if (isSeam && !seams.has(position)) seams.set(position, next)
+    if (index !== undefined) position = index + 1
   }
-  return [...points]
+  return seams
 }
 
 /** Whether a map entry formats only blocks or characters that the target lacks. */

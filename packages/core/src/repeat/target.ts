@@ -61,8 +61,9 @@ export interface EditedRange {
 
 /** What an edit did to texts. */
 export interface Typing {
-  /** Present if the edit changed one text, and otherwise only registers outside maps. */
-  readonly only: { readonly range: EditedRange; fieldsOf(was: Target, is: Target): string[] } | undefined
+  /** Returns the fields of a struct to compare. Present if the edit changed one text, and no map. */
+  readonly fieldsOf: ((was: Target, is: Target) => string[]) | undefined
+  rangeOf(is: Target | undefined): EditedRange | undefined
   /** Reapplies the edit to a text without comparing all of it. Returns false, and changes nothing, if it cannot. */
   repeat(was: Target, is: Target, to: Target, ids: IdMap): boolean
 }

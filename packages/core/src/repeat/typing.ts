@@ -29,9 +29,9 @@ export function typingIn(
       growth: growth + added - removed,
     })
   }
-  const [range] = ranges.values()
   return {
-    only: isOnePlace && range && ranges.size === 1 ? { range, fieldsOf } : undefined,
+    fieldsOf: isOnePlace && ranges.size === 1 ? fieldsOf : undefined,
+    rangeOf: (is) => ranges.get(is),
     repeat: (was, is, to, ids) => repeatText(was, is, to, ranges.get(is), ids),
   }
 }
@@ -68,7 +68,8 @@ function repeatRange(was: Target, is: Target, to: Target, { from, end, growth }:
   }
 }
 
-function idsOf(text: Target, from: number, end: number): string[] {
+export function idsOf(text: Target, from: number, end: number): string[] {
+  if (end - from === text.length) return text.ids()
   return Array.from({ length: end - from }, (_, i) => text.idAt(from + i))
 }
 
