@@ -18,7 +18,7 @@ export class Peer {
   browser!: Browser
   port!: ProvisionalDocument
   readonly withdrawn: Dot[] = []
-  /** While set, changes do not pass between tabs. */
+  /** While set, the changes of other tabs do not reach the leader. */
   isSplit = false
 
   async join(world: World, user: string, waitMsMax: number): Promise<this> {
@@ -28,7 +28,7 @@ export class Peer {
     }
     this.browser = await world.add(user, {
       onTab: (client) => addSource(client, source, { waitMsMax }),
-      misses: (body) => this.isSplit && body?.is === 'changes',
+      misses: (body) => this.isSplit && body?.is === 'changes' && 'changes' in body,
     })
     return this
   }

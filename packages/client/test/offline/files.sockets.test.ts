@@ -40,6 +40,17 @@ test('an offline start reports what the device has, and a refresh restores lost 
   expect([(await offline.availability('n1')).error, (await files.read('n1', file)).size]).toEqual([undefined, 7])
 })
 
+test('renewing a pin replaces a file that was damaged in the storage', async () => {
+  const world = await startWithFiles()
+  await world.attach('n1', 7)
+  const [ann, storage] = [world.start(), memoryFileStorage()]
+  const offline = keep(ann, { files: openFiles(ann, { storage }), pinned: ['n1'], limits: { pinRenewalMs: 1 } })
+  await offline.refresh()
+  const [file = expect.fail()] = await storage.list()
+  await storage.put(file, new Blob(['damaged']))
+  await expect.poll(() => offline.refresh().then(async () => (await storage.content(file))?.text())).toBe('xxxxxxx')
+})
+
 test('files are exempt from the cache limit while a pinned document refers to them', async () => {
   const world = await startWithFiles()
   await world.attach('n1', 8)
