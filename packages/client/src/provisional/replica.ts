@@ -111,7 +111,9 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
   follow(options: RemoteOptions, events: FollowedEvents): RemoteDocument {
     const ledger = this.#ledger
     const watched = this.#watch(events, () => this.#copy.state.remote === remote)
-    const remote: RemoteDocument = new WatchedRemote({ ...options, pending: () => ledger.sendable }, watched, {
+    const batchesMax = () => (ledger.relayed.size > 0 ? provisionalLimits.batchesAheadMax : undefined)
+    const sending = { ...options, pending: () => ledger.sendable, batchesMax }
+    const remote: RemoteDocument = new WatchedRemote(sending, watched, {
       admits: (update) => ledger.admits(update),
       onSynced: (session, handle) => this.#synced(session, handle),
       onSuspended: () => this.#suspended(),

@@ -18,6 +18,11 @@ export class CommitPace {
     return this.#pause
   }
 
+  /** Whether several clients have recently written at once. */
+  get isContended(): boolean {
+    return this.#pacedRounds > 0
+  }
+
   /** Records the arrival of a batch from a client. */
   arrived(source: object): void {
     if (this.#waiting > 0 && this.#source !== source) this.#pacedRounds = PACED_ROUNDS

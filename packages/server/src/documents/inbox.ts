@@ -59,6 +59,8 @@ export interface InboxWatcher {
   queued(batch: Batch, queuedBytes: number): void
   /** Called when a batch has been stored or refused, before any session learns the outcome of its commit. */
   answered(submission: Submission, verdict: Verdict): void
+  /** Called while several clients write at once. May replace the pause before the commit of the queued batches. */
+  pauseBefore(batches: readonly Batch[]): Promise<void> | undefined
 }
 
 /** The document that an inbox belongs to. It is retained until all pending changes are stored or refused. */
@@ -230,7 +232,8 @@ export class Inbox {
   async #storeAll(): Promise<void> {
     this.#isStoring = true
     while (this.#batches.length > 0) {
-      const { pause } = this.#pace
+      const watcher = this.#pace.isContended ? this.#document.watcher : undefined
+      const pause = watcher?.pauseBefore(this.#batches) ?? this.#pace.pause
       if (pause !== undefined && this.#changes < this.#options.limits.commitChangesMax) await pause
       this.#pace.begin()
       await this.#store(this.#take())

@@ -67,6 +67,7 @@ export class RemoteDocument {
     this.#doc = options.doc
     this.#sender = new Sender({
       pending: options.pending,
+      batchesMax: options.batchesMax,
       maySend: () => this.#doc !== undefined && this.#refusal === undefined,
     })
   }

@@ -69,6 +69,8 @@ export interface RemoteOptions {
   readonly make: (parts: readonly Uint8Array[]) => LocalDocument
   /** Returns the local changes that the server has not stored, oldest first. */
   readonly pending: () => readonly PendingChange[]
+  /** Returns how many batches may be unacknowledged. By default, four, or one while acknowledgements are late. */
+  readonly batchesMax?: () => number | undefined
   /** The log position to resume from, as passed to `onUpdate` in an earlier session. */
   readonly position?: Position
   /** A local copy of the data stored on the server, uploaded for recovery if the server loses that data. */

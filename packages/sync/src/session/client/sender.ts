@@ -10,6 +10,7 @@ export interface SenderOptions {
   readonly pending: () => readonly PendingChange[]
   /** Returns whether pending changes may be sent. A recovery snapshot is sent regardless. */
   readonly maySend: () => boolean
+  readonly batchesMax?: (() => number | undefined) | undefined
 }
 
 export class Sender {
@@ -76,11 +77,11 @@ export class Sender {
   flush(): void {
     const session = this.#session
     if (session === undefined || this.#isHolding) return
-    const { pending, maySend } = this.#options
+    const { pending, maySend, batchesMax } = this.#options
     const bytesMax = session.frameBytesMax - frameOverheadBytes
     while (this.#uploading === 0 && (maySend() || this.#window.hasRecovery)) {
       const shortener = session.shortens ? this.#shortener : undefined
-      const batch = this.#window.next(pending(), bytesMax, session.nowMs(), shortener)
+      const batch = this.#window.next(pending(), bytesMax, session.nowMs(), shortener, batchesMax?.())
       if (batch === undefined) return
       const { number, restart } = batch
       const payload = session.packer?.pack(batch.payload) ?? batch.payload
