@@ -66,8 +66,6 @@ it.each<[string, Edit, Edit[]]>([
   ['a push to a former object', (r) => r.data.set(['o'], [1]), [(r) => r.data.push(['o'], 2)]],
   ['a second assignment', (r) => r.data.set(['a', 1], 'A'), [(r) => r.data.set(['a', 1], 'B')]],
   ['deleting an assigned element', (r) => r.data.set(['a', 1], 'A'), [(r) => r.data.delete(['a', 1])]],
-  ['typing that would land in a rule', addCaption, [({ figure }) => figure.insert(2, 'B')]],
-  ['a join that would land in a rule', addCaption, [({ figure }) => figure.delete(2, 1)]],
   ['typing in a lost cell', addRow, [({ grid }) => grid.insert(grid.length, '5')]],
   ['a heading on a lost block', addParagraph, [({ body }) => body.setBlocks(5, 5, { type: 'heading' })]],
   ['a mark on lost text', addParagraph, [({ body }) => body.mark(4, 6, 'strong')]],
@@ -128,4 +126,12 @@ it('recognises the repeated edits of each tab', () => {
   const history = [...base, ...edits.map(({ bytes }) => bytes)]
   const { changes } = repeatEdits({ schema, drawActor, load }, history, edits, load(base, drawActor()))
   expect(repeatedIn(encodeBundle(changes.map(({ bytes }) => bytes)), edits)).toEqual(edits.map(({ actor }) => actor))
+})
+
+it.each<[string, Edit, string[]]>([
+  ['typing', ({ figure }) => figure.insert(2, 'B'), ['B', 'two']],
+  ['a joined paragraph', ({ figure }) => figure.delete(2, 1), ['two']],
+])('gives %s in a lost paragraph after a rule a block of its own', (_, own, texts) => {
+  const { parked, target } = repeated(addCaption, own)
+  expect([parked, target.root.figure.toJSON()]).toEqual([[], illustrated(...texts)])
 })

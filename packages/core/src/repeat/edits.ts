@@ -130,7 +130,11 @@ export class RepeatedEdits {
       (was && this.#typing?.fieldsOf?.(was, is)) ??
       Object.keys({ ...(was?.toJSON() as object), ...(is.toJSON() as object) })
     // In a rich text, `text` must be written before `formats`, which refers to its characters.
-    for (const name of names.sort().reverse()) this.#field(was, is, to, name)
+    const repeat = (): void => {
+      for (const name of names.sort().reverse()) this.#field(was, is, to, name)
+    }
+    if (was && this.#guard) this.#guard.aroundFields({ was, is, to, ids: this.#elements, typing: this.#typing }, repeat)
+    else repeat()
   }
 
   #write(was: Target | undefined, is: Target, to: Target): void {

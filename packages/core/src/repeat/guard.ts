@@ -2,7 +2,8 @@
 import * as tags from '../types/tag-numbers.ts'
 import type { Tree } from '../types/tree.ts'
 import * as $ from './keys.ts'
-import { formatsLostText, misplacesText } from './rich-guard.ts'
+import { withOwnBlocks } from './rich/blocks.ts'
+import { extendsLostTable, formatsLostText, misplacesText } from './rich/guard.ts'
 import type { Guard, IdMap, Target } from './target.ts'
 
 export const sameMeaning: Guard = {
@@ -10,8 +11,11 @@ export const sameMeaning: Guard = {
     const tag = is[$.tag]
     if (tag === tags.tree) return removesOtherNodes(...([was, is, to] as unknown as [Tree, Tree, Tree]))
     if (tag === tags.rga) return replacesLostValue(was, is, to, ids)
-    return tag === tags.struct && misplacesText(was, is, to, ids, typing)
+    const edit = { was, is, to, ids, typing }
+    return tag === tags.struct && (extendsLostTable(edit) || misplacesText(edit))
   },
+
+  aroundFields: withOwnBlocks,
 
   refusesKey(was, is, to, key, ids) {
     const [former, tag, present] = [was, is, to].map((map) => map?.[$.find](key)?.[$.tag])

@@ -68,10 +68,21 @@ export interface Typing {
   repeat(was: Target, is: Target, to: Target, ids: IdMap): boolean
 }
 
-/** Decides which parts of an edit are skipped. */
+/** An edit of a struct that may be a rich text. */
+export interface StructEdit {
+  readonly was: Target
+  readonly is: Target
+  readonly to: Target
+  readonly ids: IdMap
+  readonly typing: Typing | undefined
+}
+
+/** Decides which parts of an edit are skipped, and supplies what others need. */
 export interface Guard {
   /** Whether to skip the edit of a container. */
   refuses(was: Target, is: Target, to: Target, ids: IdMap, typing: Typing | undefined): boolean
+  /** Calls `repeat`, which edits the fields of a struct. May edit the target before and after. */
+  aroundFields(edit: StructEdit, repeat: () => void): void
   /** Whether to skip the edit of one key of a map. */
   refusesKey(was: Target | undefined, is: Target, to: Target, key: string, ids: IdMap): boolean
 }

@@ -6,17 +6,16 @@
  */
 import { suggestions } from '@joinery/core/suggestions'
 import { historyRuns, historySeed } from '@joinery/testing'
-import type { ChainedCommands } from '@tiptap/core'
 import { Image } from '@tiptap/extension-image'
 import { TaskItem, TaskList } from '@tiptap/extension-list'
 import { TableKit } from '@tiptap/extension-table'
 import { UniqueID } from '@tiptap/extension-unique-id'
 import { CharacterCount } from '@tiptap/extensions'
 import fc from 'fast-check'
-import { TextSelection } from 'prosemirror-state'
 import { expect, test } from 'vitest'
 import { isSuggesting, toggleSuggesting } from '../../src/suggestions.ts'
 import { makeDoc, meet, setContent } from '../editor.ts'
+import { commands, edit } from './commands.ts'
 import {
   type BoundEditor,
   Callout,
@@ -42,30 +41,6 @@ const setups = {
   older: { kit: { heading: false, blockquote: false, bold: false } },
 } satisfies Record<string, Setup>
 type Name = keyof typeof setups
-
-const commands = {
-  splitBlock: [],
-  joinBackward: [],
-  joinForward: [],
-  deleteSelection: [],
-  toggleBold: [],
-  toggleHeading: [{ level: 2 }],
-  toggleCodeBlock: [],
-  toggleBlockquote: [],
-  toggleBulletList: [],
-  toggleTaskList: [],
-  splitListItem: ['listItem'],
-  sinkListItem: ['listItem'],
-  liftListItem: ['listItem'],
-  setHorizontalRule: [],
-  setHardBreak: [],
-  setImage: [{ src: 'a.png' }],
-  insertTable: [{ rows: 2, cols: 2 }],
-  addRowAfter: [],
-  addColumnBefore: [],
-  deleteRow: [],
-  deleteColumn: [],
-} satisfies Partial<Record<keyof ChainedCommands, unknown[]>>
 
 const step = fc.record({
   who: fc.nat({ max: 2 }),
@@ -94,23 +69,6 @@ const stored = ({ shared }: BoundEditor): string =>
       .flatMap(({ runs }) => runs.map(({ text }) => text))
       .join(''),
   )
-
-function edit(editor: BoundEditor, { does, at, size }: Step, letter: string): void {
-  const { doc, tr } = editor.state
-  const from = at % (doc.content.size + 1)
-  editor.view.dispatch(
-    tr.setSelection(TextSelection.between(doc.resolve(from), doc.resolve(Math.min(doc.content.size, from + size)))),
-  )
-  const chain = editor.chain()
-  try {
-    if (does === 'type') chain.command((props) => Boolean(props.tr.insertText(letter)))
-    else Reflect.get(chain, does)?.(...Reflect.get(commands, does))
-  } catch {
-    // Some of TipTap's commands throw where they do not apply. Nothing has been dispatched.
-    return
-  }
-  chain.run()
-}
 
 /** An editor's nodes, marks and text, without the paragraph that TipTap keeps at the end. */
 const outline = ({ state }: BoundEditor): string => `${state.doc}`.replace(/(, paragraph)+\)$/, ')')

@@ -1,0 +1,62 @@
+/** Recreates the lost blocks, lists and quotes in which an edit was made, without their text. */
+import { MARKER } from '../../rich/blocks.ts'
+import { Anchors } from '../../rich/formats.ts'
+import { INSIDE } from '../../rich/names.ts'
+import { takenIds } from '../../types/new-ids.ts'
+import * as tags from '../../types/tag-numbers.ts'
+import type { Text } from '../../types/text.ts'
+import * as $ from '../keys.ts'
+import { isSame, type StructEdit, type Target } from '../target.ts'
+import { predecessor } from '../typing.ts'
+import { seamsOf } from './seams.ts'
+import { formatsOf, headAt, mapOf, PARENT, pathOf, textOf } from './stored.ts'
+
+/** Runs `repeat` after inserting the missing markers, and then formats the new blocks as their author saw them. */
+export function withOwnBlocks(edit: StructEdit, repeat: () => void): void {
+  const { was, is, to, ids, typing } = edit
+  const lost = new Set(seamsOf(edit).flatMap(({ marker, isLost, isBreak }) => (isLost && !isBreak ? marker : [])))
+  for (const marker of lost) {
+    const [before, target] = [was, to].map(textOf) as [Target, Target]
+    ids.pair([before.idAt(marker)], target.insertAfter(predecessor(before, target, marker, ids), MARKER))
+  }
+  repeat()
+  const { from = 0, end = 0 } = typing?.rangeOf(textOf(is)) ?? {}
+  if (lost.size === 0 && typing?.fieldsOf && !`${textOf(is)?.toJSON()}`.slice(from, end).includes(MARKER)) return
+  copyHeads(edit)
+  copyContainers(edit)
+}
+
+/** Formats are ranges, so a recreated marker may lack a lost format, or fall under one that a lost format had hidden. */
+function copyHeads({ is, to, ids }: StructEdit): void {
+  const [text, target] = [is, to].map(textOf)
+  if (!text || !target) return
+  const [formats, targetFormats] = [formatsOf(is), formatsOf(to)]
+  if (formats.length + targetFormats.length === 0) return
+  const [content, anchors, newId] = [`${text.toJSON()}`, new Anchors(target as unknown as Text), takenIds(to)]
+  for (let marker = content.indexOf(MARKER); marker >= 0; marker = content.indexOf(MARKER, marker + 1)) {
+    const at = ids.indexIn(target, text.idAt(marker))
+    if (at === undefined || target.idAt(at) === text.idAt(marker)) continue
+    const [wanted, present] = [headAt(formats, marker), headAt(targetFormats, at)]
+    for (const name of new Set([...wanted.keys(), ...present.keys()])) {
+      const value = wanted.get(name) ?? null
+      if (isSame(value, present.get(name) ?? null)) continue
+      const range = [false, true].map((isEnd) => anchors.write(at, isEnd, ''))
+      to[$.childAt]('formats', tags.ormap)?.setLww(newId(), [name, value, ...range])
+    }
+  }
+}
+
+/** Containers keep their ids, so that they are there once if the lost change arrives after all. */
+function copyContainers({ is, to }: StructEdit): void {
+  const source = mapOf(is, 'containers')
+  const lacks = (id: string): boolean => !mapOf(to, 'containers')?.has(id)
+  if (!source?.keys().some(lacks)) return
+  const used = formatsOf(to).flatMap(({ name, value }) =>
+    name === INSIDE ? pathOf(mapOf(to, 'containers'), value) : [],
+  )
+  const missing = new Set(used.filter(lacks).flatMap((id) => pathOf(source, id).filter(lacks)))
+  for (const key of [...missing].flatMap((id) => [id, id + PARENT])) {
+    const value = source.getLww(key)
+    if (value !== undefined && lacks(key)) to[$.childAt]('containers', tags.ormap)?.setLww(key, value)
+  }
+}

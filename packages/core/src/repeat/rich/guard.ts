@@ -1,0 +1,51 @@
+/** Detects rich text edits that depend on tables or characters that the target lacks. */
+import { MARKER, PARAGRAPH, readHead } from '../../rich/blocks.ts'
+import { BLOCK, INSIDE, TYPE } from '../../rich/names.ts'
+import * as $ from '../keys.ts'
+import type { IdMap, StructEdit, Target } from '../target.ts'
+import { seamsOf } from './seams.ts'
+import { formatsOf, isInTable, mapOf, PARENT, textOf } from './stored.ts'
+
+/** Whether an edit adds to the structure of a table, although the target lacks part of one. */
+export function extendsLostTable({ was, is, to, typing }: StructEdit): boolean {
+  return !typing?.fieldsOf && hasMoreOfTables(was, to) && hasMoreOfTables(is, was)
+}
+
+function hasMoreOfTables(rich: Target, other: Target): boolean {
+  const [containers, others] = [mapOf(rich, 'containers'), mapOf(other, 'containers')]
+  const more = containers?.keys().filter((key) => !others?.has(key) && !key.endsWith(PARENT)) ?? []
+  // Entries that are not containers describe rows and columns.
+  return more.some((key) => !readHead(containers?.getLww(key)) || isInTable(rich, key))
+}
+
+/** Whether text would land in another table cell, or in a block that may hold no text, such as an image. */
+export function misplacesText(edit: StructEdit): boolean {
+  const { was, to } = edit
+  return seamsOf(edit).some(({ head, landing, isLandingEmpty, isLost, isBreak }) => {
+    const isElsewhere = head.get(INSIDE) !== landing.get(INSIDE)
+    if (isElsewhere && isInTable(was, head.get(INSIDE))) return true
+    // The text gets a block of its own.
+    if (isLost) return false
+    if (isElsewhere && isInTable(to, landing.get(INSIDE))) return true
+    const type = landing.get(TYPE) ?? PARAGRAPH
+    return !isBreak && isLandingEmpty && type !== head.get(TYPE) && type !== PARAGRAPH
+  })
+}
+
+/** Whether a map entry formats only blocks or characters that the target lacks. */
+export function formatsLostText(is: Target, to: Target, key: string, ids: IdMap): boolean {
+  if (is[$.place].step !== 'formats') return false
+  const [rich, other] = [is, to].map((map) => map[$.place].parent) as unknown as [Target, Target]
+  const [text, target] = [rich, other].map(textOf)
+  const format = text && formatsOf(rich, [key])[0]
+  if (!text || !format || format.from < 0) return false
+  const isOfBlocks = format.name.startsWith(BLOCK)
+  const content = `${text.toJSON()}`
+  let isLost = false
+  for (let at = format.from; at < Math.min(format.to, content.length); at += 1) {
+    if (isOfBlocks && content[at] !== MARKER) continue
+    if (target && ids.indexIn(target, text.idAt(at)) !== undefined) return false
+    isLost = true
+  }
+  return isLost
+}

@@ -1,0 +1,108 @@
+// @vitest-environment jsdom
+/** Ben edits after Ann's provisional changes, which then disappear. Each typed character is unique. */
+import { type Actor, Doc, defineSchema, type RichNode, richText } from '@joinery/core'
+import { newActor } from '@joinery/core/system'
+import { historyRuns, historySeed } from '@joinery/testing'
+import { Image } from '@tiptap/extension-image'
+import { TaskItem, TaskList } from '@tiptap/extension-list'
+import { TableKit } from '@tiptap/extension-table'
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { localChange } from '../../../client/src/local/pending-changes.ts'
+import { repeatEdits } from '../../../client/src/provisional/repeat.ts'
+import { makeDoc, setContent } from '../editor.ts'
+import { type Command, commands, edit } from './commands.ts'
+import { type BoundEditor, behind, createEditor, node, p, type Shared, settled, table, type } from './editors.ts'
+
+type Action = (editor: BoundEditor) => void
+
+const schema = defineSchema({ body: richText() })
+const drawActor = () => newActor('ben')
+const load = (parts: readonly Uint8Array[], actor: Actor) => Doc.load(parts, { actor, schema, copies: true })
+const list = (...items: string[]) => node('bulletList', ...items.map((item) => node('listItem', p(item))))
+
+/** Opens an editor, and returns its changes and what it shows in the end. */
+async function session(parts: readonly Uint8Array[], act?: Action) {
+  const shared = load(parts, drawActor())
+  const changes: Uint8Array[] = []
+  shared.subscribe(({ bytes }) => bytes && changes.push(bytes.slice()))
+  const editor = createEditor(shared as Shared, { extensions: [Image, TableKit, TaskList, TaskItem] })
+  await settled()
+  act?.(editor)
+  const shown = { html: editor.getHTML(), text: editor.state.doc.textContent }
+  editor.destroy()
+  expect(editor.errors).toEqual([])
+  return { changes, ...shown }
+}
+
+async function repeated(content: RichNode[], byAnn: Action, byBen: Action) {
+  const first = makeDoc('first')
+  setContent(first, content)
+  const base = first.snapshot()
+  const ann = await session([base], byAnn)
+  const seen = await session([base, ...ann.changes], byBen)
+  const target = load([base], drawActor())
+  const edits = seen.changes.map((bytes, i) => localChange(bytes, i, 'written'))
+  const { parked } = repeatEdits({ schema, drawActor, load }, [base, ...ann.changes, ...seen.changes], edits, target)
+  return {
+    parked,
+    seen,
+    saved: await session([target.snapshot()]),
+    merged: await session([target.snapshot(), ...ann.changes]),
+  }
+}
+
+const writing =
+  (word: string, text: string): Action =>
+  (editor) => {
+    editor.commands.setTextSelection(behind(editor, word))
+    for (const key of text) {
+      if (key === '\n') editor.commands.enter()
+      else type(editor, key)
+    }
+  }
+
+test.each([
+  ['a lost item', '\nA', 'B\nC', '<ul><li><p>one</p></li><li><p>B</p></li><li><p>C</p></li></ul>'],
+  ['a lost paragraph after a list', '\n\nA', 'B\nC', '<ul><li><p>one</p></li></ul><p>B</p><p>C</p>'],
+  ['own paragraphs after a lost one', '\n\nA', '\nB\nC', '<ul><li><p>one</p></li></ul><p>B</p><p>C</p>'],
+])('saves typing in %s', async (_, anns, bens, html) => {
+  const { parked, saved } = await repeated([list('one'), p('end')], writing('one', anns), writing('A', bens))
+  expect([parked, saved.html]).toEqual([[], `${html}<p>end</p>`])
+})
+
+const start = [p('ab'), { type: 'image', attrs: { src: 'stored' } }, p('cd'), list('ef', 'gh'), node('heading', 'ij')]
+const sorted = (text: string): string => [...text.replace(/[\sA-Z]/g, '')].sort().join('')
+const play =
+  (steps: readonly Command[], letters: string): Action =>
+  (editor) => {
+    for (const [i, step] of steps.entries()) {
+      edit(editor, step, '')
+      if (step.at % 3 > 0) type(editor, letters.charAt(i))
+    }
+  }
+
+test.each([false, true])(
+  'keeps stored and own content, or reports it; tables: %s',
+  { timeout: 1_200_000 },
+  async (hasTables) => {
+    const names = Object.keys(commands).filter((name) => hasTables || !/Table|Row|Column/.test(name))
+    const does = fc.constantFrom('nothing', 'nothing', 'nothing', 'splitBlock', ...names)
+    const step = fc.record({ does, at: fc.nat({ max: 200 }), size: fc.constantFrom(0, 0, 0, 0, 2, 6) })
+    const steps = fc.array(step, { minLength: 1, maxLength: 6 })
+    const content = [...start, ...(hasTables ? [table(['k', 'l'], ['m', 'n'])] : []), p('op')]
+    const property = fc.asyncProperty(steps, steps, async (anns, bens) => {
+      const { parked, seen, saved, merged } = await repeated(content, play(anns, 'ABCDEF'), play(bens, '123456'))
+      const story = [seen, saved, merged].map(({ html }) => html).join('\n')
+      const isReported = (letter: string) =>
+        parked.some(({ patches }) =>
+          patches.some((patch) => patch.type === 'insert' && `${patch.value}`.includes(letter)),
+        )
+      const kept = [...sorted(seen.text)].filter((letter) => !(hasTables && /\d/.test(letter) && isReported(letter)))
+      expect([...saved.text], story).toEqual(expect.arrayContaining(kept))
+      expect([...merged.text], story).toEqual(expect.arrayContaining(kept))
+      if (seen.html.includes('stored')) expect(saved.html, story).toContain('stored')
+    })
+    await fc.assert(property, { numRuns: Math.ceil(historyRuns / 10), seed: historySeed })
+  },
+)
