@@ -7,16 +7,24 @@ import { RetypedWords } from './retyped.ts'
 type Repair = (text: RichText) => void
 
 export class Repairs {
-  readonly words: RetypedWords = new RetypedWords()
-  readonly joins: Joins = new Joins()
+  words: RetypedWords = new RetypedWords()
+  joins: Joins = new Joins()
+  #units: object | undefined
 
   /** Returns the repairs that are now needed. Each is returned only once. */
   takeDue(shown: RichText, { nodes }: Schema): Repair[] {
+    this.#follow(shown)
     const markers = this.joins.takeObstructed(shown, (type) => nodes[type]?.isLeaf ?? false)
     const cursors = this.words.takeCollisions(shown)
     return [
       ...markers.map((id) => (text: RichText) => restoreMarker(text, id)),
       ...cursors.map((cursor) => (text: RichText) => text.insert(text.resolveCursor(cursor), ' ')),
     ]
+  }
+
+  /** Forgets all edits after a reset, because the new text may not know their characters. */
+  #follow({ parts: { text } }: RichText): void {
+    if (text !== (this.#units ?? text)) [this.words, this.joins] = [new RetypedWords(), new Joins()]
+    this.#units = text
   }
 }

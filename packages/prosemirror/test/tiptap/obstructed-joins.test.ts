@@ -1,11 +1,9 @@
 // @vitest-environment jsdom
 
 import type { RichNode } from '@joinery/core'
-import { Joins } from '@joinery/core/internal'
 import Image from '@tiptap/extension-image'
 import { TableKit } from '@tiptap/extension-table'
 import { describe, expect, test } from 'vitest'
-import { makeDoc, meet, setContent } from '../editor.ts'
 import { type BoundEditor, behind, exchange, node, p, pair, table } from './editors.ts'
 
 const open = () => pair([p('one'), node('heading', 'two'), p('end')], { extensions: [Image, TableKit] })
@@ -57,14 +55,3 @@ describe.each<RichNode>([{ type: 'image', attrs: { src: '/x' } }, { type: 'horiz
     })
   },
 )
-
-test('a join is forgotten after a reset to a state that never had the marker', () => {
-  const [shown, reset, joins] = [makeDoc('a'), makeDoc('b'), new Joins()]
-  setContent(shown, [p('onetwo')])
-  meet(shown, reset)
-  shown.change(({ body }) => body.insert(3, '\n'))
-  const note = joins.watch(shown.root.body, shown.root.body.blocks())
-  shown.change(({ body }) => body.delete(3, 1))
-  note()
-  expect(joins.takeObstructed(reset.root.body, () => true)).toEqual([])
-})
