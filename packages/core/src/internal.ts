@@ -2,6 +2,7 @@
 
 export { RESTORE_AUTHOR } from './causality/reserved-actors.ts'
 export { canonicalJson } from './codec/canonical-json.ts'
+export { checksum32 } from './codec/checksum.ts'
 export { type Difference, difference, isSameJson } from './codec/difference.ts'
 export { fnv1a } from './codec/fnv.ts'
 export { isArray, isObject, type JsonObject } from './codec/json-shapes.ts'

@@ -8,6 +8,7 @@ import { refusedError } from '../recovery/refused-error.ts'
 import type { TabParts } from '../tabs/replace-state.ts'
 import type { TabFollower } from '../tabs/tab-follower.ts'
 import type { StateMessage } from '../tabs/tab-messages.ts'
+import { bytesOf } from './changes.ts'
 import type { CarrierOptions } from './content.ts'
 import { type Repeated, repeatEdits } from './repeat.ts'
 import type { Recipe, Transition } from './tab-messages.ts'
@@ -16,8 +17,6 @@ export interface FollowerParts<S extends FieldSpecs> extends TabParts<S> {
   readonly follower: TabFollower<S>
   readonly options: CarrierOptions<S>
 }
-
-const bytesOf = (changes: readonly LocalChange[]): Uint8Array[] => changes.map(({ bytes }) => bytes)
 
 /** Returns false, and changes nothing, if the edits do not fit the leader's history. */
 export function carryOver<S extends FieldSpecs>(
@@ -54,7 +53,7 @@ export function carryOver<S extends FieldSpecs>(
 /** Continues the leader's repetition in a scratch document, and then makes the result again under this tab's actor. */
 function repeatInFlight<S extends FieldSpecs>(
   copy: LocalCopy<S>,
-  { history, start, edits, actor }: Recipe,
+  { history, start, edits, actor, peers }: Recipe,
   inFlight: readonly LocalChange[],
   target: SchemaDoc<S>,
 ): Repeated | undefined {
@@ -65,8 +64,9 @@ function repeatInFlight<S extends FieldSpecs>(
     if (inFlight.some((edit) => whole.known(edit.actor) < edit.last)) return undefined
     const all = [...edits.map((bytes) => localChange(bytes, -1, 'written')), ...inFlight]
     const scratch = copy.load(start, copy.drawActor(edits.length > 0 ? actor : undefined))
+    const others = peers.map((id) => copy.load(start, copy.drawActor(id)))
     // The empty bundle keeps this tab's edits out of the leader's last change.
-    const drafts = repeatEdits(copy, [...history, encodeBundle([]), ...bytesOf(inFlight)], all, scratch)
+    const drafts = repeatEdits(copy, [...history, encodeBundle([]), ...bytesOf(inFlight)], all, scratch, others)
     const own = drafts.changes.filter(({ order }) => order >= 0)
     const { changes, parked } = repeatEdits(copy, [...start, ...bytesOf(drafts.changes)], own, target)
     const ids = new Set(inFlight.map(editIdOf))

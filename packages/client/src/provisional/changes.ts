@@ -17,6 +17,8 @@ const isBundle = (part: Uint8Array): boolean => part[0] === KIND_BUNDLE
 
 export const recordOf = ({ record, bytes }: LocalChange): ChangeRecord => record ?? readChangeRecord(bytes)
 
+export const bytesOf = (changes: readonly LocalChange[]): Uint8Array[] => changes.map(({ bytes }) => bytes)
+
 export function changesIn(part: Uint8Array): readonly Uint8Array[] {
   if (isSnapshot(part)) return []
   return isBundle(part) ? readBundle(part) : [part]

@@ -31,17 +31,19 @@ export interface Repeated {
 /**
  * @param history the parts of the document in which the edits were made, including each edit as a part of its own.
  * @param target the document to change. Without one, all edits are parked.
+ * @param peers copies of the target, one for each other node among the edits. Only own edits are parked.
  */
 export function repeatEdits<S extends FieldSpecs>(
   loader: Loader<S>,
   history: readonly Uint8Array[],
   edits: readonly LocalChange[],
   target: SchemaDoc<S> | undefined,
+  peers: readonly SchemaDoc<S>[] = [],
 ): Repeated {
   const left = new Map(edits.map((edit) => [nameOf(edit), edit]))
   const start = edits.length === 0 ? -1 : history.findIndex((part) => left.has(nameOfPart(part)))
   if (start < 1) return { changes: [], parked: edits.map((edit) => describe(edit, [])) }
-  const repetition = new Repetition(loader, history.slice(0, start), target)
+  const repetition = new Repetition(loader, history.slice(0, start), target, peers)
   for (const part of history.slice(start)) {
     const name = nameOfPart(part)
     const edit = left.get(name)
@@ -92,6 +94,7 @@ class Repetition<S extends FieldSpecs> implements Repeated {
   readonly changes: LocalChange[] = []
   readonly parked: ParkedEdit[] = []
   readonly #target: SchemaDoc<S> | undefined
+  readonly #peers: readonly SchemaDoc<S>[]
   readonly #before: SchemaDoc<S>
   readonly #after: SchemaDoc<S>
   /** Provides an edit's patches before the run in `#after` has ended. */
@@ -101,8 +104,14 @@ class Repetition<S extends FieldSpecs> implements Repeated {
   #run: Made[] = []
   #lastMicros = 0
 
-  constructor(loader: Loader<S>, base: readonly Uint8Array[], target: SchemaDoc<S> | undefined) {
+  constructor(
+    loader: Loader<S>,
+    base: readonly Uint8Array[],
+    target: SchemaDoc<S> | undefined,
+    peers: readonly SchemaDoc<S>[],
+  ) {
     this.#target = target
+    this.#peers = peers
     this.#before = loader.load(base, loader.drawActor())
     this.#after = loader.load(base, loader.drawActor())
     this.#ahead = replayOn(loader.load(base, loader.drawActor()))
@@ -123,10 +132,12 @@ class Repetition<S extends FieldSpecs> implements Repeated {
 
   flush(): void {
     const run = this.#run.splice(0)
-    if (run.length === 0) return
-    const isComplete = this.#target !== undefined && this.#apply(this.#target, run)
+    const [first] = run
+    if (first === undefined) return
+    const peer = this.#peers.find(({ actor }) => replicaOf(actor.id) === replicaOf(first.edit.actor))
+    const isComplete = this.#target !== undefined && this.#apply(peer ?? this.#target, run)
     for (const { edit, patches } of run) {
-      if (!isComplete) this.parked.push(describe(edit, patches))
+      if (!isComplete && !peer) this.parked.push(describe(edit, patches))
       this.#before.apply(edit.bytes)
     }
   }
@@ -150,15 +161,17 @@ class Repetition<S extends FieldSpecs> implements Repeated {
     // Keep the original timestamp, which decides conflicts.
     this.#lastMicros = Math.max(edit.timeMicros, this.#lastMicros + 1)
     const { message } = record.header
+    const docs = [this.#target ?? target, ...this.#peers]
     // The edit overwrites only what its author had seen, although the target may have later changes.
     const sees = ({ actor, counter }: Dot): boolean =>
-      counter <= this.#before.known(actor) || replicaOf(actor) === replicaOf(target.actor.id)
+      counter <= this.#before.known(actor) || docs.some((doc) => replicaOf(actor) === replicaOf(doc.actor.id))
     const options = { timeMicros: this.#lastMicros, observed: { sees }, ...(message !== undefined && { message }) }
     this.#again.isComplete = true
     try {
       const bytes = this.#again.repeat(target, this.#differenceOf(run), options)
       // The first order of the run, so that `saved()` of any of its edits waits for this change.
       if (bytes) this.changes.push(localChange(bytes, (run[0] as Made).edit.order, 'made'))
+      for (const doc of docs) if (bytes && doc !== target) doc.apply(bytes)
       return this.#again.isComplete
     } catch (error) {
       // The edit has become invalid, as when a bounded counter would go below zero.

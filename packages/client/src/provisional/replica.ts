@@ -210,12 +210,15 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
     const kept = new Map(pending.map((change) => [nameOf(change), change.bytes]))
     const isGone = (change: LocalChange): boolean =>
       doc.known(change.actor) < change.last || (kept.get(nameOf(change)) ?? change.bytes) !== change.bytes
-    this.#tellWithdrawn(before.pending.filter((change) => isOfNode(change.actor, this.#node) && isGone(change)))
+    const gone = before.pending.filter((change) => isOfNode(change.actor, this.#node) && isGone(change))
+    this.#tellWithdrawn(gone, this.#ledger.transition?.peers.length ? [{ actor: doc.actor.id, counter: 0 }] : [])
     this.#schedule()
   }
 
-  #tellWithdrawn(changes: readonly LocalChange[]): void {
-    if (changes.length > 0) for (const source of this.#sources) source.onWithdrawn?.(beginningsOf(changes))
+  /** @param successor the actor of a joint repetition, with the counter 0. */
+  #tellWithdrawn(changes: readonly LocalChange[], successor: readonly Dot[] = []): void {
+    if (changes.length === 0) return
+    for (const source of this.#sources) source.onWithdrawn?.([...beginningsOf(changes), ...successor])
   }
 
   #schedule(): void {
@@ -235,7 +238,8 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
       this.#tellWithdrawn(this.own)
     }
     const lost = this.#isRefused ? ledger.pending.provisional : [...this.#takeWithdrawn(), ...this.#overdue()]
-    if (lost.length > 0) ledger.remove({ lost, isUnsure: ledger.isUnsure })
+    if (lost.length > 0 && this.#isRefused) ledger.remove({ lost, isUnsure: ledger.isUnsure })
+    else if (lost.length > 0) ledger.giveUp(lost)
     ledger.trim()
   }
 
@@ -244,9 +248,12 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
     const { isUnsure, pending, relayed, repeated } = this.#ledger
     const dots = this.#withdrawn.splice(0)
     if (isUnsure || dots.length + repeated.size === 0) return []
+    const givenUp = this.#ledger.givenUpBy(dots.flatMap(({ actor, counter }) => (counter === 0 ? actor : [])))
+    if (givenUp.length > 0) return givenUp
     for (const actor of repeated) dots.push({ actor, counter: 1 })
     repeated.clear()
-    const isWithdrawn = ({ actor, last }: LocalChange) => dots.some((dot) => dot.actor === actor && dot.counter <= last)
+    const isWithdrawn = ({ actor, last }: LocalChange) =>
+      dots.some((dot) => dot.actor === actor && dot.counter > 0 && dot.counter <= last)
     return pending.provisional.filter((change) => !relayed.has(change) && isWithdrawn(change))
   }
 

@@ -82,7 +82,9 @@ export class Exchange {
 
   withdraw(from: readonly Dot[]): void {
     const known = this.#theirs?.known
-    for (const { actor, counter } of from) known?.set(actor, Math.min(known.get(actor) ?? 0, counter - 1))
+    for (const { actor, counter } of from) {
+      if (counter > 0) known?.set(actor, Math.min(known.get(actor) ?? 0, counter - 1))
+    }
     this.#send({ kind: 'withdrawn', from: from.map(({ actor, counter }) => [actor, counter]) })
   }
 

@@ -43,11 +43,11 @@ export class Inbox {
   withdraw(from: Counters, { node }: ListedPage): void {
     const own = new Map(from.filter(([actor]) => isActorOf(node, actor)))
     const isKept = ({ header }: ChangeRecord): boolean =>
-      header.first < (own.get(header.actor) ?? Number.POSITIVE_INFINITY)
+      header.first < (own.get(header.actor) || Number.POSITIVE_INFINITY)
     this.#keep(this.#queue.filter(isKept))
     const version = this.#document.version()
-    const dots = Array.from(own, ([actor, counter]) => ({ actor, counter: Math.max(1, counter) }))
-    this.#document.withdraw(dots.filter((dot) => version.contains(dot)))
+    const dots = Array.from(own, ([actor, counter]) => ({ actor, counter }))
+    this.#document.withdraw(dots.filter((dot) => dot.counter === 0 || version.contains(dot)))
   }
 
   clear(): void {

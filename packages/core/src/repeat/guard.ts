@@ -4,12 +4,14 @@ import type { Tree } from '../types/tree.ts'
 import * as $ from './keys.ts'
 import { withOwnBlocks } from './rich/blocks.ts'
 import { extendsLostTable, formatsLostText, misplacesText } from './rich/guard.ts'
-import type { Guard, IdMap, Target } from './target.ts'
+import { type Guard, type IdMap, isSame, type Target } from './target.ts'
 
 export const sameMeaning: Guard = {
   refuses(was, is, to, ids, typing) {
     const tag = is[$.tag]
     if (tag === tags.tree) return removesOtherNodes(...([was, is, to] as unknown as [Tree, Tree, Tree]))
+    // Concurrent values, which only a joint repetition meets, cannot be written one after the other.
+    if (tag === tags.mvreg) return (is.toJSON() as unknown[]).length > 1 && !isSame(was, is)
     if (tag === tags.rga) return replacesLostValue(was, is, to, ids)
     const edit = { was, is, to, ids, typing }
     return tag === tags.struct && (extendsLostTable(edit) || misplacesText(edit))

@@ -18,8 +18,6 @@ interface Join {
   readonly last: string
   /** The number of table cells that enclose the joined block. */
   readonly depth: number
-  /** The text in which it was made. One that replaces it after a reset may lack the marker. */
-  readonly units: object
 }
 
 /** Tracks recent block joins. Every `text` argument must be a `storedView()`. */
@@ -40,10 +38,7 @@ export class Joins {
       for (const { marker, last } of candidates) {
         const block = units.positionOf(marker) === undefined && blockAt(text, units.positionOf(last))
         if (block)
-          this.#joins = [
-            ...this.#joins.slice(1 - REMEMBERED_MAX),
-            { marker, last, units, depth: cellsAround(block).length },
-          ]
+          this.#joins = [...this.#joins.slice(1 - REMEMBERED_MAX), { marker, last, depth: cellsAround(block).length }]
       }
     }
   }
@@ -53,7 +48,6 @@ export class Joins {
     const { layout, text: units } = RichIndex.of(text.parts)
     if (layout === this.#checked) return []
     this.#checked = layout
-    this.#joins = this.#joins.filter((join) => join.units === units)
     const obstructed = this.#joins.filter(({ marker, last, depth }) => {
       const end = units.positionOf(last)
       const start = end === undefined ? undefined : units.resolveCursor(`>${marker}`)
