@@ -17,6 +17,7 @@ export const faults = {
   overdue: 0,
   removed: 0,
   repeated: 0,
+  repeatedJointly: 0,
   refused: 0,
   revoked: 0,
   wrongClock: 0,
@@ -59,7 +60,10 @@ export function countFaults({ server, network }: World): void {
   after(Ledger.prototype, 'admits', ({ isEmpty }, [update]) =>
     count('snapshotOverProvisional', !isEmpty && isSnapshot(update)),
   )
-  after(Ledger.prototype, 'remove', ({ transition }) => count(transition?.edits.length ? 'repeated' : 'removed'))
+  after(Ledger.prototype, 'remove', ({ transition }) => {
+    count(transition?.edits.length ? 'repeated' : 'removed')
+    count('repeatedJointly', Boolean(transition?.peers.length))
+  })
   after(Deadline.prototype, 'check', (_, _args, isLost) => count('overdue', isLost === true))
   after(RemoteDocument.prototype, 'refused', (_, [{ code }]) => count(code === 'clock_skew' ? 'wrongClock' : 'refused'))
   after(RemoteDocument.prototype, 'permitted', (_, [{ role }]) =>
