@@ -124,8 +124,8 @@ export class Broker {
   }
 
   #closed(): void {
-    if (!this.client.disconnecting)
-      this.#report.fail('brokerErrors', 'closed; if this repeats, check that no other agent has the same --node-id')
+    const hint = this.trouble ? '' : '; if this repeats, check that no other agent has the same --node-id'
+    if (!this.client.disconnecting) this.#report.fail('brokerErrors', `closed${hint}`)
     this.trouble = 'not connected to the broker'
     this.#echoes.clear()
     // The library would resend these, although their fields may have changed by then.

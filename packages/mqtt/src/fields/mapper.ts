@@ -47,7 +47,12 @@ export class Mapper {
   }
 
   get pending(): number {
-    let count = this.#context.client.status.pending
+    return this.#context.client.status.pending + this.#waiting
+  }
+
+  /** The number of values that are only in memory. */
+  get #waiting(): number {
+    let count = 0
     for (const { incoming } of this.documents.values()) count += incoming.size
     return count
   }
@@ -58,6 +63,8 @@ export class Mapper {
     const { online } = this.#context.client.status
     const drained = Promise.all(Array.from(this.documents.values(), (document) => document.drain(online)))
     await Promise.race([drained, delay(mqttLimits.stopMsMax, undefined, { ref: false })])
+    const values = this.#waiting
+    if (values > 0) this.#context.report.logger.warn({ values }, 'dropped values that were waiting for the server')
     await this.#context.client.close()
   }
 
