@@ -135,3 +135,16 @@ it.each<[string, Edit, string[]]>([
   const { parked, target } = repeated(addCaption, own)
   expect([parked, target.root.figure.toJSON()]).toEqual([[], illustrated(...texts)])
 })
+
+it('applies edits of text that a lost undo had restored to the stored text', () => {
+  const anna = new Doc({ schema, actor: newActor('anna'), incarnation: 'one', copies: true })
+  anna.change(({ body }) => body.insert(0, 'three four'))
+  const [target, undo] = [load([anna.snapshot()], drawActor()), anna.undoManager()]
+  anna.change(({ body }) => body.delete(0, 10))
+  undo.undo()
+  anna.change(({ body }) => body.insert(10, 'A'))
+  const edit =
+    load([anna.snapshot()], drawActor()).change(({ body }) => [body.delete(6, 4), body.insert(5, 'B')]) ?? expect.fail()
+  repeatEdits({ schema, drawActor, load }, [anna.snapshot(), edit], [localChange(edit, 0, 'written')], target)
+  expect(`${target.root.body}`).toBe('threeB ')
+})

@@ -4,6 +4,7 @@ import type { Patch } from '../kernel/patch.ts'
 import type { Struct } from '../types/struct.ts'
 import * as tags from '../types/tag-numbers.ts'
 import * as $ from './keys.ts'
+import { pairRestored } from './restored-text.ts'
 import type { EditedRange, IdMap, Target, Typing } from './target.ts'
 
 /**
@@ -44,6 +45,7 @@ function fieldsOf(...versions: Target[]): string[] {
 
 function repeatText(was: Target, is: Target, to: Target, range: EditedRange | undefined, ids: IdMap): boolean {
   if (range === undefined) return was.toJSON() === is.toJSON()
+  pairRestored(was, to, ids)
   // A text that undo has copied has other ids in the target. Only the full comparison pairs them.
   const isCopy = was.length > 0 && was.length === to.length && ids.indexIn(to, was.idAt(0)) === undefined
   if (isCopy || was.length + range.growth !== is.length) return false

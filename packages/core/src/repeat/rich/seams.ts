@@ -1,5 +1,6 @@
 /** Finds where an edit of a rich text has added text to a block, with nothing before it that the target has. */
 import { MARKER } from '../../rich/blocks.ts'
+import { pairRestored } from '../restored-text.ts'
 import type { EditedRange, StructEdit, Target } from '../target.ts'
 import { idsOf, predecessor } from '../typing.ts'
 import { formatsOf, type Head, headAt, markerAt, textOf } from './stored.ts'
@@ -39,7 +40,9 @@ export function seamsOf(edit: StructEdit): Seam[] {
 function unanchoredIn({ was, is, to, ids, typing }: StructEdit): Addition[] {
   const [before, now, target] = [was, is, to].map(textOf)
   const typed = typing?.rangeOf(now)
-  if (!before || !now || !target || (typing && !typed)) return []
+  if (!before || !now || !target) return []
+  pairRestored(before, target, ids)
+  if (typing && !typed) return []
   const [content, growth] = [`${before.toJSON()}`, now.length - before.length]
   const range = typed?.growth === growth ? typed : { from: 0, end: now.length, growth }
   const lacks = (at: number): boolean => ids.indexIn(target, before.idAt(at)) === undefined

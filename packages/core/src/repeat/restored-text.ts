@@ -1,0 +1,27 @@
+/** Undo restores text as a copy with new ids. If the target lacks that undo, edits of the copy apply to the original. */
+import { formatElementId } from '../kernel/lists/element-id.ts'
+import type { Text } from '../types/text.ts'
+import * as $ from './keys.ts'
+import type { IdMap, Target } from './target.ts'
+
+/** The runs of each text that have been looked at. */
+const seen = new WeakMap<Target, Set<string>>()
+
+export function pairRestored(was: Target, to: Target, ids: IdMap): void {
+  const restored = (was as unknown as Text).units.copies
+  const runs = seen.get(was) ?? new Set()
+  seen.set(was, runs)
+  const idOf = (element: number): string => formatElementId(was[$.place].site, element)
+  const pair = (original: number, copy: number): void => {
+    const index = ids.indexIn(to, idOf(copy)) === undefined ? ids.indexIn(to, idOf(original)) : undefined
+    if (index !== undefined) ids.pair([idOf(copy)], [to.idAt(index)])
+  }
+  for (const { first, count } of restored.copies.runs()) {
+    restored.trace(first, count, (copy, offset, size) => {
+      const name = `${first + offset} ${copy} ${size}`
+      if (runs.has(name)) return
+      runs.add(name)
+      for (let i = 0; i < size; i += 1) pair(first + offset + i, copy + i)
+    })
+  }
+}
