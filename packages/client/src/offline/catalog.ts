@@ -16,7 +16,9 @@ export interface Entry extends Usage {
   /** When the copy was last known to be current. The last listing supersedes this for a `current` copy. */
   asOfMs?: number | undefined
   /** The size of the copy. Outlives it, so that a document that does not fit is not fetched again. */
-  bytes?: number
+  bytes?: number | undefined
+  /** When the document was first seen to have changed after its copy was evicted. */
+  resizedAtMs?: number | undefined
   /** The revision in the last listing, if the document's type is not that of its collection. */
   otherType?: Revision | undefined
   /** When a pinned copy was last complete with its files. */

@@ -2,11 +2,13 @@
 import { ClientError } from '@joinery/http-client/common'
 import { send } from '@joinery/http-client/internal/send'
 import type { ClientContext } from '../client/context.ts'
-import type { Catalog, Revision } from './catalog.ts'
+import type { Catalog, Entry, Revision } from './catalog.ts'
 import { increment } from './score.ts'
 import { collectionOf, type Settings } from './settings.ts'
 
 const PAGE_SIZE = 1_000
+/** How long the size of an evicted copy is still assumed after its document has changed. */
+const SIZE_MS_MAX = 86_400_000
 
 interface Page {
   readonly documents: readonly (Revision & { readonly id: string; readonly type: string })[]
@@ -81,6 +83,15 @@ export function isSameRevision(a: Revision | undefined, b: Revision | undefined)
   return a !== undefined && a.storeId === b?.storeId && a.incarnation === b.incarnation && a.version === b.version
 }
 
+/** A document that did not fit may have shrunk. Fetching it after every change would waste traffic. */
+function expireSize(entry: Entry, listed: Revision | undefined, atMs: number): void {
+  if (entry.copy || entry.bytes === undefined) entry.resizedAtMs = undefined
+  else if (!isSameRevision(listed, entry.listed)) entry.resizedAtMs ??= atMs
+  if (entry.resizedAtMs === undefined) return
+  const isExpired = atMs - entry.resizedAtMs >= SIZE_MS_MAX || listed?.incarnation !== entry.listed?.incarnation
+  if (isExpired) Object.assign(entry, { bytes: undefined, resizedAtMs: undefined })
+}
+
 export function applyListing(catalog: Catalog, { atMs, revisions, otherTypes }: Listing): void {
   const { entries, summary } = catalog
   // Versions only grow. A lower one reveals a restore, even if the store has kept its id.
@@ -98,6 +109,7 @@ export function applyListing(catalog: Catalog, { atMs, revisions, otherTypes }: 
       entry.copy = 'stale'
       if (isRestored) entry.isUnconfirmed = true
     }
+    expireSize(entry, listed, atMs)
     entry.listed = listed
     entry.otherType = otherTypes.get(id)
   }

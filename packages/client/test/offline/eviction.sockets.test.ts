@@ -1,3 +1,4 @@
+import { systemHost } from '@joinery/http-client/common'
 import { expect, test } from 'vitest'
 import { until } from '../live/support.ts'
 import { append, keep, reasons, schema, startWorld, storedBody } from './world.ts'
@@ -135,4 +136,26 @@ test('a collection with the wrong type evicts nothing', async () => {
   const offline = keep(ann, { collections: [{ prefix: 'n', schema, type: 'lww' }] })
   await offline.refresh()
   expect(await offline.availability('n1')).toMatchObject({ isAvailable: true })
+})
+
+test('a document that did not fit is tried again when it is replaced, or a day after it changes', async () => {
+  const world = await startWorld()
+  const long = Array.from({ length: 2_000 }, (_, i) => i * i).join()
+  for (const id of ['n1', 'n2']) await world.share(id, long)
+  let aheadMs = 0
+  const host = { ...systemHost, nowMs: () => Date.now() + aheadMs }
+  const offline = keep(world.start({ host }), { bytesMax: 2_000 })
+  await offline.refresh()
+  await world.call('DELETE', 'n1')
+  await world.call('PUT', 'n1', { type: 'doc', value: { body: { type: 'text', value: 'short' } } })
+  await world.call('PUT', 'n1/access/user:ann', { role: 'reader' })
+  const doc = world.writer.open('n2', schema)
+  await doc.loaded
+  doc.change(({ body }) => body.delete(1, long.length - 1))
+  await doc.saved()
+  await offline.refresh()
+  expect(await reasons(offline, 'n1', 'n2')).toEqual(['predicted', 'no-room'])
+  aheadMs = 86_400_000
+  await offline.refresh()
+  expect(await reasons(offline, 'n2')).toEqual(['predicted'])
 })
