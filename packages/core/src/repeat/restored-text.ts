@@ -1,4 +1,4 @@
-/** Undo restores text as a copy with new ids. If the target lacks that undo, edits of the copy apply to the original. */
+/** Undo restores text as a copy with new ids. Without that undo, edits of the copy apply to the original. */
 import { formatElementId } from '../kernel/lists/element-id.ts'
 import type { Text } from '../types/text.ts'
 import * as $ from './keys.ts'

@@ -26,7 +26,7 @@ export function withOwnBlocks(edit: StructEdit, repeat: () => void): void {
   copyContainers(edit)
 }
 
-/** Formats are ranges, so a recreated marker may lack a lost format, or fall under one that a lost format had hidden. */
+/** Formats are ranges, so a recreated marker may lack a lost format, or fall under one that it had hidden. */
 function copyHeads({ is, to, ids }: StructEdit): void {
   const [text, target] = [is, to].map(textOf)
   if (!text || !target) return
