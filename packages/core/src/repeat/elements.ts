@@ -23,6 +23,10 @@ export class RepeatedElements {
     return indexOf(to, this.#written.get(id) ?? id)
   }
 
+  isWritten(id: string): boolean {
+    return this.#written.has(id)
+  }
+
   /** Returns a copy of a value in which references to list elements use the elements' new ids. */
   renamed<T>(value: T): T {
     const rename = (quoted: string, id: string): string =>

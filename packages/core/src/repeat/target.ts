@@ -49,6 +49,8 @@ export interface Merging {
 /** Relates the ids of elements to those of their copies in the target. */
 export interface IdMap {
   indexIn(to: Target, id: string): number | undefined
+  /** Whether an element has been given a copy. */
+  isWritten(id: string): boolean
   pair(originals: readonly string[], written: readonly string[]): void
 }
 

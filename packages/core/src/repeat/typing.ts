@@ -5,7 +5,7 @@ import type { Struct } from '../types/struct.ts'
 import * as tags from '../types/tag-numbers.ts'
 import * as $ from './keys.ts'
 import { pairRestored } from './restored-text.ts'
-import type { EditedRange, IdMap, Target, Typing } from './target.ts'
+import { type EditedRange, type IdMap, isSame, type Target, type Typing } from './target.ts'
 
 /**
  * Returns undefined if the patches remove keys or shift list indices, since their paths are then ambiguous.
@@ -47,7 +47,8 @@ function repeatText(was: Target, is: Target, to: Target, range: EditedRange | un
   if (range === undefined) return was.toJSON() === is.toJSON()
   pairRestored(was, to, ids)
   // A text that undo has copied has other ids in the target. Only the full comparison pairs them.
-  const isCopy = was.length > 0 && was.length === to.length && ids.indexIn(to, was.idAt(0)) === undefined
+  const isCopy =
+    was.length > 0 && was.length === to.length && ids.indexIn(to, was.idAt(0)) === undefined && isSame(was, to)
   if (isCopy || was.length + range.growth !== is.length) return false
   repeatRange(was, is, to, range, ids)
   return true
@@ -60,10 +61,11 @@ function repeatRange(was: Target, is: Target, to: Target, { from, end, growth }:
     const index = kept.has(id) ? undefined : ids.indexIn(to, id)
     if (index !== undefined) to.deleteById(to.idAt(index))
   }
+  const isMissing = (id: string): boolean => !known.has(id) && !ids.isWritten(id)
   const content = `${is.toJSON()}`.slice(from, end)
   for (let at = 0; at < now.length; at += 1) {
     const first = at
-    while (at < now.length && !known.has(now[at] as string)) at += 1
+    while (at < now.length && isMissing(now[at] as string)) at += 1
     if (at === first) continue
     const last = predecessor(is, to, from + first, ids)
     ids.pair(now.slice(first, at), to.insertAfter(last, content.slice(first, at)))

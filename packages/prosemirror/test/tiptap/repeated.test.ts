@@ -71,6 +71,15 @@ test.each([
   expect([parked, saved.html]).toEqual([[], `${html}<p>end</p>`])
 })
 
+test('puts a new block after the text that a lost edit had deleted before it', async () => {
+  const { parked, saved } = await repeated(
+    [p('one two'), p('end')],
+    (editor) => editor.commands.deleteRange({ from: 4, to: 8 }),
+    (editor) => editor.commands.insertContentAt(5, { type: 'horizontalRule' }),
+  )
+  expect([parked, saved.html]).toEqual([[], '<p>one two</p><hr><p>end</p>'])
+})
+
 const start = [p('ab'), { type: 'image', attrs: { src: 'stored' } }, p('cd'), list('ef', 'gh'), node('heading', 'ij')]
 const sorted = (text: string): string => [...text.replace(/[\sA-Z]/g, '')].sort().join('')
 const play =

@@ -6,7 +6,7 @@ import { takenIds } from '../../types/new-ids.ts'
 import * as tags from '../../types/tag-numbers.ts'
 import type { Text } from '../../types/text.ts'
 import * as $ from '../keys.ts'
-import { isSame, type StructEdit, type Target } from '../target.ts'
+import { type IdMap, isSame, type StructEdit, type Target } from '../target.ts'
 import { predecessor } from '../typing.ts'
 import { seamsOf } from './seams.ts'
 import { formatsOf, headAt, mapOf, PARENT, pathOf, textOf } from './stored.ts'
@@ -17,13 +17,38 @@ export function withOwnBlocks(edit: StructEdit, repeat: () => void): void {
   const lost = new Set(seamsOf(edit).flatMap(({ marker, isLost, isBreak }) => (isLost && !isBreak ? marker : [])))
   for (const marker of lost) {
     const [before, target] = [was, to].map(textOf) as [Target, Target]
-    ids.pair([before.idAt(marker)], target.insertAfter(predecessor(before, target, marker, ids), MARKER))
+    insertMarker(before, marker, target, ids)
   }
+  beginAppendedBlocks(edit)
   repeat()
   const { from = 0, end = 0 } = typing?.rangeOf(textOf(is)) ?? {}
   if (lost.size === 0 && typing?.fieldsOf && !`${textOf(is)?.toJSON()}`.slice(from, end).includes(MARKER)) return
   copyHeads(edit)
   copyContainers(edit)
+}
+
+/** Inserts a marker after any text that a lost edit had deleted from the end of the previous block. */
+function insertMarker(text: Target, marker: number, target: Target, ids: IdMap): void {
+  const last = predecessor(text, target, marker, ids)
+  const border = `${target.toJSON()}${MARKER}`.indexOf(
+    MARKER,
+    last === undefined ? 0 : (ids.indexIn(target, last) as number) + 1,
+  )
+  let next: number | undefined
+  for (let at = marker + 1; at < text.length && next === undefined; at += 1) next = ids.indexIn(target, text.idAt(at))
+  const end = Math.min(border, next ?? border)
+  ids.pair([text.idAt(marker)], target.insertAfter(end === 0 ? undefined : target.idAt(end - 1), MARKER))
+}
+
+/** If an edit only inserts blocks at the end of another, places their first marker. */
+function beginAppendedBlocks({ was, is, to, ids, typing }: StructEdit): void {
+  const [before, text, target] = [was, is, to].map(textOf)
+  const range = typing?.rangeOf(text)
+  if (!before || !text || !target || !range || range.growth !== range.end - range.from || isSame(before, target)) return
+  const content = `${text.toJSON()}`
+  const offset = content.slice(range.from, range.end).indexOf(MARKER)
+  const isAppended = offset >= 0 && (content[range.end] ?? MARKER) === MARKER
+  if (isAppended) insertMarker(text, range.from + offset, target, ids)
 }
 
 /** Formats are ranges, so a recreated marker may lack a lost format, or fall under one that it had hidden. */
