@@ -113,3 +113,13 @@ test('docs/reference/metrics.md lists all metrics (JOINERY_UPDATE_DOCS=1 updates
   const { found, expected } = section('reference/metrics.md', 'packages/mqtt/src/metrics.ts', lines)
   expect(found).toBe(expected)
 })
+
+test.each([
+  ['89014103211118510720', '89014103211118510720'],
+  [
+    '["\\" 89014103211118510720", -9007199254740993, 0.50000000000000000]',
+    ['" 89014103211118510720', '-9007199254740993', 0.5],
+  ],
+])('keeps all digits of the integers in %s', (payload, value) => {
+  expect(decodePayload(parseMap('m -> d f')[0]!, Buffer.from(payload))).toEqual(value)
+})

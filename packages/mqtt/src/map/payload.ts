@@ -21,9 +21,17 @@ export function decodePayload(rule: Rule, payload: Buffer): JsonValue | undefine
   return value === undefined ? undefined : convert(rule, value)
 }
 
+/** A string or number in valid JSON. */
+const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g
+
+/** Keeps all digits of an identifier such as a SIM number. */
+const quoteIfUnsafe = (token: string): string =>
+  /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"${token}"` : token
+
 function parseJson({ format, member }: Rule, text: string): unknown {
   try {
-    return JSON.parse(text)
+    const value: unknown = JSON.parse(text)
+    return /\d{16}/.test(text) ? JSON.parse(text.replace(TOKEN, quoteIfUnsafe)) : value
   } catch {
     // The parser's message would quote the payload.
     return format === 'auto' && member.length === 0 ? text : fail('MQTT_VALUE', 'expected JSON')
