@@ -49,3 +49,14 @@ function successorOf(edit: LocalChange, lost: LocalChange): ActorId {
   const epoch = Uint8Array.from(words.flatMap((word) => [word, word >>> 8, word >>> 16, word >>> 24]))
   return actorId(replicaOf(edit.actor), epoch)
 }
+
+/** Sorting may have swapped the edits of two tabs, but `saved()` relies on ascending orders among own changes. */
+export function inOrder(changes: readonly LocalChange[], own: ActorId): LocalChange[] {
+  let order = Number.POSITIVE_INFINITY
+  const lower = (change: LocalChange): LocalChange => {
+    if (change.actor !== own) return change
+    order = Math.min(order, change.order)
+    return { ...change, order }
+  }
+  return changes.toReversed().map(lower).reverse()
+}

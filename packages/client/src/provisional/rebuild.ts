@@ -6,7 +6,7 @@ import { baseOf, type RebuiltState } from '../local/replica-state.ts'
 import { emptyState } from '../recovery/rebuild.ts'
 import { bytesOf, reachOf, withDependents } from './changes.ts'
 import type { Content, Loss } from './content.ts'
-import type { JointPlan } from './joint.ts'
+import { inOrder, type JointPlan } from './joint.ts'
 import type { Journal } from './journal.ts'
 import { type Repeated, repeatEdits } from './repeat.ts'
 import type { Recipe } from './tab-messages.ts'
@@ -100,7 +100,11 @@ function rebuildJointly<S extends FieldSpecs>(
   const gone = new Set(ordered)
   const kept = state.pending.filter((change) => !gone.has(change))
   const recipe = { history, start, edits: bytesOf(edits), actor: id, peers }
-  return { ...assemble(copy, journal, { ...repeated, doc, kept, updates: [] }), actor, recipe }
+  return {
+    ...assemble(copy, journal, { ...repeated, changes: inOrder(repeated.changes, id), doc, kept, updates: [] }),
+    actor,
+    recipe,
+  }
 }
 
 interface Outcome<S extends FieldSpecs> extends Repeated {

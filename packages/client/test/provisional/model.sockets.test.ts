@@ -14,7 +14,10 @@ import { World } from './model/world.ts'
 const first = Number(process.env.JOINERY_FIRST_SEED ?? 1)
 const length = Number(process.env.JOINERY_SEEDS ?? (process.env.JOINERY_SOAK ? 1_000 : 10))
 
-test.each(Array.from({ length }, (_, i) => first + i))('history %i loses and doubles nothing', async (seed) => {
+/** In history 983, a joint repetition swaps the edits of two tabs. */
+const seeds = new Set([...Array.from({ length }, (_, i) => first + i), 983])
+
+test.each([...seeds])('history %i loses and doubles nothing', async (seed) => {
   simulateTime()
   const world = new World(seed)
   onTestFinished(() => world.close())
