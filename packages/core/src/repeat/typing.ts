@@ -43,13 +43,15 @@ function fieldsOf(...versions: Target[]): string[] {
   return [...new Set(fields.filter(({ tag }) => tag !== tags.ormap).map(({ name }) => name))]
 }
 
+/** A text that undo has copied has other ids in the target. Only the full comparison pairs them. */
+export function isCopy(was: Target, to: Target, ids: IdMap): boolean {
+  return was.length > 0 && was.length === to.length && ids.indexIn(to, was.idAt(0)) === undefined && isSame(was, to)
+}
+
 function repeatText(was: Target, is: Target, to: Target, range: EditedRange | undefined, ids: IdMap): boolean {
   if (range === undefined) return was.toJSON() === is.toJSON()
   pairRestored(was, to, ids)
-  // A text that undo has copied has other ids in the target. Only the full comparison pairs them.
-  const isCopy =
-    was.length > 0 && was.length === to.length && ids.indexIn(to, was.idAt(0)) === undefined && isSame(was, to)
-  if (isCopy || was.length + range.growth !== is.length) return false
+  if (isCopy(was, to, ids) || was.length + range.growth !== is.length) return false
   repeatRange(was, is, to, range, ids)
   return true
 }

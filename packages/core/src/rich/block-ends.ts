@@ -14,7 +14,10 @@ const isBlockEnd = (text: Text, position: number): boolean =>
   position === text.length || text.slice(position, position + 1) === MARKER
 
 /** Returns the last tombstone of the block ending at `position`, ignoring move targets and deleted blocks. */
-export function endUnitAt({ text, rare, anchors }: FormatIndex, position: number): number | undefined {
+export function endUnitAt(
+  { text, rare, anchors }: Pick<FormatIndex, 'text' | 'rare' | 'anchors'>,
+  position: number,
+): number | undefined {
   if (!isBlockEnd(text, position) || isReproducible(text)) return undefined
   const foreign = rare.flatMap(({ name, value, key, begin }) => {
     const anchor = name === PLACE ? anchors.read(value, key) : begin

@@ -17,7 +17,9 @@ import { type BoundEditor, behind, createEditor, node, p, type Shared, settled, 
 type Action = (editor: BoundEditor) => void
 
 const schema = defineSchema({ body: richText() })
-const drawActor = () => newActor('ben')
+/** Names order concurrent insertions, so they make each run the same. Later actors sort first. */
+let drawn = 999_999_999
+const drawActor = () => newActor(`device-${drawn--}`)
 const load = (parts: readonly Uint8Array[], actor: Actor) => Doc.load(parts, { actor, schema, copies: true })
 const list = (...items: string[]) => node('bulletList', ...items.map((item) => node('listItem', p(item))))
 
@@ -78,6 +80,12 @@ test('puts a new block after the text that a lost edit had deleted before it', a
     (editor) => editor.commands.insertContentAt(5, { type: 'horizontalRule' }),
   )
   expect([parked, saved.html]).toEqual([[], '<p>one two</p><hr><p>end</p>'])
+})
+
+test('keeps lost text that arrives later out of the next new block', async () => {
+  const addRule: Action = (editor) => editor.commands.insertContentAt(6, { type: 'horizontalRule' })
+  const { merged } = await repeated([p('one'), p('end')], writing('one', 'A'), addRule)
+  expect(merged.html).toBe('<p>oneA</p><hr><p>end</p>')
 })
 
 const start = [p('ab'), { type: 'image', attrs: { src: 'stored' } }, p('cd'), list('ef', 'gh'), node('heading', 'ij')]

@@ -1,13 +1,15 @@
 /** Recreates the lost blocks, lists and quotes in which an edit was made, without their text. */
+import { formatElementId } from '../../kernel/lists/element-id.ts'
+import { endUnitAt } from '../../rich/block-ends.ts'
 import { MARKER } from '../../rich/blocks.ts'
 import { Anchors } from '../../rich/formats.ts'
-import { INSIDE } from '../../rich/names.ts'
+import { INSIDE, PLACE, REMOVED } from '../../rich/names.ts'
 import { takenIds } from '../../types/new-ids.ts'
 import * as tags from '../../types/tag-numbers.ts'
 import type { Text } from '../../types/text.ts'
 import * as $ from '../keys.ts'
 import { type IdMap, isSame, type StructEdit, type Target } from '../target.ts'
-import { predecessor } from '../typing.ts'
+import { isCopy, predecessor } from '../typing.ts'
 import { seamsOf } from './seams.ts'
 import { formatsOf, headAt, mapOf, PARENT, pathOf, textOf } from './stored.ts'
 
@@ -37,14 +39,24 @@ function insertMarker(text: Target, marker: number, target: Target, ids: IdMap):
   let next: number | undefined
   for (let at = marker + 1; at < text.length && next === undefined; at += 1) next = ids.indexIn(target, text.idAt(at))
   const end = Math.min(border, next ?? border)
-  ids.pair([text.idAt(marker)], target.insertAfter(end === 0 ? undefined : target.idAt(end - 1), MARKER))
+  ids.pair([text.idAt(marker)], target.insertAfter(idBefore(target, end), MARKER))
+}
+
+/** At the end of a block, returns its closing tombstone, so that lost text that arrives later stays in that block. */
+function idBefore(target: Target, position: number): string | undefined {
+  const [text, { parent, site }] = [target as unknown as Text, target[$.place]]
+  const rare = formatsOf(parent as unknown as Target).filter(({ name }) => name === REMOVED || name === PLACE)
+  const unit = endUnitAt({ text, rare, anchors: new Anchors(text) }, position)
+  if (unit !== undefined) return formatElementId(site, unit)
+  return position === 0 ? undefined : target.idAt(position - 1)
 }
 
 /** If an edit only inserts blocks at the end of another, places their first marker. */
 function beginAppendedBlocks({ was, is, to, ids, typing }: StructEdit): void {
   const [before, text, target] = [was, is, to].map(textOf)
   const range = typing?.rangeOf(text)
-  if (!before || !text || !target || !range || range.growth !== range.end - range.from || isSame(before, target)) return
+  if (!before || !text || !target || !range || range.growth !== range.end - range.from || isCopy(before, target, ids))
+    return
   const content = `${text.toJSON()}`
   const offset = content.slice(range.from, range.end).indexOf(MARKER)
   const isAppended = offset >= 0 && (content[range.end] ?? MARKER) === MARKER
