@@ -3,7 +3,7 @@ import * as tags from '../types/tag-numbers.ts'
 import type { Tree } from '../types/tree.ts'
 import * as $ from './keys.ts'
 import { withOwnBlocks } from './rich/blocks.ts'
-import { extendsLostTable, formatsLostText, misplacesText } from './rich/guard.ts'
+import { formatsLostText, misplacesText, reshapesLostTable } from './rich/guard.ts'
 import { type Guard, type IdMap, isSame, type Target } from './target.ts'
 
 export const sameMeaning: Guard = {
@@ -14,7 +14,7 @@ export const sameMeaning: Guard = {
     if (tag === tags.mvreg) return (is.toJSON() as unknown[]).length > 1 && !isSame(was, is)
     if (tag === tags.rga) return replacesLostValue(was, is, to, ids)
     const edit = { was, is, to, ids, typing }
-    return tag === tags.struct && (extendsLostTable(edit) || misplacesText(edit))
+    return tag === tags.struct && (reshapesLostTable(edit) || misplacesText(edit))
   },
 
   aroundFields: withOwnBlocks,

@@ -88,6 +88,23 @@ test('keeps lost text that arrives later out of the next new block', async () =>
   expect(merged.html).toBe('<p>oneA</p><hr><p>end</p>')
 })
 
+test.each([
+  ['deleteColumn', 'addRowAfter'],
+  ['deleteRow', 'addColumnAfter'],
+] as const)('parks %s and its undo after a lost %s', async (bens, anns) => {
+  const inCell = (editor: BoundEditor) => editor.chain().setTextSelection(behind(editor, 'c'))
+  const { parked, saved } = await repeated(
+    [p('top'), table(['a', 'b'], ['c', 'd']), p('end')],
+    (editor) => inCell(editor)[anns]().run(),
+    (editor) => {
+      const undo = editor.shared.undoManager()
+      inCell(editor)[bens]().run()
+      undo.undo()
+    },
+  )
+  expect([parked.length, saved.text, saved.html.match(/<td/g)?.length]).toEqual([2, 'topabcdend', 4])
+})
+
 const start = [p('ab'), { type: 'image', attrs: { src: 'stored' } }, p('cd'), list('ef', 'gh'), node('heading', 'ij')]
 const sorted = (text: string): string => [...text.replace(/[\sA-Z]/g, '')].sort().join('')
 const play =

@@ -2,13 +2,22 @@
 import { MARKER, PARAGRAPH, readHead } from '../../rich/blocks.ts'
 import { BLOCK, INSIDE, TYPE } from '../../rich/names.ts'
 import * as $ from '../keys.ts'
-import type { IdMap, StructEdit, Target } from '../target.ts'
+import { type IdMap, isSame, type StructEdit, type Target } from '../target.ts'
 import { seamsOf } from './seams.ts'
-import { formatsOf, isInTable, mapOf, PARENT, textOf } from './stored.ts'
+import { formatsOf, headAt, isInTable, mapOf, PARENT, textOf } from './stored.ts'
 
-/** Whether an edit adds to the structure of a table, although the target lacks part of one. */
-export function extendsLostTable({ was, is, to, typing }: StructEdit): boolean {
-  return !typing?.fieldsOf && hasMoreOfTables(was, to) && hasMoreOfTables(is, was)
+/** Whether an edit adds or removes cells, although the target lacks part of a table. */
+export function reshapesLostTable({ was, is, to, typing }: StructEdit): boolean {
+  if (typing?.fieldsOf || !hasMoreOfTables(was, to)) return false
+  return hasMoreOfTables(is, was) || !isSame(storedCells(was, to), storedCells(is, to))
+}
+
+/** Returns the containers in tables that have a block, and that the target knows. */
+function storedCells(rich: Target, to: Target): string[] {
+  const formats = formatsOf(rich).filter(({ name }) => name === INSIDE)
+  const markers = `${MARKER}${textOf(rich)?.toJSON()}`.matchAll(new RegExp(MARKER, 'g'))
+  const containers = new Set(Array.from(markers, ({ index }) => `${headAt(formats, index - 1).get(INSIDE)}`))
+  return [...containers].filter((id) => isInTable(to, id))
 }
 
 function hasMoreOfTables(rich: Target, other: Target): boolean {
