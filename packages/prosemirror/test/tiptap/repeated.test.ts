@@ -105,6 +105,12 @@ test.each([
   expect([parked.length, saved.text, saved.html.match(/<td/g)?.length]).toEqual([2, 'topabcdend', 4])
 })
 
+test('keeps stored text out of a block that was inserted at a lost split', async () => {
+  const addRule: Action = (editor) => editor.commands.insertContentAt(5, { type: 'horizontalRule' })
+  const { saved, merged } = await repeated([p('onetwo')], writing('one', '\n'), addRule)
+  for (const { html } of [saved, merged]) expect(html.replace('<p></p>', '')).toBe('<p>one</p><hr><p>two</p>')
+})
+
 const start = [p('ab'), { type: 'image', attrs: { src: 'stored' } }, p('cd'), list('ef', 'gh'), node('heading', 'ij')]
 const sorted = (text: string): string => [...text.replace(/[\sA-Z]/g, '')].sort().join('')
 const play =

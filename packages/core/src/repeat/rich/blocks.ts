@@ -25,6 +25,7 @@ export function withOwnBlocks(edit: StructEdit, repeat: () => void): void {
   repeat()
   const { from = 0, end = 0 } = typing?.rangeOf(textOf(is)) ?? {}
   if (lost.size === 0 && typing?.fieldsOf && !`${textOf(is)?.toJSON()}`.slice(from, end).includes(MARKER)) return
+  endOwnBlocks(edit)
   copyHeads(edit)
   copyContainers(edit)
 }
@@ -61,6 +62,25 @@ function beginAppendedBlocks({ was, is, to, ids, typing }: StructEdit): void {
   const offset = content.slice(range.from, range.end).indexOf(MARKER)
   const isAppended = offset >= 0 && (content[range.end] ?? MARKER) === MARKER
   if (isAppended) insertMarker(text, range.from + offset, target, ids)
+}
+
+/** Recreates a lost marker that had kept stored text out of a new block, unless both are plain paragraphs. */
+function endOwnBlocks({ is, to, ids }: StructEdit): void {
+  const [text, target] = [is, to].map(textOf)
+  if (!text || !target) return
+  const [formats, content] = [formatsOf(is), `${text.toJSON()}${MARKER}`]
+  const indexOf = (at: number) => ids.indexIn(target, text.idAt(at))
+  /** The last marker that the target has. */
+  let open = -1
+  for (let marker = content.indexOf(MARKER); marker < text.length; marker = content.indexOf(MARKER, marker + 1)) {
+    if (indexOf(marker) !== undefined) open = marker
+    if (open === marker || open < 0 || !ids.isWritten(text.idAt(open))) continue
+    let first = marker + 1
+    while (content[first] !== MARKER && indexOf(first) === undefined) first += 1
+    if (content[first] === MARKER || headAt(formats, open).size + headAt(formats, marker).size === 0) continue
+    insertMarker(text, marker, target, ids)
+    open = marker
+  }
 }
 
 /** Formats are ranges, so a recreated marker may lack a lost format, or fall under one that it had hidden. */
