@@ -111,6 +111,12 @@ test('keeps stored text out of a block that was inserted at a lost split', async
   for (const { html } of [saved, merged]) expect(html.replace('<p></p>', '')).toBe('<p>one</p><hr><p>two</p>')
 })
 
+test('saves typing in a paragraph that had replaced a stored rule', async () => {
+  const replace: Action = (editor) => editor.commands.insertContentAt({ from: 5, to: 6 }, '<p>A</p>')
+  const { parked, saved } = await repeated([p('one'), { type: 'horizontalRule' }, p('end')], replace, writing('A', 'B'))
+  expect([parked, saved.text, saved.html.includes('<hr>')]).toEqual([[], 'oneBend', true])
+})
+
 const start = [p('ab'), { type: 'image', attrs: { src: 'stored' } }, p('cd'), list('ef', 'gh'), node('heading', 'ij')]
 const sorted = (text: string): string => [...text.replace(/[\sA-Z]/g, '')].sort().join('')
 const play =

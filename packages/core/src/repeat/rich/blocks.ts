@@ -16,7 +16,8 @@ import { formatsOf, headAt, mapOf, PARENT, pathOf, textOf } from './stored.ts'
 /** Runs `repeat` after inserting the missing markers, and then formats the new blocks as their author saw them. */
 export function withOwnBlocks(edit: StructEdit, repeat: () => void): void {
   const { was, is, to, ids, typing } = edit
-  const lost = new Set(seamsOf(edit).flatMap(({ marker, isLost, isBreak }) => (isLost && !isBreak ? marker : [])))
+  const seams = seamsOf(edit).filter(({ isLost, isAtom, isBreak }) => (isLost || isAtom) && !isBreak)
+  const lost = new Set(seams.map(({ marker }) => marker))
   for (const marker of lost) {
     const [before, target] = [was, to].map(textOf) as [Target, Target]
     insertMarker(before, marker, target, ids)

@@ -1,6 +1,6 @@
 /** Detects rich text edits that depend on tables or characters that the target lacks. */
-import { MARKER, PARAGRAPH, readHead } from '../../rich/blocks.ts'
-import { BLOCK, INSIDE, TYPE } from '../../rich/names.ts'
+import { MARKER, readHead } from '../../rich/blocks.ts'
+import { BLOCK, INSIDE } from '../../rich/names.ts'
 import * as $ from '../keys.ts'
 import { type IdMap, isSame, type StructEdit, type Target } from '../target.ts'
 import { seamsOf } from './seams.ts'
@@ -30,14 +30,14 @@ function hasMoreOfTables(rich: Target, other: Target): boolean {
 /** Whether text would land in another table cell, or in a block that may hold no text, such as an image. */
 export function misplacesText(edit: StructEdit): boolean {
   const { was, to } = edit
-  return seamsOf(edit).some(({ head, landing, isLandingEmpty, isLost, isBreak }) => {
+  return seamsOf(edit).some(({ head, landing, marker, isAtom, isLost, isBreak }) => {
     const isElsewhere = head.get(INSIDE) !== landing.get(INSIDE)
     if (isElsewhere && isInTable(was, head.get(INSIDE))) return true
     // The text gets a block of its own.
     if (isLost) return false
     if (isElsewhere && isInTable(to, landing.get(INSIDE))) return true
-    const type = landing.get(TYPE) ?? PARAGRAPH
-    return !isBreak && isLandingEmpty && type !== head.get(TYPE) && type !== PARAGRAPH
+    // The first block has no marker that could be recreated.
+    return !isBreak && isAtom && marker < 0
   })
 }
 

@@ -1,5 +1,6 @@
 /** Finds where an edit of a rich text has added text to a block, with nothing before it that the target has. */
-import { MARKER } from '../../rich/blocks.ts'
+import { MARKER, PARAGRAPH } from '../../rich/blocks.ts'
+import { TYPE } from '../../rich/names.ts'
 import { pairRestored } from '../restored-text.ts'
 import type { EditedRange, StructEdit, Target } from '../target.ts'
 import { idsOf, predecessor } from '../typing.ts'
@@ -18,7 +19,8 @@ interface Seam extends Addition {
   readonly head: Head
   /** The block of the target that the text would join. */
   readonly landing: Head
-  readonly isLandingEmpty: boolean
+  /** Whether that block may be one that holds no text, such as an image. */
+  readonly isAtom: boolean
 }
 
 /** Leaves out seams between plain paragraphs, and so all those of a struct that merely has a field named `text`. */
@@ -32,8 +34,9 @@ export function seamsOf(edit: StructEdit): Seam[] {
     const last = predecessor(before, target, addition.marker + 1, ids)
     const at = markerAt(content, last === undefined ? 0 : (ids.indexIn(target, last) as number) + 1)
     const [head, landing] = [headAt(formats, addition.marker), headAt(targetFormats, at)]
-    const isLandingEmpty = (content[at + 1] ?? MARKER) === MARKER
-    return head.size + landing.size > 0 ? { ...addition, head, landing, isLandingEmpty } : []
+    const type = landing.get(TYPE) ?? PARAGRAPH
+    const isAtom = (content[at + 1] ?? MARKER) === MARKER && type !== head.get(TYPE) && type !== PARAGRAPH
+    return head.size + landing.size > 0 ? { ...addition, head, landing, isAtom } : []
   })
 }
 
