@@ -66,6 +66,7 @@ it.each<[string, Edit, Edit[]]>([
   ['a push to a former object', (r) => r.data.set(['o'], [1]), [(r) => r.data.push(['o'], 2)]],
   ['a second assignment', (r) => r.data.set(['a', 1], 'A'), [(r) => r.data.set(['a', 1], 'B')]],
   ['deleting an assigned element', (r) => r.data.set(['a', 1], 'A'), [(r) => r.data.delete(['a', 1])]],
+  ['reusing the id of a deleted node', (r) => r.files.delete('r'), [(r) => r.files.create({ name: 'B' }, { id: 'r' })]],
   ['typing in a lost cell', addRow, [({ grid }) => grid.insert(grid.length, '5')]],
   ['a heading on a lost block', addParagraph, [({ body }) => body.setBlocks(5, 5, { type: 'heading' })]],
   ['a mark on lost text', addParagraph, [({ body }) => body.mark(4, 6, 'strong')]],

@@ -27,12 +27,13 @@ export const sameMeaning: Guard = {
   },
 }
 
-/** Whether the edit deletes or purges a node that only a lost edit had emptied or deleted. */
+/** Whether the edit deletes, purges or recreates a node that only a lost edit had emptied or deleted. */
 function removesOtherNodes(was: Tree, is: Tree, to: Tree): boolean {
   const [before, now] = [was[$.shape], is[$.shape]]
   for (const { id, shows, parent } of to[$.shape].all()) {
     const [former, node] = [before.get(id), now.get(id)]
     if (former && !node && shows && !former.shows) return true
+    if (shows && node?.shows && former?.shows === false) return true
     if (!node || !parent || node.slot !== former?.slot || !before.get(parent.id)) continue
     if (!now.get(parent.id) || (shows && node.shows && was.has(parent.id) && !is.has(parent.id))) return true
   }

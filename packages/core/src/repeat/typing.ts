@@ -1,8 +1,12 @@
 /** Reapplies typing in time that depends on the edited range, where comparing whole texts takes linear time. */
+
+import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { SchemaDoc } from '../document/doc.ts'
+import { findElementId } from '../kernel/lists/element-id.ts'
 import type { Patch } from '../kernel/patch.ts'
 import type { Struct } from '../types/struct.ts'
 import * as tags from '../types/tag-numbers.ts'
+import type { Text } from '../types/text.ts'
 import * as $ from './keys.ts'
 import { pairRestored } from './restored-text.ts'
 import { type EditedRange, type IdMap, isSame, type Target, type Typing } from './target.ts'
@@ -60,7 +64,7 @@ function repeatRange(was: Target, is: Target, to: Target, { from, end, growth }:
   const [before, now] = [idsOf(was, from, end - growth), idsOf(is, from, end)]
   const [known, kept] = [new Set(before), new Set(now)]
   for (const id of before) {
-    const index = kept.has(id) ? undefined : ids.indexIn(to, id)
+    const index = kept.has(id) ? undefined : indexInText(to, id, ids)
     if (index !== undefined) to.deleteById(to.idAt(index))
   }
   const isMissing = (id: string): boolean => !known.has(id) && !ids.isWritten(id)
@@ -79,10 +83,17 @@ export function idsOf(text: Target, from: number, end: number): string[] {
   return Array.from({ length: end - from }, (_, i) => text.idAt(from + i))
 }
 
+/** Like `ids.indexIn`, which catches an error for each unknown id and so is too slow for a long lost text. */
+export function indexInText(to: Target, id: string, ids: IdMap): number | undefined {
+  const unit = findElementId(to[$.place].site, id)
+  const isKnown = unit !== undefined && (to as unknown as Text).units.sequence.has(dotActor(unit), dotCounter(unit))
+  return isKnown || ids.isWritten(id) ? ids.indexIn(to, id) : undefined
+}
+
 /** Returns the id in `to` of the nearest character before `position` that both texts show. */
 export function predecessor(is: Target, to: Target, position: number, ids: IdMap): string | undefined {
   for (let at = position - 1; at >= 0; at -= 1) {
-    const index = ids.indexIn(to, is.idAt(at))
+    const index = indexInText(to, is.idAt(at), ids)
     if (index !== undefined) return to.idAt(index)
   }
   return undefined

@@ -9,7 +9,7 @@ import * as tags from '../../types/tag-numbers.ts'
 import type { Text } from '../../types/text.ts'
 import * as $ from '../keys.ts'
 import { type IdMap, isSame, type StructEdit, type Target } from '../target.ts'
-import { isCopy, predecessor } from '../typing.ts'
+import { indexInText, isCopy, predecessor } from '../typing.ts'
 import { seamsOf } from './seams.ts'
 import { formatsOf, headAt, mapOf, PARENT, pathOf, textOf } from './stored.ts'
 
@@ -39,7 +39,8 @@ function insertMarker(text: Target, marker: number, target: Target, ids: IdMap):
     last === undefined ? 0 : (ids.indexIn(target, last) as number) + 1,
   )
   let next: number | undefined
-  for (let at = marker + 1; at < text.length && next === undefined; at += 1) next = ids.indexIn(target, text.idAt(at))
+  for (let at = marker + 1; at < text.length && next === undefined; at += 1)
+    next = indexInText(target, text.idAt(at), ids)
   const end = Math.min(border, next ?? border)
   ids.pair([text.idAt(marker)], target.insertAfter(idBefore(target, end), MARKER))
 }
@@ -70,7 +71,7 @@ function endOwnBlocks({ is, to, ids }: StructEdit): void {
   const [text, target] = [is, to].map(textOf)
   if (!text || !target) return
   const [formats, content] = [formatsOf(is), `${text.toJSON()}${MARKER}`]
-  const indexOf = (at: number) => ids.indexIn(target, text.idAt(at))
+  const indexOf = (at: number) => indexInText(target, text.idAt(at), ids)
   /** The last marker that the target has. */
   let open = -1
   for (let marker = content.indexOf(MARKER); marker < text.length; marker = content.indexOf(MARKER, marker + 1)) {
@@ -92,7 +93,7 @@ function copyHeads({ is, to, ids }: StructEdit): void {
   if (formats.length + targetFormats.length === 0) return
   const [content, anchors, newId] = [`${text.toJSON()}`, new Anchors(target as unknown as Text), takenIds(to)]
   for (let marker = content.indexOf(MARKER); marker >= 0; marker = content.indexOf(MARKER, marker + 1)) {
-    const at = ids.indexIn(target, text.idAt(marker))
+    const at = indexInText(target, text.idAt(marker), ids)
     if (at === undefined || target.idAt(at) === text.idAt(marker)) continue
     const [wanted, present] = [headAt(formats, marker), headAt(targetFormats, at)]
     for (const name of new Set([...wanted.keys(), ...present.keys()])) {

@@ -3,6 +3,7 @@ import { MARKER, readHead } from '../../rich/blocks.ts'
 import { BLOCK, INSIDE } from '../../rich/names.ts'
 import * as $ from '../keys.ts'
 import { type IdMap, isSame, type StructEdit, type Target } from '../target.ts'
+import { indexInText } from '../typing.ts'
 import { seamsOf } from './seams.ts'
 import { formatsOf, headAt, isInTable, mapOf, PARENT, textOf } from './stored.ts'
 
@@ -53,7 +54,7 @@ export function formatsLostText(is: Target, to: Target, key: string, ids: IdMap)
   let isLost = false
   for (let at = format.from; at < Math.min(format.to, content.length); at += 1) {
     if (isOfBlocks && content[at] !== MARKER) continue
-    if (target && ids.indexIn(target, text.idAt(at)) !== undefined) return false
+    if (target && indexInText(target, text.idAt(at), ids) !== undefined) return false
     isLost = true
   }
   return isLost

@@ -3,7 +3,7 @@ import { MARKER, PARAGRAPH } from '../../rich/blocks.ts'
 import { TYPE } from '../../rich/names.ts'
 import { pairRestored } from '../restored-text.ts'
 import type { EditedRange, StructEdit, Target } from '../target.ts'
-import { idsOf, predecessor } from '../typing.ts'
+import { idsOf, indexInText, predecessor } from '../typing.ts'
 import { formatsOf, type Head, headAt, markerAt, textOf } from './stored.ts'
 
 interface Addition {
@@ -48,7 +48,7 @@ function unanchoredIn({ was, is, to, ids, typing }: StructEdit): Addition[] {
   if (typing && !typed) return []
   const [content, growth] = [`${before.toJSON()}`, now.length - before.length]
   const range = typed?.growth === growth ? typed : { from: 0, end: now.length, growth }
-  const lacks = (at: number): boolean => ids.indexIn(target, before.idAt(at)) === undefined
+  const lacks = (at: number): boolean => indexInText(target, before.idAt(at), ids) === undefined
   return [...additionsOf(before, now, range)].flatMap(([position, next]) => {
     const marker = markerAt(content, position)
     for (let at = position - 1; at > marker; at -= 1) if (!lacks(at)) return []
