@@ -5,12 +5,12 @@
  * restart without using files.
  */
 import { type Store, StoreError } from '@joinery/sync'
-import type { Adapter } from './common/adapter.ts'
-import { adapterStore } from './common/adapter-store.ts'
 import { toStoreError } from './common/failure.ts'
+import { type ForgettingAdapter, forgettingStore } from './common/forgetting-store.ts'
 import { defaultQueueLimits } from './common/limits.ts'
 import { runWrite } from './common/outcome.ts'
 import { newStoreId, platformRandom, type RandomBytes } from './common/random.ts'
+import { forget } from './memory/forget.ts'
 import { Medium } from './memory/medium.ts'
 import { memoryReads } from './memory/reads.ts'
 
@@ -46,12 +46,13 @@ export function memoryStore(options: MemoryStoreOptions = {}): Store {
   medium.open = true
   const continuous = medium.storeId !== undefined
   medium.storeId ??= newStoreId(options.random ?? platformRandom)
-  const adapter: Adapter<Medium, Medium> = {
+  const adapter: ForgettingAdapter<Medium, Medium> = {
     identity: { storeId: medium.storeId, continuous },
     reads: memoryReads,
     source: medium,
     flush: (writes) => writes.map((write) => runWrite(write, medium)),
     purge: async (nowMs) => medium.purgeReceipts(nowMs),
+    forgetting: (keys) => ({ run: () => forget(medium, keys) }),
     // Deleted data leaves nothing on disk to scrub.
     scrub: async () => undefined,
     failure: toStoreError,
@@ -60,5 +61,5 @@ export function memoryStore(options: MemoryStoreOptions = {}): Store {
     },
   }
   // Flush synchronously, because batching gains nothing in memory.
-  return adapterStore(adapter, { limits: { ...defaultQueueLimits, gatherMsMax: 0 }, schedule: (run) => run() })
+  return forgettingStore(adapter, { limits: { ...defaultQueueLimits, gatherMsMax: 0 }, schedule: (run) => run() })
 }

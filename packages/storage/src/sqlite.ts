@@ -6,10 +6,9 @@
  */
 import { dirname } from 'node:path'
 import type { Store } from '@joinery/sync'
-import type { Adapter } from './common/adapter.ts'
-import { adapterStore } from './common/adapter-store.ts'
 import { currentReads } from './common/current-records.ts'
 import { type DiskSpace, fullDisk, withSpaceCheck } from './common/disk-space.ts'
+import { type ForgettingAdapter, forgettingStore } from './common/forgetting-store.ts'
 import { possibleLoss } from './common/loss.ts'
 import { type Presence, watchPresence } from './common/presence.ts'
 import { platformRandom, type RandomBytes } from './common/random.ts'
@@ -63,7 +62,7 @@ export async function sqliteStore(options: SqliteStoreOptions): Promise<Store> {
     const { lost, lose } = possibleLoss()
     const presence = watchPresence(() => opened.findFileGone() ?? opened.findLogGone(), lose)
     const group = new Group({ ...opened, presence, lose })
-    const adapter: Adapter<Select, SqliteTransaction> = {
+    const adapter: ForgettingAdapter<Select, SqliteTransaction> = {
       identity: opened.identity,
       lost,
       full,
@@ -74,12 +73,13 @@ export async function sqliteStore(options: SqliteStoreOptions): Promise<Store> {
       flush: withSpaceCheck(full, (writes) => group.flush(writes)),
       purge: (nowMs, limit, submit) =>
         submit({ isSmall: true, run: (transaction) => transaction.purgeReceipts(nowMs, limit) }),
+      forgetting: (keys) => ({ isSmall: true, run: (transaction) => transaction.forget(keys) }),
       usage: (tenant) => readUsage(opened, tenant),
       scrub: async () => group.read(() => scrub(opened)),
       failure: storeFailure,
       release: () => release(opened, presence),
     }
-    const store = adapterStore(adapter, { limits, schedule })
+    const store = forgettingStore(adapter, { limits, schedule })
     const structure = sqliteStructure(opened, () => saveCounters(store))
     return withStructure(withStandIn(store, presence), structure, storeFailure)
   } catch (error) {

@@ -19,6 +19,7 @@ import type { CaseContext, StoreCapabilities, StoreCase } from './testing/case.t
 import { commitCases } from './testing/commit-cases.ts'
 import { compactionCases } from './testing/compaction-cases.ts'
 import { enumerationCases } from './testing/enumeration-cases.ts'
+import { forgetCases } from './testing/forget-cases.ts'
 import { importCases } from './testing/import-cases.ts'
 import { incarnationCases } from './testing/incarnation-cases.ts'
 import { listingCases } from './testing/listing-cases.ts'
@@ -70,6 +71,7 @@ const groups: Readonly<Record<string, readonly StoreCase[]>> = {
   values: valueCases,
   enumeration: enumerationCases,
   imports: importCases,
+  'forgetting, if implemented': forgetCases,
   closing: closeCases,
   reopening: reopenCases,
   owners: ownerCases,

@@ -9,6 +9,8 @@ import { sqliteStore } from '../src/sqlite.ts'
 
 /** Without repetitions, so that compression leaves it readable. */
 const SECRET = 'Zq7Xw2Vk9Jm4Hp'
+/** These files name the first and last key of each table. */
+const LEVELDB_METADATA = /^(MANIFEST|LOG)/
 const key = { tenant: 'acme', id: 'plan' }
 const append = { key, incarnation: 'one', entries: [{ change: Uint8Array.of(1), attributes: '' }] }
 
@@ -18,9 +20,12 @@ function newFolder(): string {
   return folder
 }
 
-const hasSecret = (folder: string): boolean =>
+const hasSecret = (folder: string, except = /^$/): boolean =>
   readdirSync(folder, { recursive: true, withFileTypes: true }).some(
-    (file) => file.isFile() && readFileSync(join(file.parentPath, file.name), 'latin1').includes(SECRET),
+    (file) =>
+      file.isFile() &&
+      !except.test(file.name) &&
+      readFileSync(join(file.parentPath, file.name), 'latin1').includes(SECRET),
   )
 
 async function writeAndDelete(store: Store): Promise<void> {
@@ -30,10 +35,12 @@ async function writeAndDelete(store: Store): Promise<void> {
   await store.compact(key, { version: 51, incarnation: 'one', bytes: Uint8Array.of(7), attributes: '' }, 51)
 }
 
-test.each([
+const stores = [
   ['SQLite', (folder: string) => sqliteStore({ path: join(folder, 'store') })],
   ['LevelDB', (folder: string) => levelStore({ path: folder })],
-])('%s keeps nothing that was deleted, and everything else', async (_, open) => {
+] as const
+
+test.each(stores)('%s keeps nothing that was deleted, and everything else', async (_, open) => {
   const folder = newFolder()
   const store = await open(folder)
   await writeAndDelete(store)
@@ -48,6 +55,21 @@ test.each([
   expect(await again.head(key)).toMatchObject({ version: 52, attributes: 'kept' })
   expect(await again.log(key, { after: 51, limit: 10 })).toHaveLength(1)
   expect(await again.values('')).toHaveLength(2)
+})
+
+test.each(stores)('%s keeps neither the content nor the name of a forgotten document', async (_, open) => {
+  const folder = newFolder()
+  const store = await open(folder)
+  onTestFinished(() => store.close())
+  const named = { ...key, id: SECRET }
+  const entries = [{ change: Buffer.from(SECRET), attributes: '' }]
+  await store.commit({ ...append, key: named, kind: 'begin', expectedVersion: 0, attributes: SECRET, entries })
+  await store.compact(named, { version: 1, incarnation: 'one', bytes: Buffer.from(SECRET), attributes: '' }, 0)
+  await store.scrub?.()
+  expect(hasSecret(folder, LEVELDB_METADATA)).toBe(true)
+  await store.forget?.([named])
+  await store.scrub?.()
+  expect(hasSecret(folder, LEVELDB_METADATA)).toBe(false)
 })
 
 test('a SQLite file above the limit is not rewritten, and the result says what to do', async () => {

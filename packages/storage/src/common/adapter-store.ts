@@ -33,7 +33,7 @@ export function adapterStore<Source, T extends Transaction>(
   return new AdapterStore(adapter, options)
 }
 
-class AdapterStore<Source, T extends Transaction> extends BasicStore<Source, T, Reads<Source>> implements Store {
+export class AdapterStore<Source, T extends Transaction> extends BasicStore<Source, T, Reads<Source>> implements Store {
   declare readonly watch?: NonNullable<Store['watch']>
   declare readonly turn?: NonNullable<Store['turn']>
   declare readonly usage?: NonNullable<Store['usage']>
@@ -44,8 +44,11 @@ class AdapterStore<Source, T extends Transaction> extends BasicStore<Source, T, 
   readonly #calls: StoreCalls<Source, T, Reads<Source>>
   readonly #purgeReceiptsMax: number
 
-  constructor(adapter: Adapter<Source, T>, options: AdapterStoreOptions) {
-    const calls = new StoreCalls(adapter, options)
+  constructor(
+    adapter: Adapter<Source, T>,
+    options: AdapterStoreOptions,
+    calls: StoreCalls<Source, T, Reads<Source>> = new StoreCalls(adapter, options),
+  ) {
     super(adapter.identity, calls)
     this.#adapter = adapter
     this.#calls = calls

@@ -4,7 +4,7 @@ import { type DocumentKey, ownValuePrefix, type Store, type StoreError } from '@
 export interface Structure {
   /** Verifies file checksums or throws `DamagedStoreError`. Absent if this is not possible while the store is open. */
   checkFiles?(onProgress: () => void): Promise<void>
-  /** Lists the documents that have records but no head. Heads are never removed, so these documents are damaged. */
+  /** Lists the documents that have records but no head. These documents are damaged. */
   headless(): Promise<readonly DocumentKey[]>
   /** Whether any id or log position counter is too low and would allocate numbers that are already in use. */
   hasLowCounters(): Promise<boolean>

@@ -21,7 +21,7 @@ function intactHead(transaction: Transaction, key: DocumentKey): DocumentHead | 
   return head && checkedHead(head, key)
 }
 
-const isIntact = (head: Unchecked<DocumentHead>): boolean =>
+export const isIntact = (head: Unchecked<DocumentHead>): boolean =>
   (head.checksum ?? headChecksum(head)) === headChecksum(head)
 
 /** Creates the write for a commit. Its result is the stored log entries. */

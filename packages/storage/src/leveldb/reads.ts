@@ -30,7 +30,7 @@ function get({ database, tables }: ReadContext, key: string, check: Check = tabl
 }
 
 /** Returns a consistent view of up to `limit` keys and values in a range. */
-async function scan(context: ReadContext, range: Scan): Promise<[string, Uint8Array][]> {
+export async function scan(context: ReadContext, range: Scan): Promise<[string, Uint8Array][]> {
   const { gte, lt, limit = Number.POSITIVE_INFINITY } = range
   const check = context.tables.begin()
   check.range(range, Math.min(limit + 1, BLOCKS_AHEAD_MAX))

@@ -1,9 +1,8 @@
 /** Assembles a store around an open database, either the original or a salvaged copy. */
 import type { Store } from '@joinery/sync'
-import type { Adapter } from '../common/adapter.ts'
-import { adapterStore } from '../common/adapter-store.ts'
 import { currentReads } from '../common/current-records.ts'
 import { type DiskSpace, fullDisk, withSpaceCheck } from '../common/disk-space.ts'
+import { type ForgettingAdapter, forgettingStore } from '../common/forgetting-store.ts'
 import { possibleLoss } from '../common/loss.ts'
 import { type Presence, watchPresence } from '../common/presence.ts'
 import { platformRandom, type RandomBytes } from '../common/random.ts'
@@ -11,6 +10,7 @@ import { withStandIn } from '../common/stand-in.ts'
 import { saveCounters, withStructure } from '../common/structure.ts'
 import { zlibCodec } from '../common/zlib-codec.ts'
 import { storeFailure } from './failure.ts'
+import { forgetting } from './forget.ts'
 import { groupOver } from './group.ts'
 import { defaultLevelLimits, type LevelLimits } from './limits.ts'
 import type { OpenedStore, OpenOptions } from './open.ts'
@@ -49,7 +49,7 @@ export async function storeOver(
       if (presence.gone !== undefined) throw presence.gone
       return read()
     }
-    const adapter: Adapter<ReadContext, LevelTransaction> = {
+    const adapter: ForgettingAdapter<ReadContext, LevelTransaction> = {
       identity: opened.established.identity,
       lost: Promise.race([lost, opened.tables.damaged]),
       full,
@@ -62,12 +62,13 @@ export async function storeOver(
         const expiries = await readDueExpiries(source, nowMs, limit)
         return submit({ isSmall: true, run: (transaction) => transaction.purgeReceipts(expiries) })
       },
+      forgetting: (keys) => guard(() => forgetting(source, keys)),
       // Verify first: scrubbing compacts all tables, which would hide any damage.
       scrub: () => guard(() => opened.tables.checkAll()).then(() => scrub(opened.database)),
       failure: storeFailure,
       release: () => release(opened, presence),
     }
-    const store = adapterStore(adapter, { limits, schedule })
+    const store = forgettingStore(adapter, { limits, schedule })
     const raiseTo = (position: number) => {
       opened.counters.lastPosition = Math.max(opened.counters.lastPosition, position)
       return saveCounters(store)

@@ -6,6 +6,9 @@ import type { Batch } from './batch.ts'
 import * as keys from './keys.ts'
 import * as records from './records.ts'
 
+export const isIntactEntry = (entry: Unchecked<LogEntry>): boolean =>
+  entry.checksum === undefined || entry.checksum === entryChecksum(entry)
+
 /** Implements `Transaction` by adding operations to a LevelDB batch. */
 export class LevelTransaction implements Transaction {
   readonly batch: Batch
@@ -67,8 +70,7 @@ export class LevelTransaction implements Transaction {
     if (!bytes) return
     const entry = records.decodeEntry({ tenant, id }, bytes)
     // Do not trust the position in a damaged entry: it may point to another document's index record.
-    const isIntact = entry.checksum === undefined || entry.checksum === entryChecksum(entry)
-    if (isIntact) this.batch.del(keys.arrivalKey(tenant, entry.position))
+    if (isIntactEntry(entry)) this.batch.del(keys.arrivalKey(tenant, entry.position))
     this.batch.del(at)
   }
 

@@ -78,6 +78,7 @@ const others = {
     VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
   setDocument: `UPDATE documents SET version = ?, deleted = ?, snapshot_version = ?, compacted_version = ?, incarnation = ?,
     attributes = ?, checksum = ? WHERE document = ?`,
+  dropDocument: 'DELETE FROM documents WHERE document = ?',
 
   addEntry: `INSERT INTO log (position, document, version, tenant, ends, change, attributes, checksum, young)
     VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)`,

@@ -127,6 +127,15 @@ export class SqliteTransaction implements Transaction {
     statements.dropSnapshot.run(document)
   }
 
+  /** Removes documents, including their heads. */
+  forget(keys: readonly DocumentKey[]): void {
+    for (const key of keys) {
+      if (!this.head(key)) continue
+      this.dropContent()
+      this.#context.statements.dropDocument.run(this.#numbers!.document)
+    }
+  }
+
   requireFree({ tenant }: DocumentKey, entries: readonly LogEntry[]): void {
     // Index all entries now: imported positions can be out of order, and searching or sorting them needs the index.
     indexAll(this.#context)

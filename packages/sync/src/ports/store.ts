@@ -319,6 +319,13 @@ export interface Store {
   usage?(tenant: string): Promise<StoredUse>
 
   /**
+   * Atomically and durably removes live, deleted or damaged documents without leaving a tombstone, so their versions
+   * start again at 0. Ignores unknown keys, and keeps receipts. Await it before writing to these documents again.
+   * Implemented by the memory, SQLite and LevelDB stores, for nodes that hand documents over to other nodes.
+   */
+  forget?(keys: readonly DocumentKey[]): Promise<void>
+
+  /**
    * Erases deleted and replaced data from the store's files, in time proportional to the file size. Resolves to a
    * description of any such data that may remain. Stores that cannot erase data omit this method.
    */
