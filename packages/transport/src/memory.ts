@@ -3,6 +3,7 @@ import type { Scheduler } from '@joinery/sync'
 import type { NodeId } from '@joinery/sync/replication'
 import { TransportError } from './nodes/errors.ts'
 import { addressBytesMax, type NodeTransportLimits, nodeTransportLimits } from './nodes/limits.ts'
+import { type PlacementMode, placementRefusal } from './nodes/placement.ts'
 import type { NodeTransport, NodeTransportEvents, NodeTransportFigures, TransportPeer } from './nodes/port.ts'
 
 export interface MemoryNetworkOptions {
@@ -41,6 +42,7 @@ class MemoryTransport implements NodeTransport {
   readonly #waiting = new Map<NodeId, number>()
   readonly #counted = { sentMessages: 0, sentBytes: 0, receivedMessages: 0, receivedBytes: 0, droppedMessages: 0 }
   #events: NodeTransportEvents | undefined
+  #placement: PlacementMode | undefined
   #wasOpened = false
 
   constructor(context: Context, { node, region }: { readonly node: NodeId; readonly region: string }) {
@@ -56,10 +58,15 @@ class MemoryTransport implements NodeTransport {
     this.#wasOpened = true
     this.#events = events
     open.set(address, this)
-    for (const other of open.values()) {
+    this.#acceptJoins()
+    return address
+  }
+
+  #acceptJoins(): void {
+    const { address } = this.#self
+    for (const other of this.#context.open.values()) {
       if ([...other.#joined].some((joined) => joined.address === address)) other.#connect(address)
     }
-    return address
   }
 
   join(address: string): () => void {
@@ -80,10 +87,35 @@ class MemoryTransport implements NodeTransport {
   #connect(address: string): void {
     const other = this.#context.open.get(address)
     if (other === undefined || other === this || this.#linked.has(other.#self.node)) return
+    if (this.#refuse(other) || other.#refuse(this)) return
     this.#linked.set(other.#self.node, other)
     other.#linked.set(this.#self.node, this)
-    this.#events?.connected(other.#self)
-    other.#events?.connected(this.#self)
+    this.#events?.connected(this.#peerOf(other))
+    other.#events?.connected(other.#peerOf(this))
+  }
+
+  #peerOf(other: MemoryTransport): TransportPeer {
+    return this.#placement && other.#placement ? { ...other.#self, placement: true } : other.#self
+  }
+
+  setPlacement(mode: PlacementMode): void {
+    const isRelaxed = this.#placement === 'required' && mode === 'supported'
+    this.#placement = mode
+    const events = this.#events
+    if (events === undefined) return
+    for (const other of this.#linked.values()) if (this.#refuse(other)) this.#disconnect(other, events)
+    if (!isRelaxed) return
+    for (const { address } of this.#joined) this.#connect(address)
+    this.#acceptJoins()
+  }
+
+  /** If `other` lacks the required support for placement rules, reports that at both ends and returns true. */
+  #refuse(other: MemoryTransport): boolean {
+    if (this.#placement !== 'required' || other.#placement !== undefined) return false
+    const { code, detail } = placementRefusal
+    this.#events?.refused(code, { node: other.#self.node, detail })
+    other.#events?.refused(code, { node: this.#self.node, detail: 'reported by the peer' })
+    return true
   }
 
   send(to: NodeId, bytes: Uint8Array): boolean {
@@ -125,7 +157,7 @@ class MemoryTransport implements NodeTransport {
   }
 
   peers(): readonly TransportPeer[] {
-    return [...this.#linked.values()].map((other) => other.#self)
+    return [...this.#linked.values()].map((other) => this.#peerOf(other))
   }
 
   figures(): NodeTransportFigures {
@@ -141,11 +173,14 @@ class MemoryTransport implements NodeTransport {
     }
     this.#events = undefined
     this.#context.open.delete(this.#self.address)
-    for (const [node, other] of this.#linked) {
-      this.#linked.delete(node)
-      other.#linked.delete(this.#self.node)
-      events.disconnected(node)
-      other.#events?.disconnected(this.#self.node)
-    }
+    for (const other of this.#linked.values()) this.#disconnect(other, events)
+  }
+
+  #disconnect(other: MemoryTransport, events: NodeTransportEvents): void {
+    const { node } = other.#self
+    this.#linked.delete(node)
+    other.#linked.delete(this.#self.node)
+    events.disconnected(node)
+    other.#events?.disconnected(this.#self.node)
   }
 }

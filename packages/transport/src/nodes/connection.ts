@@ -11,7 +11,8 @@ import { type Bye, decodeBye, encodeBye, type Hello } from './hello.ts'
 import { Intake } from './intake.ts'
 import type { NodeTransportLimits } from './limits.ts'
 import { Outflow } from './outflow.ts'
-import { secureStream } from './secure-stream.ts'
+import { type PlacementMode, placementRefusal } from './placement.ts'
+import { secureStream, speaksPlacement } from './secure-stream.ts'
 
 /** State and callbacks shared by all connections of a transport. */
 export interface ConnectionContext {
@@ -19,6 +20,7 @@ export interface ConnectionContext {
   readonly secureContext: SecureContext
   readonly scheduler: Scheduler
   readonly limits: NodeTransportLimits
+  readonly placement: PlacementMode | undefined
   hello(): Hello
   /** Registers the connection as the active one for `peer`, or returns a refusal code. */
   admit(connection: NodeConnection, peer: Hello): TransportRefusal | undefined
@@ -68,7 +70,7 @@ export class NodeConnection {
     this.#receivedAtMs = this.openedAtMs
     this.#messageAtMs = this.openedAtMs
     this.#reader = new NodeFrameReader(limits.strangerFrameBytesMax)
-    this.#socket = secureStream(stream, role, context.secureContext)
+    this.#socket = secureStream(stream, role, context.secureContext, context.placement !== undefined)
     this.#outflow = new Outflow(this.#socket, () => scheduler.nowMs())
     this.#intake = new Intake(this.#socket, scheduler, limits)
     this.#greeting = new Greeting({
@@ -76,7 +78,7 @@ export class NodeConnection {
       authentication,
       hello: context.hello(),
       send: (kind, body) => this.#outflow.write(encodeNodeFrame(kind, body)),
-      admit: (peer) => context.admit(this, peer),
+      admit: (peer) => (this.lacksPlacement ? placementRefusal.code : context.admit(this, peer)),
     })
     this.#listen(stream)
   }
@@ -84,6 +86,15 @@ export class NodeConnection {
   /** The peer's `hello`, once the peer is authenticated. */
   get peer(): Hello | undefined {
     return this.#peer
+  }
+
+  get supportsPlacement(): boolean {
+    return speaksPlacement(this.#socket)
+  }
+
+  /** Whether this node requires support for placement rules and the peer has not announced it. */
+  get lacksPlacement(): boolean {
+    return this.#context.placement === 'required' && !this.supportsPlacement
   }
 
   get waitingBytes(): number {
@@ -224,11 +235,14 @@ export class NodeConnection {
     this.#peer = peer
     this.#reader.bytesMax = this.#context.limits.messageBytesMax
     if (refusal === undefined) this.#context.opened(this)
+    else if (this.lacksPlacement) this.close(placementRefusal)
     else if (refusal === 'TRANSPORT_DUPLICATE' && this.role === 'dialled') this.retire({ code: refusal, detail: '' })
     else this.close({ code: refusal, detail: 'the peer was authenticated but not admitted' })
   }
 
   #message(body: Uint8Array): void {
+    // A retired connection may still be receiving when placement becomes required.
+    if (this.lacksPlacement) return
     this.#messageAtMs = this.#receivedAtMs
     this.#context.message(this, body)
   }

@@ -24,7 +24,7 @@ export type TransportErrorCode =
   | 'TRANSPORT_NAME_MISMATCH'
   /** The other end belongs to another cluster. */
   | 'TRANSPORT_CLUSTER_MISMATCH'
-  /** The peer supports no protocol version in common with this node. */
+  /** The peer supports no protocol version in common with this node, or one of them is too old for placement rules. */
   | 'TRANSPORT_VERSION'
   /** The peer sent an invalid frame. */
   | 'TRANSPORT_MALFORMED'

@@ -14,6 +14,8 @@ export interface TransportPeer {
   readonly region: string
   /** The peer's advertised address; empty if it accepts no connections. */
   readonly address: string
+  /** True if both ends announced support for placement rules when they connected. See `setPlacement`. */
+  readonly placement?: boolean
 }
 
 /** Callbacks from a transport to its host. They must not throw. */
@@ -71,6 +73,11 @@ export interface NodeTransport {
    * not guarantee delivery. Throws `TRANSPORT_TOO_LARGE`.
    */
   send(to: NodeId, bytes: Uint8Array): boolean
+  /**
+   * Announces to peers that this node supports placement rules. Call it before `open`, and again to change the mode.
+   * `required` also disconnects and refuses peers without that support, and reports them as `TRANSPORT_VERSION`.
+   */
+  setPlacement?(mode: 'supported' | 'required'): void
   /** Returns whether there is an open connection to `node`. */
   reaches(node: NodeId): boolean
   /** Returns the currently connected peers. */

@@ -6,6 +6,8 @@ import type { Authentication, Role } from './authentication.ts'
 import { type NodePublicKey, publicKeyText } from './identity.ts'
 
 const PROTOCOL = 'joinery-node/1'
+/** The same frames, between nodes that support placement rules. */
+const PLACEMENT_PROTOCOL = 'joinery-node/1+placement'
 const EXPORT_LABEL = 'EXPORTER-joinery-node-1'
 const EXPORT_BYTES = 32
 
@@ -31,8 +33,9 @@ export interface SecureEnd {
  * Wraps a stream in TLS. Certificates are self-signed, so no CA is consulted, and the caller must check the peer's key.
  * TLS still proves that the peer has the matching private key.
  */
-export function secureStream(stream: Duplex, role: Role, context: SecureContext): TLSSocket {
-  const common = { secureContext: context, rejectUnauthorized: false, ALPNProtocols: [PROTOCOL] }
+export function secureStream(stream: Duplex, role: Role, context: SecureContext, offersPlacement = false): TLSSocket {
+  const protocols = offersPlacement ? [PLACEMENT_PROTOCOL, PROTOCOL] : [PROTOCOL]
+  const common = { secureContext: context, rejectUnauthorized: false, ALPNProtocols: protocols }
   if (role === 'accepted') return new TLSSocket(stream, { ...common, isServer: true, requestCert: true })
   return connect({ ...common, socket: stream, checkServerIdentity: () => undefined })
 }
@@ -48,5 +51,10 @@ export function secureEnd(socket: TLSSocket): SecureEnd {
 
 /** Returns whether ALPN negotiated the node protocol. */
 export function speaksNode(socket: TLSSocket): boolean {
-  return socket.alpnProtocol === PROTOCOL
+  return socket.alpnProtocol === PROTOCOL || speaksPlacement(socket)
+}
+
+/** Returns whether both ends offered support for placement rules. */
+export function speaksPlacement(socket: TLSSocket): boolean {
+  return socket.alpnProtocol === PLACEMENT_PROTOCOL
 }

@@ -11,6 +11,7 @@ import { type Hello, instanceBytes } from './hello.ts'
 import { clusterNameBytesMax, type NodeTransportLimits, nodeNameBytesMax, nodeTransportLimits } from './limits.ts'
 import { Links } from './links.ts'
 import { PendingHandshakes } from './pending-handshakes.ts'
+import { type PlacementMode, placementRefusal } from './placement.ts'
 import type { NodeTransport, NodeTransportEvents, NodeTransportFigures, TransportPeer } from './port.ts'
 import { secureContext } from './secure-stream.ts'
 import { Unsent } from './unsent.ts'
@@ -46,6 +47,7 @@ class SecureTransport implements NodeTransport, ConnectionContext {
   readonly secureContext: SecureContext
   readonly scheduler: Scheduler
   readonly limits: NodeTransportLimits
+  placement: PlacementMode | undefined
   readonly #wire: Wire
   readonly #options: SecureTransportOptions
   readonly #instance: Uint8Array
@@ -139,12 +141,17 @@ class SecureTransport implements NodeTransport, ConnectionContext {
     return true
   }
 
+  setPlacement(mode: PlacementMode): void {
+    this.placement = mode
+    for (const link of this.#links.all()) if (link.lacksPlacement) link.close(placementRefusal)
+  }
+
   reaches(node: NodeId): boolean {
     return this.#links.of(node) !== undefined
   }
 
   peers(): readonly TransportPeer[] {
-    return this.#links.all().map((link) => peerOf(link.peer as Hello))
+    return this.#links.all().map(peerOf)
   }
 
   figures(): NodeTransportFigures {
@@ -211,7 +218,7 @@ class SecureTransport implements NodeTransport, ConnectionContext {
     const isOther = replaced !== undefined && !sameBytes((replaced.peer as Hello).instance, peer.instance)
     if (isOther) this.#events?.disconnected(peer.node)
     replaced?.retire()
-    if (replaced === undefined || isOther) this.#events?.connected(peerOf(peer))
+    if (replaced === undefined || isOther) this.#events?.connected(peerOf(connection))
     for (const bytes of this.#unsent.take(peer.node)) {
       if (!this.#sendOver(connection, bytes)) this.#counted.droppedMessages += 1
     }
@@ -260,8 +267,9 @@ class SecureTransport implements NodeTransport, ConnectionContext {
   }
 }
 
-function peerOf({ node, region, address }: Hello): TransportPeer {
-  return { node, region, address }
+function peerOf({ peer, supportsPlacement }: NodeConnection): TransportPeer {
+  const { node, region, address } = peer as Hello
+  return { node, region, address, ...(supportsPlacement && { placement: true }) }
 }
 
 function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
