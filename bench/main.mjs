@@ -29,6 +29,7 @@ const suites = {
   'json-ld': './json-ld/suite.mjs',
   large: './large/suite.mjs',
   lists: './lists/suite.mjs',
+  memory: './memory/suite.mjs',
   mqtt: './mqtt/suite.mjs',
   nats: './nats/suite.mjs',
   prefetch: './prefetch/suite.mjs',

@@ -1,6 +1,7 @@
 /** A catalog shards its entries over 256 replicated documents, indexes them for queries, and exchanges deltas. */
 import type { ChangeHeader, Doc, SchemaDoc } from '@joinery/core'
 import { type JoineryNode, type NodeOptions, type NodeStatus, type StopOptions, startNode } from '@joinery/node'
+import type { MemoryPressure } from '@joinery/sync'
 import type { ReplicationLimits } from '@joinery/sync/replication'
 import { type Applied, DeltaApplier } from './deltas/apply.ts'
 import { type Clearing, Consumers } from './deltas/consumers.ts'
@@ -118,7 +119,7 @@ const DOCUMENTS_LOADED_MAX = 2 * shards.length
 
 const documentsOf = new WeakMap<Catalog, ShardDocuments>()
 
-/** Loads the documents of the given entries (default: all). Needed only if the catalog was started with `early`. */
+/** Loads the documents of the given entries (default: all). Needed only with `early` or `memoryPressure`. */
 export async function catalogLoaded(catalog: Catalog, entries?: readonly EntryKey[]): Promise<void> {
   await documentsOf.get(catalog)?.load(entries && new Set(entries.map(shardOf)))
 }
@@ -130,15 +131,20 @@ export async function conflictsLoaded(catalog: Catalog): Promise<void> {
 
 /** Starts the node and loads all entries. Throws the same errors as `startNode`. */
 export async function startCatalog(options: CatalogOptions): Promise<Catalog> {
-  const { indexed = indexedByDefault, catalog, replication, early = false, ...rest } = options
+  const { indexed = indexedByDefault, catalog, replication, early = false, memoryPressure: pressure, ...rest } = options
   const limits = { ...catalogLimits, ...catalog }
   checkIndexed(indexed, limits)
   const table = new Table({ limits, indexed })
   const consumers = await Consumers.open({ store: options.store, randomBytes: options.randomBytes, limits })
   const loaded: Partial<ReplicationLimits> = { documentsLoadedMax: DOCUMENTS_LOADED_MAX, ...replication }
-  const node = await startNode({ ...rest, replication: loaded })
+  let documents: ShardDocuments | undefined
+  const memoryPressure: MemoryPressure | undefined = pressure && {
+    subscribe: (evict) => pressure.subscribe((fraction) => documents?.evict(() => evict(fraction))),
+  }
+  const node = await startNode({ ...rest, replication: loaded, ...(memoryPressure && { memoryPressure }) })
   try {
     const running = new RunningCatalog({ ...options, node, table, consumers, limits })
+    documents = documentsOf.get(running)
     await running.start()
     if (!early) await catalogLoaded(running)
     return running
@@ -265,8 +271,7 @@ class RunningCatalog implements Catalog {
   }
 
   async apply(deltas: readonly unknown[]): Promise<Applied> {
-    await this.#documents.load()
-    return await this.#applier.apply(deltas)
+    return await this.#documents.using(shards, () => this.#applier.apply(deltas))
   }
 
   async clear(consumer: string, clearing: Clearing): Promise<number> {

@@ -34,10 +34,14 @@ export class ShardDocuments {
   readonly #indexer: Indexer
   readonly #onChange: Listener
   readonly #documents = new Map<Shard, OpenDocument>()
-  /** Documents that have not been loaded yet, because the table was filled from their stored index. */
+  /** Documents that are not loaded, because they were evicted or the table was filled from their stored index. */
   readonly #unread = new Map<Shard, IndexedDocument>()
   /** Shards whose document is being reloaded, so the table may be out of sync with it. */
   readonly #reading = new Set<Shard>()
+  /** The shards that each running task needs in memory. */
+  readonly #uses = new Set<ReadonlySet<Shard>>()
+  /** Shards that the node evicted while they were in use here. */
+  readonly #detached = new Set<Shard>()
   #isStarted = false
 
   constructor(options: Omit<IndexerOptions, 'describe'>, onChange: Listener) {
@@ -68,7 +72,40 @@ export class ShardDocuments {
 
   /** Loads the given shards' documents, unless they are already loaded. */
   async load(wanted: Iterable<Shard> = shards): Promise<void> {
-    await this.#readAll([...wanted].filter((shard) => this.#unread.has(shard)))
+    await this.using(wanted, async () => {})
+  }
+
+  /** Loads the given shards' documents, and keeps them until `task` has finished. */
+  async using<T>(wanted: Iterable<Shard>, task: () => Promise<T>): Promise<T> {
+    const use = new Set(wanted)
+    this.#uses.add(use)
+    try {
+      await this.#readAll([...use].filter((shard) => this.#unread.has(shard) || this.#detached.has(shard)))
+      return await task()
+    } finally {
+      this.#uses.delete(use)
+    }
+  }
+
+  /** Lets the node evict documents, and drops the references to them. Their entries stay in the table. */
+  evict(evictFromNode: () => void): void {
+    const uses = [...this.#uses]
+    // Deltas are read from the node's own copies of all shards.
+    if (uses.some((use) => use.size === shards.length)) return
+    evictFromNode()
+    for (const [shard, { doc, changesSince }] of this.#documents) {
+      const isLoaded = changesSince(doc.version()) !== undefined
+      if (isLoaded || this.#reading.has(shard)) continue
+      if (uses.some((use) => use.has(shard))) this.#detached.add(shard)
+      else this.#release(shard)
+    }
+  }
+
+  #release(shard: Shard): void {
+    const summary = this.#describe(shard)
+    if (summary === undefined) return
+    this.#unread.set(shard, summary)
+    this.#documents.delete(shard)
   }
 
   /** Returns a shard's document, or undefined if it has none. Throws `OVERLOADED` if it is not loaded yet. */
@@ -82,7 +119,7 @@ export class ShardDocuments {
 
   /** Loads the documents that contain concurrent writes. */
   async loadContested(): Promise<void> {
-    await this.#readAll([...this.#unread].filter(([, { isContested }]) => isContested).map(([shard]) => shard))
+    await this.load(shards.filter((shard) => this.#unread.get(shard)?.isContested !== false))
   }
 
   /** Like `get`, but returns undefined for an unloaded document whose index records no concurrent writes. */
@@ -108,7 +145,7 @@ export class ShardDocuments {
       this.#readAgain(shard)
       return undefined
     }
-    if (doc === undefined || version === undefined) return undefined
+    if (doc === undefined || version === undefined) return this.#unread.get(shard)
     return { version, isContested: contestedIn(doc).length > 0 }
   }
 
@@ -167,6 +204,7 @@ export class ShardDocuments {
     const indexed = this.#unread.get(shard)
     this.#unread.delete(shard)
     this.#reading.delete(shard)
+    this.#detached.delete(shard)
     this.#documents.set(shard, { doc, ownDurable: 0, changesSince })
     if (isFirst) {
       this.#table.fill(shard, rowsOf(doc))

@@ -5,6 +5,7 @@ import type { Command } from 'commander'
 import type { Environment } from './environment.ts'
 import { fileFlags } from './file-flags.ts'
 import { httpFlags } from './http-flags.ts'
+import { memoryFlag } from './memory/memory-flag.ts'
 import { choice, logLevelFlag, wholeNumber } from './options.ts'
 import { peerFlags } from './peer-flags.ts'
 import type { ServeOptions } from './serve.ts'
@@ -53,7 +54,7 @@ export function addServe(program: Command, environment: Environment, done: (stat
       `minimum interval between compactions of a document (env COMPACT_EVERY, default ${serviceLimits.compactionMsMin / 1000})`,
       (text) => wholeNumber('--compact-every (COMPACT_EVERY)', text) * 1000,
     )
-  logLevelFlag(webRtcFlags(serve)).action(async (options: ServeOptions) => {
+  logLevelFlag(webRtcFlags(memoryFlag(serve))).action(async (options: ServeOptions) => {
     const { serve } = await import('./serve.ts')
     done(await serve(options, environment))
   })

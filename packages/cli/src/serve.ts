@@ -11,6 +11,7 @@ import {
 import { type OpenServer, openServer } from '@joinery/server/internal'
 import { parseFilesUrl } from '@joinery/storage/files'
 import { formatStoreUrl, parseStoreUrl, type StoreUrl } from '@joinery/storage/url'
+import { sessionLimits } from '@joinery/sync'
 import { startCompanion } from './companion.ts'
 import { consoleFolder } from './console.ts'
 import { DEMO_TENANT, demoSite, seedDemo } from './demo/demo.ts'
@@ -22,6 +23,8 @@ import { type FileFlags, fileLimitsOf } from './file-flags.ts'
 import type { HttpOptions } from './http-flags.ts'
 import { createLog } from './log.ts'
 import { withLog } from './log-metrics.ts'
+import { type MemoryFlag, queueBytesMax } from './memory/memory-flag.ts'
+import { limitMemory } from './memory/process-memory.ts'
 import { defined, type LogLevel } from './options.ts'
 import type { PeerFlags } from './peer-flags.ts'
 import { peerNetwork } from './peer-network.ts'
@@ -36,7 +39,14 @@ import { boundYoungGeneration } from './young-generation.ts'
 
 const DAY_MS = 86_400_000
 
-export interface ServeOptions extends HttpOptions, TokenFlags, FileFlags, PeerFlags, TraceFlags, WebRtcFlags {
+export interface ServeOptions
+  extends HttpOptions,
+    TokenFlags,
+    FileFlags,
+    PeerFlags,
+    TraceFlags,
+    WebRtcFlags,
+    MemoryFlag {
   readonly store: string
   /** The maximum time that a long-polling request may wait, in milliseconds. */
   readonly longestWait?: number
@@ -90,6 +100,8 @@ export async function serve(options: ServeOptions, environment: Environment): Pr
     opened = await openServer({
       ...parts,
       webrtc,
+      ...limitMemory(options, logger),
+      sessionLimits: { feedTotalBytesMax: queueBytesMax(options, sessionLimits.feedTotalBytesMax) },
       limits: defined({ historyVersionsMin: options.keepHistory, compactionMsMin: options.compactEvery }),
       historyLimits: defined({ checkpointKeptMs: options.keepHistoryDays && options.keepHistoryDays * DAY_MS }),
       fileLimits: fileLimitsOf(options),

@@ -10,6 +10,7 @@ import {
 import { StoreError } from '@joinery/sync'
 import {
   durableState,
+  evictDocuments,
   type Input,
   NodeEngine,
   type Output,
@@ -71,6 +72,7 @@ class RunningNode implements JoineryNode {
   #isLeaving = false
   /** Whether peer addresses may have changed since the transports were last updated. */
   #hasNewAddresses = false
+  #stopEvicting: (() => void) | undefined
 
   constructor(options: NodeOptions) {
     this.#options = options
@@ -135,6 +137,7 @@ class RunningNode implements JoineryNode {
     this.#running = { engine, loop, actor }
     loop.take({ type: 'start', lives: incarnations })
     for (const peer of early) loop.take({ type: 'peer', ...peer })
+    this.#stopEvicting = this.#options.memoryPressure?.subscribe((fraction) => evictDocuments(engine, fraction))
     void store.lost?.then((reason) => this.#lose(reason))
   }
 
@@ -299,6 +302,7 @@ class RunningNode implements JoineryNode {
     await this.#transports.close()
     await this.#inTime(loop.stop())
     this.#outcomes.stop()
+    this.#stopEvicting?.()
     this.#documents.clear()
     this.#presenceListeners.clear()
   }

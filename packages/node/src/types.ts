@@ -1,6 +1,6 @@
 /** Options and interface of a node. */
 import type { ActorId, ChangeHeader, Doc, VersionVector } from '@joinery/core'
-import type { Scheduler, Store, StoreError } from '@joinery/sync'
+import type { MemoryPressure, Scheduler, Store, StoreError } from '@joinery/sync'
 import type { NodeStatus as EngineStatus, Fork, MemberNews, ReplicationLimits } from '@joinery/sync/replication'
 import type { NodeTransport, NodeTransportFigures, TransportPeer } from '@joinery/transport/nodes'
 import type { NodeLimits } from './limits.ts'
@@ -28,6 +28,8 @@ export interface NodeOptions {
   readonly randomBytes: (count: number) => Uint8Array
   /** Enables signed changes. All nodes of the cluster must then sign: see docs/guides/nodes.md. */
   readonly signing?: NodeSigning
+  /** Tells the node when to evict documents from memory. */
+  readonly memoryPressure?: MemoryPressure
   /** Receives events for logs and metrics. */
   readonly observer?: NodeObserver
   /** Overrides individual limits. The others keep their defaults. */

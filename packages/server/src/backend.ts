@@ -2,7 +2,14 @@
 
 import { HybridClock } from '@joinery/core'
 import { boundedLog, shownFailure } from '@joinery/http'
-import { type DamagedRecordError, type FileStore, requireFinished, type SessionLimits, type Store } from '@joinery/sync'
+import {
+  type DamagedRecordError,
+  type FileStore,
+  type MemoryPressure,
+  requireFinished,
+  type SessionLimits,
+  type Store,
+} from '@joinery/sync'
 import type { Logger } from 'pino'
 import { AccessLease, leasedStore } from './access/lease.ts'
 import { openSignOuts } from './access/sign-outs.ts'
@@ -63,6 +70,8 @@ export interface BackendOptions {
   readonly tracer?: ApplicationTracer | undefined
   /** Whether clients can use `receiveEarly`. Default: true, except on a store that servers can share. */
   readonly earlyRelay?: boolean | undefined
+  /** Tells the server when to evict documents from memory. */
+  readonly memoryPressure?: MemoryPressure | undefined
   /** Allows webhooks to call this machine and private networks. */
   readonly privateWebhooks?: boolean | undefined
   /** Overrides individual limits for webhook deliveries. */
@@ -137,6 +146,7 @@ async function startBackend(options: BackendOptions, started: Resources): Promis
     tracer,
     applicationTracer: options.tracer,
     earlyRelay: options.earlyRelay,
+    memoryPressure: options.memoryPressure,
     webrtc: options.webrtc,
     quotas,
     webhooks,

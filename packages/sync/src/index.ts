@@ -25,6 +25,7 @@ export { writeValue } from './ops/write-value.ts'
 export { cursorAfter, idOfCursor } from './ports/cursor.ts'
 export { type DamagedRecord, DamagedRecordError } from './ports/damaged-record.ts'
 export type { FileStore, StoredPiece } from './ports/file-store.ts'
+export type { MemoryPressure } from './ports/memory-pressure.ts'
 export { boundValue, ownValuePrefix, requireFinished, setBoundValue, unfinishedValue } from './ports/own-values.ts'
 export {
   blocksOf,

@@ -2,7 +2,7 @@ export type { AntiEntropyFigures } from './replication/anti-entropy/figures.ts'
 export { documentParts } from './replication/documents/chained-snapshot.ts'
 export type { Fork } from './replication/documents/fork-policy.ts'
 export { isSignedSummary } from './replication/documents/summary.ts'
-export { durableState } from './replication/durable-state.ts'
+export { durableState, evictDocuments } from './replication/durable-state.ts'
 export { ReplicationError, type ReplicationErrorCode } from './replication/errors.ts'
 export { changeDigest, changeRefusal, sealOf } from './replication/forks/quarantine/claim.ts'
 export {

@@ -4,8 +4,7 @@ import type { Environment } from '../environment.ts'
 import type { QueryOptions } from '../host-api.ts'
 import { httpFlags } from '../http-flags.ts'
 import { peeringFlags, requireName } from '../node/peering-flags.ts'
-import type { HostOptions } from '../node/run-host.ts'
-import { defined, set, wholeNumber } from '../options.ts'
+import { set, wholeNumber } from '../options.ts'
 import type { VmsFilter } from './ask.ts'
 import type { ClusterStartOptions } from './start.ts'
 
@@ -31,38 +30,17 @@ export function addCluster(program: Command, environment: Environment, done: (st
     })
 }
 
-interface StartFlags extends HostOptions {
-  readonly antiEntropyInterval?: string
-  readonly gossipFanout?: string
-  readonly heartbeat?: string
-}
-
 function addStart(cluster: Command, environment: Environment, done: (status: number) => void): void {
   const start = cluster.command('start').description('run a cluster node until it is stopped')
   httpFlags(peeringFlags(start, DEFAULT_STORE), DEFAULT_ADDRESS)
-    .option('--anti-entropy-interval <ms>', 'maximum interval between comparisons with other nodes (default 30000)')
-    .option('--gossip-fanout <count>', 'number of nodes that a change is sent to directly (default 3)')
-    .option('--heartbeat <ms>', 'how often the node reports its load (default 5000)')
-    .action(async (flags: StartFlags) => {
-      const options = startOptions(flags)
+    .option('--heartbeat <ms>', 'how often the node reports its load (default 5000)', (text) =>
+      wholeNumber('--heartbeat', text),
+    )
+    .action(async (flags: ClusterStartOptions) => {
+      const options = { ...flags, name: requireName(flags.name) }
       const { startClusterCommand } = await import('./start.ts')
       done(await startClusterCommand(options, environment))
     })
-}
-
-function startOptions(flags: StartFlags): ClusterStartOptions {
-  const number = (option: string, value: string | undefined): number | undefined =>
-    value === undefined ? undefined : wholeNumber(option, value)
-  const heartbeatMs = number('--heartbeat', flags.heartbeat)
-  return {
-    ...flags,
-    name: requireName(flags.name),
-    tuning: defined({
-      antiEntropyInterval: number('--anti-entropy-interval', flags.antiEntropyInterval),
-      gossipFanout: number('--gossip-fanout', flags.gossipFanout),
-      limits: heartbeatMs === undefined ? undefined : { heartbeatMs },
-    }),
-  }
 }
 
 interface QueryFlags {

@@ -1,16 +1,18 @@
 /** `joinery cluster start`: runs a cluster node and its HTTP API. */
 import { statfs } from 'node:fs/promises'
 import { cpus, freemem, loadavg, totalmem } from 'node:os'
-import { type ClusterOptions, clusterMetrics, createCluster, type NodeUsage, serveCluster } from '@joinery/cluster'
+import { clusterMetrics, createCluster, type NodeUsage, serveCluster } from '@joinery/cluster'
 import { openStore, parseStoreUrl } from '@joinery/storage/url'
 import { consoleSite } from '../console.ts'
 import type { Environment } from '../environment.ts'
 import { openOrRebuild } from '../node/damaged.ts'
 import { peeringOf } from '../node/peering.ts'
 import { type HostOptions, type HostParts, runHost, type StartedHost } from '../node/run-host.ts'
+import { defined } from '../options.ts'
 
 export interface ClusterStartOptions extends HostOptions {
-  readonly tuning: Pick<ClusterOptions, 'antiEntropyInterval' | 'gossipFanout' | 'limits'>
+  /** How often the node reports its load, in milliseconds. */
+  readonly heartbeat?: number
 }
 
 /** Runs a cluster node until it stops. Resolves to the exit status. */
@@ -28,8 +30,9 @@ export async function startClusterCommand(options: ClusterStartOptions, environm
   })
 }
 
-async function start({ name, region, tuning }: ClusterStartOptions, parts: HostParts): Promise<StartedHost> {
-  const cluster = createCluster({ ...parts, ...tuning, nodeId: name, region, usage: usageReader() })
+async function start({ name, region, heartbeat }: ClusterStartOptions, parts: HostParts): Promise<StartedHost> {
+  const limits = defined({ heartbeatMs: heartbeat })
+  const cluster = createCluster({ ...parts, limits, nodeId: name, region, usage: usageReader() })
   await cluster.start()
   return {
     join: (address) => cluster.join(address),

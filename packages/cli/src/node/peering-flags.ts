@@ -3,11 +3,12 @@ import type { Command } from 'commander'
 import { UsageError } from '../failure.ts'
 import { collect, collectAll, type LogLevel, logLevelFlag } from '../options.ts'
 import type { PeeringOptions } from './peering.ts'
+import { type TuningFlags, tuningFlags } from './tuning-flags.ts'
 
 const DEFAULT_LISTEN = 'tcp://127.0.0.1:7420'
 export const DEFAULT_CLUSTER = 'joinery'
 
-export interface NodeOptions extends PeeringOptions {
+export interface NodeOptions extends PeeringOptions, TuningFlags {
   readonly join: readonly string[]
   readonly store: string
   /** Replace a damaged store, and fetch its data from the other nodes. */
@@ -17,38 +18,37 @@ export interface NodeOptions extends PeeringOptions {
 
 /** Adds the options that configure connections to other nodes. */
 export function linkFlags(command: Command): Command {
-  return logLevelFlag(
-    command
-      .option(
-        '--region <region>',
-        'region of this node; nodes prefer peers in their own region (env REGION, default "default")',
-      )
-      .option(
-        '--cluster <name>',
-        `name of the cluster; nodes of other clusters are rejected (env CLUSTER, default ${DEFAULT_CLUSTER})`,
-      )
-      .option(
-        '--listen <address>',
-        `address to listen on for peers: tcp://HOST:PORT or ws://HOST:PORT/PATH, at most one of each (env LISTEN, default ${DEFAULT_LISTEN})`,
-        collect,
-      )
-      .option('--advertise <address>', 'address that other nodes use, if it differs from --listen (env ADVERTISE)')
-      .option('--key <file>', 'private key of this node; needs --nodes (env NODE_KEY)')
-      .option(
-        '--nodes <file>',
-        'nodes that may connect, one NAME ed25519:KEY per line; reloaded when it changes (env NODES)',
-      )
-      .option('--secret <file>', 'shared cluster secret, instead of keys or in addition to them (env SECRET_FILE)')
-      .option(
-        '--sign',
-        'sign changes and reject unsigned ones; use it on all nodes of a cluster or on none (env SIGN=true)',
-        false,
-      )
-      .option(
-        '--signers <file>',
-        'file of trusted signing keys, by default the --nodes file; never remove a key from it (env SIGNERS)',
-      ),
-  )
+  command
+    .option(
+      '--region <region>',
+      'region of this node; nodes prefer peers in their own region (env REGION, default "default")',
+    )
+    .option(
+      '--cluster <name>',
+      `name of the cluster; nodes of other clusters are rejected (env CLUSTER, default ${DEFAULT_CLUSTER})`,
+    )
+    .option(
+      '--listen <address>',
+      `address to listen on for peers: tcp://HOST:PORT or ws://HOST:PORT/PATH, at most one of each (env LISTEN, default ${DEFAULT_LISTEN})`,
+      collect,
+    )
+    .option('--advertise <address>', 'address that other nodes use, if it differs from --listen (env ADVERTISE)')
+    .option('--key <file>', 'private key of this node; needs --nodes (env NODE_KEY)')
+    .option(
+      '--nodes <file>',
+      'nodes that may connect, one NAME ed25519:KEY per line; reloaded when it changes (env NODES)',
+    )
+    .option('--secret <file>', 'shared cluster secret, instead of keys or in addition to them (env SECRET_FILE)')
+    .option(
+      '--sign',
+      'sign changes and reject unsigned ones; use it on all nodes of a cluster or on none (env SIGN=true)',
+      false,
+    )
+    .option(
+      '--signers <file>',
+      'file of trusted signing keys, by default the --nodes file; never remove a key from it (env SIGNERS)',
+    )
+  return logLevelFlag(tuningFlags(command))
 }
 
 export function peeringFlags(command: Command, defaultStore: string): Command {

@@ -17,11 +17,12 @@ import { stopRequest, storeLoss } from '../stop-request.ts'
 import { readTls } from '../tls.ts'
 import type { Peering, PeeringParts } from './peering.ts'
 import type { NodeOptions } from './peering-flags.ts'
+import { type Tuning, tuningOf } from './tuning.ts'
 
 export interface HostOptions extends NodeOptions, HttpOptions {}
 
 /** The dependencies needed to start a host. */
-export interface HostParts extends Peering {
+export interface HostParts extends Peering, Tuning {
   readonly store: Store
   readonly wallMs: () => number
   readonly scheduler: Scheduler
@@ -68,7 +69,8 @@ export async function runHost(options: HostOptions, environment: Environment, ki
     const node = withLog(nodeMetrics(), stderr)
     const observer = observers([node, nodeLog({ logger, scheduler })])
     let code: number
-    const started = await kind.start({ ...peering, store, wallMs, scheduler, randomBytes, observer, logger })
+    const tuning = tuningOf(options, logger)
+    const started = await kind.start({ ...peering, ...tuning, store, wallMs, scheduler, randomBytes, observer, logger })
     try {
       for (const address of options.join) started.join(address)
       node.watch(() => started.status())

@@ -12,6 +12,7 @@ import { controlPathOf } from './ask.ts'
 import { openOrRebuild } from './damaged.ts'
 import { peeringOf } from './peering.ts'
 import type { NodeOptions } from './peering-flags.ts'
+import { tuningOf } from './tuning.ts'
 
 export interface StartOptions extends NodeOptions {
   readonly control?: string
@@ -41,6 +42,7 @@ export async function startCommand(options: StartOptions, environment: Environme
       region: options.region,
       store,
       ...peering,
+      ...tuningOf(options, logger),
       wallMs,
       scheduler,
       randomBytes,

@@ -2,6 +2,7 @@
  * An in-memory view of all records of one kind. It serves all reads; writes go to the documents, whose change events
  * update the view.
  */
+import { isDeepStrictEqual } from 'node:util'
 import {
   type Doc,
   type Dot,
@@ -242,17 +243,33 @@ export class Records {
   }
 
   #replace(document: string, map: OrMap): void {
-    this.#forget(document)
-    const rows = this.#rowsOf(document)
+    const rows: Rows = new Map()
     for (const key of map.keys()) {
       const of = parseFieldKey(key)
       const value = map.getLww(key)
       if (of !== undefined && value !== undefined && this.#options.isShown(of.field)) this.#set(rows, of, value)
     }
+    // A document that is reloaded after an eviction has not changed, so watchers are not notified.
+    if (this.#isCurrent(document, rows, map)) return
+    this.#forget(document)
+    this.#rows.set(document, rows)
     for (const key of map.contested()) {
       const of = parseFieldKey(key)
       if (of !== undefined && this.#options.isShown(of.field)) this.#compare(key, of, map.writes(key))
     }
+  }
+
+  /** Whether the view already has these rows, and the same conflicts as the map. */
+  #isCurrent(document: string, rows: Rows, map: OrMap): boolean {
+    const { kind, isShown, isContested } = this.#options
+    const found = [...map.contested()].flatMap((key) => {
+      const of = parseFieldKey(key)
+      const isReported = of !== undefined && isShown(of.field) && isContested?.(of.field) !== false
+      const conflict = isReported ? conflictOf(kind, of, map.writes(key)) : undefined
+      return conflict === undefined ? [] : [[key, conflict] as const]
+    })
+    const known = [...this.#conflicts].filter(([, { id }]) => this.#documentOf(id) === document)
+    return isDeepStrictEqual([rows, new Map(found)], [this.#rowsOf(document), new Map(known)])
   }
 
   #rowsOf(document: string): Rows {

@@ -129,8 +129,12 @@ export function assemble(options: BaseServiceOptions, snapshotBuilder?: Snapshot
   const endSweeps = sweepEach([registry, pastStates, transfers, compactor, damage], scheduler, idleMsMax / SWEEPS)
   const unwatch = followOtherServers({ store: watched, registry, turns, peers, hooks, onWarning })
   const ends = [endSweeps, unwatch, permissions.rules.watch((tenant) => registry.reviewAccess(tenant)), damage.watch()]
+  const stopEvicting = options.memoryPressure?.subscribe((fraction) => {
+    for (const cache of [registry, pastStates, transfers]) cache.evict(fraction)
+  })
   const stop = (): void => {
     for (const end of ends) end()
+    stopEvicting?.()
     hooks.stop()
   }
   const resources = { ...context, unobservedStore: watched, scheduler, sessionLimits: sessions, presence, gate }

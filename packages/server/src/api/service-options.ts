@@ -1,6 +1,6 @@
 /** The dependencies and settings of the document service. */
 import type { Actor, ActorId } from '@joinery/core'
-import type { Scheduler, SessionLimits, Store } from '@joinery/sync'
+import type { MemoryPressure, Scheduler, SessionLimits, Store } from '@joinery/sync'
 import type { AccessLease } from '../access/lease.ts'
 import type { SignOuts } from '../access/sign-outs.ts'
 import type { AuditLog } from '../audit/audit.ts'
@@ -13,6 +13,8 @@ import type { PreviewingPolicy } from '../policy/policy.ts'
 export interface BaseServiceOptions {
   /** The open store that holds the documents. */
   readonly store: Store
+  /** Tells the server when to evict documents from memory. */
+  readonly memoryPressure?: MemoryPressure | undefined
   /** Author of the changes that HTTP requests make; see `serverActor`. */
   readonly actor: Actor
   /** Actors of all servers on the store; see `serverActors`. No client can write as one of them. */

@@ -77,6 +77,15 @@ export class RecentlyUsed<Value> {
     this.#entries.delete(name)
   }
 
+  /** Evicts the least recently used values that make up a fraction of the total size. */
+  evict(fraction: number): void {
+    const bytesMax = (1 - fraction) * this.#bytes
+    for (const oldest of this.#entries.keys()) {
+      if (this.#bytes <= bytesMax) break
+      this.delete(oldest)
+    }
+  }
+
   sweep(): void {
     const { nowMs, idleMsMax } = this.#options
     const oldestMs = nowMs() - idleMsMax

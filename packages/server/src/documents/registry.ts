@@ -200,6 +200,11 @@ export class DocumentRegistry {
     this.#loaded.delete(nameOf(key))
   }
 
+  /** Evicts a fraction of the cache, least recently used first. */
+  evict(fraction: number): void {
+    this.#loaded.evict(fraction)
+  }
+
   /** Drops idle documents from memory. */
   sweep(): void {
     this.#loaded.sweep()

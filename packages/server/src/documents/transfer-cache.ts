@@ -46,6 +46,10 @@ export class TransferCache {
     }
   }
 
+  evict(fraction: number): void {
+    this.#kept.evict(fraction)
+  }
+
   sweep(): void {
     this.#kept.sweep()
   }

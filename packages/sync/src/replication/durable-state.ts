@@ -20,3 +20,8 @@ export function durableState(engine: object, key: IncarnationKey): string | unde
   const isSettled = replica.staged.length === 0 && replica.writing === undefined && !replica.damaged
   return isSettled ? `${key.incarnation}.${hashText(replica.sum)}` : undefined
 }
+
+/** Evicts a fraction of an engine's loaded documents. Must not be called while the engine handles an input. */
+export function evictDocuments(engine: object, fraction: number): void {
+  documentsOf.get(engine)?.residents.evict(fraction)
+}

@@ -175,14 +175,14 @@ export class Residents {
 
   /**
    * Refetches a replica whose state differs from that of most peers. A signed replica is instead
-   * reloaded and verified (unless it has pending writes), because the majority may be malicious.
+   * reloaded and verified (unless it is pinned or has pending writes), because the majority may be malicious.
    */
   outvoted(replica: DocumentReplica): void {
     if (!replica.histories?.keepsChanges) {
       this.damaged(replica.key)
       return
     }
-    if (replica.staged.length > 0 || replica.writing !== undefined) return
+    if (replica.staged.length > 0 || replica.writing !== undefined || replica.pins > 0) return
     replica.isSuspect = true
     this.#resident.delete(replica)
     replica.unload()
@@ -239,16 +239,33 @@ export class Residents {
         this.#resident.add(old)
         continue
       }
-      old.unload()
-      if (old.digestItem === undefined) this.#index.forget(old)
-      else if (old.tombstone !== undefined) this.#index.evict(old)
+      this.#unload(old)
     }
+  }
+
+  /** Evicts a fraction of the loaded replicas, least recently used first, except those that are needed. */
+  evict(fraction: number): void {
+    const sizeMax = (1 - fraction) * this.#resident.size
+    for (const old of this.#resident) {
+      if (this.#resident.size <= sizeMax) return
+      if (isNeeded(old)) continue
+      this.#resident.delete(old)
+      this.#unload(old)
+    }
+  }
+
+  #unload(replica: DocumentReplica): void {
+    replica.unload()
+    // Prune `recent`, which outlives the document.
+    replica.youngerThan(this.#context.nowMs - this.#context.limits.repairAgeMs)
+    if (replica.digestItem === undefined) this.#index.forget(replica)
+    else if (replica.tombstone !== undefined) this.#index.evict(replica)
   }
 
   /** Forgets a replica that has no content. */
   forgetIfEmpty(replica: DocumentReplica): void {
     const isEmpty = replica.digestItem === undefined && replica.staged.length === 0 && replica.early.size === 0
-    if (!isEmpty || replica.loading || replica.damaged || replica.writing !== undefined) return
+    if (!isEmpty || replica.loading || replica.damaged || replica.writing !== undefined || replica.pins > 0) return
     this.#resident.delete(replica)
     this.#index.forget(replica)
   }
@@ -259,6 +276,7 @@ export class Residents {
    */
   dropEarly(replica: DocumentReplica): boolean {
     if (replica.staged.length > 0 || replica.writing !== undefined || replica.damaged || replica.loading) return false
+    if (replica.pins > 0) return false
     this.#resident.delete(replica)
     replica.unload()
     this.forgetIfEmpty(replica)

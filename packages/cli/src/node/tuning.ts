@@ -1,0 +1,26 @@
+/** Converts the tuning flags into options of a node. */
+import type { NodeOptions } from '@joinery/node'
+import { type ReplicationLimits, replicationLimits } from '@joinery/sync/replication'
+import type { Logger } from 'pino'
+import { queueBytesMax } from '../memory/memory-flag.ts'
+import { limitMemory } from '../memory/process-memory.ts'
+import { defined } from '../options.ts'
+import type { TuningFlags } from './tuning-flags.ts'
+
+export type Tuning = Pick<NodeOptions, 'replication' | 'memoryPressure'>
+
+export function tuningOf(flags: TuningFlags, logger: Logger): Tuning {
+  return { replication: replicationOf(flags), ...limitMemory(flags, logger) }
+}
+
+export function replicationOf(flags: TuningFlags): Partial<ReplicationLimits> {
+  return defined({
+    gossipIntervalMs: flags.gossipInterval,
+    fanout: flags.gossipFanout,
+    hopsMax: flags.gossipHops,
+    batchChangesMax: flags.gossipBatchSize,
+    batchMs: flags.gossipBatchDelay,
+    antiEntropyMaxMs: flags.antiEntropyInterval,
+    pushesBytesMax: queueBytesMax(flags, replicationLimits.pushesBytesMax),
+  })
+}

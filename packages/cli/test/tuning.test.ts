@@ -1,0 +1,95 @@
+/** Each tuning flag changes what real engines do, under virtual time. */
+import { replicationLimits } from '@joinery/sync/replication'
+import { Command } from 'commander'
+import { expect, test } from 'vitest'
+import { Nodes } from '../../sync/test/replication/nodes.ts'
+import { replicationOf } from '../src/node/tuning.ts'
+import { tuningFlags } from '../src/node/tuning-flags.ts'
+import { applyFallbacks } from '../src/options.ts'
+import { joineryHere } from './joinery.ts'
+
+function limitsOf(args: string) {
+  const command = tuningFlags(new Command()).parse(args.split(' ').filter(Boolean), { from: 'user' })
+  applyFallbacks(command, {})
+  return replicationOf(command.opts())
+}
+
+function started(count: number, args: string, others = {}): Nodes {
+  const nodes = new Nodes([...'abcdefghijklmnop'].slice(0, count), { limits: { ...limitsOf(args), ...others } })
+  nodes.run(2_000)
+  return nodes
+}
+
+/** Returns the number of pushes that a node sends for edits that are 20 ms apart. */
+function pushes(nodes: Nodes, edits: number): number | undefined {
+  for (let i = 0; i < edits; i += 1) {
+    nodes.edit('a', `tag-${i}`)
+    nodes.run(20)
+  }
+  return nodes.engines.get('a')?.status().pushed
+}
+
+test('the defaults in the help are those of the engine', () => {
+  expect(replicationLimits).toMatchObject(limitsOf(''))
+})
+
+test.each([1, 5])('--gossip-fanout %i sends a change to that many nodes', (fanout) => {
+  expect(pushes(started(16, `--gossip-fanout ${fanout}`), 1)).toBe(fanout)
+})
+
+test.each([
+  ['--gossip-batch-delay 0', 21],
+  ['--gossip-batch-delay 1000', 1],
+  ['--gossip-batch-delay 1000 --gossip-batch-size 5', 5],
+])('with %s, 21 edits cause %i pushes', (args, expected) => {
+  expect(pushes(started(2, args), 21)).toBe(expected)
+})
+
+test('--gossip-hops bounds how far a change is forwarded', () => {
+  const withoutRepair = { antiEntropyMinMs: 3_600_000, antiEntropyMaxMs: 3_600_000 }
+  const reached = (hops: number): number => {
+    const nodes = started(16, `--gossip-fanout 1 --gossip-hops ${hops}`, withoutRepair)
+    nodes.edit('a', 'tag')
+    nodes.run(2_000)
+    return Math.max(...[...nodes.engines.values()].map((engine) => engine.status().hopsMax))
+  }
+  expect(reached(3) - reached(0)).toBe(3)
+})
+
+test('--anti-entropy-interval sets how often idle nodes compare', () => {
+  const rounds = (args: string): number => {
+    const nodes = started(2, args)
+    nodes.run(60_000)
+    return nodes.engines.get('a')?.status().antiEntropy.rounds ?? 0
+  }
+  expect(rounds('')).toBeLessThan(20)
+  expect(rounds('--anti-entropy-interval 500')).toBeGreaterThan(100)
+})
+
+test.each([
+  [200, 'alive'],
+  [3_600_000, 'dead'],
+])('with --gossip-interval %i, a node is considered %s a second after a partition', (ms, state) => {
+  const nodes = started(2, `--gossip-interval ${ms}`)
+  nodes.part(['a'], ['b'])
+  nodes.run(120_000)
+  nodes.mend(['a'], ['b'])
+  nodes.run(1_000)
+  expect(nodes.outputs('member', 'a').at(-1)?.state).toBe(state)
+})
+
+test.each(['node start', 'cluster start', 'catalog serve'])('%s refuses invalid variables', async (command) => {
+  const invalid = {
+    GOSSIP_INTERVAL: '0',
+    GOSSIP_FANOUT: '-1',
+    GOSSIP_HOPS: '101',
+    GOSSIP_BATCH_SIZE: '0',
+    GOSSIP_BATCH_DELAY: '5001',
+    ANTI_ENTROPY_INTERVAL: '30s',
+    JOINERY_MEMORY_LIMIT: '512',
+  }
+  for (const [name, value] of Object.entries(invalid)) {
+    const finished = await joineryHere(command.split(' '), { [name]: value })
+    expect(finished).toMatchObject({ code: 2, stderr: expect.stringContaining(name) })
+  }
+})
