@@ -2,6 +2,7 @@
 import { MessageCodec } from '@joinery/sync/replication'
 import { Cluster, compression, edits, foreignDocument } from './cluster.mjs'
 import { spreadProcesses } from './processes.mjs'
+import { topologyCases } from './topology.mjs'
 
 const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1]
 const highest = (values, share) => {
@@ -304,6 +305,7 @@ export const cases = [
   bandwidthCase(0, 512),
   bandwidthCase(10, 3_072),
   bandwidthCase(100, 20_480),
+  ...topologyCases,
   typingCase,
   digestCase,
   healCase(3, 1),

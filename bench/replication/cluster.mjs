@@ -26,10 +26,13 @@ export class Cluster {
   engines = []
   #random
   #peers
+  #linkOf
   /** What is durable on each node, by document. */
   #stores
 
-  constructor({ nodes, regions = 3, loss = 0, seed = 1, limits = {} }) {
+  /** `linkOf(from, to)` returns the `loss` and `delayMs` of a link, if links differ. */
+  constructor({ nodes, regions = 3, loss = 0, seed = 1, limits = {}, linkOf, measureLinks }) {
+    this.#linkOf = linkOf
     this.#random = seededRandom(seed)
     const faults = { loss, bursts: 0, duplication: 0, lateness: 0, delayMs: { min: 20, max: 120 } }
     this.network = new Network(this.schedule, seededRandom(seed + 1), {
@@ -52,7 +55,7 @@ export class Cluster {
       const open = ({ incarnation }, parts) =>
         parts.length === 0 ? new Doc({ schema, actor, incarnation }) : Doc.load(parts, { schema, actor })
       const options = { node, region, open, digestKey, compression, limits, random: (bound) => random.below(bound) }
-      return new NodeEngine({ ...options, ...shared })
+      return new NodeEngine({ ...options, ...shared, measureLinks })
     })
     for (const [i] of this.engines.entries()) this.#handle(i, { type: 'start', lives: [] })
     if (!this.sharesMembers) {
@@ -105,11 +108,16 @@ export class Cluster {
     store.set(document, { parts: [...before, ...parts], summary })
   }
 
+  #send(index, { to, bytes }) {
+    Object.assign(this.network.faults, this.#linkOf?.(index, Number(to.slice(1))))
+    this.network.send(`n${index}`, to, bytes)
+  }
+
   #handle(index, input) {
-    const { schedule, network } = this
+    const { schedule } = this
     for (const output of this.engines[index].handle(input, schedule.nowMs)) {
       this.observe(index, output)
-      if (output.type === 'send') network.send(`n${index}`, output.to, output.bytes)
+      if (output.type === 'send') this.#send(index, output)
       else if (output.type === 'write') {
         schedule.after(1 + this.#random.below(5), () => {
           this.#store(index, output.write)

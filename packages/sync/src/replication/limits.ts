@@ -163,6 +163,8 @@ export const renamedActorsMax = 256
 export const seenActorsMax = 1_024
 /** Maximum member entries per message. */
 export const membersPerMessageMax = 256
+/** Maximum regions in a node's report of its links. Gateways to further regions are chosen by hash. */
+export const reportedRegionsMax = 64
 /** Maximum number of earlier recipients that a push lists. */
 export const toldMax = 64
 /** Shorter messages are not deflated, since they would hardly become smaller. */

@@ -96,6 +96,7 @@ export class NodeEngine {
     forks: (from, message) => this.#documents.policy.receive(from, message),
     chain: (from, message) => this.#documents.policy.receive(from, message),
     ping: (from, message) => this.#membership.receive(from, message),
+    links: (from, { costs }) => this.#membership.links?.reported(from, costs),
     pong: (from, message) => this.#membership.receive(from, message),
   }
 
@@ -103,7 +104,7 @@ export class NodeEngine {
     const context = new Context(options)
     this.#context = context
     this.#membership = options.roster === undefined ? new Swim(context) : fixedMembership(options.roster)
-    const choice = new PeerChoice(context, () => this.#membership.roster)
+    const choice = new PeerChoice(context, () => this.#membership.roster, this.#membership.links)
     const budget = new RepairBudget(context)
     this.#documents = new Documents(context, {
       policy: (documents) => this.#forkPolicy({ documents, budget, choice }),

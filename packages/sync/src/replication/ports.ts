@@ -163,6 +163,8 @@ export interface NodeOptions {
   readonly compression?: Compression
   /** Signs this node's changes and refuses unsigned ones. Either all nodes of a cluster sign, or none. */
   readonly signing?: Signing
+  /** Set to false to choose peers by hash and chance alone, regardless of round-trip time and loss. */
+  readonly measureLinks?: boolean
   /** A fixed set of members, for simulations of many nodes. */
   readonly roster?: Roster
   readonly limits?: Partial<ReplicationLimits>

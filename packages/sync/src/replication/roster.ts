@@ -25,7 +25,7 @@ export class Roster {
   readonly #rings = new Map<string, Placed[]>()
   readonly #members: readonly Placed[]
   readonly regions: readonly string[]
-  readonly #gateways = new Map<string, readonly NodeId[]>()
+  readonly #ranked = new Map<string, readonly NodeId[]>()
   readonly #sharedMarks = new Set<number>()
   readonly #key: HashKey
 
@@ -93,16 +93,25 @@ export class Roster {
 
   /** Returns the nodes of `region` that link to region `towards`. Chosen by hash, so all nodes agree. */
   gateways(region: string, towards: string): readonly NodeId[] {
+    return this.ranked(region, towards).slice(0, GATEWAYS)
+  }
+
+  /** Returns the members of a region. */
+  nodesOf(region: string): NodeId[] {
+    return (this.#rings.get(region) ?? []).map(({ node }) => node)
+  }
+
+  /** Returns all nodes of `region`, in the order in which they become gateways to region `towards`. */
+  ranked(region: string, towards: string): readonly NodeId[] {
     const key = `${region.length}:${region}${towards}`
-    const known = this.#gateways.get(key)
+    const known = this.#ranked.get(key)
     if (known !== undefined) return known
     const ranked = (this.#rings.get(region) ?? []).map(({ node }) => ({
       node,
       place: this.#place(`${towards} ${node}`),
     }))
-    const chosen = ranked.sort(byPlace).slice(0, GATEWAYS)
-    const nodes = chosen.map(({ node }) => node)
-    this.#gateways.set(key, nodes)
+    const nodes = ranked.sort(byPlace).map(({ node }) => node)
+    this.#ranked.set(key, nodes)
     return nodes
   }
 

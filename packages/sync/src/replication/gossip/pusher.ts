@@ -119,18 +119,21 @@ export class Pusher {
     this.#flushedMs = this.#context.nowMs
     for (const foreign of [false, true]) {
       const some = news.filter(({ part: { via } }) => (via?.foreign ?? false) === foreign)
-      if (some.length > 0)
-        this.#tell(some, [...this.#choice.targets(NO_NODES), ...(foreign ? [] : this.#choice.across())])
+      if (some.length === 0) continue
+      const near = this.#choice.targets(NO_NODES)
+      const far = foreign ? this.#choice.detours(some.flatMap(({ part }) => part.via?.from ?? [])) : this.#choice.across()
+      this.#tell(some, [...new Set([...near, ...far])])
     }
   }
 
   /** Sends each target the changes that it may lack. Targets that lack the same changes share a message. */
   #tell(news: readonly News[], targets: readonly NodeId[]): void {
     const groups = new Map<string, { readonly news: readonly News[]; readonly to: NodeId[] }>()
-    const marks = targets.map((node) => this.#choice.mark(node))
+    // Targets behind poor links are not listed as told, so that nodes with better links push to them too.
+    const marks = targets.filter((node) => !this.#choice.isPoor(node)).map((node) => this.#choice.mark(node))
     const missed = new Set(news.filter(({ part: { via } }) => via === undefined))
-    for (const [i, node] of targets.entries()) {
-      const mark = marks[i] as number
+    for (const node of targets) {
+      const mark = this.#choice.mark(node)
       const isSure = this.#choice.isSure(mark)
       const lacks = news.map(({ part: { via } }) => via?.from !== node && !(isSure && via?.told.includes(mark)))
       const some = news.filter((_, at) => lacks[at])

@@ -1,10 +1,13 @@
 /** Cluster membership. The engine uses it only to choose peers; correctness never depends on it. */
 import type { MemberNews, NodeId, PingMessage, PongMessage } from '../messages/messages.ts'
 import type { Roster } from '../roster.ts'
+import type { Links } from './links.ts'
 
 export interface Membership {
   /** All members that are up, the node itself included. */
   readonly roster: Roster
+  /** Measurements of the links to members. Absent if members are not probed. */
+  readonly links?: Links
   readonly dueMs: number
   /** All known members, including those that are dead or have left. */
   readonly members: readonly MemberNews[]

@@ -11,6 +11,8 @@ import type { MemberNews, NodeId, PingMessage, PongMessage } from '../messages/m
 import { Roster } from '../roster.ts'
 import { Timers } from '../timers.ts'
 import { Awareness } from './awareness.ts'
+import { reportedRegionsMax } from '../limits.ts'
+import { Links } from './links.ts'
 import type { Membership } from './membership.ts'
 import { NewsQueue } from './news-queue.ts'
 import { HEARSAY_STEP, isGone, replaces } from './news-rules.ts'
@@ -26,6 +28,8 @@ interface Member {
 interface Probe {
   readonly node: NodeId
   readonly sequence: number
+  /** The repeated ping has its own sequence number, so that its reply does not hide the loss of the first. */
+  repeated?: number
 }
 
 /** Number of members asked to send an indirect ping. */
@@ -36,6 +40,7 @@ const PAGE = 128
 const SUSPICION_PROBES = 24
 
 export class Swim implements Membership {
+  readonly links: Links
   readonly #context: Context
   readonly #members = new Map<NodeId, Member>()
   readonly #timers = new Timers<() => void>()
@@ -53,6 +58,7 @@ export class Swim implements Membership {
 
   constructor(context: Context) {
     this.#context = context
+    this.links = new Links(context.limits.pushRetryMs)
     const { node, region, address = '' } = context.options
     const news: MemberNews = { node, region, address, incarnation: 0, state: 'alive' }
     this.#members.set(node, { news, sinceMs: 0, toldMs: 0 })
@@ -107,6 +113,7 @@ export class Swim implements Membership {
     if (message.kind === 'pong') this.#answered(from, message)
     else if (message.target === '' || message.target === this.#self.node) {
       this.#send(from, { kind: 'pong', sequence: message.sequence, target: '', news: this.#tell() })
+      if (message.target !== '') this.#reportLinks(from)
     } else {
       const sequence = this.#ping(message.target, this.#tell())
       this.#passedOn.set(sequence, { to: from, sequence: message.sequence })
@@ -115,14 +122,25 @@ export class Swim implements Membership {
     if (isNew && this.#members.has(from)) this.#tellEverything(from)
   }
 
+  #reportLinks(to: NodeId): void {
+    const others = this.roster.regions.filter((region) => region !== this.#self.region)
+    const costs = others.slice(0, reportedRegionsMax).flatMap((region) => {
+      const cost = this.links.bestTo(this.roster, region)
+      return cost === undefined ? [] : [{ region, ...cost }]
+    })
+    if (costs.length > 0) this.#context.send(to, { kind: 'links', costs })
+  }
+
   #answered(from: NodeId, { sequence, target }: PongMessage): void {
+    this.links.answered(from, sequence, this.#context.nowMs)
     const passed = this.#passedOn.get(sequence)
     if (passed !== undefined) {
       this.#passedOn.delete(sequence)
       this.#send(passed.to, { kind: 'pong', sequence: passed.sequence, target: from, news: [] })
     }
     const asked = this.#probing
-    if (asked?.sequence !== sequence || asked.node !== (target === '' ? from : target)) return
+    if (asked?.node !== (target === '' ? from : target)) return
+    if (sequence !== asked.sequence && sequence !== asked.repeated) return
     this.#probing = undefined
     this.#awareness.well()
   }
@@ -148,11 +166,21 @@ export class Swim implements Membership {
     if (node === undefined) return
     const { news } = this.#members.get(node) as Member
     const isSuspect = news.state === 'suspect'
-    const sequence = this.#ping(node, isSuspect ? [news, ...this.#tell()] : this.#tell())
+    const sequence = this.#measure(node, isSuspect ? [news, ...this.#tell()] : this.#tell())
     const probe: Probe = { node, sequence }
     this.#probing = probe
     this.#timers.add(nowMs + roundMs * 0.4, () => this.#askOthers(probe))
     this.#timers.add(nowMs + roundMs * 0.95, () => this.#suspect(probe))
+    const watched = this.links.takeWatched()
+    if (watched !== undefined && watched !== node) this.#measure(watched, [])
+  }
+
+  /** Sends a timed ping. If there are several regions, it also requests a report of the member's links. */
+  #measure(node: NodeId, news: readonly MemberNews[]): number {
+    if (this.#context.options.measureLinks === false) return this.#ping(node, news)
+    const sequence = this.#ping(node, news, this.roster.regions.length > 1 ? node : '')
+    this.links.pinged(node, sequence, this.#context.nowMs)
+    return sequence
   }
 
   #next(): NodeId | undefined {
@@ -184,7 +212,7 @@ export class Swim implements Membership {
   #askOthers(probe: Probe): void {
     if (this.#probing !== probe) return
     const { node, sequence } = probe
-    this.#send(node, { kind: 'ping', sequence, target: '', news: [] })
+    probe.repeated = this.#measure(node, [])
     const except = new Set([this.#self.node, node])
     for (let i = 0; i < HELPERS; i += 1) {
       const helper = this.roster.somebody(this.#context.options.random, except)
@@ -247,6 +275,7 @@ export class Swim implements Membership {
     const { nowMs } = this.#context
     const before = this.#members.get(news.node)
     this.#members.set(news.node, { news, sinceMs: nowMs, toldMs: Number.NEGATIVE_INFINITY })
+    if (isGone(news)) this.links.forget(news.node)
     if (news.state === 'suspect') this.#awaitRefutation(news)
     this.#news.add(news)
     const { node, state, region, address } = news
@@ -287,9 +316,9 @@ export class Swim implements Membership {
     return this.#news.take(this.#members.size)
   }
 
-  #ping(to: NodeId, news: readonly MemberNews[]): number {
+  #ping(to: NodeId, news: readonly MemberNews[], target = ''): number {
     this.#sequence += 1
-    this.#send(to, { kind: 'ping', sequence: this.#sequence, target: '', news })
+    this.#send(to, { kind: 'ping', sequence: this.#sequence, target, news })
     return this.#sequence
   }
 

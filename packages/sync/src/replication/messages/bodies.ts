@@ -8,6 +8,7 @@ import {
   membersPerMessageMax,
   presenceBytesMax,
   renamedActorsMax,
+  reportedRegionsMax,
   replicationLimits,
   toldMax,
 } from '../limits.ts'
@@ -163,6 +164,8 @@ const FORK_BYTES = 281
 const ACTOR_BYTES = 19
 /** Minimum encoded size: a string, a sequence number and a length. */
 const PRESENCE_BYTES = 3
+/** Minimum encoded size: a string and two times. */
+const COST_BYTES = 3
 
 export const bodies: { readonly [K in Kind]: Codec<Body<K>> } = {
   changes: {
@@ -255,6 +258,7 @@ export const bodies: { readonly [K in Kind]: Codec<Body<K>> } = {
   }),
   ping: probe,
   pong: probe,
+  links: record({ costs: list(record({ region: nodeId, lowMs: varint(), highMs: varint() }), COST_BYTES, reportedRegionsMax) }),
   presence: record({
     news: list(
       record({ node: nodeId, sequence: varint(), state: bytes(presenceBytesMax) }),

@@ -57,7 +57,7 @@ export class MessageCodec {
   /** Decodes a message without copying payloads. Refuses engine-only message kinds. Throws `REPLICATION_*`. */
   decode(bytes: Uint8Array): Message {
     const message = decodeMessage(bytes, this.#compression)
-    if (message.kind === 'short-changes' || message.kind === 'want-whole')
+    if (message.kind === 'short-changes' || message.kind === 'want-whole' || message.kind === 'links')
       throw new ReplicationError('REPLICATION_MALFORMED', `unexpected message of kind ${message.kind}`)
     return message
   }

@@ -254,6 +254,23 @@ export interface PongMessage {
   readonly news: readonly MemberNews[]
 }
 
+/** The likely range of a link's mean round-trip time, including a penalty for loss. */
+export interface LinkCost {
+  readonly lowMs: number
+  readonly highMs: number
+}
+
+/** The cost of a node's best link to a region. */
+export interface RegionCost extends LinkCost {
+  readonly region: string
+}
+
+/** Additional reply to a ping whose `target` is its receiver. Older nodes never send such a ping. */
+export interface LinksMessage {
+  readonly kind: 'links'
+  readonly costs: readonly RegionCost[]
+}
+
 /** The presence state of a node. The highest sequence number wins. */
 export interface PresenceNews {
   readonly node: string
@@ -285,7 +302,7 @@ export type Message =
   | ChainMessage
 
 /** `Message` plus the engine-only kinds. A separate type, as existing external tools do not expect those kinds. */
-export type EngineMessage = Message | ShortChangesMessage | WantWholeMessage
+export type EngineMessage = Message | ShortChangesMessage | WantWholeMessage | LinksMessage
 
 /** The code of each message kind, stored in the second byte of a message. */
 export const kinds: Readonly<Record<EngineMessage['kind'], number>> = {
@@ -307,6 +324,7 @@ export const kinds: Readonly<Record<EngineMessage['kind'], number>> = {
   chain: 16,
   'short-changes': 17,
   'want-whole': 18,
+  links: 22,
 }
 
 /** The protocol version, stored in the first byte of a message. Version 1 has all messages in this file. */
