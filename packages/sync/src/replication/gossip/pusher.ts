@@ -121,7 +121,9 @@ export class Pusher {
       const some = news.filter(({ part: { via } }) => (via?.foreign ?? false) === foreign)
       if (some.length === 0) continue
       const near = this.#choice.targets(NO_NODES)
-      const far = foreign ? this.#choice.detours(some.flatMap(({ part }) => part.via?.from ?? [])) : this.#choice.across()
+      const far = foreign
+        ? this.#choice.detours(some.flatMap(({ part }) => part.via?.from ?? []))
+        : this.#choice.across()
       this.#tell(some, [...new Set([...near, ...far])])
     }
   }
@@ -129,8 +131,7 @@ export class Pusher {
   /** Sends each target the changes that it may lack. Targets that lack the same changes share a message. */
   #tell(news: readonly News[], targets: readonly NodeId[]): void {
     const groups = new Map<string, { readonly news: readonly News[]; readonly to: NodeId[] }>()
-    // Targets behind poor links are not listed as told, so that nodes with better links push to them too.
-    const marks = targets.filter((node) => !this.#choice.isPoor(node)).map((node) => this.#choice.mark(node))
+    const marks = targets.filter((node) => this.#choice.countsAsTold(node)).map((node) => this.#choice.mark(node))
     const missed = new Set(news.filter(({ part: { via } }) => via === undefined))
     for (const node of targets) {
       const mark = this.#choice.mark(node)

@@ -69,8 +69,19 @@ export class PeerChoice {
     })
   }
 
+  /**
+   * Returns whether other nodes may skip a target that this node has pushed to. They may not if the link is poor, or
+   * if this node is a substitute gateway, whose failure must not silence the permanent one.
+   */
+  countsAsTold(target: NodeId): boolean {
+    const { node, region } = this.#context.options
+    const other = this.#roster().regionOf(target) ?? region
+    const isSubstitute = this.#route(other).gateways[1] === node && this.#roster().gateways(region, other)[1] !== node
+    return !isSubstitute && !this.#isPoor(target)
+  }
+
   /** Returns whether the link to a member is clearly worse than the best known path to its region. */
-  isPoor(node: NodeId): boolean {
+  #isPoor(node: NodeId): boolean {
     const region = this.#roster().regionOf(node)
     return region !== undefined && isClearlyWorse(this.#links.costTo(node), this.#route(region).best)
   }
@@ -79,7 +90,7 @@ export class PeerChoice {
   #draw(except: ReadonlySet<NodeId>, region: string): NodeId | undefined {
     const pick = (): NodeId | undefined => this.#roster().somebody(this.#context.options.random, except, region)
     const first = pick()
-    return first !== undefined && this.isPoor(first) ? pick() : first
+    return first !== undefined && this.#isPoor(first) ? pick() : first
   }
 
   #entry(region: string): NodeId[] {
@@ -148,9 +159,7 @@ export class PeerChoice {
     const except = new Set([node])
     const [other] = roster.regions.length < 2 ? [] : this.#across()
     const own = this.#draw(except, region)
-    return (
-      (other === undefined ? own : this.#draw(except, other)) ?? own ?? roster.somebody(random, except)
-    )
+    return (other === undefined ? own : this.#draw(except, other)) ?? own ?? roster.somebody(random, except)
   }
 
   /** Occasionally returns one random other region, and otherwise an empty array. */

@@ -7,11 +7,11 @@
  */
 import { batches } from '@joinery/core/internal'
 import type { Context } from '../context.ts'
+import { reportedRegionsMax } from '../limits.ts'
 import type { MemberNews, NodeId, PingMessage, PongMessage } from '../messages/messages.ts'
 import { Roster } from '../roster.ts'
 import { Timers } from '../timers.ts'
 import { Awareness } from './awareness.ts'
-import { reportedRegionsMax } from '../limits.ts'
 import { Links } from './links.ts'
 import type { Membership } from './membership.ts'
 import { NewsQueue } from './news-queue.ts'

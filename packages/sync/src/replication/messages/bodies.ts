@@ -8,8 +8,8 @@ import {
   membersPerMessageMax,
   presenceBytesMax,
   renamedActorsMax,
-  reportedRegionsMax,
   replicationLimits,
+  reportedRegionsMax,
   toldMax,
 } from '../limits.ts'
 import { readBoundaries, writeBoundaries } from './boundaries.ts'
@@ -258,7 +258,9 @@ export const bodies: { readonly [K in Kind]: Codec<Body<K>> } = {
   }),
   ping: probe,
   pong: probe,
-  links: record({ costs: list(record({ region: nodeId, lowMs: varint(), highMs: varint() }), COST_BYTES, reportedRegionsMax) }),
+  links: record({
+    costs: list(record({ region: nodeId, lowMs: varint(), highMs: varint() }), COST_BYTES, reportedRegionsMax),
+  }),
   presence: record({
     news: list(
       record({ node: nodeId, sequence: varint(), state: bytes(presenceBytesMax) }),

@@ -17,10 +17,12 @@ export class MessageReader {
 
   /**
    * Decodes a message, using earlier messages to expand delta-encoded changes. Returns undefined for changes that
-   * cannot be expanded and for `want-whole` requests. Throws `REPLICATION_*`.
+   * cannot be expanded and for engine-only message kinds. Throws `REPLICATION_*`.
    */
   read(bytes: Uint8Array): Message | undefined {
     const message = this.#short.received(decodeMessage(bytes, this.#compression))
-    return message.kind === 'want-whole' || message.kind === 'short-changes' ? undefined : message
+    return message.kind === 'want-whole' || message.kind === 'links' || message.kind === 'short-changes'
+      ? undefined
+      : message
   }
 }
