@@ -101,6 +101,7 @@ const messages: readonly EngineMessage[] = [
   },
   { kind: 'want-whole', pushes: [300] },
   { kind: 'ack', pushes: [TAKES_SHORT, 300] },
+  { kind: 'links', costs: [{ region: 'eu', lowMs: 80, highMs: 300 }] },
 ]
 
 describe('golden messages', () => {
