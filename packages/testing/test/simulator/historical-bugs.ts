@@ -35,7 +35,7 @@ export const historicalBugs: readonly HistoricalBug[] = [
     file: 'packages/core/src/document/past.ts',
     find: 'return deps.find((dep) => this.known(dep.actor) < dep.counter)',
     replace: 'return deps.find(() => false)',
-    history: { seed: 4, scenario: 'partition' },
+    history: { seed: 3, scenario: 'partition' },
   },
   {
     name: 'garbage collection against a returning node',
@@ -99,7 +99,7 @@ export const historicalBugs: readonly HistoricalBug[] = [
     file: `${replication}/gossip/pusher.ts`,
     find: '128 * context.options.random(2 ** 28)',
     replace: '0 * context.options.random(2 ** 28)',
-    history: { seed: 34, scenario: 'restarts' },
+    history: { seed: 5, scenario: 'restarts' },
   },
   {
     name: 'unsigned changes',
