@@ -1,4 +1,5 @@
 /** State shared by an engine's components: the current time, the options and the queued outputs. */
+import { type Distribution, fullReplication } from './distribution.ts'
 import { type HashKey, hashKey } from './hash64.ts'
 import { type ReplicationLimits, replicationLimits } from './limits.ts'
 import { MessageCodec } from './messages/codec.ts'
@@ -14,6 +15,7 @@ export class Context {
   readonly shortChanges: ShortChanges
   /** Monotonic time in milliseconds, passed by the host with each input. */
   nowMs = 0
+  distribution: Distribution = fullReplication
   #outputs: Output[] = []
 
   constructor(options: NodeOptions) {

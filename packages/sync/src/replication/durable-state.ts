@@ -2,20 +2,13 @@
  * An id for a document's stored state, available without loading the document. Hosts save it with data derived from the
  * document, to check after a restart whether that data is still current.
  */
-import type { Documents } from './documents/documents.ts'
+import { engineParts } from './engine-parts.ts'
 import { hashText } from './hash64.ts'
 import type { IncarnationKey } from './messages/messages.ts'
 
-/** Each engine's documents. Kept outside `NodeEngine`, because a new member would break custom implementations. */
-const documentsOf = new WeakMap<object, Documents>()
-
-export function registerDocuments(engine: object, documents: Documents): void {
-  documentsOf.set(engine, documents)
-}
-
 /** Returns an id for a document's stored state, or undefined if writes are pending or that state is unknown. */
 export function durableState(engine: object, key: IncarnationKey): string | undefined {
-  const replica = documentsOf.get(engine)?.index.peek(key)
+  const replica = engineParts.get(engine)?.documents.index.peek(key)
   if (replica?.digestItem === undefined || replica.tombstone !== undefined || replica.wasEvicted) return undefined
   const isSettled = replica.staged.length === 0 && replica.writing === undefined && !replica.damaged
   return isSettled ? `${key.incarnation}.${hashText(replica.sum)}` : undefined
@@ -23,5 +16,5 @@ export function durableState(engine: object, key: IncarnationKey): string | unde
 
 /** Evicts a fraction of an engine's loaded documents. Must not be called while the engine handles an input. */
 export function evictDocuments(engine: object, fraction: number): void {
-  documentsOf.get(engine)?.residents.evict(fraction)
+  engineParts.get(engine)?.documents.residents.evict(fraction)
 }

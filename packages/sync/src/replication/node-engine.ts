@@ -11,7 +11,7 @@ import type { Fork, ForkPolicy } from './documents/fork-policy.ts'
 import { LocalWrites } from './documents/local-writes.ts'
 import type { StagedPart } from './documents/parts.ts'
 import type { DocumentReplica } from './documents/replica.ts'
-import { registerDocuments } from './durable-state.ts'
+import { engineParts, type Timed } from './engine-parts.ts'
 import { ReplicationError } from './errors.ts'
 import { QuarantinePolicy, type QuarantinePolicyParts } from './forks/quarantine/quarantine-policy.ts'
 import { RenamePolicy } from './forks/rename/rename-policy.ts'
@@ -30,12 +30,6 @@ import type { NodeStatus } from './node-status.ts'
 import type { Input, NodeOptions, Output, StoredIncarnation } from './ports.ts'
 import { Presence } from './presence/presence.ts'
 
-/** An engine component with timers. */
-interface Timed {
-  readonly dueMs: number
-  wake(): void
-}
-
 export class NodeEngine {
   readonly #context: Context
   readonly #documents: Documents
@@ -49,7 +43,7 @@ export class NodeEngine {
   readonly #rounds: Rounds
   readonly #scrub: Scrub
   readonly #presence: Presence
-  readonly #timed: readonly Timed[]
+  readonly #timed: Timed[]
   #started = false
   #wakeMs = Number.NaN
 
@@ -110,7 +104,6 @@ export class NodeEngine {
       policy: (documents) => this.#forkPolicy({ documents, budget, choice }),
       onDurable: (replica, parts) => this.#pushOwn(replica, parts),
     })
-    registerDocuments(this, this.#documents)
     this.#writes = new LocalWrites(context, this.#documents)
     this.#pusher = new Pusher(context, choice)
     this.#transfers = new Transfers(context, budget)
@@ -132,7 +125,7 @@ export class NodeEngine {
       },
       repaired: () => this.#rounds.interval.reset(),
       more: (from, replicas) => this.#repair.sendFrontiers(from, replicas),
-      partner: () => choice.partner(),
+      partner: (key) => choice.partnerFor(key),
       isForeign: (node) => choice.isForeign(node),
     })
     this.#early = new EarlyPushes(context, (from, message) => this.#receiver.receive(from, message))
@@ -147,6 +140,21 @@ export class NodeEngine {
       this.#membership,
       this.#presence,
     ]
+    this.#register(choice)
+  }
+
+  #register(choice: PeerChoice): void {
+    engineParts.set(this, {
+      choice,
+      context: this.#context,
+      documents: this.#documents,
+      writes: this.#writes,
+      membership: this.#membership,
+      receiver: this.#receiver,
+      repair: this.#repair,
+      timed: this.#timed,
+      run: (nowMs, task) => this.#run(nowMs, task),
+    })
   }
 
   #forkPolicy(parts: Omit<QuarantinePolicyParts, 'signing' | 'news'>): ForkPolicy {
@@ -164,12 +172,15 @@ export class NodeEngine {
    * @returns the actions that the host must perform, in order.
    */
   handle(input: Input, nowMs: number): readonly Output[] {
-    const context = this.#context
-    context.nowMs = Math.max(context.nowMs, nowMs)
     const take = this.#inputs[input.type] as (input: Input) => void
-    take(input)
+    this.#run(nowMs, () => take(input))
+    return this.#context.take()
+  }
+
+  #run(nowMs: number, task: () => void): void {
+    this.#context.nowMs = Math.max(this.#context.nowMs, nowMs)
+    task()
     if (this.#started) this.#wake()
-    return context.take()
   }
 
   /** Returns a document for reading, or undefined if it is deleted or not loaded. Change it only with `edit`. */
@@ -218,7 +229,7 @@ export class NodeEngine {
     const { plain, deflated } = this.#context.codec.measured
     return {
       lives: index.count,
-      digest: hashText(index.root),
+      digest: hashText(index.common.root),
       unstoredBytes: writes.stagedBytes,
       pushes: this.#pusher.pending,
       early,

@@ -4,7 +4,7 @@ import type { AntiEntropyFigures } from './anti-entropy/figures.ts'
 export interface NodeStatus {
   /** Number of document incarnations with durable content, including deleted ones. */
   readonly lives: number
-  /** A hash of all documents, as 16 hex digits. Equal on two nodes with the same content. */
+  /** A hash of all documents without a placement rule, as 16 hex digits. Equal on two nodes with the same content. */
   readonly digest: string
   /** Bytes waiting to be stored. */
   readonly unstoredBytes: number

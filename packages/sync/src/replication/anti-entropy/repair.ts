@@ -109,14 +109,15 @@ export class Repair {
     }
     for (const theirs of message.lives) {
       const replica = index.find(theirs)
+      const isWelcome = this.#context.distribution.accepts(theirs, theirs.ended)
       if (replica === undefined) {
-        wanted.push({ ...theirs, ended: false, entries: [], after: '', through: '' })
+        if (isWelcome) wanted.push({ ...theirs, ended: false, entries: [], after: '', through: '' })
         done()
         continue
       }
       named.add(replica)
       this.#parts.documents.residents.whenLoaded(replica, () => {
-        if (this.#compare(from, replica, theirs, message.chained)) wanted.push(...this.frontier(replica))
+        if (this.#compare(from, replica, theirs, message.chained) && isWelcome) wanted.push(...this.frontier(replica))
         done()
       })
     }
@@ -165,7 +166,7 @@ export class Repair {
       const old = Math.min(counter, (young.get(actor) ?? Number.POSITIVE_INFINITY) - 1)
       return isOnPage(actor) && old > (known.get(actor)?.counter ?? 0)
     })
-    if (lacks) {
+    if (lacks && this.#context.distribution.isStoredBy(from, replica.key)) {
       this.#parts.differs()
       const lacking = lackingOf(replica, theirs, young)
       if (lacking !== 'snapshot') {
@@ -180,7 +181,7 @@ export class Repair {
   /** Handles a peer's request for the missing dependencies of a change. */
   want(from: NodeId, { life: key, ranges }: WantMessage): void {
     const replica = this.#parts.documents.index.find(key)
-    if (replica === undefined || replica.isPrivate) return
+    if (replica === undefined || replica.isPrivate || !this.#context.distribution.isStoredBy(from, key)) return
     this.#parts.documents.residents.whenLoaded(replica, () => {
       const wanted = new Set(ranges.map(({ actor }) => actor))
       this.#parts.documents.policy.tellForks(from, replica, NOTHING_KNOWN, (actor) => wanted.has(actor))

@@ -4,6 +4,7 @@
  * decoded, or range hashes (if the sketch would be too large).
  */
 import type { Context } from '../context.ts'
+import type { Digest } from '../digest/digest.ts'
 import { compareRanges, wholeRange } from '../digest/ranges.ts'
 import { SketchDecoder } from '../digest/sketch.ts'
 import type { DocumentIndex } from '../documents/document-index.ts'
@@ -45,7 +46,16 @@ interface Reading {
   readonly decoder: SketchDecoder
 }
 
+type RoundMessage = DigestMessage | EqualMessage | MoreMessage | RangesMessage
+
+/** A subset of the documents that is compared separately from the common ones. */
+interface Scope {
+  readonly digest: Digest
+  send(to: NodeId, message: RoundMessage): void
+}
+
 export class Rounds {
+  readonly #scope: Scope | undefined
   readonly interval: Interval
   readonly #context: Context
   readonly #index: DocumentIndex
@@ -61,12 +71,22 @@ export class Rounds {
   readonly #notifications = new Map<NodeId, number>()
   readonly figures: ComparisonFigures = new ComparisonFigures()
 
-  constructor(context: Context, index: DocumentIndex, repair: Repair, choice: PeerChoice) {
+  constructor(context: Context, index: DocumentIndex, repair: Repair, choice: PeerChoice, scope?: Scope) {
+    this.#scope = scope
     this.#context = context
     this.#index = index
     this.#repair = repair
     this.#choice = choice
     this.interval = new Interval(context)
+  }
+
+  get #digest(): Digest {
+    return this.#scope?.digest ?? this.#index.common
+  }
+
+  #post(to: NodeId, message: RoundMessage): void {
+    if (this.#scope === undefined) this.#context.send(to, message, 'repair')
+    else this.#scope.send(to, message)
   }
 
   /** Records that a change was just written or received, which peers may not have yet. */
@@ -129,23 +149,23 @@ export class Rounds {
   }
 
   #send(to: NodeId, from: number, count: number): void {
-    const { root } = this.#index
-    const cells = count === 0 ? [] : this.#index.sketch.cells(from, count)
-    this.#context.send(to, { kind: 'digest', root, count: this.#index.count, from, cells }, 'repair')
+    const { root } = this.#digest
+    const cells = count === 0 ? [] : this.#digest.sketch.cells(from, count)
+    this.#post(to, { kind: 'digest', root, count: this.#digest.count, from, cells })
   }
 
   equal(message: EqualMessage): void {
-    if (!sameHash(message.root, this.#index.root)) return
+    if (!sameHash(message.root, this.#digest.root)) return
     this.figures.equal(this.#context.nowMs)
     this.interval.equal()
   }
 
   receive(from: NodeId, message: DigestMessage): void {
-    const { root } = this.#index
+    const { root } = this.#digest
     if (sameHash(root, message.root)) {
       this.figures.equal(this.#context.nowMs)
       this.#readings.delete(from)
-      this.#context.send(from, { kind: 'equal', root }, 'repair')
+      this.#post(from, { kind: 'equal', root })
       return
     }
     if (message.cells.length === 0 && this.#isOnItsWay()) return
@@ -153,7 +173,7 @@ export class Rounds {
     this.interval.reset()
     const { shortListMax } = this.#context.limits
     if (message.cells.length > 0) this.#read(from, message)
-    else if (this.#index.count <= shortListMax && message.count <= shortListMax) {
+    else if (this.#scope === undefined && this.#digest.count <= shortListMax && message.count <= shortListMax) {
       this.#pursue(from, PURSUITS)
     } else this.#ask(from, message.root, this.#readSoFar(from, message))
   }
@@ -161,7 +181,7 @@ export class Rounds {
   /** Returns how many cells of this sketch were already received, so that decoding resumes after a lost message. */
   #readSoFar(from: NodeId, { root }: DigestMessage): number {
     const known = this.#readings.get(from)
-    const isSame = known !== undefined && sameHash(known.root, root) && sameHash(known.own, this.#index.root)
+    const isSame = known !== undefined && sameHash(known.root, root) && sameHash(known.own, this.#digest.root)
     return isSame ? known.decoder.length : 0
   }
 
@@ -170,14 +190,14 @@ export class Rounds {
     this.#repair.sendFrontiers(from, this.#index.others(NONE, this.#context.limits.shortListMax), { complete: true })
     if (this.#pursuit !== undefined && this.#pursuit.dueMs > this.#context.nowMs) return
     const dueMs = this.#context.nowMs + this.#context.jitter(this.#context.limits.askAgainMs)
-    this.#pursuit = { from, root: this.#index.root, dueMs, tries }
+    this.#pursuit = { from, root: this.#digest.root, dueMs, tries }
   }
 
   #pursueAgain(): void {
     const pursuit = this.#pursuit
     if (pursuit === undefined || pursuit.dueMs > this.#context.nowMs) return
     this.#pursuit = undefined
-    if (!sameHash(pursuit.root, this.#index.root) || pursuit.tries === 0) return
+    if (!sameHash(pursuit.root, this.#digest.root) || pursuit.tries === 0) return
     this.#pursue(pursuit.from, pursuit.tries - 1)
   }
 
@@ -189,7 +209,7 @@ export class Rounds {
   /** Requests more sketch cells. `read` is the number already received. */
   #ask(to: NodeId, root: Hash64, read: number): void {
     const count = Math.min(this.#context.limits.digestCellsMax, Math.max(CELLS_FIRST, Math.ceil(read / 2)))
-    this.#context.send(to, { kind: 'more', root, from: read, count }, 'repair')
+    this.#post(to, { kind: 'more', root, from: read, count })
   }
 
   #read(from: NodeId, message: DigestMessage): void {
@@ -206,7 +226,7 @@ export class Rounds {
       return
     }
     const { length } = reading.decoder
-    const useful = 4 * (this.#index.count + message.count) + CELLS_FIRST
+    const useful = 4 * (this.#digest.count + message.count) + CELLS_FIRST
     if (length < Math.min(useful, this.#context.limits.digestCellsTotalMax)) this.#ask(from, message.root, length)
     else {
       this.#readings.delete(from)
@@ -215,10 +235,10 @@ export class Rounds {
   }
 
   #readingOf(from: NodeId, { root }: DigestMessage): Reading {
-    const own = this.#index.root
+    const own = this.#digest.root
     const known = this.#readings.get(from)
     if (known !== undefined && sameHash(known.root, root) && sameHash(known.own, own)) return known
-    const reading: Reading = { root, own, decoder: new SketchDecoder(this.#index.sketch) }
+    const reading: Reading = { root, own, decoder: new SketchDecoder(this.#digest.sketch) }
     this.#readings.delete(from)
     this.#readings.set(from, reading)
     const [oldest] = this.#readings.keys()
@@ -229,7 +249,7 @@ export class Rounds {
   /** Sends more sketch cells to a peer. Restarts from the first cell if the request refers to an outdated sketch. */
   more(from: NodeId, message: MoreMessage): void {
     this.interval.reset()
-    if (sameHash(message.root, this.#index.root)) this.#send(from, message.from, message.count)
+    if (sameHash(message.root, this.#digest.root)) this.#send(from, message.from, message.count)
     else this.#send(from, 0, CELLS_FIRST)
   }
 
@@ -246,14 +266,14 @@ export class Rounds {
   }
 
   #sendRanges(to: NodeId, ranges: Omit<RangesMessage, 'kind'>): void {
-    this.#context.send(to, { kind: 'ranges', ...ranges }, 'repair')
+    this.#post(to, { kind: 'ranges', ...ranges })
   }
 
   /** Returns the digest items in ascending order. Cached until the digest changes. */
   #items(): readonly Hash64[] {
-    const { root } = this.#index
+    const { root } = this.#digest
     if (this.#sorted === undefined || !sameHash(this.#sorted.root, root)) {
-      const items = [...this.#index.items()].sort((a, b) => a.high - b.high || a.low - b.low)
+      const items = [...this.#digest.items()].sort((a, b) => a.high - b.high || a.low - b.low)
       this.#sorted = { root, items }
     }
     return this.#sorted.items

@@ -54,7 +54,7 @@ export class Scrub {
     if (this.#nextMs > nowMs) return
     this.#nextMs = nowMs + this.#context.jitter(limits.scrubMs)
     const replica = this.#nextReplica()
-    const partner = replica === undefined ? undefined : this.#choice.partner()
+    const partner = replica === undefined ? undefined : this.#choice.partnerFor(replica.key)
     if (replica !== undefined && partner !== undefined) this.#compare(replica, partner)
   }
 
@@ -96,7 +96,8 @@ export class Scrub {
     const inquiry: Inquiry = { replica, item, votes: new Map([[from, hashText(state)]]) }
     this.#inquiries.set(replica, inquiry)
     this.#ends.add(this.#context.nowMs + ANSWERS_MS, inquiry)
-    for (const witness of this.#choice.several(WITNESSES, new Set([from]))) this.#compare(replica, witness)
+    const owners = this.#context.distribution.peersOf(replica.key)?.filter((node) => node !== from)
+    for (const witness of owners ?? this.#choice.several(WITNESSES, new Set([from]))) this.#compare(replica, witness)
   }
 
   /** Decides by majority whether the local state is corrupt. A tie is only reported. */

@@ -2,8 +2,8 @@
  * Indexes a node's replicas by name and digest item, and maintains their digest: a root hash and a sketch for finding
  * differences. A deleted document is evicted to `DeletedIndex` when it leaves memory, and restored on demand.
  */
-import { Sketch } from '../digest/sketch.ts'
-import { addHash, type Hash64, type HashKey, hashText, sameHash, subtractHash, ZERO } from '../hash64.ts'
+import { Digest } from '../digest/digest.ts'
+import { type Hash64, type HashKey, hashText, sameHash } from '../hash64.ts'
 import type { IncarnationKey } from '../messages/messages.ts'
 import { DeletedIndex } from './deleted-index.ts'
 import type { EarlyBytes } from './early-changes.ts'
@@ -19,18 +19,21 @@ export class DocumentIndex {
   /** Replicas with durable content, by digest item. */
   readonly #byItem = new Map<string, DocumentReplica>()
   readonly #deleted = new DeletedIndex()
-  readonly sketch: Sketch
-  #root: Hash64 = ZERO
+  /** The digest of the documents that all nodes store. */
+  common: Digest = new Digest(() => this.#items())
+  #digestOf = (_key: IncarnationKey): Digest => this.common
 
   constructor(hashKey: HashKey, earlyBytesMax: number) {
     this.#hashKey = hashKey
     this.#early = { sum: 0, max: earlyBytesMax }
-    this.sketch = new Sketch(() => this.items())
   }
 
-  /** The root hash: the sum of every document's digest item. */
-  get root(): Hash64 {
-    return this.#root
+  /** Divides all documents among new, empty digests, one of which is `common`. */
+  divide(common: Digest, digestOf: (key: IncarnationKey) => Digest): void {
+    this.common = common
+    this.#digestOf = digestOf
+    for (const { key, digestItem } of this.#byItem.values()) digestOf(key).add(digestItem as Hash64)
+    for (const item of this.#deleted.items()) digestOf(keyOfName(this.#deleted.nameOf(item) as string)).add(item)
   }
 
   /** Number of documents with durable content, including deleted ones. */
@@ -43,7 +46,7 @@ export class DocumentIndex {
     return this.#byName.size + Math.ceil(this.#deleted.size / DELETED_PER_REPLICA)
   }
 
-  *items(): Iterable<Hash64> {
+  *#items(): Iterable<Hash64> {
     for (const replica of this.#byItem.values()) yield replica.digestItem as Hash64
     yield* this.#deleted.items()
   }
@@ -53,17 +56,13 @@ export class DocumentIndex {
     return this.#byItem.values()
   }
 
-  /** Returns up to `max` documents with durable content that are not in `except`. */
+  /** Returns up to `max` documents of the common digest that are not in `except`. */
   others(except: ReadonlySet<DocumentReplica>, max: number): DocumentReplica[] {
     const others: DocumentReplica[] = []
-    const isFull = (): boolean => others.length >= max
-    for (const replica of this.#byItem.values()) {
-      if (isFull()) return others
+    for (const item of this.common.items()) {
+      if (others.length >= max) break
+      const replica = this.ofItem(item) as DocumentReplica
       if (!except.has(replica)) others.push(replica)
-    }
-    for (const name of this.#deleted.names()) {
-      if (isFull()) break
-      others.push(this.#reload(name) as DocumentReplica)
     }
     return others
   }
@@ -119,8 +118,7 @@ export class DocumentIndex {
   /** Adds a deleted document, using the digest item read from the store. */
   restoreDeleted(key: IncarnationKey, item: Hash64): void {
     this.#deleted.add(nameOfKey(key), item)
-    this.#root = addHash(this.#root, item)
-    this.sketch.add(item)
+    this.#digestOf(key).add(item)
   }
 
   create(key: IncarnationKey): DocumentReplica {
@@ -143,8 +141,7 @@ export class DocumentIndex {
     }
     replica.digestItem = item
     this.#byItem.set(hashText(item), replica)
-    this.#root = addHash(this.#root, item)
-    this.sketch.add(item)
+    this.#digestOf(replica.key).add(item)
   }
 
   removeFromDigest(replica: DocumentReplica): void {
@@ -152,13 +149,12 @@ export class DocumentIndex {
     if (listed === undefined) return
     replica.digestItem = undefined
     this.#byItem.delete(hashText(listed))
-    this.#root = subtractHash(this.#root, listed)
-    this.sketch.remove(listed)
+    this.#digestOf(replica.key).remove(listed)
   }
 
   forget(replica: DocumentReplica): void {
     this.removeFromDigest(replica)
     replica.early.clear()
-    this.#byName.delete(replica.name)
+    if (this.#byName.get(replica.name) === replica) this.#byName.delete(replica.name)
   }
 }

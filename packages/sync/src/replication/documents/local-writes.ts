@@ -4,6 +4,7 @@ import type { Context } from '../context.ts'
 import { ReplicationError, type ReplicationErrorCode } from '../errors.ts'
 import type { IncarnationKey } from '../messages/messages.ts'
 import type { WriteChange } from '../ports.ts'
+import type { Signing } from '../signing.ts'
 import type { Documents } from './documents.ts'
 import type { DocumentReplica } from './replica.ts'
 import { encodeTombstone, signTombstone } from './tombstone.ts'
@@ -50,11 +51,7 @@ export class LocalWrites {
   delete(key: IncarnationKey, ticket: number): void {
     const { signing } = this.#context.options
     this.#whenWhole(key, ticket, (replica, document) => {
-      const { id, clock } = document.actor
-      const end = { actor: id, timeMicros: clock.now() }
-      // Signed changes cannot move to another incarnation, so a signed deletion also discards concurrent changes.
-      const bytes = signing ? signTombstone(signing, key, end) : encodeTombstone({ ...end, seen: document.chain() })
-      this.#documents.delete(replica, bytes, { ticket })
+      this.#documents.delete(replica, tombstoneOf(key, document, signing), { ticket })
     })
   }
 
@@ -96,4 +93,12 @@ export class LocalWrites {
   #refuse(ticket: number, code: ReplicationErrorCode, message: string): void {
     this.#context.emit({ type: 'refused', ticket, error: new ReplicationError(code, message) })
   }
+}
+
+/** Returns the tombstone by which a document's actor deletes it. */
+export function tombstoneOf(key: IncarnationKey, document: SchemaDoc, signing: Signing | undefined): Uint8Array {
+  const { id, clock } = document.actor
+  const end = { actor: id, timeMicros: clock.now() }
+  // Signed changes cannot move to another incarnation, so a signed deletion also discards concurrent changes.
+  return signing ? signTombstone(signing, key, end) : encodeTombstone({ ...end, seen: document.chain() })
 }

@@ -76,6 +76,8 @@ export class Residents {
       task()
       return
     }
+    // A forgotten replica would wait for its content forever, and occupy one of the concurrent reads.
+    if (this.#index.peek(replica.key) !== replica) return
     replica.onceLoaded.push(task)
     if (replica.document === undefined && !this.#unreadable.has(replica)) this.#loads.ask(replica)
   }
@@ -260,6 +262,13 @@ export class Residents {
     replica.youngerThan(this.#context.nowMs - this.#context.limits.repairAgeMs)
     if (replica.digestItem === undefined) this.#index.forget(replica)
     else if (replica.tombstone !== undefined) this.#index.evict(replica)
+  }
+
+  /** Forgets a replica that is being removed from the store. Nothing may be waiting for it. */
+  forget(replica: DocumentReplica): void {
+    this.#resident.delete(replica)
+    replica.unload()
+    this.#index.forget(replica)
   }
 
   /** Forgets a replica that has no content. */

@@ -4,6 +4,7 @@
  *
  * The first attempt uses the short (delta-encoded) form if the peer supports it. Retries always send the full changes.
  */
+import { pushTo } from '@joinery/core/internal'
 import { backoffMs } from '../../backoff.ts'
 import type { Context } from '../context.ts'
 import type { DocumentReplica } from '../documents/replica.ts'
@@ -70,6 +71,7 @@ export class Pusher {
 
   add(news: News): void {
     if ((news.part.via?.hops ?? 0) >= this.#context.limits.hopsMax + this.#choice.diameter()) return
+    if (this.#context.distribution.isLazy(news.replica.key, news.part.ticket)) return
     if (news.part.bytes.length > PART_BYTES_MAX) {
       // The part is too large to push. Peers will find it missing at the next digest comparison and request it.
       this.#noteLarge(news)
@@ -113,7 +115,7 @@ export class Pusher {
   }
 
   #flush(): void {
-    const news = this.#news
+    const news = this.#tellOwners(this.#news)
     this.#news = []
     this.#flushMs = Number.POSITIVE_INFINITY
     this.#flushedMs = this.#context.nowMs
@@ -126,6 +128,19 @@ export class Pusher {
         : this.#choice.across()
       this.#tell(some, [...new Set([...near, ...far])])
     }
+  }
+
+  /** Sends changes of documents that only some nodes store directly to these nodes. Returns the other changes. */
+  #tellOwners(news: readonly News[]): News[] {
+    const common: News[] = []
+    const byOwners = new Map<string, News[]>()
+    for (const each of news) {
+      const owners = this.#context.distribution.peersOf(each.replica.key)
+      if (owners === undefined) common.push(each)
+      else if (each.part.via?.cause !== 'repair') pushTo(byOwners, JSON.stringify(owners.toSorted()), each)
+    }
+    for (const [owners, some] of byOwners) this.#tell(some, JSON.parse(owners) as NodeId[])
+    return common
   }
 
   /** Sends each target the changes that it may lack. Targets that lack the same changes share a message. */
@@ -256,7 +271,10 @@ export class Pusher {
 
   /** Sends an unacknowledged local change to other peers, with exponential backoff. */
   #tryOthers(push: Push): void {
-    if (push.own.every(isObsolete)) {
+    // A document with owners was sent to all of them already.
+    const hasOwners = push.message.lives.some((key) => this.#context.distribution.peersOf(key) !== undefined)
+    if (hasOwners) this.#awaitShown(push.own)
+    if (hasOwners || push.own.every(isObsolete)) {
       this.#forget(push)
       return
     }

@@ -9,7 +9,13 @@ import { PeerDeletions } from '../documents/peer-deletions.ts'
 import type { DocumentReplica } from '../documents/replica.ts'
 import { readTombstone, tombstoneRefusal } from '../documents/tombstone.ts'
 import type { ReplicationErrorCode } from '../errors.ts'
-import { type ChangesMessage, type IncarnationChanges, type NodeId, TAKES_SHORT } from '../messages/messages.ts'
+import {
+  type ChangesMessage,
+  type IncarnationChanges,
+  type IncarnationKey,
+  type NodeId,
+  TAKES_SHORT,
+} from '../messages/messages.ts'
 import { Timers } from '../timers.ts'
 import type { News } from './packets.ts'
 
@@ -22,7 +28,7 @@ export interface ReceiverParts {
   /** Requests a peer's remaining changes by sending it the frontiers of these replicas. */
   readonly more: (from: NodeId, replicas: readonly DocumentReplica[]) => void
   /** Picks another peer to ask for missing changes, in case the previous peer does not send them. */
-  readonly partner: () => NodeId | undefined
+  readonly partner: (key: IncarnationKey) => NodeId | undefined
   /** Whether a node is in a different region from this node. */
   readonly isForeign: (node: NodeId) => boolean
 }
@@ -79,7 +85,8 @@ export class Receiver {
     return this.#gaps.dueMs
   }
 
-  receive(from: NodeId, message: ChangesMessage): void {
+  /** @param onDone called with whether everything in the message, which must not be empty, is now durable. */
+  receive(from: NodeId, message: ChangesMessage, onDone?: (isStored: boolean) => void): void {
     const { documents } = this.#parts
     let left = message.lives.length
     let complete = true
@@ -87,12 +94,13 @@ export class Receiver {
     const done = (durable: boolean): void => {
       if (!durable) complete = false
       left -= 1
+      if (left === 0) onDone?.(complete)
       if (left > 0 || !complete) return
       if (message.push !== 0) this.#context.send(from, { kind: 'ack', pushes: [TAKES_SHORT, message.push] })
       if (message.more) this.#parts.more(from, replicas)
     }
     for (const changes of message.lives) {
-      const replica = documents.obtain(changes)
+      const replica = this.#context.distribution.accepts(changes, changes.ended) ? documents.obtain(changes) : undefined
       if (replica === undefined || replica.onceLoaded.length > WAITING_MAX) done(false)
       else {
         replicas.push(replica)
@@ -201,7 +209,7 @@ export class Receiver {
         continue
       }
       this.#context.send(from, { kind: 'want', life: replica.key, ranges }, 'repair')
-      const next = { replica, from: this.#parts.partner() ?? from, tries: tries + 1, missing }
+      const next = { replica, from: this.#parts.partner(replica.key) ?? from, tries: tries + 1, missing }
       const range = { minMs: limits.askAgainMs, maxMs: limits.askAgainMs * ASK_GROWTH_MAX }
       const delayMs = backoffMs(Math.max(0, tries - EVEN_TRIES), range)
       this.#gaps.add(nowMs + this.#context.jitter(delayMs), next)

@@ -1,6 +1,6 @@
 /** Chooses peers for pushes and comparisons: mostly in the node's own region, with a few cross-region links. */
 import type { Context } from '../context.ts'
-import type { NodeId } from '../messages/messages.ts'
+import type { IncarnationKey, NodeId } from '../messages/messages.ts'
 import type { Roster } from '../roster.ts'
 import { inSeries, isClearlyWorse } from './link-cost.ts'
 import { Links } from './links.ts'
@@ -138,6 +138,12 @@ export class PeerChoice {
   /** Estimates the number of hops that a change needs to reach every node, allowing for detours. */
   diameter(): number {
     return 2 * Math.ceil(Math.log2(this.#roster().size + 1))
+  }
+
+  /** Picks a member that stores a document. */
+  partnerFor(key: IncarnationKey): NodeId | undefined {
+    const peers = this.#context.distribution.peersOf(key)
+    return peers === undefined ? this.partner() : peers[this.#context.options.random(Math.max(1, peers.length))]
   }
 
   mark(node: NodeId): number {

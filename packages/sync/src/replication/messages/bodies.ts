@@ -61,7 +61,7 @@ const changes: Codec<IncarnationChanges> = {
   read: (reader) => ({ ...key.read(reader), ended: flag.read(reader), parts: parts.read(reader) }),
 }
 
-const entry: Codec<FrontierEntry> = {
+export const entry: Codec<FrontierEntry> = {
   write(writer, value) {
     writer.string(value.actor)
     writer.varint(value.counter)
@@ -71,7 +71,7 @@ const entry: Codec<FrontierEntry> = {
 }
 
 /** Minimum encoded size: an actor with a one-byte name, a counter and a check. */
-const ENTRY_BYTES = 24
+export const ENTRY_BYTES = 24
 const frontierPage = record<Omit<IncarnationFrontier, 'document' | 'incarnation'>>({
   ended: flag,
   after: text(actorBytesMax),

@@ -178,7 +178,9 @@ export class QuarantinePolicy implements ForkPolicy {
     const proof = this.#removal.learn(replica, shown, via)
     if (proof === undefined) return
     const { choice, news } = this.#parts
-    for (const to of new Set([...choice.targets(new Set([from])), ...choice.across()])) this.#tell(to, replica, [proof])
+    const owners = this.#context.distribution.peersOf(replica.key)
+    const targets = owners ?? [...choice.targets(new Set([from])), ...choice.across()]
+    for (const to of new Set(targets)) this.#tell(to, replica, [proof])
     news()
     this.#note(replica, proof)
     this.#context.emit({ type: 'forked', life: replica.key, actor: proof.actor, from, proof: encodeProof(proof) })

@@ -1,0 +1,30 @@
+/** The components of an engine, for features that build on it. A member would break custom implementations. */
+import type { Repair } from './anti-entropy/repair.ts'
+import type { Context } from './context.ts'
+import type { Documents } from './documents/documents.ts'
+import type { LocalWrites } from './documents/local-writes.ts'
+import type { Receiver } from './gossip/receiver.ts'
+import type { Membership } from './membership/membership.ts'
+import type { PeerChoice } from './membership/peer-choice.ts'
+
+/** An engine component with timers. */
+export interface Timed {
+  readonly dueMs: number
+  wake(): void
+}
+
+export interface EngineParts {
+  readonly context: Context
+  readonly documents: Documents
+  readonly writes: LocalWrites
+  readonly membership: Membership
+  readonly choice: PeerChoice
+  readonly receiver: Receiver
+  readonly repair: Repair
+  /** The components that are woken after each input. A feature may add its own. */
+  readonly timed: Timed[]
+  /** Runs a task as if it were an input: advances the time before it, and runs the due timers after it. */
+  readonly run: (nowMs: number, task: () => void) => void
+}
+
+export const engineParts: WeakMap<object, EngineParts> = new WeakMap()

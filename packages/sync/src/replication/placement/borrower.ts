@@ -1,0 +1,181 @@
+/**
+ * Reads and writes documents that this node does not own. An edit is a function, which cannot be forwarded: the node
+ * fetches the document into memory, makes the change, and reports success once an owner has stored it. Sending the
+ * change to a second owner is safe, because its dots identify it.
+ */
+import { type ChangeHeader, readChangeRecord } from '@joinery/core'
+import { tombstoneOf } from '../documents/local-writes.ts'
+import { ReplicationError } from '../errors.ts'
+import type { NodeId } from '../messages/messages.ts'
+import { applyTo, type Borrowed, type Copy, isClean } from './borrowed.ts'
+import { PlacementError } from './errors.ts'
+import { absenceError } from './finder.ts'
+import { tryOwners } from './owner-calls.ts'
+import type { Access } from './ports.ts'
+import type { Site } from './site.ts'
+import { borrow, type Content, type Loan, store } from './wire.ts'
+
+export interface Job {
+  readonly ticket: number
+  readonly document: string
+  readonly access: Access
+}
+
+interface Made extends Content {
+  readonly headers: readonly ChangeHeader[]
+}
+
+export class Borrower {
+  /** The number of unfinished jobs. */
+  jobs = 0
+  readonly #site: Site
+  readonly #borrowed: Borrowed
+  /** The jobs of each document. They run in order, because they share an actor. */
+  readonly #queues = new Map<string, Job[]>()
+
+  constructor(site: Site, borrowed: Borrowed) {
+    this.#site = site
+    this.#borrowed = borrowed
+  }
+
+  isBusyWith(document: string): boolean {
+    return this.#queues.has(document)
+  }
+
+  add(job: Job): void {
+    const queue = this.#queues.get(job.document) ?? []
+    this.#queues.set(job.document, queue)
+    this.jobs += 1
+    if (queue.push(job) === 1) this.#fetch(job)
+  }
+
+  #fetch(job: Job): void {
+    const { document } = job
+    let known = this.#borrowed.take(document)
+    const attempt = (owner: NodeId, next: () => void): void => {
+      const request = {
+        document,
+        incarnation: known?.replica.key.incarnation ?? '',
+        entries: known?.document.chain() ?? [],
+      }
+      this.#site.caller.call(owner, borrow, request, (loan) => {
+        if (loan?.key.document !== document) return next()
+        known = this.#borrowed.receive(owner, loan, known)
+        if (known === undefined) return next()
+        known.owner = owner
+        this.#run(job, known, loan)
+      })
+    }
+    tryOwners(this.#site, document, {
+      first: known?.owner,
+      attempt,
+      giveUp: (owners) => this.#refuseAll(document, owners),
+    })
+  }
+
+  /** Fails the queued jobs too, so that they do not each wait for their own timeout. */
+  #refuseAll(document: string, owners: readonly NodeId[]): void {
+    const message = `no owner of ${JSON.stringify(document)} is available (${owners.join(', ') || 'its rule has no nodes'})`
+    const queue = this.#queues.get(document) ?? []
+    this.#queues.delete(document)
+    this.jobs -= queue.length
+    for (const { ticket } of queue) this.#site.refuse(ticket, new PlacementError('PLACEMENT_NO_OWNER', message))
+  }
+
+  #run(job: Job, copy: Copy, { state, silent }: Loan): void {
+    let made: Made
+    try {
+      if (state === 'absent' && needsDocument(job.access)) throw absenceError(job.document, silent)
+      made = this.#make(job.access, copy)
+    } catch (error) {
+      this.#refuse(job, error as Error)
+      return
+    }
+    if (made.parts.length === 0) this.#admit(job, copy, made)
+    else this.#store(job, copy, made)
+  }
+
+  #make(access: Access, copy: Copy): Made {
+    const { replica, document } = copy
+    const nothing: Made = { key: replica.key, ended: false, parts: [], headers: [] }
+    switch (access.kind) {
+      case 'read':
+        access.look(document)
+        return nothing
+      case 'delete':
+        return { ...nothing, ended: true, parts: [tombstoneOf(replica.key, document, this.#site.options.signing)] }
+      case 'submit':
+        return { ...nothing, ...submitted(copy, access.changes) }
+      default: {
+        const bytes = access.write(document)?.slice()
+        if (bytes === undefined) return nothing
+        const change = readChangeRecord(bytes)
+        replica.histories?.written(change)
+        copy.bytes += bytes.length
+        this.#borrowed.written(copy)
+        return { ...nothing, parts: [bytes], headers: [change.header] }
+      }
+    }
+  }
+
+  #store(job: Job, copy: Copy, made: Made): void {
+    const fail = (why: string): void => {
+      const message = `${why}: read ${JSON.stringify(job.document)} to check whether the change was stored`
+      this.#refuse(job, new PlacementError('PLACEMENT_UNCONFIRMED', message))
+    }
+    const attempt = (owner: NodeId, next: () => void): void => {
+      this.#site.caller.call(owner, store, made, (outcome) => {
+        if (outcome === undefined) return next()
+        if (outcome === 'deleted') return fail('the document was deleted concurrently')
+        copy.owner = owner
+        this.#admit(job, copy, made)
+        if (job.access.kind === 'edit' && job.access.replicated) this.#replicate(made, owner)
+      })
+    }
+    tryOwners(this.#site, job.document, { first: copy.owner, attempt, giveUp: () => fail('no owner has responded') })
+  }
+
+  /** Has a second owner store a change. The host reports a timeout. */
+  #replicate(made: Made, except: NodeId): void {
+    const { caller, parts } = this.#site
+    const { actor, first, length } = made.headers[0] as ChangeHeader
+    const attempt = (by: NodeId, next: () => void): void => {
+      const confirm = (): void =>
+        parts.context.emit({ type: 'replicated', life: made.key, actor, counter: first + length - 1, by })
+      if (by === except) next()
+      else caller.call(by, store, made, (outcome) => (outcome === 'stored' ? confirm() : next()))
+    }
+    tryOwners(this.#site, made.key.document, { attempt, giveUp: () => {} })
+  }
+
+  #admit(job: Job, copy: Copy, { ended, headers }: Made): void {
+    if (!ended) this.#borrowed.keep(copy)
+    this.#site.parts.context.emit({ type: 'admitted', ticket: job.ticket, headers })
+    this.#finish(job)
+  }
+
+  #refuse(job: Job, error: Error): void {
+    this.#site.refuse(job.ticket, error)
+    this.#finish(job)
+  }
+
+  #finish({ document }: Job): void {
+    const queue = this.#queues.get(document) as Job[]
+    queue.shift()
+    this.jobs -= 1
+    if (queue[0] === undefined) this.#queues.delete(document)
+    else this.#fetch(queue[0])
+  }
+}
+
+export function needsDocument({ kind }: Access): boolean {
+  return kind === 'read' || kind === 'delete'
+}
+
+/** Applies changes made elsewhere, and returns the new ones. A borrowed copy cannot wait for missing dependencies. */
+function submitted(copy: Copy, changes: readonly Uint8Array[]): Pick<Made, 'parts' | 'headers'> {
+  const result = applyTo(copy, changes)
+  if (isClean(result)) return { parts: result.news.map(({ bytes }) => bytes), headers: result.headers }
+  const problem = result.waiting > 0 ? 'the owner lacks dependencies of a change' : 'an actor has two histories'
+  throw new ReplicationError('REPLICATION_MALFORMED', result.refused[0] ?? problem)
+}

@@ -1,0 +1,111 @@
+/** Serves the calls of `Caller`. A repeated request can run a procedure again, so procedures must be idempotent. */
+import { Writer } from '@joinery/core'
+import type { Context } from '../context.ts'
+import type { NodeId } from '../messages/messages.ts'
+import { servedCallsMax, silenceMsMax } from './limits.ts'
+import type { Delays } from './tasks.ts'
+import { decode, encode, PIECE_BYTES, type Procedure, RESPONSE, type Request, type Response, response } from './wire.ts'
+
+/** Completes a call. Without a result, declines it. */
+export type Respond<R> = (result?: R) => void
+type Handler<A, R> = (from: NodeId, argument: A, respond: Respond<R>) => void
+
+interface Served {
+  readonly name: string
+  readonly from: NodeId
+  readonly call: number
+  readonly total: number
+  readonly argument: Writer
+  result?: Uint8Array
+  cancelExpiry?: () => void
+}
+
+/** Payloads up to this size are served even while large ones use up the memory for transfers. */
+const SMALL_BYTES = 8_192
+const EMPTY = { total: 0, offset: 0, bytes: new Uint8Array(0) }
+
+export class Callee {
+  readonly #context: Context
+  readonly #delays: Delays
+  readonly #handlers = new Map<number, Handler<Uint8Array, Uint8Array>>()
+  readonly #served = new Map<string, Served>()
+  /** The total size of the arguments and results in `#served`. */
+  #bytes = 0
+
+  constructor(context: Context, delays: Delays) {
+    this.#context = context
+    this.#delays = delays
+  }
+
+  serve<A, R>({ code, argument, result }: Procedure<A, R>, handler: Handler<A, R>): void {
+    this.#handlers.set(code, (from, bytes, respond) => {
+      handler(from, decode(argument, bytes), (value) =>
+        respond(value === undefined ? undefined : encode(result, value)),
+      )
+    })
+  }
+
+  receive(from: NodeId, request: Request): void {
+    const { call, procedure, offset, bytes, received } = request
+    const handler = this.#handlers.get(procedure)
+    const served = handler && this.#find(from, request)
+    if (handler === undefined || served === undefined) {
+      this.#send(from, { ...EMPTY, call, state: 'declined' })
+      return
+    }
+    served.cancelExpiry?.()
+    served.cancelExpiry = this.#delays.after(silenceMsMax, () => this.#forget(served))
+    const { argument, total, result } = served
+    const isNext =
+      offset === argument.length && offset < total && bytes.length === Math.min(PIECE_BYTES, total - offset)
+    if (isNext) argument.append(bytes)
+    if (isNext && argument.length === total) handler(from, argument.finish(), (value) => this.#complete(served, value))
+    else if (result === undefined) this.#send(from, { ...EMPTY, call, state: 'pending', offset: argument.length })
+    else this.#sendResult(served, result, received)
+  }
+
+  /** Returns the state of a call, creating it for the first piece if there is room. */
+  #find(from: NodeId, { call, total, offset }: Request): Served | undefined {
+    const name = `${call} ${from}`
+    const known = this.#served.get(name)
+    if (known !== undefined || offset > 0 || this.#served.size >= servedCallsMax || !this.#hasRoom(total)) return known
+    const served = { name, from, call, total, argument: new Writer(64) }
+    this.#served.set(name, served)
+    this.#bytes += total
+    return served
+  }
+
+  #hasRoom(bytes: number): boolean {
+    const { transfersBytesMax, lifeBytesMax } = this.#context.limits
+    return bytes <= SMALL_BYTES || (this.#bytes < transfersBytesMax && bytes <= lifeBytesMax)
+  }
+
+  #complete(served: Served, result: Uint8Array | undefined): void {
+    if (this.#served.get(served.name) !== served) return
+    if (result === undefined || !this.#hasRoom(result.length)) {
+      this.#forget(served)
+      this.#send(served.from, { ...EMPTY, call: served.call, state: 'declined' })
+      return
+    }
+    served.result = result
+    this.#bytes += result.length
+    this.#sendResult(served, result, 0)
+    // A call of one piece each way simply runs again if its response is lost.
+    if (Math.max(served.total, result.length) <= PIECE_BYTES) this.#forget(served)
+  }
+
+  #sendResult({ from, call }: Served, result: Uint8Array, offset: number): void {
+    const bytes = result.subarray(offset, offset + PIECE_BYTES)
+    this.#send(from, { call, state: 'result', total: result.length, offset, bytes })
+  }
+
+  #forget({ name, total, result, cancelExpiry }: Served): void {
+    cancelExpiry?.()
+    this.#served.delete(name)
+    this.#bytes -= total + (result?.length ?? 0)
+  }
+
+  #send(to: NodeId, message: Response): void {
+    this.#context.emit({ type: 'send', to, bytes: encode(response, message, RESPONSE), cause: 'control' })
+  }
+}

@@ -1,0 +1,104 @@
+/**
+ * Calls procedures of other nodes over a transport that loses, repeats and reorders messages. The caller drives the
+ * exchange: it sends the argument and requests the result piece by piece, and repeats its last request until answered.
+ */
+import { Writer } from '@joinery/core'
+import type { Context } from '../context.ts'
+import type { NodeId } from '../messages/messages.ts'
+import { ownerMsMax, silenceMsMax } from './limits.ts'
+import type { Delays } from './tasks.ts'
+import { decode, encode, PIECE_BYTES, type Procedure, REQUEST, type Response, request } from './wire.ts'
+
+interface Call {
+  readonly id: number
+  readonly to: NodeId
+  readonly procedure: number
+  readonly argument: Uint8Array
+  readonly result: Writer
+  readonly finish: (result?: Uint8Array) => void
+  /** The number of bytes of the argument that the callee has confirmed. */
+  sent: number
+  heardMs: number
+  progressMs: number
+  cancelRetry?: () => void
+}
+
+export class Caller {
+  /** The nodes that let a call time out, and have sent nothing since. */
+  readonly silent: Set<NodeId> = new Set()
+  readonly #context: Context
+  readonly #delays: Delays
+  readonly #calls = new Map<number, Call>()
+  #lastId: number | undefined
+
+  constructor(context: Context, delays: Delays) {
+    this.#context = context
+    this.#delays = delays
+  }
+
+  /** Calls `then` once: with the result, or with undefined if the callee declined or did not respond. */
+  call<A, R>(to: NodeId, procedure: Procedure<A, R>, argument: A, then: (result: R | undefined) => void): void {
+    const { nowMs, options } = this.#context
+    // Start at random, so that a late response from before a restart matches no call.
+    const id = (this.#lastId ?? 2 ** 14 * options.random(2 ** 28)) + 1
+    this.#lastId = id
+    const call: Call = {
+      id,
+      to,
+      procedure: procedure.code,
+      argument: encode(procedure.argument, argument),
+      result: new Writer(64),
+      sent: 0,
+      heardMs: nowMs,
+      progressMs: nowMs,
+      finish: (bytes) => {
+        // Decode first. If that throws, the call stays open and times out.
+        const result = bytes && decode(procedure.result, bytes)
+        call.cancelRetry?.()
+        this.#calls.delete(id)
+        then(result)
+      },
+    }
+    this.#calls.set(id, call)
+    this.#send(call)
+  }
+
+  receive(from: NodeId, { call: id, state, total, offset, bytes }: Response): void {
+    const call = this.#calls.get(id)
+    if (call?.to !== from) return
+    call.heardMs = this.#context.nowMs
+    if (state === 'declined') call.finish()
+    else if (state === 'pending') {
+      if (offset > call.sent && offset < call.argument.length) this.#advance(call, offset)
+    } else if (offset === call.result.length && bytes.length === Math.min(PIECE_BYTES, total - offset)) {
+      call.result.append(bytes)
+      if (call.result.length === total) call.finish(call.result.finish())
+      else this.#advance(call, call.argument.length)
+    }
+  }
+
+  #advance(call: Call, sent: number): void {
+    call.sent = sent
+    call.progressMs = this.#context.nowMs
+    this.#send(call)
+  }
+
+  #send(call: Call): void {
+    const { id, to, procedure, argument, sent: offset, result } = call
+    const piece = { call: id, total: argument.length, offset, bytes: argument.subarray(offset, offset + PIECE_BYTES) }
+    const bytes = encode(request, { procedure, received: result.length, ...piece }, REQUEST)
+    this.#context.emit({ type: 'send', to, bytes, cause: 'control' })
+    call.cancelRetry?.()
+    call.cancelRetry = this.#delays.after(this.#context.jitter(this.#context.limits.pushRetryMs), () =>
+      this.#retry(call),
+    )
+  }
+
+  #retry(call: Call): void {
+    const { nowMs } = this.#context
+    const isSilent = nowMs >= call.heardMs + silenceMsMax
+    if (isSilent) this.silent.add(call.to)
+    if (isSilent || nowMs >= call.progressMs + ownerMsMax) call.finish()
+    else this.#send(call)
+  }
+}

@@ -1,0 +1,123 @@
+/** Finds a document that this node owns. If it is absent from a shard that is still arriving, fetches it first. */
+import type { DocumentReplica } from '../documents/replica.ts'
+import { type IncarnationKey, type NodeId, repairMessage } from '../messages/messages.ts'
+import type { Respond } from './callee.ts'
+import { PlacementError } from './errors.ts'
+import { type Current, currentOf, firstOf, incarnationsFrom, whenStored } from './replicas.ts'
+import type { Reports } from './reports.ts'
+import type { Site } from './site.ts'
+import { gather } from './tasks.ts'
+import { type Content, copy } from './wire.ts'
+
+/** How often to check whether the store has finished dropping a document that has returned. */
+const DROP_POLL_MS = 50
+
+export interface Found extends Current {
+  /** The nodes that may have an absent document, but could not be asked. */
+  readonly silent: readonly NodeId[]
+}
+
+/** Receives a document that is in memory or absent, or undefined if this node does not own it. */
+type OnFound = (found: Found | undefined) => void
+
+export function absenceError(document: string, silent: readonly NodeId[]): PlacementError {
+  const name = JSON.stringify(document)
+  if (silent.length === 0) return new PlacementError('PLACEMENT_MISSING', `there is no document ${name}`)
+  return new PlacementError(
+    'PLACEMENT_NO_OWNER',
+    `${name} was not found, but may be on unreachable nodes: ${silent.join(', ')}`,
+  )
+}
+
+export class Finder {
+  readonly #site: Site
+  readonly #reports: Reports
+  /** The callers that wait for each document that is being fetched. */
+  readonly #searches = new Map<string, OnFound[]>()
+
+  constructor(site: Site, reports: Reports) {
+    this.#site = site
+    this.#reports = reports
+    site.callee.serve(copy, (from, document, respond) => this.#copy(from, document, respond))
+  }
+
+  /** The number of documents that are being fetched. */
+  get searches(): number {
+    return this.#searches.size
+  }
+
+  /** @param silent the result of a search under the current layout. */
+  find(document: string, then: OnFound, silent?: readonly NodeId[]): void {
+    const site = this.#site
+    const waiting = this.#searches.get(document)
+    if (waiting !== undefined) waiting.push(then)
+    else if (!site.owns(site.layout.shardOf(document))) then(undefined)
+    else if (site.dropping.has(document)) site.delays.after(DROP_POLL_MS, () => this.find(document, then))
+    else this.#findOwned(document, then, silent)
+  }
+
+  #findOwned(document: string, then: OnFound, silent: readonly NodeId[] | undefined): void {
+    const { index, residents } = this.#site.parts.documents
+    const current = currentOf(this.#site, document)
+    const replica = index.peek(current.key)
+    if (replica !== undefined && !residents.isReady(replica))
+      residents.whenLoaded(replica, () => this.find(document, then))
+    else if (!current.exists && silent === undefined && this.#site.layout.wasPlaced(document))
+      this.#search(document, then)
+    else then({ ...current, silent: silent ?? [] })
+  }
+
+  #search(document: string, then: OnFound): void {
+    const { layout, delays } = this.#site
+    const sources = this.#reports.sourcesOf(layout.shardOf(document))
+    const waiting = [then]
+    this.#searches.set(document, waiting)
+    const finish = (answered: readonly boolean[]): void => {
+      this.#searches.delete(document)
+      const silent = layout === this.#site.layout ? sources.filter((_, i) => !answered[i]) : undefined
+      for (const each of waiting) this.find(document, each, silent)
+    }
+    gather<NodeId, boolean>(
+      sources,
+      (node, done) => this.#fetch(node, document, done),
+      (answered) => delays.after(0, () => finish(answered)),
+    )
+  }
+
+  /** Stores what a node has of a document, and reports whether that succeeded. */
+  #fetch(node: NodeId, document: string, done: (isStored: boolean) => void): void {
+    const { caller, parts } = this.#site
+    const take = (contents: readonly Content[] | undefined): void => {
+      if (contents === undefined || contents.length === 0) done(contents !== undefined)
+      else
+        parts.receiver.receive(
+          node,
+          repairMessage(
+            contents.map(({ key, ...rest }) => ({ ...key, ...rest })),
+            false,
+          ),
+          done,
+        )
+    }
+    if (this.#site.isResponsive(node)) caller.call(node, copy, document, take)
+    else done(false)
+  }
+
+  #copy(from: NodeId, document: string, respond: Respond<readonly Content[]>): void {
+    const site = this.#site
+    const isAdmitted = site.admits(from, site.layout.shardOf(document))
+    gather<IncarnationKey, Content | undefined>(
+      incarnationsFrom(site, firstOf(site, document)),
+      (key, done) =>
+        isAdmitted ? whenStored(site, key, (replica) => done(replica && contentOf(replica))) : done(undefined),
+      (contents) => respond(contents.every((content) => content !== undefined) ? contents : undefined),
+    )
+  }
+}
+
+/** Returns all of a loaded replica, or undefined if it cannot be sent. */
+export function contentOf({ key, tombstone, histories, damaged, isPrivate }: DocumentReplica): Content | undefined {
+  if (tombstone !== undefined) return { key, ended: true, parts: [tombstone] }
+  const parts = damaged || isPrivate ? undefined : (histories?.parts() ?? histories?.changesBeyond(new Map()))
+  return parts && { key, ended: false, parts }
+}

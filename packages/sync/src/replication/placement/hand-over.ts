@@ -1,0 +1,226 @@
+/**
+ * Moves the documents that this node no longer owns. It offers their durable state to the owners, which fetch what they
+ * lack, and drops a document once all owners have confirmed all its incarnations. DESIGN.md explains why that is safe.
+ */
+import { pushTo } from '@joinery/core/internal'
+import { backoffMs } from '../../backoff.ts'
+import type { DocumentReplica } from '../documents/replica.ts'
+import { type Hash64, sameHash, ZERO } from '../hash64.ts'
+import type { IncarnationKey } from '../messages/messages.ts'
+import type { Shard } from './layout.ts'
+import type { HandOverStatus } from './ports.ts'
+import { incarnationsFrom, whenStored } from './replicas.ts'
+import type { Site } from './site.ts'
+import { gather } from './tasks.ts'
+import { type Offered, offer } from './wire.ts'
+
+/** The number of offers under way, and of documents in each. */
+const OFFERS_MAX = 16
+const OFFERED_MAX = 64
+/** The pause before a shard's next offer if nothing was confirmed. It grows with each pass over the shard. */
+const PAUSE = { minMs: 400, maxMs: 5_000 }
+
+/** A shard that is leaving. */
+interface Move {
+  readonly shard: Shard
+  /** The incarnations of each document, in the order of the next offers. */
+  readonly documents: Map<string, IncarnationKey[]>
+  /** The number of documents offered since one was last confirmed. */
+  unconfirmed: number
+}
+
+interface State extends Offered {
+  readonly item: Hash64
+}
+
+interface Confirmed {
+  readonly move: Move
+  readonly states: readonly State[]
+}
+
+export class HandOver {
+  readonly #site: Site
+  readonly #moves = new Map<Shard, Move>()
+  /** The moves that wait for their turn to make an offer. */
+  #ready: Move[] = []
+  #offers = 0
+  /** The documents that wait to be dropped. */
+  readonly #confirmed = new Map<string, Confirmed>()
+  #done = 0
+  #hasRenewed = false
+
+  constructor(site: Site) {
+    this.#site = site
+  }
+
+  get shards(): Shard[] {
+    return [...this.#moves.keys()]
+  }
+
+  get remaining(): number {
+    return [...this.#moves.values()].reduce((sum, { documents }) => sum + documents.size, this.#site.dropping.size)
+  }
+
+  status(): HandOverStatus {
+    const to = new Set(this.shards.flatMap(({ owners }) => owners))
+    return { remaining: this.remaining, done: this.#done, to: [...to].sort() }
+  }
+
+  /** Finds the documents that a new layout assigns to others, and discards all confirmations. */
+  reset(): void {
+    const { index } = this.#site.parts.documents
+    this.#moves.clear()
+    this.#confirmed.clear()
+    this.#done = 0
+    this.#hasRenewed = false
+    for (const key of index.keys()) this.#consider(key)
+    for (const { key, digestItem } of index.all()) if (digestItem === undefined) this.#consider(key)
+    this.#ready = [...this.#moves.values()]
+    this.#next()
+  }
+
+  #consider(key: IncarnationKey): void {
+    const shard = this.#site.shardOf(key)
+    if (this.#site.owns(shard)) return
+    const move = this.#moves.get(shard) ?? { shard, documents: new Map(), unconfirmed: 0 }
+    this.#moves.set(shard, move)
+    pushTo(move.documents, key.document, key)
+  }
+
+  #next(): void {
+    while (this.#offers < OFFERS_MAX && this.#ready.length > 0) {
+      const move = this.#ready.shift() as Move
+      if (!this.#isCurrent(move)) continue
+      this.#offers += 1
+      this.#offer(move, () => this.#site.delays.after(0, () => this.#offered(move)))
+    }
+  }
+
+  #isCurrent(move: Move): boolean {
+    return this.#moves.get(move.shard) === move
+  }
+
+  #offered(move: Move): void {
+    this.#offers -= 1
+    this.#drop()
+    const passes = Math.floor(move.unconfirmed / (move.documents.size + 1))
+    const pauseMs = move.unconfirmed === 0 ? 0 : this.#site.parts.context.jitter(backoffMs(passes, PAUSE))
+    this.#site.delays.after(pauseMs, () => {
+      this.#ready.push(move)
+      this.#next()
+    })
+    this.#next()
+  }
+
+  #offer(move: Move, then: () => void): void {
+    const { caller, layout } = this.#site
+    const { owners } = move.shard
+    const documents = owners.some((node) => this.#site.isResponsive(node)) ? this.#nextDocuments(move) : []
+    move.unconfirmed += Math.max(1, documents.length)
+    const keys = documents.flatMap((document) => this.#keysOf(move, document))
+    gather<IncarnationKey, State[]>(
+      keys,
+      (key, done) => whenStored(this.#site, key, (replica) => done(replica ? [stateOf(replica)] : [])),
+      (states) => {
+        const offered = states.flat()
+        const ask = (node: string, done: (answer: readonly boolean[] | undefined) => void): void => {
+          if (offered.length === 0 || !this.#site.isResponsive(node)) done(undefined)
+          else caller.call(node, offer, { version: layout.version, offered }, done)
+        }
+        gather(owners, ask, (answers) => {
+          if (this.#isCurrent(move))
+            this.#note(
+              move,
+              documents,
+              offered.filter((_, i) => answers.every((answer) => answer?.[i])),
+            )
+          then()
+        })
+      },
+    )
+  }
+
+  /** Takes the next documents, and moves them to the end so that one that is stuck does not hold up the others. */
+  #nextDocuments({ documents }: Move): string[] {
+    const next: [string, IncarnationKey[]][] = []
+    for (const each of documents) {
+      if (!this.#confirmed.has(each[0]) && next.push(each) === OFFERED_MAX) break
+    }
+    for (const [document, keys] of next) {
+      documents.delete(document)
+      documents.set(document, keys)
+    }
+    return next.map(([document]) => document)
+  }
+
+  /** Returns a document's incarnations, including those that a deletion has made it carry over to. */
+  #keysOf({ documents }: Move, document: string): IncarnationKey[] {
+    const keys = new Map<string, IncarnationKey>()
+    for (const known of documents.get(document) ?? []) {
+      if (keys.has(known.incarnation)) continue
+      for (const key of incarnationsFrom(this.#site, known)) keys.set(key.incarnation, key)
+    }
+    return [...keys.values()]
+  }
+
+  #note(move: Move, documents: readonly string[], confirmed: readonly State[]): void {
+    for (const document of documents) {
+      const each = { move, states: confirmed.filter(({ key }) => key.document === document) }
+      if (!this.#isDroppable(document, each)) continue
+      this.#confirmed.set(document, each)
+      move.unconfirmed = 0
+    }
+  }
+
+  /** Whether the confirmed states are still all that this node has of a document. */
+  #isDroppable(document: string, { move, states }: Confirmed): boolean {
+    const { index } = this.#site.parts.documents
+    if (this.#keysOf(move, document).length !== states.length) return false
+    return states.every(({ key, item }) => {
+      const replica = index.find(key)
+      return replica !== undefined && isIdle(replica) && sameHash(replica.digestItem ?? ZERO, item)
+    })
+  }
+
+  #drop(): void {
+    const { dropping, outputs } = this.#site
+    if (dropping.size > 0) return
+    const lives = [...this.#confirmed].flatMap(([document, each]) =>
+      this.#isDroppable(document, each) ? this.#forget(document, each) : [],
+    )
+    this.#confirmed.clear()
+    if (lives.length === 0) return
+    for (const { document } of lives) dropping.add(document)
+    // The new actor writes only to owned documents, so it can stay until the layout changes.
+    outputs.push({ type: 'drop', lives, renew: !this.#hasRenewed })
+    this.#hasRenewed = true
+  }
+
+  /** Removes a document from memory, and returns its stored incarnations. */
+  #forget(document: string, { move, states }: Confirmed): IncarnationKey[] {
+    const { index, residents } = this.#site.parts.documents
+    const stored = states.map(({ key }) => key)
+    for (const key of [...stored, ...(move.documents.get(document) ?? [])]) {
+      const replica = index.peek(key)
+      if (replica !== undefined) residents.forget(replica)
+    }
+    move.documents.delete(document)
+    if (move.documents.size === 0) this.#moves.delete(move.shard)
+    return stored
+  }
+
+  dropped(): void {
+    this.#done += this.#site.dropping.size
+    this.#site.dropping.clear()
+    this.#drop()
+  }
+}
+
+function stateOf(replica: DocumentReplica): State {
+  const { key, tombstone, digestItem: item = ZERO } = replica
+  return { key, item, entries: tombstone ? [] : replica.entries(), tombstone: tombstone ?? new Uint8Array(0) }
+}
+
+function isIdle({ staged, writing, loading, onceLoaded, pins }: DocumentReplica): boolean {
+  return staged.length === 0 && writing === undefined && !loading && onceLoaded.length === 0 && pins === 0
+}

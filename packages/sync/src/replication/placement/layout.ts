@@ -1,0 +1,145 @@
+/**
+ * Maps documents to shards, and shards to their owners. A pure function of the rules and the declared nodes, so all
+ * nodes with the same placement agree. Owners do not depend on which nodes are up, or every restart would move data.
+ */
+
+import { Writer } from '@joinery/core'
+import { hash64, hashKey } from '../hash64.ts'
+import type { NodeId } from '../messages/messages.ts'
+import type { Peer } from '../roster.ts'
+import type { PlacementRule } from './ports.ts'
+
+const SHARDS_PER_RULE = 256
+const COPIES = 3
+/** A fixed key, because a new cluster secret must not move any data. */
+const PLACING = hashKey(new Uint8Array(16))
+
+export interface DeclaredNode extends Peer {
+  readonly isRetired: boolean
+}
+
+/** The content of the placement document. Rules and nodes are sorted. */
+export interface Placement {
+  readonly rules: readonly PlacementRule[]
+  /** The patterns of removed rules. Their documents may not have reached all nodes yet. */
+  readonly removed: readonly string[]
+  readonly nodes: readonly DeclaredNode[]
+}
+
+export interface Shard {
+  /** The position in `Layout.shards`. */
+  readonly index: number
+  readonly name: string
+  /** Undefined for the common shard, which all nodes store. */
+  readonly rule: PlacementRule | undefined
+  readonly owners: readonly NodeId[]
+}
+
+export class Layout {
+  readonly placement: Placement
+  readonly version: string
+  readonly common: Shard = { index: 0, name: '', rule: undefined, owners: [] }
+  readonly shards: Shard[] = [this.common]
+  readonly #byPattern = new Map<string, readonly Shard[]>()
+  readonly #current: Patterns
+  readonly #removed: Patterns
+
+  constructor(placement: Placement, version: string) {
+    this.placement = placement
+    this.version = version
+    for (const rule of placement.rules) this.#add(rule)
+    this.#current = new Patterns([...this.#byPattern.keys()])
+    this.#removed = new Patterns(placement.removed)
+  }
+
+  #add(rule: PlacementRule): void {
+    const nodes = eligible(rule, this.placement.nodes)
+    const length = shardCount(rule)
+    const shards = Array.from({ length }, (_, number): Shard => {
+      const name = `${rule.pattern}#${length === 1 ? 'all' : number}`
+      return { index: this.shards.length + number, name, rule, owners: ownersOf(name, nodes, copiesOf(rule)) }
+    })
+    this.shards.push(...shards)
+    this.#byPattern.set(rule.pattern, shards)
+  }
+
+  shardsOf(pattern: string): readonly Shard[] {
+    return this.#byPattern.get(pattern) ?? []
+  }
+
+  shardOf(document: string): Shard {
+    const pattern = this.#current.find(document)
+    if (pattern === undefined) return this.common
+    const shards = this.shardsOf(pattern)
+    return shards[hashOf(document) % shards.length] as Shard
+  }
+
+  /** Whether a current or a removed rule matches a document. */
+  wasPlaced(document: string): boolean {
+    return (this.#current.find(document) ?? this.#removed.find(document)) !== undefined
+  }
+}
+
+class Patterns {
+  readonly #all: ReadonlySet<string>
+  /** The lengths of the prefixes, longest first. */
+  readonly #lengths: readonly number[]
+
+  constructor(patterns: readonly string[]) {
+    this.#all = new Set(patterns)
+    const lengths = patterns.filter((pattern) => pattern.endsWith('*')).map(({ length }) => length - 1)
+    this.#lengths = [...new Set(lengths)].sort((a, b) => b - a)
+  }
+
+  /** Returns the most specific pattern that matches a document. */
+  find(document: string): string | undefined {
+    if (this.#all.has(document)) return document
+    for (const length of this.#lengths) {
+      const pattern = `${document.slice(0, length)}*`
+      if (this.#all.has(pattern)) return pattern
+    }
+    return undefined
+  }
+}
+
+export function isOwner(node: NodeId, { rule, owners }: Shard): boolean {
+  return rule === undefined || owners.includes(node)
+}
+
+export function copiesOf({ copies, nodes }: PlacementRule): number {
+  return copies ?? nodes?.length ?? COPIES
+}
+
+export function shardCount(rule: PlacementRule): number {
+  const isOnAllNamed = rule.nodes !== undefined && copiesOf(rule) >= rule.nodes.length
+  return isOnAllNamed || !rule.pattern.endsWith('*') ? 1 : SHARDS_PER_RULE
+}
+
+export function allows({ regions, nodes }: PlacementRule, { node, region }: Peer): boolean {
+  return (regions?.includes(region) ?? true) && (nodes?.includes(node) ?? true)
+}
+
+export function eligible(rule: PlacementRule, nodes: readonly DeclaredNode[]): DeclaredNode[] {
+  return nodes.filter((node) => !node.isRetired && allows(rule, node))
+}
+
+/** Rendezvous hashing, in which no region gets a further copy before all others have as many. */
+function ownersOf(shard: string, nodes: readonly Peer[], copies: number): NodeId[] {
+  const ranked = nodes.map(({ node, region }) => ({ node, region, weight: hashOf(`${shard}\n${node}`), turn: 0 }))
+  ranked.sort((a, b) => b.weight - a.weight)
+  const turns = new Map<string, number>()
+  for (const each of ranked) {
+    each.turn = turns.get(each.region) ?? 0
+    turns.set(each.region, each.turn + 1)
+  }
+  ranked.sort((a, b) => a.turn - b.turn)
+  return ranked.slice(0, copies).map(({ node }) => node)
+}
+
+function hashOf(text: string): number {
+  const writer = Writer.take()
+  writer.string(text)
+  const { low } = hash64(PLACING, writer.bytes, writer.length)
+  writer.release()
+  return low
+}

@@ -1,0 +1,74 @@
+/** Lists the documents of the whole cluster. */
+import type { NodeId } from '../messages/messages.ts'
+import { isOwner, type Layout } from './layout.ts'
+import type { Listing } from './ports.ts'
+import { currentOf } from './replicas.ts'
+import type { Reports } from './reports.ts'
+import type { Site } from './site.ts'
+import { gather } from './tasks.ts'
+import { type Names, names } from './wire.ts'
+
+export class Lister {
+  readonly #site: Site
+  readonly #reports: Reports
+
+  constructor(site: Site, reports: Reports) {
+    this.#site = site
+    this.#reports = reports
+    site.callee.serve(names, (from, version, respond) =>
+      respond(site.isBlind ? undefined : this.#namesFor(from, version)),
+    )
+  }
+
+  list(ticket: number): void {
+    const site = this.#site
+    const { layout, options } = site
+    const nodes = [options.node, ...site.others()]
+    const ask = (node: NodeId, done: (answer: Names | undefined) => void): void => {
+      if (site.isUp(node)) site.caller.call(node, names, layout.version, done)
+      else done(undefined)
+    }
+    gather(nodes, ask, (answers) =>
+      site.outputs.push({ type: 'listed', ticket, ...this.#merge(layout, nodes, answers) }),
+    )
+  }
+
+  #merge(layout: Layout, nodes: readonly NodeId[], answers: readonly (Names | undefined)[]): Listing {
+    const complete = new Set(answers.flatMap((answer) => answer?.complete ?? []))
+    const documents = nodes.flatMap((node, i) => {
+      // A former owner may not have heard of a deletion, so it counts only while the shard is moving.
+      return (answers[i]?.documents ?? []).filter((document) => {
+        const shard = layout.shardOf(document)
+        return isOwner(node, shard) || !complete.has(shard.index)
+      })
+    })
+    const unanswered = (answers.includes(undefined) ? layout.shards : [])
+      .filter(
+        (shard) =>
+          !complete.has(shard.index) && (this.#site.isBlind || this.#site.admits(this.#site.options.node, shard)),
+      )
+      .flatMap(({ rule, name }) => (rule === undefined ? this.#returning(layout) : name))
+    return { documents: [...new Set(documents)].sort(), unanswered }
+  }
+
+  /** Returns the patterns whose documents may be missing from the common shard. */
+  #returning({ placement }: Layout): readonly string[] {
+    return this.#site.isBlind ? ['*'] : placement.removed
+  }
+
+  #namesFor(node: NodeId, version: string): Names {
+    const site = this.#site
+    const { layout, options, parts } = site
+    const { index } = parts.documents
+    const unlisted = [...index.all()].filter(({ digestItem }) => digestItem === undefined).map(({ key }) => key)
+    const documents = [...new Set([...index.keys(), ...unlisted].map(({ document }) => document))].filter(
+      (document) => {
+        const isWanted = node === options.node || layout.wasPlaced(document)
+        return isWanted && site.admits(node, layout.shardOf(document)) && currentOf(site, document).exists
+      },
+    )
+    const shards = version === layout.version ? layout.shards : []
+    const complete = shards.filter((shard) => site.admits(node, shard) && this.#reports.isComplete(shard))
+    return { documents, complete: complete.map((shard) => shard.index) }
+  }
+}

@@ -1,0 +1,217 @@
+/** A `NodeEngine` that follows placement rules. Until a cluster has its first rule, it behaves like the plain one. */
+import { CoreError, type SchemaDoc } from '@joinery/core'
+import { type EngineParts, engineParts } from '../engine-parts.ts'
+import { ReplicationError } from '../errors.ts'
+import { hashText } from '../hash64.ts'
+import { type IncarnationKey, MESSAGE_VERSION, type NodeId } from '../messages/messages.ts'
+import { NodeEngine } from '../node-engine.ts'
+import type { ActorChoice } from '../ports.ts'
+import { Borrowed } from './borrowed.ts'
+import { Borrower } from './borrower.ts'
+import { Finder } from './finder.ts'
+import { HandOver } from './hand-over.ts'
+import { Layout } from './layout.ts'
+import { serveBorrowers } from './lender.ts'
+import { Lister } from './lister.ts'
+import {
+  changePlacement,
+  introduce,
+  isPlacementKey,
+  openPlacement,
+  placementKey,
+  readPlacement,
+} from './placement-document.ts'
+import type { PlacedInput, PlacedOptions, PlacedOutput, PlacementChange, PlacementStatus } from './ports.ts'
+import { whenStored } from './replicas.ts'
+import { Reports } from './reports.ts'
+import { Router } from './router.ts'
+import { ShardDigests } from './shard-digests.ts'
+import { Site } from './site.ts'
+import { statusOf } from './status.ts'
+import { serveOffers } from './take-over.ts'
+import { decode, REQUEST, RESPONSE, request, response, SHARD, shardMessage } from './wire.ts'
+
+/** The ticket of the write by which a node declares itself. Its outcome is not passed to the host. */
+const OWN_TICKET = -1
+
+export class PlacedEngine {
+  /** For queries only. All inputs must go through `handle` of this class. */
+  readonly engine: NodeEngine
+  readonly #site: Site
+  readonly #borrowed: Borrowed
+  readonly #digests: ShardDigests
+  readonly #handOver: HandOver
+  readonly #reports: Reports
+  readonly #router: Router
+  readonly #lister: Lister
+
+  constructor(options: PlacedOptions) {
+    this.engine = new NodeEngine({ ...options, open: (key, parts, choice) => this.#open(key, parts, choice) })
+    const site = new Site(options, engineParts.get(this.engine) as EngineParts)
+    this.#site = site
+    this.#borrowed = new Borrowed(site)
+    this.#digests = new ShardDigests(site)
+    this.#handOver = new HandOver(site)
+    this.#reports = new Reports(site, this.#digests, this.#handOver)
+    const finder = new Finder(site, this.#reports)
+    this.#router = new Router(site, finder, new Borrower(site, this.#borrowed))
+    this.#lister = new Lister(site, this.#reports)
+    serveOffers(site, this.#digests)
+    serveBorrowers(site, finder)
+    site.parts.context.distribution = site
+    site.parts.timed.unshift({ dueMs: Number.POSITIVE_INFINITY, wake: () => this.#followPlacement() }, site.delays)
+  }
+
+  get hasRules(): boolean {
+    return this.#site.layout.placement.rules.length > 0
+  }
+
+  /** Whether a document must be read and written with `access`. */
+  isRouted(document: string): boolean {
+    return this.#site.isBlind || this.#site.layout.wasPlaced(document)
+  }
+
+  /** Returns the nodes that store a document, or undefined if all do. */
+  ownersOf(document: string): readonly NodeId[] | undefined {
+    const { rule, owners } = this.#site.layout.shardOf(document)
+    return rule && owners
+  }
+
+  /** Returns undefined if the cluster has never had a rule. */
+  status(): PlacementStatus | undefined {
+    return this.#site.layout.version === '' ? undefined : statusOf(this.#site, this.#reports, this.#handOver)
+  }
+
+  /** Like `NodeEngine.handle`. */
+  handle(input: PlacedInput, nowMs: number): readonly PlacedOutput[] {
+    const outputs: PlacedOutput[] = []
+    const batches = [this.#dispatch(input, nowMs)]
+    for (const batch of batches) {
+      for (const output of batch) {
+        if (!this.#intercept(output, (task) => batches.push(this.#run(nowMs, task)))) outputs.push(output)
+      }
+    }
+    return this.#site.outputs.length === 0 ? outputs : [...outputs, ...this.#site.outputs.splice(0)]
+  }
+
+  /** Reacts to an output, and returns whether to hide it from the host. */
+  #intercept(output: PlacedOutput, run: (task: () => void) => void): boolean {
+    const { options, delays, parts } = this.#site
+    if (output.type === 'member' && output.state === 'alive') run(() => this.#reports.reached(output.node))
+    if (output.type === 'send' && output.to === options.node && isOwnKind(output.bytes)) {
+      run(() => this.#receive(output.to, output.bytes))
+      return true
+    }
+    if (!('ticket' in output) || output.ticket !== OWN_TICKET) return false
+    if (output.type === 'refused') run(() => delays.after(parts.context.limits.writeAgainMs, () => this.#introduce()))
+    return true
+  }
+
+  #dispatch(input: PlacedInput, nowMs: number): readonly PlacedOutput[] {
+    switch (input.type) {
+      case 'access':
+        return this.#run(nowMs, () => this.#whenLoaded(() => this.#router.route(input)))
+      case 'list':
+        return this.#run(nowMs, () => this.#whenLoaded(() => this.#lister.list(input.ticket)))
+      case 'change-placement':
+        return this.#run(nowMs, () => this.#change(input.ticket, input.change))
+      case 'dropped':
+        return this.#run(nowMs, () => this.#handOver.dropped())
+      case 'message':
+        if (this.#site.caller.silent.delete(input.from)) this.#reports.reached(input.from)
+        if (isOwnKind(input.bytes)) return this.#run(nowMs, () => this.#receive(input.from, input.bytes))
+        break
+      case 'start':
+        this.#site.isBlind = input.lives.some(isPlacementKey)
+        break
+      case 'peer':
+        this.#reports.reached(input.node)
+        break
+      default:
+    }
+    return this.engine.handle(input, nowMs)
+  }
+
+  #run(nowMs: number, task: () => void): readonly PlacedOutput[] {
+    const { run, context } = this.#site.parts
+    run(nowMs, task)
+    return context.take()
+  }
+
+  #receive(from: NodeId, bytes: Uint8Array): void {
+    const { caller, callee, parts } = this.#site
+    const body = bytes.subarray(2)
+    try {
+      if (bytes[1] === REQUEST) callee.receive(from, decode(request, body))
+      else if (bytes[1] === RESPONSE) caller.receive(from, decode(response, body))
+      else this.#digests.receive(from, decode(shardMessage, body))
+    } catch (error) {
+      if (!(error instanceof CoreError || error instanceof ReplicationError)) throw error
+      parts.context.emit({ type: 'peer-refused', from, code: 'REPLICATION_MALFORMED' })
+    }
+  }
+
+  #open(key: IncarnationKey, parts: readonly Uint8Array[], choice: ActorChoice): SchemaDoc {
+    const { options } = this.#site
+    if (isPlacementKey(key)) return openPlacement(parts, options.newActor())
+    const actor = this.#borrowed.actorOf(key)
+    return actor === undefined ? options.open(key, parts, choice) : options.openBorrowed(key, parts, actor)
+  }
+
+  #change(ticket: number, change: PlacementChange): void {
+    const { writes, membership } = this.#site.parts
+    // One change per write, so that each is in effect when it is admitted.
+    whenStored(this.#site, placementKey, () => {
+      this.#followPlacement()
+      writes.edit(placementKey, ticket, (document) => changePlacement(document, change, membership.members))
+    })
+  }
+
+  /** Runs a task once the stored placement has been read. */
+  #whenLoaded(task: () => void): void {
+    if (!this.#site.isBlind) {
+      task()
+      return
+    }
+    whenStored(this.#site, placementKey, () => {
+      this.#followPlacement()
+      task()
+    })
+  }
+
+  /** Adopts a new placement once it is durable, so that a restart never returns to an older one. */
+  #followPlacement(): void {
+    const site = this.#site
+    const { index, residents } = site.parts.documents
+    const replica = index.peek(placementKey)
+    if (replica === undefined) return
+    replica.pins = 1
+    const { document, digestItem, staged, damaged, loading } = replica
+    if (document === undefined && !loading) residents.whenLoaded(replica, () => {})
+    if (document === undefined || digestItem === undefined || damaged || staged.length > 0) return
+    const version = hashText(digestItem)
+    if (version !== site.layout.version) this.#adopt(new Layout(readPlacement(document), version))
+  }
+
+  #adopt(layout: Layout): void {
+    const site = this.#site
+    const before = site.layout
+    site.layout = layout
+    site.isBlind = false
+    this.#digests.reset()
+    this.#reports.reset(before)
+    this.#handOver.reset()
+    site.outputs.push({ type: 'placement' })
+    this.#introduce()
+  }
+
+  #introduce(): void {
+    const { layout, options, parts } = this.#site
+    if (layout.placement.nodes.some(({ node, region }) => node === options.node && region === options.region)) return
+    parts.writes.edit(placementKey, OWN_TICKET, (document) => introduce(document, options))
+  }
+}
+
+function isOwnKind([version, kind = 0]: Uint8Array): boolean {
+  return version === MESSAGE_VERSION && kind >= REQUEST && kind <= SHARD
+}

@@ -1,0 +1,134 @@
+/** Inputs, outputs and state of `PlacedEngine`, in addition to those of `../ports.ts`. */
+import type { Actor, SchemaDoc } from '@joinery/core'
+import type { IncarnationKey, NodeId } from '../messages/messages.ts'
+import type { Input, NodeOptions, Output, WriteChange } from '../ports.ts'
+import type { Peer } from '../roster.ts'
+
+/** Determines which nodes store the documents whose names match a pattern. */
+export interface PlacementRule {
+  /** A document name, or a prefix followed by `*`. The most specific pattern applies. */
+  readonly pattern: string
+  /** The number of nodes that store each document. Default: all of `nodes`, or else 3. */
+  readonly copies?: number
+  /** Only nodes in these regions store the documents. Default: all regions. */
+  readonly regions?: readonly string[]
+  /** Only these nodes store the documents. Default: all declared nodes. */
+  readonly nodes?: readonly string[]
+  /** Whether changes wait for anti-entropy instead of being pushed to the other owners. */
+  readonly lazy?: boolean
+  /** Whether nodes outside `regions` and `nodes` are also forbidden to read, write and list the documents. */
+  readonly confined?: boolean
+}
+
+/** A change of the placement. */
+export type PlacementChange =
+  /** Adds or replaces a rule, and declares all running members that were never declared. */
+  | { readonly kind: 'place'; readonly rule: PlacementRule }
+  | { readonly kind: 'unplace'; readonly pattern: string }
+  /** Takes all shards from a node, until it is declared again. */
+  | { readonly kind: 'retire'; readonly node: NodeId }
+  /** Reverses `retire`. New nodes declare themselves. */
+  | { readonly kind: 'declare'; readonly node: NodeId }
+
+/** What to do with the current incarnation of a document. */
+export type Access =
+  | { readonly kind: 'read'; readonly look: (document: SchemaDoc) => void }
+  /** With `replicated`, a `replicated` output follows `admitted` once two nodes have stored the change. */
+  | { readonly kind: 'edit'; readonly write: WriteChange; readonly replicated?: boolean }
+  | { readonly kind: 'submit'; readonly changes: readonly Uint8Array[] }
+  | { readonly kind: 'delete' }
+
+export type PlacedInput =
+  | Input
+  /**
+   * Reads or writes a document wherever it is stored, and results in `admitted` or `refused`. Works for all documents,
+   * and must replace `edit`, `submit` and `end` for those for which `isRouted` returns true.
+   */
+  | { readonly type: 'access'; readonly ticket: number; readonly document: string; readonly access: Access }
+  /** Results in `admitted` once the change is durable and in effect on this node, or in `refused`. */
+  | { readonly type: 'change-placement'; readonly ticket: number; readonly change: PlacementChange }
+  /** Lists the documents of the whole cluster. Results in `listed`. */
+  | { readonly type: 'list'; readonly ticket: number }
+  /** A `drop` is durable. */
+  | { readonly type: 'dropped' }
+
+export type PlacedOutput =
+  | Output
+  /**
+   * Remove these incarnations from the store atomically and without tombstones, retry until that succeeds, and respond
+   * with `dropped`. They are all incarnations of their documents. Only one drop is pending at a time.
+   *
+   * With `renew`, first replace the node's actors durably: if a document returns, its old dots must not be used again.
+   */
+  | { readonly type: 'drop'; readonly lives: readonly IncarnationKey[]; readonly renew: boolean }
+  | ({ readonly type: 'listed'; readonly ticket: number } & Listing)
+  /** The rules or the declared nodes have changed, or were loaded at the start. */
+  | { readonly type: 'placement' }
+
+/** The documents of a cluster. */
+export interface Listing {
+  /** The sorted names of the documents that this node may read. */
+  readonly documents: readonly string[]
+  /** The shards, such as `eu/*#17`, whose documents may be missing because their nodes did not respond. */
+  readonly unanswered: readonly string[]
+}
+
+export interface PlacedOptions extends NodeOptions {
+  /** The name of every document's first incarnation. */
+  readonly firstIncarnation: string
+  readonly successor: (key: IncarnationKey) => IncarnationKey | undefined
+  /** Returns an actor of this node that was never used. It need not be stored. */
+  readonly newActor: () => Actor
+  /** Like `open`, for a document that other nodes store. Must not write anything to the disk. */
+  readonly openBorrowed: (key: IncarnationKey, parts: readonly Uint8Array[], actor: Actor) => SchemaDoc
+}
+
+/** A rule and the state of its shards, as one node sees them. */
+export interface RuleStatus extends PlacementRule {
+  /** The number of nodes that should store each document. */
+  readonly copies: number
+  /** The number of shards into which the rule's documents are divided. */
+  readonly shards: number
+  /** The number of shards that this node owns. */
+  readonly owned: number
+  /** The number of shards with fewer running owners than `copies`. */
+  readonly underReplicated: number
+  /** The number of shards without a running owner. */
+  readonly unavailable: number
+}
+
+/** A declared node, with the figures that it last reported. */
+export interface PlacedNode extends Peer {
+  /** Whether the node was retired, and so owns no shards. */
+  readonly isRetired: boolean
+  /** Whether the node is believed to be running. */
+  readonly isUp: boolean
+  /** The number of shards that the node owns. */
+  readonly shards: number
+  /** The number of documents that it has yet to hand over. Absent until it reports under the current placement. */
+  readonly handingOver?: number
+}
+
+/** The progress of one node in moving the documents that it no longer owns. */
+export interface HandOverStatus {
+  /** The number of documents that the node still stores. */
+  readonly remaining: number
+  /** The number of documents that it has dropped since the placement changed or the node started. */
+  readonly done: number
+  /** The owners of the remaining documents. */
+  readonly to: readonly string[]
+}
+
+/** The placement of a cluster's documents, as one node sees it. */
+export interface PlacementStatus {
+  /** Equal on nodes that have the same rules and declared nodes. */
+  readonly version: string
+  /** The rules, sorted by pattern. */
+  readonly rules: readonly RuleStatus[]
+  /** The declared nodes, sorted by name. */
+  readonly nodes: readonly PlacedNode[]
+  /** The documents that are leaving this node. */
+  readonly handOver: HandOverStatus
+  /** The number of this node's shards for which other nodes may still have documents to hand over. */
+  readonly receiving: number
+}

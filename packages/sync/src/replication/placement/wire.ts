@@ -1,0 +1,186 @@
+/** The messages and procedures of docs/protocol/placement.md. Properties are listed in wire order. */
+import { limits, Reader, Writer } from '@joinery/core'
+import type { Hash64 } from '../hash64.ts'
+import { documentIdBytesMax, replicationLimits } from '../limits.ts'
+import { ENTRY_BYTES, entry } from '../messages/bodies.ts'
+import { bytes, type Codec, flag, hash, key, list, nodeId, record, text, varint } from '../messages/codecs.ts'
+import { type FrontierEntry, type IncarnationKey, MESSAGE_VERSION } from '../messages/messages.ts'
+
+export const REQUEST = 19
+export const RESPONSE = 20
+export const SHARD = 21
+/** The size of all but the last piece of an argument or result. */
+export const PIECE_BYTES = 131_072
+
+const { lifeBytesMax, messageBytesMax } = replicationLimits
+const size = varint(lifeBytesMax)
+const chunk = bytes(messageBytesMax)
+const name = text(documentIdBytesMax)
+const version = text(16)
+/** These lists are bounded by the size of their payload. */
+const many = <T>(item: Codec<T>, bytesEach: number): Codec<readonly T[]> => list(item, bytesEach, 2 ** 24)
+const entries = many(entry, ENTRY_BYTES)
+const parts = many(bytes(lifeBytesMax), 1)
+
+function oneOf<const T>(...values: readonly T[]): Codec<T> {
+  return {
+    write: (writer, value) => writer.varint(values.indexOf(value)),
+    read: (reader) => values[reader.varint(values.length - 1)] as T,
+  }
+}
+
+export function encode<T>(codec: Codec<T>, value: T, kind?: number): Uint8Array {
+  const writer = new Writer(256)
+  if (kind !== undefined) writer.append(Uint8Array.of(MESSAGE_VERSION, kind))
+  codec.write(writer, value)
+  return writer.finish()
+}
+
+/** Throws `CORE_DECODE_*`. */
+export function decode<T>(codec: Codec<T>, input: Uint8Array): T {
+  const reader = new Reader(input)
+  const value = codec.read(reader)
+  reader.finish()
+  return value
+}
+
+/** A piece of a call's argument or result. */
+interface Piece {
+  readonly call: number
+  readonly total: number
+  readonly offset: number
+  readonly bytes: Uint8Array
+}
+
+export interface Request extends Piece {
+  readonly procedure: number
+  /** The number of bytes of the result that the caller has. */
+  readonly received: number
+}
+
+export interface Response extends Piece {
+  /** With `pending`, `offset` is the number of bytes of the argument that have arrived. */
+  readonly state: 'pending' | 'result' | 'declined'
+}
+
+const piece = { call: varint(), total: size, offset: size, bytes: chunk }
+export const request: Codec<Request> = record<Request>({ procedure: varint(), received: size, ...piece })
+export const response: Codec<Response> = record<Response>({ state: oneOf('pending', 'result', 'declined'), ...piece })
+
+/** A message of the comparison of one shard. */
+export interface ShardMessage {
+  readonly version: string
+  readonly shard: number
+  readonly message: Uint8Array
+}
+
+export const shardMessage: Codec<ShardMessage> = record({ version, shard: varint(), message: chunk })
+
+export interface Procedure<A, R> {
+  readonly code: number
+  readonly argument: Codec<A>
+  readonly result: Codec<R>
+}
+
+export interface ShardReport {
+  readonly shard: number
+  readonly root: Hash64
+  readonly count: number
+  readonly isComplete: boolean
+}
+
+export interface ReportRequest {
+  readonly version: string
+  /** The sum of the roots of the shards that both nodes own. If it matches, the report omits these shards. */
+  readonly sum: Hash64
+  /** Whether to report them in any case. */
+  readonly isFull: boolean
+}
+
+export interface Report {
+  readonly handingOver: number
+  /** The caller's shards of which the callee has documents to hand over. */
+  readonly leaving: readonly number[]
+  readonly shared: readonly ShardReport[]
+}
+
+export const report: Procedure<ReportRequest, Report> = {
+  code: 1,
+  argument: record({ version, sum: hash, isFull: flag }),
+  result: record({
+    handingOver: varint(),
+    leaving: many(varint(), 1),
+    shared: many(record({ shard: varint(), root: hash, count: varint(), isComplete: flag }), 11),
+  }),
+}
+
+/** The durable state of an incarnation: its frontier, or else a tombstone that is not empty. */
+export interface Offered {
+  readonly key: IncarnationKey
+  readonly entries: readonly FrontierEntry[]
+  readonly tombstone: Uint8Array
+}
+
+export interface Offer {
+  readonly version: string
+  readonly offered: readonly Offered[]
+}
+
+/** Returns for each incarnation whether the callee owns it and has stored all of that state. */
+export const offer: Procedure<Offer, readonly boolean[]> = {
+  code: 2,
+  argument: record({ version, offered: many(record({ key, entries, tombstone: chunk }), 5) }),
+  result: many(flag, 1),
+}
+
+export interface Content {
+  readonly key: IncarnationKey
+  readonly ended: boolean
+  readonly parts: readonly Uint8Array[]
+}
+
+const content = record<Content>({ key, ended: flag, parts })
+
+/** Returns all incarnations of a document that the callee has. */
+export const copy: Procedure<string, readonly Content[]> = { code: 3, argument: name, result: many(content, 5) }
+
+export interface BorrowRequest {
+  readonly document: string
+  /** The incarnation and frontier of the caller's copy. Empty if it has none. */
+  readonly incarnation: string
+  readonly entries: readonly FrontierEntry[]
+}
+
+export interface Loan {
+  /** With `absent`, `key` is the incarnation to create. */
+  readonly state: 'absent' | 'whole' | 'changes'
+  readonly key: IncarnationKey
+  readonly parts: readonly Uint8Array[]
+  /** Unreachable nodes that may have an absent document. */
+  readonly silent: readonly string[]
+}
+
+export const borrow: Procedure<BorrowRequest, Loan> = {
+  code: 4,
+  argument: record({ document: name, incarnation: text(limits.incarnationBytesMax), entries }),
+  result: record({ state: oneOf('absent', 'whole', 'changes'), key, parts, silent: many(nodeId, 2) }),
+}
+
+export const store: Procedure<Content, 'stored' | 'deleted'> = {
+  code: 5,
+  argument: content,
+  result: oneOf('stored', 'deleted'),
+}
+
+export interface Names {
+  readonly documents: readonly string[]
+  /** The shards of which these are all documents. Empty if the callee has another placement. */
+  readonly complete: readonly number[]
+}
+
+/** Takes the caller's version of the placement. */
+export const names: Procedure<string, Names> = {
+  code: 6,
+  argument: version,
+  result: record({ documents: many(name, 1), complete: many(varint(), 1) }),
+}
