@@ -57,6 +57,8 @@ interface HostSettings {
   readonly headers?: Headers
   /** The error message if the host cannot be reached. */
   readonly unreachable?: string | undefined
+  /** Aborts all requests that have no signal of their own. */
+  readonly signal?: AbortSignal
   readonly mapRefusal?: (refusal: HostRefusal) => Error
 }
 
@@ -182,7 +184,7 @@ function foreignAnswer({ url, status, statusText }: Response, advice: string): U
 
 async function reach(target: string, advice: string, init: RequestInit, settings: HostSettings): Promise<Response> {
   try {
-    return await fetch(target, init)
+    return await fetch(target, { signal: settings.signal ?? null, ...init })
   } catch (cause) {
     if ((cause as Error).name === 'AbortError') throw cause
     throw new UsageError(settings.unreachable ?? `no answer from ${new URL(target).origin}`, advice)

@@ -26,7 +26,8 @@ export function waitFlag(command: Command): Command {
   )
 }
 
-function milliseconds(option: string): (text: string) => number {
+/** Returns a parser for an option in seconds, whose result is in milliseconds. */
+export function milliseconds(option: string): (text: string) => number {
   return (text) => {
     const seconds = wholeNumber(option, text)
     if (seconds >= 1 && seconds <= SECONDS_MAX) return seconds * 1000

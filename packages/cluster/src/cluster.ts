@@ -9,12 +9,14 @@ import type { StoreError } from '@joinery/sync'
 import { replicationLimits } from '@joinery/sync/replication'
 import { type ClusterLimits, clusterLimits } from './limits.ts'
 import { checkId, nodeFields, resourceFields, vmFields } from './model/checks.ts'
+import { changeTags } from './model/tags.ts'
 import type {
   ClusterNode,
   Conflict,
   Credits,
   NodeFields,
   Resource,
+  TagChanges,
   Vm,
   VmExplained,
   VmFields,
@@ -29,7 +31,7 @@ import { assign } from './view/assignments.ts'
 import { shown } from './view/conflicts.ts'
 import type { ClusterListener } from './view/events.ts'
 import { resourceOf } from './view/resources.ts'
-import { deleteVm, writeVms } from './view/vm-writes.ts'
+import { deleteVm, ofExistingVm, writeVms } from './view/vm-writes.ts'
 import { listVms, vmOf } from './view/vms.ts'
 
 /** Creates this machine's member of a cluster. Call `start` before using it. */
@@ -134,6 +136,14 @@ export class Cluster {
       }),
     )
     await writeVms(running, checked, this.#options.wallMs(), options)
+  }
+
+  /** Adds and removes tags, and keeps the others. Throws `CLUSTER_VM_UNKNOWN`, `CLUSTER_FIELD_INVALID`. */
+  async tagVm(id: string, changes: TagChanges, options: EditOptions = {}): Promise<Vm> {
+    this.#requireVm(id)
+    const write = ofExistingVm(this.#options.wallMs(), (row) => changeTags(row, changes, this.limits))
+    await this.#usable.vms.edit([id], write, options)
+    return this.#requireVm(id)
   }
 
   /** Returns a virtual machine, or undefined if this node knows of none with that id. */

@@ -15,6 +15,7 @@ export type {
   NodeFields,
   NodeUsage,
   Resource,
+  TagChanges,
   Vm,
   VmExplained,
   VmFields,

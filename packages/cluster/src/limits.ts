@@ -5,11 +5,11 @@ import type { HttpLimits } from '@joinery/http'
 export const clusterLimits = {
   /** Maximum size of a virtual machine, node, counter or resource id. The id is repeated in each field's key. */
   idBytesMax: 128,
-  /** Maximum size of a metadata key. */
+  /** Maximum size of a metadata key or tag. */
   metadataKeyBytesMax: 128,
   /** Maximum JSON size of one field. Fields merge independently, so split large values into several fields. */
   fieldBytesMax: 16_384,
-  /** Maximum number of fields per virtual machine, including its metadata. */
+  /** Maximum number of fields per virtual machine, including its metadata. Also limits its number of tags. */
   fieldsMax: 256,
   /** Maximum number of virtual machines per write request. A request creates one change per affected document. */
   batchMax: 1_000,

@@ -2,6 +2,7 @@
 import type { JoineryNode } from '@joinery/node'
 import type { ClusterLimits } from './limits.ts'
 import { checkUsage } from './model/checks.ts'
+import { tagName } from './model/field-keys.ts'
 import type { Conflict } from './model/types.ts'
 import type { ClusterOptions } from './options.ts'
 import { Registration } from './registration.ts'
@@ -78,8 +79,8 @@ function viewsOf(node: JoineryNode, { wallMs, scheduler }: ClusterOptions): View
     isSharded: true,
     kind: 'vm',
     isShown: isVmField,
-    // These timestamps conflict whenever any other field does, so do not report them.
-    isContested: (field) => field !== 'updatedAt' && field !== 'createdAt',
+    // These timestamps conflict whenever any other field does, and concurrent additions of a tag agree.
+    isContested: (field) => field !== 'updatedAt' && field !== 'createdAt' && tagName(field) === undefined,
     onChange: onVm,
   })
   const assignments = records({

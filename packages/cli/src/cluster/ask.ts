@@ -2,7 +2,7 @@
 
 import type { ClusterNode, ClusterStats, Conflict, Credits, Vm, VmPage } from '@joinery/cluster'
 import type { Environment } from '../environment.ts'
-import { type HostTarget, hostApi, type QueryOptions } from '../host-api.ts'
+import { type HostApi, type HostTarget, hostApi, type QueryOptions } from '../host-api.ts'
 import { printLine } from '../output.ts'
 import { printable } from '../printable.ts'
 
@@ -10,25 +10,32 @@ export interface VmsFilter {
   readonly region?: string
   readonly status?: string
   readonly node?: string
+  readonly tag?: string
   readonly prefix?: string
 }
 
 const PAGE = '1000'
 
 export async function printVms(options: QueryOptions, filter: VmsFilter, { stdout }: Environment): Promise<void> {
-  const api = hostApi(options)
+  for await (const vms of vmPages(hostApi(options), filter)) {
+    for (const vm of vms) printLine(stdout, options.json ? vm : printable(vmLine(vm)))
+    await stdout.drained()
+  }
+}
+
+export async function* vmPages(api: HostApi, filter: VmsFilter = {}): AsyncIterable<readonly Vm[]> {
   let after: string | undefined
   do {
     const page: VmPage = await api.get('/v1/vms', { ...filter, after, limit: PAGE })
-    for (const vm of page.vms) printLine(stdout, options.json ? vm : printable(vmLine(vm)))
-    await stdout.drained()
+    yield page.vms
     after = page.next
   } while (after !== undefined)
 }
 
-function vmLine({ id, status, nodeId, region, cpuCores, memoryMb, ipAddress }: Vm): string {
+function vmLine({ id, status, nodeId, region, cpuCores, memoryMb, ipAddress, tags }: Vm): string {
   const size = `${cpuCores ?? '-'} cores, ${memoryMb ?? '-'} MB`
-  return `${id}  ${status ?? '-'}  ${nodeId ?? 'unassigned'}  ${region ?? '-'}  ${size}  ${ipAddress ?? '-'}`
+  const line = `${id}  ${status ?? '-'}  ${nodeId ?? 'unassigned'}  ${region ?? '-'}  ${size}  ${ipAddress ?? '-'}`
+  return tags === undefined ? line : `${line}  ${tags.join(',')}`
 }
 
 export async function printVm(id: string, options: QueryOptions, { stdout }: Environment): Promise<void> {

@@ -1,10 +1,12 @@
 /** The options of `joinery cluster`. */
 import type { Command } from 'commander'
 import type { Environment } from '../environment.ts'
+import { UsageError } from '../failure.ts'
 import type { QueryOptions } from '../host-api.ts'
 import { httpFlags } from '../http-flags.ts'
 import { peeringFlags, requireName } from '../node/peering-flags.ts'
 import { set, wholeNumber } from '../options.ts'
+import { milliseconds } from '../timeouts.ts'
 import type { VmsFilter } from './ask.ts'
 import type { ClusterStartOptions } from './start.ts'
 
@@ -74,6 +76,7 @@ function addQueries(cluster: Command, environment: Environment, done: (status: n
     .option('--region <region>', 'only those in this region')
     .option('--status <status>', 'only those with this status')
     .option('--node <node>', 'only those on this node')
+    .option('--tag <tag>', 'only those with this tag')
     .option('--prefix <text>', 'only those whose ids start with this text')
     .action(async ({ url, json, ...filter }: QueryFlags & VmsFilter) =>
       (await ask()).printVms(query({ url, json }), filter, environment),
@@ -104,7 +107,30 @@ function addQueries(cluster: Command, environment: Environment, done: (status: n
   command('compare', 'shadow mode: compare the inventory of another system with the cluster')
     .argument('<file>', 'the inventory of the other system, or - for standard input')
     .option('--mirror', 'apply the differences to the cluster', false)
-    .action(async (file: string, { mirror, ...flags }: QueryFlags & { readonly mirror: boolean }) =>
-      done(await (await inventory()).compareInventory(file, { ...query(flags), mirror }, environment)),
+    .option('--every <seconds>', 'keep running, and compare the file again after this pause', milliseconds('--every'))
+    .option('--metrics-addr <address>', 'with --every: HOST:PORT or :PORT for /metrics (default: not served)')
+    .action(async (file: string, flags: QueryFlags & CompareFlags) =>
+      done(await compare(file, { ...flags, ...query(flags) }, environment)),
     )
+}
+
+interface CompareFlags {
+  readonly mirror: boolean
+  /** In milliseconds. */
+  readonly every?: number
+  readonly metricsAddr?: string
+}
+
+async function compare(
+  file: string,
+  { every, ...options }: QueryOptions & CompareFlags,
+  environment: Environment,
+): Promise<number> {
+  if (every !== undefined) {
+    const { watchDrift } = await import('./drift/watch.ts')
+    return await watchDrift({ ...options, file, pauseMs: every }, environment)
+  }
+  if (options.metricsAddr !== undefined) throw new UsageError('--metrics-addr requires --every', 'Add --every 60.')
+  const { compareInventory } = await import('./inventory.ts')
+  return await compareInventory(file, options, environment)
 }

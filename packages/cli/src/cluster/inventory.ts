@@ -3,7 +3,7 @@
 import { type Comparison, checkRecord, type InventoryRecord, joinRecords, vmNumbers, vmTexts } from '@joinery/cluster'
 import { batches } from '@joinery/core/internal'
 import type { Environment } from '../environment.ts'
-import { hostApi, type QueryOptions } from '../host-api.ts'
+import { type HostApi, hostApi, type QueryOptions } from '../host-api.ts'
 import { printLine } from '../output.ts'
 import { printable } from '../printable.ts'
 import { type FileRecord, type RecordShape, refuseLine } from '../records/record.ts'
@@ -16,7 +16,7 @@ const BATCH = 500
 const shape: RecordShape = {
   key: 'id',
   example: '{"id":"vm-1","status":"running"}',
-  table: { numbers: vmNumbers, texts: vmTexts, othersAreMetadata: false, areCellsExact: false },
+  table: { numbers: vmNumbers, texts: [...vmTexts, 'tags'], othersAreMetadata: false, areCellsExact: false },
 }
 
 /** The cast is safe because `inventoryOf` has validated the record. */
@@ -59,6 +59,26 @@ export async function importInventory(file: string, target: QueryOptions, { stdo
   printLine(stdout, target.json ? { written: ids.size } : `${ids.size} virtual machines written`)
 }
 
+/** Returns one record for each id in the file. */
+export async function readInventory(file: string): Promise<InventoryRecord[]> {
+  return joinRecords(Array.from(await inventoryOf(file), vmOf))
+}
+
+/** Yields the comparison of each batch. With `mirror`, then writes the records that differ. */
+export async function* comparisons(
+  api: HostApi,
+  records: readonly InventoryRecord[],
+  mirror: boolean,
+): AsyncIterable<Comparison> {
+  for (const vms of batches(records, BATCH)) {
+    const found = await api.send<Comparison>('POST', '/v1/inventory/compare', { vms })
+    yield found
+    const ids = new Set(found.differences.map(({ id }) => id))
+    const outdated = vms.filter(({ id }) => ids.has(id))
+    if (mirror && outdated.length > 0) await api.send('POST', '/v1/vms', { vms: outdated })
+  }
+}
+
 /** Compares an inventory file with the cluster. Returns exit status 1 if they differ and `mirror` is off. */
 export async function compareInventory(
   file: string,
@@ -66,17 +86,12 @@ export async function compareInventory(
   { stdout }: Environment,
 ): Promise<number> {
   const api = hostApi(target)
-  const records = joinRecords(Array.from(await inventoryOf(file), vmOf))
   let same = 0
   let different = 0
-  for (const vms of batches(records, BATCH)) {
-    const found = await api.send<Comparison>('POST', '/v1/inventory/compare', { vms })
+  for await (const found of comparisons(api, await readInventory(file), mirror)) {
     same += found.same
     different += found.differences.length
     for (const each of found.differences) printLine(stdout, json ? each : printable(differenceLine(each)))
-    const ids = new Set(found.differences.map(({ id }) => id))
-    const outdated = vms.filter(({ id }) => ids.has(id))
-    if (mirror && outdated.length > 0) await api.send('POST', '/v1/vms', { vms: outdated })
   }
   const text = `${same} virtual machines are the same, ${different} differences${mirror ? ' mirrored' : ''}`
   if (!json) printLine(stdout, text)

@@ -3,7 +3,7 @@ import { z } from '@hono/zod-openapi'
 import type { JsonValue } from '@joinery/core'
 import type { InventoryRecord } from '../inventory/records.ts'
 import type { ClusterLimits } from '../limits.ts'
-import type { NodeFields, VmFields } from '../model/types.ts'
+import type { NodeFields, TagChanges, VmFields } from '../model/types.ts'
 
 export const json: z.ZodType<JsonValue> = z.unknown() as never
 const time = z.string().openapi({ format: 'date-time' })
@@ -12,7 +12,8 @@ const usage = z.strictObject({ cpu: z.number(), memory: z.number(), disk: z.numb
 })
 const text = z.string().optional()
 const count = z.number().min(0).optional()
-const vmFields = { status: text, cpuCores: count, memoryMb: count, diskGb: count, ipAddress: text }
+const tags = z.array(z.string()).optional()
+const vmFields = { status: text, cpuCores: count, memoryMb: count, diskGb: count, ipAddress: text, tags }
 const nodeFields = { region: text, status: text, endpoint: text }
 const metadata = z.record(z.string(), json)
 
@@ -77,6 +78,8 @@ export const vmBody: z.ZodType<VmFields> = z.strictObject(writtenFields).openapi
   description: 'Omitted fields keep their values. In the metadata, null removes a field.',
   example: { status: 'running', cpuCores: 4, memoryMb: 8192, metadata: { owner: 'billing' } },
 }) as never
+
+export const tagsBody: z.ZodType<TagChanges> = z.strictObject({ add: tags, remove: tags }).openapi('TagChanges')
 
 export const nodeBody: z.ZodType<NodeFields> = z.strictObject(nodeFields).openapi('NodeFields') as never
 

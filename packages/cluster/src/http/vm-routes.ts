@@ -5,11 +5,12 @@ import { compareInventory } from '../inventory/compare.ts'
 import { joinRecords } from '../inventory/records.ts'
 import { requireFound } from '../require-found.ts'
 import { type ClusterEndpoints, editOptions, writeErrors } from './endpoints.ts'
-import { batchBody, done, json, vm, vmBody, write, writeQuery } from './schemas.ts'
+import { batchBody, done, json, tagsBody, vm, vmBody, write, writeQuery } from './schemas.ts'
 
 export function addVmRoutes(to: ClusterEndpoints): void {
   addReads(to)
   addWrites(to)
+  addTags(to)
   addAssignments(to)
 }
 
@@ -39,6 +40,7 @@ function addReads(to: ClusterEndpoints): void {
       region: text,
       status: text,
       node: text,
+      tag: text,
       prefix: text,
       natural: flag,
       after: text,
@@ -115,6 +117,19 @@ function addWrites(to: ClusterEndpoints): void {
       await cluster.removeVm(params.vm, editOptions(query))
       return {}
     },
+  })
+}
+
+function addTags(to: ClusterEndpoints): void {
+  addJsonEndpoint(to, 'POST /v1/vms/{vm}/tags', {
+    operationId: 'tagVm',
+    summary: 'Add and remove tags of a virtual machine',
+    description: 'Other tags are kept. Concurrent additions all stay, and an addition wins over a concurrent removal.',
+    query: writeQuery,
+    body: tagsBody,
+    returns: vm,
+    errors: [...writeErrors, 'CLUSTER_VM_UNKNOWN'],
+    handle: ({ params, body, query }) => to.cluster.tagVm(params.vm, body, editOptions(query)),
   })
 }
 

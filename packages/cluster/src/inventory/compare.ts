@@ -2,6 +2,7 @@
 import type { JsonValue } from '@joinery/core'
 import { canonicalJson } from '@joinery/core/internal'
 import type { Cluster } from '../cluster.ts'
+import { sortedTags } from '../model/tags.ts'
 import type { Vm } from '../model/types.ts'
 import type { InventoryRecord } from './records.ts'
 
@@ -37,10 +38,14 @@ export function compareInventory(cluster: Pick<Cluster, 'getVm'>, records: reado
   return { same, differences }
 }
 
-function differencesOf({ id, metadata = {}, ...fields }: InventoryRecord, vm: Vm | undefined): Difference[] {
+function differencesOf({ id, metadata = {}, tags, ...fields }: InventoryRecord, vm: Vm | undefined): Difference[] {
   if (vm === undefined) return [{ id }]
   const theirs: Record<string, JsonValue | undefined> = { ...fields }
   const ours: Record<string, JsonValue | undefined> = { ...(vm as unknown as Record<string, JsonValue>) }
+  if (tags !== undefined) {
+    theirs.tags = sortedTags(tags)
+    ours.tags ??= []
+  }
   for (const [name, value] of Object.entries(metadata)) {
     theirs[`metadata.${name}`] = value ?? undefined
     ours[`metadata.${name}`] = vm.metadata[name]

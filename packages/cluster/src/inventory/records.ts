@@ -14,7 +14,7 @@ export const vmTexts = ['status', 'ipAddress'] as const
 /** The names of the numeric fields of a virtual machine. */
 export const vmNumbers = ['cpuCores', 'memoryMb', 'diskGb'] as const
 
-const names: ReadonlySet<string> = new Set(['id', 'metadata', ...vmTexts, ...vmNumbers])
+const names: ReadonlySet<string> = new Set(['id', 'metadata', ...vmTexts, ...vmNumbers, 'tags'])
 
 /** Read-only fields of a virtual machine, which the cluster sets. */
 const readOnly: ReadonlySet<string> = new Set(['nodeId', 'region', 'createdAt', 'updatedAt'])

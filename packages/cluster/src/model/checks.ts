@@ -4,6 +4,7 @@ import { isUsableText } from '@joinery/http'
 import { ClusterError } from '../errors.ts'
 import type { ClusterLimits } from '../limits.ts'
 import { metadataField } from './field-keys.ts'
+import { checkTags } from './tags.ts'
 import type { NodeFields, NodeUsage, VmFields } from './types.ts'
 
 /** Throws `ID_INVALID`. */
@@ -19,8 +20,18 @@ type Fields = Map<string, JsonValue | undefined>
 const texts: ReadonlySet<string> = new Set(['status', 'ipAddress', 'createdAt'])
 const counts: ReadonlySet<string> = new Set(['cpuCores', 'memoryMb', 'diskGb'])
 
-/** Returns the fields as they are stored, with undefined for fields to remove. Throws `CLUSTER_FIELD_INVALID`. */
-export function vmFields(fields: VmFields & { readonly createdAt?: string }, limits: ClusterLimits): Fields {
+export interface VmWrite {
+  /** The fields as they are stored, with undefined for fields to remove. */
+  readonly fields: Fields
+  /** Undefined leaves the tags unchanged. */
+  readonly tags: readonly string[] | undefined
+}
+
+/** Throws `CLUSTER_FIELD_INVALID`. */
+export function vmFields(
+  { tags, ...fields }: VmFields & { readonly createdAt?: string },
+  limits: ClusterLimits,
+): VmWrite {
   const checked: Fields = new Map()
   for (const [name, value] of Object.entries(fields)) {
     if (value === undefined) continue
@@ -28,7 +39,7 @@ export function vmFields(fields: VmFields & { readonly createdAt?: string }, lim
     else checked.set(name, checkField(name, value as JsonValue, limits))
   }
   if (checked.size > limits.fieldsMax) invalid(`a virtual machine can have at most ${limits.fieldsMax} fields`)
-  return checked
+  return { fields: checked, tags: tags === undefined ? undefined : checkTags(tags, limits) }
 }
 
 function checkField(name: string, value: JsonValue, limits: ClusterLimits): JsonValue {

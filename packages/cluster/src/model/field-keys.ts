@@ -7,6 +7,7 @@
 /** Separates the field name from the record id. Field names never contain it. */
 const SEPARATOR = ':'
 const METADATA = 'metadata.'
+const TAG = 'tag.'
 
 export function fieldKey(field: string, id: string): string {
   return field + SEPARATOR + id
@@ -22,13 +23,18 @@ export function parseFieldKey(key: string): FieldOf | undefined {
   return at <= 0 ? undefined : { field: key.slice(0, at), id: key.slice(at + 1) }
 }
 
-/** Returns the stored field name for a metadata key, percent-encoding any separator in it. */
-export function metadataField(name: string): string {
-  return METADATA + name.replaceAll(/[%:]/g, encodeURIComponent)
+export const metadataField = (name: string): string => prefixed(METADATA, name)
+export const metadataName = (field: string): string | undefined => unprefixed(METADATA, field)
+export const tagField = (tag: string): string => prefixed(TAG, tag)
+export const tagName = (field: string): string | undefined => unprefixed(TAG, field)
+
+/** Returns the stored field name for a metadata key or tag, percent-encoding any separator in it. */
+function prefixed(prefix: string, name: string): string {
+  return prefix + name.replaceAll(/[%:]/g, encodeURIComponent)
 }
 
-/** The inverse of `metadataField`. Returns undefined for non-metadata fields. */
-export function metadataName(field: string): string | undefined {
-  if (!field.startsWith(METADATA)) return undefined
-  return field.slice(METADATA.length).replaceAll(/%(25|3A)/g, decodeURIComponent)
+/** The inverse of `prefixed`. Returns undefined for fields without the prefix. */
+function unprefixed(prefix: string, field: string): string | undefined {
+  if (!field.startsWith(prefix)) return undefined
+  return field.slice(prefix.length).replaceAll(/%(25|3A)/g, decodeURIComponent)
 }

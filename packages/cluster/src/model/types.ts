@@ -13,8 +13,21 @@ export interface VmFields {
   readonly diskGb?: number
   /** The machine's network address. */
   readonly ipAddress?: string
+  /**
+   * A set of labels. A write replaces the tags that this node knows, and keeps those added concurrently elsewhere.
+   * Reads return them sorted, and omit the field if there are none.
+   */
+  readonly tags?: readonly string[]
   /** Custom entries, merged key by key; null removes an entry. */
   readonly metadata?: Readonly<Record<string, JsonValue>>
+}
+
+/** The argument of `tagVm`. A tag that is in both lists is added. */
+export interface TagChanges {
+  /** The tags to add. An addition wins over a concurrent removal. */
+  readonly add?: readonly string[] | undefined
+  /** The tags to remove. Absent ones are ignored. */
+  readonly remove?: readonly string[] | undefined
 }
 
 /** A virtual machine, with the winning value of each field and its current assignment. */
@@ -49,6 +62,8 @@ export interface VmFilter {
   readonly status?: string | undefined
   /** Matches only virtual machines assigned to this node. */
   readonly node?: string | undefined
+  /** Matches only virtual machines with this tag. */
+  readonly tag?: string | undefined
   /** Matches only virtual machines whose id starts with this prefix. */
   readonly prefix?: string | undefined
   /** Sort ids in natural order (`vm2` before `vm10`) instead of code unit order. */

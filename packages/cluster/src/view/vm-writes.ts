@@ -1,12 +1,15 @@
 /** Writes to virtual machines, whose fields and assignments are in different documents. */
 import type { JsonValue } from '@joinery/core'
 import type { EditOptions } from '@joinery/node'
+import type { VmWrite } from '../model/checks.ts'
+import { replaceTags } from '../model/tags.ts'
+import { requireFound } from '../require-found.ts'
 import { type AssignmentSources, staleAssignments, unassign } from './assignments.ts'
 import type { FieldWrites, Row } from './records.ts'
 
 export async function writeVms(
   sources: AssignmentSources,
-  vms: ReadonlyMap<string, FieldWrites>,
+  vms: ReadonlyMap<string, VmWrite>,
   nowMs: number,
   options: EditOptions,
 ): Promise<void> {
@@ -14,11 +17,20 @@ export async function writeVms(
   await unassign(sources, await staleAssignments(sources, ids), options)
   const now = new Date(nowMs).toISOString()
   const write = (id: string, row: Row | undefined): FieldWrites => {
-    const fields = new Map<string, JsonValue | undefined>(vms.get(id))
+    const { fields: given, tags } = vms.get(id) as VmWrite
+    const fields = new Map<string, JsonValue | undefined>(tags ? [...given, ...replaceTags(row, tags)] : given)
     if (row?.createdAt === undefined && !fields.has('createdAt')) fields.set('createdAt', now)
     return fields.set('updatedAt', now)
   }
   await sources.vms.edit(ids, write, options)
+}
+
+/** Returns an edit that applies `write` to a VM and updates its time. It throws `CLUSTER_VM_UNKNOWN`. */
+export function ofExistingVm(
+  nowMs: number,
+  write: (row: Row) => FieldWrites,
+): (id: string, row: Row | undefined) => FieldWrites {
+  return (id, row) => new Map(write(requireFound('vm', id, row))).set('updatedAt', new Date(nowMs).toISOString())
 }
 
 /** Removes a VM and then its assignment. In this order, a VM that cannot be removed stays assigned. */

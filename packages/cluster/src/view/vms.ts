@@ -3,7 +3,8 @@ import { firstWhere } from '@joinery/core/internal'
 import { compareIds } from '@joinery/http'
 import { vmNumbers, vmTexts } from '../inventory/records.ts'
 import type { ClusterLimits } from '../limits.ts'
-import { metadataName } from '../model/field-keys.ts'
+import { metadataName, tagField, tagName } from '../model/field-keys.ts'
+import { tagsOf } from '../model/tags.ts'
 import type { Vm, VmFilter, VmPage } from '../model/types.ts'
 import type { Records, Row } from './records.ts'
 import { metadataOf } from './resources.ts'
@@ -18,7 +19,7 @@ const vmFields: ReadonlySet<string> = new Set([...vmTexts, ...vmNumbers, 'create
 
 /** Returns whether this is a known VM field. Unknown fields from later releases are kept but hidden. */
 export function isVmField(field: string): boolean {
-  return vmFields.has(field) || metadataName(field) !== undefined
+  return vmFields.has(field) || metadataName(field) !== undefined || tagName(field) !== undefined
 }
 
 export function vmOf({ vms, assignments, nodeRecords }: VmSources, id: string): Vm | undefined {
@@ -27,7 +28,8 @@ export function vmOf({ vms, assignments, nodeRecords }: VmSources, id: string): 
   const nodeId = assignments.get(id)?.node as string | undefined
   const region = nodeId === undefined ? undefined : (nodeRecords.get(nodeId)?.region as string | undefined)
   const where = { ...(nodeId !== undefined && { nodeId }), ...(region !== undefined && { region }) }
-  return { id, ...ownFieldsOf(row), ...where, metadata: metadataOf(row) }
+  const tags = tagsOf(row)
+  return { id, ...ownFieldsOf(row), ...where, ...(tags.length > 0 && { tags }), metadata: metadataOf(row) }
 }
 
 function ownFieldsOf(row: Row): Partial<Vm> {
@@ -59,9 +61,10 @@ export function listVms(sources: VmSources, filter: VmFilter, limits: ClusterLim
 function matches(
   { vms, assignments, nodeRecords }: VmSources,
   id: string,
-  { status, node, region }: VmFilter,
+  { status, node, region, tag }: VmFilter,
 ): boolean {
   if (status !== undefined && vms.get(id)?.status !== status) return false
+  if (tag !== undefined && vms.get(id)?.[tagField(tag)] === undefined) return false
   if (node === undefined && region === undefined) return true
   const at = assignments.get(id)?.node
   if (node !== undefined && at !== node) return false
