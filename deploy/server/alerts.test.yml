@@ -156,3 +156,20 @@ tests:
             exp_annotations:
               summary: '2 webhooks on a are disabled, because they responded with 410 or accepted nothing for days'
               action: 'The console marks the tenants. When a receiver works again, joinery webhooks replay sends what it has missed.'
+  - interval: 1m
+    input_series:
+      - series: 'joinery_network_bytes_total{instance="a",direction="sent"}'
+        values: '0+7000000000x20'
+      - series: 'joinery_network_bytes_total{instance="b",direction="sent"}'
+        values: '0+1000000x20'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: JoineryTrafficHigh
+        exp_alerts: []
+      - eval_time: 15m
+        alertname: JoineryTrafficHigh
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: 'a sends or receives more than 100 MB per second'
+              action: 'This is 80 % of a gigabit link; adjust the threshold to yours. If joinery_session_bytes_total is much lower, the cause is files or the HTTP API.'

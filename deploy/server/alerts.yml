@@ -114,3 +114,12 @@ groups:
         annotations:
           summary: '{{ $value }} webhooks on {{ $labels.instance }} are disabled, because they responded with 410 or accepted nothing for days'
           action: 'The console marks the tenants. When a receiver works again, joinery webhooks replay sends what it has missed.'
+      - alert: JoineryTrafficHigh
+        expr: >-
+          max without (direction) (rate(joinery_network_bytes_total[5m])) > 100e6
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} sends or receives more than 100 MB per second'
+          action: 'This is 80 % of a gigabit link; adjust the threshold to yours. If joinery_session_bytes_total is much lower, the cause is files or the HTTP API.'

@@ -1,4 +1,5 @@
 /** Every metric is described, named by convention, and there. */
+import { readFileSync } from 'node:fs'
 import { pino } from 'pino'
 import { expect, it } from 'vitest'
 import { metricsSection, registered } from '../../server/test/registered-metrics.ts'
@@ -16,6 +17,13 @@ it.each(all.map((each) => [each.name, each] as const))('%s is named by conventio
   expect(name).toMatch(/^joinery(_[a-z]+)+$/)
   expect(name.endsWith('_total'), 'counters, and they alone').toBe(type === 'counter')
   expect(help).toMatch(/^[A-Z].*\.$/)
+})
+
+it.each(['alerts.yml', 'dashboard.json'])('deploy/node/%s uses existing metrics', (file) => {
+  const text = readFileSync(new URL(`../../../deploy/node/${file}`, import.meta.url), 'utf8')
+  const used = (text.match(/joinery_\w+/g) ?? []).map((name) => name.replace(/_(bucket|sum|count)$/, ''))
+  expect(used).not.toEqual([])
+  expect(all.map(({ name }) => name)).toEqual(expect.arrayContaining(used))
 })
 
 it('two connected nodes count their messages, and keep to the limit of their logs', async () => {

@@ -94,6 +94,7 @@ export async function createServer(options: ServerOptions): Promise<JoineryServe
     log,
     prepare(listener, connections) {
       listener.on('upgrade', app.sockets.upgrade)
+      listener.on(tls === undefined ? 'connection' : 'secureConnection', (socket) => metrics?.connected?.(socket))
       app.watch(connections)
     },
     farewell: () => app.farewell(),

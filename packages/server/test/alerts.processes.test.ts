@@ -1,5 +1,5 @@
 // Release test: needs promtool.
-/** The alerts and the dashboard of `deploy/server`: promtool runs the tests of the rules, and all metrics exist. */
+/** Alerts and dashboards of servers and nodes: promtool runs the tests of the rules, and all metrics exist. */
 import { execFile } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -13,7 +13,7 @@ interface Dashboard {
   readonly panels: readonly { readonly id: number; readonly targets: readonly { readonly expr: string }[] }[]
 }
 
-const FOLDER = fileURLToPath(new URL('../../../deploy/server/', import.meta.url))
+const FOLDER = fileURLToPath(new URL('../../../deploy/', import.meta.url))
 
 async function promtool(...args: string[]): Promise<string> {
   const unpacked = fileURLToPath(new URL('../../../.joinery-tools/usr/bin/promtool', import.meta.url))
@@ -21,12 +21,12 @@ async function promtool(...args: string[]): Promise<string> {
   return (await promisify(execFile)(program, args, { cwd: FOLDER })).stdout
 }
 
-test('alert rules pass promtool', async () => {
-  expect(await promtool('test', 'rules', 'alerts.test.yml')).toContain('SUCCESS')
+test.each(['server', 'node'])('%s alert rules pass promtool', async (host) => {
+  expect(await promtool('test', 'rules', `${host}/alerts.test.yml`)).toContain('SUCCESS')
 })
 
-test('promtool reads all queries of the dashboard', async () => {
-  const { panels } = JSON.parse(readFileSync(`${FOLDER}dashboard.json`, 'utf8')) as Dashboard
+test.each(['server', 'node'])('promtool reads all queries of the %s dashboard', async (host) => {
+  const { panels } = JSON.parse(readFileSync(`${FOLDER}${host}/dashboard.json`, 'utf8')) as Dashboard
   const rules = panels.flatMap(({ id, targets }) =>
     targets.map(({ expr }, i) => ({ record: `panel:${id}:${i}`, expr })),
   )
@@ -37,7 +37,7 @@ test('promtool reads all queries of the dashboard', async () => {
   expect(await promtool('check', 'rules', join(folder, 'rules.yml'))).toContain(`SUCCESS: ${rules.length} rules found`)
 })
 
-test.each(['alerts.yml', 'dashboard.json'])('%s uses existing metrics', async (name) => {
+test.each(['server/alerts.yml', 'server/dashboard.json'])('%s uses existing metrics', async (name) => {
   const metrics = serverMetrics()
   const zero = () => 0
   metrics.watch(new Proxy({}, { get: () => zero }) as Parameters<typeof metrics.watch>[0])

@@ -3,6 +3,7 @@ import type { Output } from '@joinery/sync/replication'
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client'
 import type { NodeObserver } from '../observer.ts'
 import type { NodeStatus } from '../types.ts'
+import { SyncMetrics } from './sync-metrics.ts'
 
 /** An observer that records a node's activity as Prometheus metrics. */
 export interface NodeMetrics extends NodeObserver {
@@ -20,13 +21,18 @@ export function nodeMetrics(): NodeMetrics {
   const registry = new Registry()
   collectDefaultMetrics({ register: registry })
   const measured = measuredIn(registry)
+  const sync = new SyncMetrics(registry)
   return {
     connected: () => measured.connections.inc(),
     refused: (code) => measured.refusals.inc({ code }),
     stored: (seconds) => measured.storeSeconds.observe(seconds),
     storeFailed: () => measured.storeFailures.inc(),
-    output: (output) => count(measured, output),
+    output(output) {
+      count(measured, output)
+      sync.output(output)
+    },
     watch(status) {
+      sync.watch(status)
       for (const [name, help, read] of gauges) {
         new Gauge({
           name,
@@ -111,6 +117,11 @@ const gauges: readonly [name: string, help: string, read: (status: NodeStatus) =
     'joinery_node_members',
     'Known nodes that are not marked as gone, including this one.',
     ({ members }) => members.filter(({ state }) => state === 'alive' || state === 'suspect').length,
+  ],
+  [
+    'joinery_node_members_unreachable',
+    'Members that are considered dead and have not left.',
+    ({ members }) => members.filter(({ state }) => state === 'dead').length,
   ],
   ['joinery_node_lives', 'Stored document incarnations, including ended ones.', ({ replication }) => replication.lives],
   [

@@ -24,6 +24,7 @@ import type { LinkEvents } from '@joinery/transport/websocket-server'
 import type { Sender } from '../access/access.ts'
 import type { BaseService } from '../base-service.ts'
 import { ServerError } from '../errors.ts'
+import { CountedLink } from '../metrics/traffic.ts'
 import { askAll } from '../policy/ask-all.ts'
 import type { ResolvedOptions } from './context.ts'
 import type { CredentialWatch } from './credential-watch.ts'
@@ -72,7 +73,8 @@ export interface SessionsOptions extends ResolvedOptions {
 }
 
 export function liveSessions(options: SessionsOptions): Sessions {
-  const { limits, service, grants } = options
+  const { limits, service, grants, metrics } = options
+  const onSent = (bytes: number): void => metrics?.frame?.('sent', bytes)
   const { scheduler, limits: sessionLimits } = service.live
   /** Open sessions and their start times. */
   const sessions = new Map<ServerSession, number>()
@@ -105,7 +107,7 @@ export function liveSessions(options: SessionsOptions): Sessions {
         onRenewed: () => void scheduler.after(0, () => void reviewSessions([session], service)),
       })
       const session: ServerSession = new ServerSession({
-        link,
+        link: new CountedLink(link, onSent),
         host: slot.host,
         scheduler,
         name,
@@ -123,7 +125,10 @@ export function liveSessions(options: SessionsOptions): Sessions {
         sentBy(from) {
           sender = from
         },
-        receive: (frame) => session.receive(frame),
+        receive(frame) {
+          metrics?.frame?.('received', frame.length)
+          session.receive(frame)
+        },
         pinged: () => session.heard(),
         drained: () => session.drained(),
         closed() {

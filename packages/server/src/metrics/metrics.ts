@@ -8,6 +8,7 @@ import { fileMetrics } from '../features/files/metrics.ts'
 import { webhookGauges, webhookMetrics } from '../features/webhooks/metrics.ts'
 import { type Instruments, instrumentsIn } from './instruments.ts'
 import type { ServiceObserver } from './observer.ts'
+import { type CountedSocket, Traffic } from './traffic.ts'
 
 /** The labels and duration of one HTTP request. */
 export interface RequestMeasure {
@@ -33,6 +34,10 @@ export interface ServerMetrics extends ServiceObserver {
   request(measure: RequestMeasure): void
   /** Counts a refusal, by protocol and error code. */
   refused(door: 'http' | 'session', code: string): void
+  /** Counts the traffic of a new connection until it closes. */
+  connected?(socket: CountedSocket): void
+  /** Counts the bytes of a sync protocol frame. */
+  frame?(direction: 'sent' | 'received', bytes: number): void
   /** Counts a log line that was dropped by rate limiting. */
   logLineLeftOut(): void
   /** Registers the gauges, which read `figures` on each scrape. */
@@ -47,7 +52,10 @@ export function serverMetrics(): ServerMetrics {
   collectDefaultMetrics({ register: registry })
   const instruments = instrumentsIn(registry)
   const measured = measuredIn(instruments)
+  const traffic = new Traffic(instruments)
   return {
+    connected: (socket) => traffic.connected(socket),
+    frame: (direction, bytes) => traffic.frame(direction, bytes),
     request: ({ method, route, status, seconds }) =>
       measured.requestSeconds.observe({ method, route, status: String(status) }, seconds),
     operation(operation, outcome, seconds) {
@@ -90,7 +98,10 @@ export function serverMetrics(): ServerMetrics {
         })
       }
     },
-    text: () => registry.metrics(),
+    text() {
+      traffic.flush()
+      return registry.metrics()
+    },
   }
 }
 

@@ -1,0 +1,69 @@
+# promtool test rules deploy/node/alerts.test.yml
+# In each test, node a has the problem and node b does not.
+rule_files:
+  - alerts.yml
+evaluation_interval: 1m
+tests:
+  - interval: 1m
+    input_series:
+      - series: 'joinery_node_partition_seconds{instance="a"}'
+        values: '0+60x10'
+      - series: 'joinery_node_partition_seconds{instance="b"}'
+        values: '0+60x4 0x6'
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: JoineryNodePartitioned
+        exp_alerts: []
+      - eval_time: 7m
+        alertname: JoineryNodePartitioned
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: 'a has not reached a member for more than five minutes'
+              action: 'Find the dead members in the status of the node. Start them, or repair the network to them.'
+  - interval: 1m
+    input_series:
+      - series: 'joinery_node_convergence_seconds_bucket{instance="a",le="10"}'
+        values: '0+80x20'
+      - series: 'joinery_node_convergence_seconds_bucket{instance="b",le="10"}'
+        values: '0+99x20'
+      - series: 'joinery_node_convergence_seconds_bucket{instance="a",le="60"}'
+        values: '0+100x20'
+      - series: 'joinery_node_convergence_seconds_bucket{instance="b",le="60"}'
+        values: '0+100x20'
+      - series: 'joinery_node_convergence_seconds_bucket{instance="a",le="+Inf"}'
+        values: '0+100x20'
+      - series: 'joinery_node_convergence_seconds_bucket{instance="b",le="+Inf"}'
+        values: '0+100x20'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: JoineryNodeConvergenceSlow
+        exp_alerts: []
+      - eval_time: 15m
+        alertname: JoineryNodeConvergenceSlow
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: 'Changes take more than ten seconds to reach a'
+              action: 'Unless the node is catching up, check its network and CPU, and the clocks of all nodes.'
+  - interval: 1m
+    input_series:
+      - series: 'joinery_node_comparisons_total{instance="a",outcome="answered"}'
+        values: '0+5x20'
+      - series: 'joinery_node_comparisons_total{instance="b",outcome="answered"}'
+        values: '0+40x20'
+      - series: 'joinery_node_comparisons_total{instance="a",outcome="failed"}'
+        values: '0+55x20'
+      - series: 'joinery_node_comparisons_total{instance="b",outcome="failed"}'
+        values: '0+20x20'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: JoineryNodeSyncFails
+        exp_alerts: []
+      - eval_time: 15m
+        alertname: JoineryNodeSyncFails
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: 'Peers answer fewer than 20 % of the comparisons of a'
+              action: 'Missed changes are repaired late. Look for refused connections in the log, and for overloaded peers.'

@@ -1,0 +1,31 @@
+# Prometheus alerts for joinery node, cluster and catalog.
+groups:
+  - name: joinery-node
+    rules:
+      - alert: JoineryNodePartitioned
+        expr: >-
+          joinery_node_partition_seconds > 300
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} has not reached a member for more than five minutes'
+          action: 'Find the dead members in the status of the node. Start them, or repair the network to them.'
+      - alert: JoineryNodeConvergenceSlow
+        expr: >-
+          histogram_quantile(0.95, rate(joinery_node_convergence_seconds_bucket[5m])) > 10
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Changes take more than ten seconds to reach {{ $labels.instance }}'
+          action: 'Unless the node is catching up, check its network and CPU, and the clocks of all nodes.'
+      - alert: JoineryNodeSyncFails
+        expr: >-
+          sum without (outcome) (rate(joinery_node_comparisons_total{outcome="answered"}[5m]))
+          / sum without (outcome) (rate(joinery_node_comparisons_total[5m])) < 0.2
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Peers answer fewer than 20 % of the comparisons of {{ $labels.instance }}'
+          action: 'Missed changes are repaired late. Look for refused connections in the log, and for overloaded peers.'
