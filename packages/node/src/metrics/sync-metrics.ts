@@ -32,8 +32,8 @@ export class SyncMetrics {
       if (seconds !== undefined) this.#partitionSeconds.observe(seconds)
     } else if (output.type === 'changed') {
       for (const { timeMicros } of output.headers) {
-        // Seeds have no time.
-        if (timeMicros > 0) this.#convergenceSeconds.observe(Math.max(0, Date.now() - timeMicros / 1000) / 1000)
+        // Seeds carry the fixed time 1, not the time at which they were made.
+        if (timeMicros > 1) this.#convergenceSeconds.observe(Math.max(0, Date.now() - timeMicros / 1000) / 1000)
       }
     }
   }
