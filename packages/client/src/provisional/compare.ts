@@ -1,5 +1,5 @@
 /** Compares provisional changes with what the server has stored under the same dots. */
-import { type ActorId, CoreError, type FieldSpecs, isSnapshot, openChange, replicaOf } from '@joinery/core'
+import { type ActorId, CoreError, type FieldSpecs, isSnapshot, replicaOf, type SchemaDoc } from '@joinery/core'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { type LocalChange, nameOf } from '../local/pending-changes.ts'
 import { isSame } from '../local/stored-document.ts'
@@ -59,15 +59,24 @@ function agreesWith<S extends FieldSpecs>(copy: LocalCopy<S>, journal: Journal<S
   }
 }
 
-/** Returns the actors whose changes an update repeats: a new actor of the same node writes at the time of one. */
-export function repeatedIn(update: Uint8Array, provisional: readonly LocalChange[]): ActorId[] {
-  const headers = changesIn(update).map((bytes) => openChange(bytes).header)
-  const begun = new Set(headers.filter(({ first }) => first === 1).map(({ actor }) => actor))
-  if (begun.size === 0) return []
-  const momentOf = (change: Pick<LocalChange, 'actor' | 'timeMicros'>) =>
-    `${change.timeMicros} ${replicaOf(change.actor)}`
-  const moments = new Set(headers.filter(({ actor }) => begun.has(actor)).map(momentOf))
-  return provisional
-    .filter((change) => !begun.has(change.actor) && moments.has(momentOf(change)))
-    .map(({ actor }) => actor)
+/**
+ * Returns the actors whose changes their author has repeated under a new actor. A device sends its changes in order, so
+ * those that its new actor has overtaken on the way to the server will never arrive.
+ *
+ * @param doc the document before the update.
+ */
+export function repeatedIn(
+  update: Uint8Array,
+  doc: Pick<SchemaDoc, 'known'>,
+  provisional: readonly LocalChange[],
+): Set<ActorId> {
+  const reach = reachOf(update)
+  const renewed = new Set([...reach.entries()].flatMap(([actor]) => (doc.known(actor) === 0 ? replicaOf(actor) : [])))
+  const repeated = new Set<ActorId>()
+  for (const { actor, first } of provisional.toReversed()) {
+    const isStored = first <= reach.get(actor)
+    if (isStored && first === 1) renewed.add(replicaOf(actor))
+    else if (!isStored && renewed.size > 0 && renewed.has(replicaOf(actor))) repeated.add(actor)
+  }
+  return repeated
 }

@@ -134,7 +134,7 @@ export class Ledger<S extends FieldSpecs> {
     }
     if (isSnapshot(update)) journal.add(update)
     this.#confirming = confirmed
-    for (const actor of repeatedIn(update, this.pending.provisional)) this.repeated.add(actor)
+    for (const actor of repeatedIn(update, this.#copy.state.doc, this.pending.provisional)) this.repeated.add(actor)
     return true
   }
 

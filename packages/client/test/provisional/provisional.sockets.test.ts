@@ -71,17 +71,18 @@ it('saves edits behind those of an author who has left, and merges them once whe
   expect([[...witness.text].sort().join(''), witness.doc.root.votes.value]).toEqual(['>ABC', 3])
 })
 
-it('removes a change as soon as the server has its repetition', async () => {
+it.each(['', 'C'])('removes a change as soon as the server has its repetition, merged with %j', async (more) => {
   const { anna, ben, witness } = await room()
   anna.type('A')
   await anna.showTo(ben)
   ben.type('B')
   await ben.showTo(anna)
+  ben.type(more)
   const versions = [...anna.port.version().entries()]
   ben.port.withdraw(versions.map(([actor]) => ({ actor, counter: 1 })))
   await converge(ben, witness)
   await converge(anna, ben, witness)
-  expect([...anna.text].sort().join('')).toBe('>AB')
+  expect([...anna.text].sort().join('')).toBe(`>AB${more}`)
 })
 
 it('removes a refused change, keeps the edits behind it, and parks those inside it', async () => {

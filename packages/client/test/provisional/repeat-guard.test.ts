@@ -126,7 +126,14 @@ it('recognises the repeated edits of each tab', () => {
   })
   const history = [...base, ...edits.map(({ bytes }) => bytes)]
   const { changes } = repeatEdits({ schema, drawActor, load }, history, edits, load(base, drawActor()))
-  expect(repeatedIn(encodeBundle(changes.map(({ bytes }) => bytes)), edits)).toEqual(edits.map(({ actor }) => actor))
+  const bundle = encodeBundle(changes.map(({ bytes }) => bytes))
+  const [shown, actors] = [load(history, drawActor()), new Set(edits.map(({ actor }) => actor))]
+  for (const update of [bundle, load([...base, bundle], drawActor()).snapshot()]) {
+    expect(repeatedIn(update, shown, edits)).toEqual(actors)
+  }
+  expect(repeatedIn(edits[0]!.bytes, shown, edits)).toEqual(new Set())
+  shown.apply(bundle)
+  expect(repeatedIn(bundle, shown, [...edits, ...changes])).toEqual(actors)
 })
 
 it.each<[string, Edit, string[]]>([
