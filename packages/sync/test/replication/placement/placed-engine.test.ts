@@ -2,6 +2,7 @@ import type { SchemaDoc } from '@joinery/core'
 import type { PlacementRule } from '@joinery/sync/placement'
 import { seededRandom } from '@joinery/testing'
 import { describe, expect, it } from 'vitest'
+import { Signers } from '../signers.ts'
 import { adding, Cluster, type TestDoc } from './cluster.ts'
 
 const NODES = ['eu1', 'eu2', 'eu3', 'us1', 'us2']
@@ -112,16 +113,21 @@ describe('a hand-over', () => {
 })
 
 describe('a node that does not own a document', () => {
-  it('writes, deletes and recreates it with one actor, and stores nothing', () => {
-    const cluster = placed({ regions: ['us'] })
-    for (const tag of ['a', 'b']) cluster.access('eu1', 'd/x', adding(tag))
-    expect(cluster.read('eu2', 'd/x', (doc) => doc.chain().length)).toBe(1)
-    expect(cluster.access('eu2', 'd/x', { kind: 'delete' })).toBe('admitted')
-    expect(cluster.read('eu1', 'd/x')).toBe('PLACEMENT_MISSING')
-    cluster.access('eu1', 'd/x', adding('again'))
-    expect(cluster.read('eu2', 'd/x')).toEqual(['again'])
-    expect(cluster.holders('d/x')).toEqual(['us1', 'us2'])
-  })
+  it.each([false, true])(
+    'writes, deletes and recreates it with one actor, and stores nothing (signed: %s)',
+    (signs) => {
+      const signers = new Signers()
+      const options = (node: string) => (signs ? { signing: signers.of(node) } : {})
+      const cluster = placed({ regions: ['us'] }, new Cluster(NODES, { options }))
+      for (const tag of ['a', 'b']) cluster.access('eu1', 'd/x', adding(tag))
+      expect(cluster.read('eu2', 'd/x', (doc) => doc.chain().length)).toBe(1)
+      expect(cluster.access('eu2', 'd/x', { kind: 'delete' })).toBe('admitted')
+      expect(cluster.read('eu1', 'd/x')).toBe('PLACEMENT_MISSING')
+      cluster.access('eu1', 'd/x', adding('again'))
+      expect(cluster.read('eu2', 'd/x')).toEqual(['again'])
+      expect(cluster.holders('d/x')).toEqual(['us1', 'us2'])
+    },
+  )
 
   it('exchanges content of several messages over a lossy link', () => {
     const cluster = placed({ nodes: ['us1'] }, new Cluster(NODES, { loss: 0.2 }))

@@ -1,0 +1,56 @@
+/** Nodes of different releases must compute the same owners, and read each other's calls. */
+import { expect, it } from 'vitest'
+import { Layout } from '../../../src/replication/placement/layout.ts'
+import type { PlacementRule } from '../../../src/replication/placement/ports.ts'
+import { borrow, decode, encode, offer, report, request } from '../../../src/replication/placement/wire.ts'
+import type { Codec } from '../../../src/replication/messages/codecs.ts'
+
+function layoutOf(count: number, rules: readonly PlacementRule[] = [{ pattern: '*' }]): Layout {
+  const nodes = Array.from({ length: count }, (_, i) => ({ node: `n${i}`, region: `r${i % 3}`, isRetired: false }))
+  return new Layout({ rules, removed: [], nodes }, '')
+}
+
+it('keeps the shards and owners of version 1', () => {
+  const shards = ['a', 'eu/zoë'].map((document) => layoutOf(12).shardOf(document))
+  expect(shards.map(({ name, owners }) => `${name} ${owners}`)).toMatchInlineSnapshot(`
+    [
+      "*#225 n2,n4,n6",
+      "*#231 n8,n10,n6",
+    ]
+  `)
+})
+
+it('applies the most specific pattern', () => {
+  const layout = layoutOf(
+    3,
+    ['eu/*', 'eu/de/*', 'eu/de/1'].map((pattern) => ({ pattern })),
+  )
+  const patterns = ['eu', 'eu/', 'eu/de', 'eu/de/1', 'eu/de/12'].map((name) => layout.shardOf(name).rule?.pattern)
+  expect(patterns).toEqual([undefined, 'eu/*', 'eu/*', 'eu/de/1', 'eu/de/*'])
+})
+
+it.each([3, 4, 12, 47])('moves copies only to a node that joins %i others, and keeps one in each region', (count) => {
+  const before = layoutOf(count).shardsOf('*')
+  const after = layoutOf(count + 1).shardsOf('*')
+  const gained = after.flatMap(({ owners }, i) => owners.filter((node) => !before[i]?.owners.includes(node)))
+  expect(new Set(gained)).toEqual(new Set([`n${count}`]))
+  for (const { owners } of after) expect(new Set(owners.map((node) => Number(node.slice(1)) % 3)).size).toBe(3)
+})
+
+function expectBytes<T>(codec: Codec<T>, value: T, hex: string): void {
+  const bytes = new Uint8Array(Buffer.from(hex.replaceAll(' ', ''), 'hex'))
+  expect([encode(codec, value), decode(codec, bytes)]).toEqual([bytes, value])
+}
+
+it('encodes calls as the protocol specifies', () => {
+  const [key, bytes] = [{ document: 'd', incarnation: '1' }, Uint8Array.of(9)]
+  expectBytes(request, { procedure: 1, received: 2, call: 3, total: 5, offset: 4, bytes }, '01 02 03 05 04 0109')
+  const shared = [{ shard: 3, root: { low: 4, high: 5 }, count: 6, isComplete: true }]
+  expectBytes(report.result, { handingOver: 7, leaving: [2], shared }, '07 0102 01 03 0400000005000000 06 01')
+  expectBytes(
+    offer.argument,
+    { version: 'a', offered: [{ key, entries: [], tombstone: bytes }] },
+    '0161 01 01640131 00 0109',
+  )
+  expectBytes(borrow.result, { state: 'changes', key, parts: [bytes], silent: ['n'] }, '02 01640131 010109 01016e')
+})
