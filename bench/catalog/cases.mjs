@@ -1,8 +1,11 @@
 /** The cases of the suite `catalog`. Each answers rows; times are of the wall clock. */
 import { execFile } from 'node:child_process'
+import { cpSync } from 'node:fs'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { queries } from './queries.mjs'
+import { fillSqlite } from './sqlite.mjs'
 import { connected, entryOf, fill, metadataOf, newDirectory, percentiles, startAt } from './stage.mjs'
 
 async function timed(work) {
@@ -82,11 +85,21 @@ async function deltas(isQuick) {
 }
 
 /** A process of its own, so that nothing of the filling is in its memory. */
-async function readerOf(place, runs) {
-  const reader = fileURLToPath(new URL('./reader.mjs', import.meta.url))
-  const args = ['--expose-gc', '--max-old-space-size=12000', reader, place, String(runs)]
+async function outputOf(script, ...parameters) {
+  const reader = fileURLToPath(new URL(script, import.meta.url))
+  const args = ['--expose-gc', '--max-old-space-size=12000', reader, ...parameters.map(String)]
   const { stdout } = await promisify(execFile)(process.execPath, args, { maxBuffer: 1e8 })
   return JSON.parse(stdout)
+}
+
+/** Fills a catalog if it is empty, and waits for its stored indexes. Returns the number of entries. */
+async function prepare(place, wanted) {
+  const writing = await startAt(place, 'node1', [], true)
+  if (writing.catalog.status().entries.snapshots === 0) await fill(writing.catalog, wanted)
+  const count = writing.catalog.status().entries.snapshots
+  await writing.indexed()
+  await writing.stop()
+  return count
 }
 
 /** `JOINERY_CATALOG_DATA`, such as `sqlite:/tmp/catalog.sqlite`, is filled once and kept for further runs. */
@@ -94,20 +107,38 @@ async function query(isQuick) {
   const kept = process.env.JOINERY_CATALOG_DATA
   const directory = kept === undefined ? newDirectory() : undefined
   const place = kept ?? directory.path
-  const writing = await startAt(place, 'node1', [], true)
-  if (writing.catalog.status().entries.snapshots === 0) await fill(writing.catalog, isQuick ? 100_000 : 1_000_000)
-  const count = writing.catalog.status().entries.snapshots
-  await writing.indexed()
-  await writing.stop()
-  const { seconds, early, loaded, times } = await readerOf(place, isQuick ? 50 : 300)
+  const count = await prepare(place, isQuick ? 100_000 : 1_000_000)
+  const { seconds, early, combined, loaded, times } = await outputOf('./reader.mjs', place, isQuick ? 50 : 300)
   directory?.remove()
   return [
     { metric: `first answer of a new process, ${count} entries`, value: seconds.answer, unit: 's', runs: 1, atMost: 3 },
     { metric: 'heap and buffers then, collected', value: early / 1e6, unit: 'MB', runs: 1 },
+    { metric: 'CPU time to combine the indexes in the background', value: seconds.combining, unit: 's', runs: 1 },
+    { metric: 'heap and buffers then, collected, with combined indexes', value: combined / 1e6, unit: 'MB', runs: 1 },
     { metric: 'all documents read', value: seconds.loaded, unit: 's', runs: 1 },
     { metric: 'heap and buffers then, collected, with documents', value: loaded / 1e6, unit: 'MB', runs: 1 },
     ...Object.entries(queries).flatMap(([name, { aimMs }]) => latency(name, times[name], aimMs)),
   ]
+}
+
+/** `JOINERY_CATALOG_SAMPLE`, a directory, is filled once and kept for further runs, each of which writes to a copy. */
+async function sqlite(isQuick) {
+  const directory = newDirectory()
+  const [fresh, copy, database] = ['fresh', 'copy', 'entries.sqlite'].map((name) => join(directory.path, name))
+  const sample = process.env.JOINERY_CATALOG_SAMPLE ?? fresh
+  fillSqlite(database, await prepare(sample, 100_000))
+  cpSync(sample, copy, { recursive: true })
+  const phases = await outputOf('./beside-sqlite.mjs', copy, database, isQuick ? 200 : 2_000)
+  directory.remove()
+  return Object.entries(phases).flatMap(([phase, results]) =>
+    results.map(({ name, joinery, sqlite, runs }) => ({
+      metric: `${phase}: ${name}, ${Math.round(1000 * joinery)} µs against ${Math.round(1000 * sqlite)}`,
+      value: joinery / sqlite,
+      unit: '× SQLite',
+      runs,
+      atMost: 1.5,
+    })),
+  )
 }
 
 async function visible(isQuick) {
@@ -138,5 +169,6 @@ export const cases = [
   { name: 'add', title: 'Adding entries, each durable before it is answered', run: adds },
   { name: 'deltas', title: 'Deltas from one catalog to another', run: deltas },
   { name: 'query', title: 'A new process that opens a large catalog, and its queries', run: query },
+  { name: 'sqlite', title: 'Queries beside SQLite, 100,000 entries', run: sqlite },
   { name: 'visible', title: 'Three nodes: from the write to its visibility at the third', run: visible },
 ]

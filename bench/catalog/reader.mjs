@@ -5,7 +5,7 @@
  */
 import { catalogLoaded } from '@joinery/catalog'
 import { queries } from './queries.mjs'
-import { startAt } from './stage.mjs'
+import { settled, startAt } from './stage.mjs'
 
 const [directory, runs] = process.argv.slice(2)
 const WARM_UPS = 20
@@ -14,6 +14,8 @@ const fromMs = performance.now()
 const secondsSince = () => (performance.now() - fromMs) / 1000
 
 function usedBytes() {
+  // Buffers that one collection frees are only subtracted by the next.
+  globalThis.gc()
   globalThis.gc()
   const { heapUsed, arrayBuffers } = process.memoryUsage()
   return heapUsed + arrayBuffers
@@ -23,8 +25,11 @@ const node = await startAt(directory, 'node1', [], true)
 node.catalog.query({ q: 'status:failed', sort: '-created_at' })
 const answer = secondsSince()
 const early = usedBytes()
+const combining = await settled()
+const combined = usedBytes()
+const idle = secondsSince()
 await catalogLoaded(node.catalog)
-const seconds = { answer, loaded: secondsSince() }
+const seconds = { answer, combining, loaded: answer + secondsSince() - idle }
 const loaded = usedBytes()
 
 const times = {}
@@ -37,4 +42,4 @@ for (const [name, { request }] of Object.entries(queries)) {
   }
 }
 await node.stop()
-process.stdout.write(JSON.stringify({ seconds, early, loaded, times }))
+process.stdout.write(JSON.stringify({ seconds, early, combined, loaded, times }))

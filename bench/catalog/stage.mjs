@@ -93,8 +93,8 @@ export function metadataOf(i) {
   }
 }
 
-export async function fill(catalog, count) {
-  let next = 0
+export async function fill(catalog, count, first = 0) {
+  let next = first
   const work = async () => {
     while (next < count) {
       const i = next
@@ -108,4 +108,19 @@ export async function fill(catalog, count) {
 export function percentiles(times) {
   const sorted = [...times].sort((a, b) => a - b)
   return { p50: quantile(sorted, 0.5), p99: quantile(sorted, 0.99) }
+}
+
+/** A process counts as idle if it uses less than this share of a second. */
+const IDLE_SHARE = 0.05
+
+/** Waits until background work, such as combining indexes, has ended. Returns its CPU time in seconds. */
+export async function settled() {
+  const before = process.cpuUsage()
+  let since
+  do {
+    since = performance.eventLoopUtilization()
+    await delay(1_000)
+  } while (performance.eventLoopUtilization(since).utilization > IDLE_SHARE)
+  const { user, system } = process.cpuUsage(before)
+  return (user + system) / 1e6
 }

@@ -17,6 +17,7 @@ import { type Explanation, explainEntry, type LastWrite, lastWriteOf } from './m
 import type { EntryKey, Kind } from './model/kinds.ts'
 import { documentOf, shardOf, shards } from './model/shards.ts'
 import { addEntry, removeEntry, updateEntry } from './model/writes.ts'
+import { Combiner } from './query/combiner.ts'
 import { type QueryItem, type QueryPage, type QueryRequest, runQuery } from './query/query.ts'
 import { type Entry, Table } from './query/table.ts'
 import { ShardDocuments } from './shard-documents.ts'
@@ -176,12 +177,14 @@ class RunningCatalog implements Catalog {
   readonly #documents: ShardDocuments
   readonly #applier: DeltaApplier
   readonly #conflicts: Conflicts
+  readonly #combiners: readonly Combiner[]
   readonly #listeners = new Set<(news: CatalogNews) => void>()
 
   constructor({ node, table, consumers, limits, store, scheduler, wallMs }: RunningOptions) {
     this.node = node
     this.limits = limits
     this.#table = table
+    this.#combiners = Object.values(table.ofKind).map((entries) => new Combiner(entries, scheduler))
     this.#consumers = consumers
     const values = new IndexValues(store, limits)
     this.#documents = new ShardDocuments({ node, table, values, scheduler }, (entries, origin) => {
@@ -256,6 +259,7 @@ class RunningCatalog implements Catalog {
   }
 
   query(request: QueryRequest): QueryPage {
+    for (const combiner of this.#combiners) combiner.queried()
     return runQuery(this.#table, request, this.limits)
   }
 
@@ -293,6 +297,7 @@ class RunningCatalog implements Catalog {
   }
 
   async stop(options?: StopOptions): Promise<void> {
+    for (const combiner of this.#combiners) combiner.stop()
     await this.#documents.stop()
     await this.node.stop(options)
     this.#listeners.clear()

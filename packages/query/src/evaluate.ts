@@ -14,11 +14,7 @@ export function evaluate(expression: Expression, part: Part, among: Bitset, look
     case 'and':
       return expression.parts.reduce((found, inner) => within(inner, found), among)
     case 'or':
-      return expression.parts.reduce(
-        // Skip entries that an earlier operand has already matched.
-        (found, inner) => found.unite(within(inner, among.copy().subtract(found))),
-        among.empty(),
-      )
+      return anyOf(expression.parts, part, among, looks)
     case 'not':
       return among.copy().subtract(within(expression.part, among))
     case 'words':
@@ -34,6 +30,16 @@ export function evaluate(expression: Expression, part: Part, among: Bitset, look
     case 'has':
       return existing(expression, part, among, looks)
   }
+}
+
+function anyOf(terms: readonly Expression[], part: Part, among: Bitset, looks: Looks): Bitset {
+  const found = among.empty()
+  for (const term of terms) {
+    if (term.type === 'field' && part.collectField(term.field, term.ranges, found)) continue
+    // Skip entries that an earlier operand has already matched.
+    found.unite(evaluate(term, part, among.copy().subtract(found), looks))
+  }
+  return found.intersect(among)
 }
 
 /** Runs an index lookup and restricts its result to `among`. */

@@ -86,6 +86,16 @@ function dateTextKey(text: string, ms: number): IndexKey {
   return isCanonical ? DATE + text : dateKey(ms)
 }
 
+/** Canonical dates that are certainly valid. February 29 is left to the parser. */
+const CANONICAL =
+  /^\d{4}-(?!02-(?:29|3)|(?:0[469]|11)-31)(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])T(?:[01]\d|2[0-3])(?::[0-5]\d){2}\.\d{3}Z$/
+
+/** Returns the first of `keysOf`, without parsing a date that is already canonical. */
+export function sortKeyOf(value: JsonValue | undefined): IndexKey | undefined {
+  const isCanonical = typeof value === 'string' && value.length === CANONICAL_UNITS && CANONICAL.test(value)
+  return isCanonical ? DATE + value : keysOf(value)[0]
+}
+
 /** Returns a value's distinct index keys in ascending order. The value sorts by the first key. */
 export function keysOf(value: JsonValue | undefined): readonly IndexKey[] {
   if (value === undefined) return NO_KEYS

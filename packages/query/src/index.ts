@@ -16,6 +16,7 @@
  *     if (!table.open(packed)) … // damaged, or from another version: set all entries again
  */
 
+export { combineSections, isFragmented } from './combined/combine.ts'
 export type { Entry, EntryFields, EntryPlace } from './entry.ts'
 export { QueryError, type QueryErrorCode } from './errors.ts'
 export type { Expression } from './expression.ts'

@@ -3,11 +3,11 @@
 import { pushTo } from '@joinery/core/internal'
 import { Bitset } from './bitset.ts'
 import { comparePlaces, type Entry, type EntryFields, type EntryPlace, fieldOf } from './entry.ts'
-import { type IndexKey, type KeyRange, keysOf, LISTED } from './index-key.ts'
+import { type IndexKey, type KeyRange, keysOf, LISTED, sortKeyOf } from './index-key.ts'
 import type { QueryLimits } from './limits.ts'
 import { compareIds, sortIds } from './natural-order.ts'
 import { type IndexPlace, OrderedIndex } from './ordered-index.ts'
-import type { Match, Order, Part, WalkOptions } from './part.ts'
+import { Match, type Order, type Part, type WalkOptions } from './part.ts'
 import { TextIndex } from './text-index.ts'
 import { wordsOf } from './words.ts'
 
@@ -19,6 +19,8 @@ export class MemoryPart implements Part {
   /** An index of ids in natural order: all entries have the key `LISTED`, and the id breaks the tie. */
   readonly #listed: OrderedIndex
   readonly #fields: ReadonlyMap<string, OrderedIndex>
+  /** The entries that have each indexed field, including values without a key. */
+  readonly #having: ReadonlyMap<string, Bitset>
   readonly #limits: QueryLimits
   readonly #entries: (Entry | undefined)[] = []
   readonly #free: number[] = []
@@ -32,6 +34,7 @@ export class MemoryPart implements Part {
     this.#ids = index()
     this.#listed = index()
     this.#fields = new Map(indexed.map((field) => [field, index()]))
+    this.#having = new Map(indexed.map((field) => [field, new Bitset()]))
   }
 
   get size(): number {
@@ -102,42 +105,41 @@ export class MemoryPart implements Part {
     return index !== undefined
   }
 
-  collectExisting(): boolean {
-    return false
+  collectExisting(field: string, into: Bitset): boolean {
+    const having = this.#having.get(field)
+    if (having !== undefined) into.unite(having)
+    return having !== undefined
   }
 
   place(n: number, { field, isNatural }: Order, table: string): EntryPlace {
     const entry = this.entry(n)
     const { id } = entry
-    if (field !== undefined) return { key: keysOf(fieldOf(entry, field))[0] ?? null, id, table }
+    if (field !== undefined) return { key: sortKeyOf(fieldOf(entry, field)) ?? null, id, table }
     return { key: isNatural ? LISTED : id, id, table }
   }
 
   walk(options: WalkOptions): Iterator<Match> | undefined {
-    const index = options.isFew ? undefined : this.#indexOf(options.order)
+    // Sorting a few matches is faster than finding them in an index.
+    const index = options.among.hasMoreThan(Math.sqrt(this.size)) ? this.#indexOf(options.order) : undefined
     return index && this.#walk(index, options)
   }
 
   /** Walks an index, then the entries that are not in it. */
-  *#walk(index: OrderedIndex, { table, order, among, after }: WalkOptions): Generator<Match> {
+  *#walk(index: OrderedIndex, options: WalkOptions): Generator<Match> {
+    const { table, order, among, after } = options
     const { field, isDescending } = order
-    const matchOf = (n: number, key: IndexKey | null): Match => ({
-      place: { key, id: this.entry(n).id, table },
-      part: this,
-      n,
-    })
     if (after?.key !== null) {
       const from = after && this.#placeOf(after, after.key, table)
       // An entry with several keys is yielded only for its first key.
       const accepts = (n: number, key: IndexKey): boolean =>
-        among.has(n) && (field === undefined || keysOf(fieldOf(this.entry(n), field))[0] === key)
+        among.has(n) && (field === undefined || sortKeyOf(fieldOf(this.entry(n), field)) === key)
       const pairs = isDescending ? index.walkBack(accepts, from) : index.walk(accepts, from)
-      for (const [n, key] of pairs) yield matchOf(n, key)
+      for (const [n] of pairs) yield new Match(this, n, options)
     }
     if (field === undefined) return
     const from = after?.key === null ? this.#placeOf(after, LISTED, table) : undefined
     const isRest = (n: number): boolean => among.has(n) && keysOf(fieldOf(this.entry(n), field)).length === 0
-    for (const [n] of this.#listed.walk(isRest, from)) yield matchOf(n, null)
+    for (const [n] of this.#listed.walk(isRest, from)) yield new Match(this, n, options)
   }
 
   /** Converts a result position to the index position after which iteration resumes. */
@@ -171,6 +173,10 @@ export class MemoryPart implements Part {
   }
 
   #reindex(n: number, before: Entry | undefined, after: Entry | undefined): void {
+    for (const [field, having] of this.#having) {
+      if (after === undefined || fieldOf(after, field) === undefined) having.delete(n)
+      else having.add(n)
+    }
     if (!this.#isBuilt) return
     if (before === undefined) {
       this.#ids.insert((after as Entry).id, n)

@@ -13,11 +13,30 @@ export interface Order {
 }
 
 /** An entry in a sorted result. */
-export interface Match {
-  readonly place: EntryPlace
-  readonly part: Part
-  /** The entry's number within the part. */
-  readonly n: number
+export class Match {
+  readonly #part: Part
+  readonly #n: number
+  readonly #order: Order
+  readonly table: string
+  #place: EntryPlace | undefined
+
+  /** @param n the entry's number within the part. */
+  constructor(part: Part, n: number, { order, table }: WalkOptions) {
+    this.#part = part
+    this.#n = n
+    this.#order = order
+    this.table = table
+  }
+
+  /** Computed on demand, because matches that all come from one index are never compared. */
+  get place(): EntryPlace {
+    this.#place ??= this.#part.place(this.#n, this.#order, this.table)
+    return this.#place
+  }
+
+  entry(): Entry {
+    return this.#part.entry(this.#n)
+  }
 }
 
 export interface WalkOptions {
@@ -27,8 +46,8 @@ export interface WalkOptions {
   /** The only entries to visit. */
   readonly among: Bitset
   readonly after: EntryPlace | undefined
-  /** Whether there are so few matches that sorting them may be faster than walking an index. */
-  readonly isFew: boolean
+  /** The range of the sort field that the query requires, if any. */
+  readonly within: KeyRange | undefined
 }
 
 export interface Part {
@@ -48,4 +67,6 @@ export interface Part {
   place(n: number, order: Order, table: string): EntryPlace
   /** Iterates lazily over entries in order. Returns undefined if the caller must sort them instead. */
   walk(options: WalkOptions): Iterator<Match> | undefined
+  /** Like `walk`, but also applies `within` as a filter. Returns undefined if the index cannot do that. */
+  walkRange?(options: WalkOptions): Iterator<Match> | undefined
 }

@@ -6,9 +6,10 @@ import { type QueryLimits, queryLimits } from './limits.ts'
 import { MemoryPart } from './memory-part.ts'
 import { pack } from './packed/pack.ts'
 import { PackedPart } from './packed/packed-part.ts'
+import { PackedParts } from './packed/packed-parts.ts'
 import type { Packed } from './packed/sections.ts'
 import type { Part } from './part.ts'
-import { firstMatches } from './search.ts'
+import { firstMatches, type TablePart } from './search.ts'
 import { expressionOf, type Where } from './where.ts'
 
 export interface TableOptions {
@@ -78,7 +79,7 @@ class IndexedTable implements Table {
   readonly #sectionOf: (id: string) => string
   /** Entries set since their section was last packed. */
   readonly #recent: MemoryPart
-  readonly #packed = new Map<string, PackedPart>()
+  readonly #packed = new PackedParts()
   /** Ids that were set or deleted since their section was packed. */
   readonly #changed = new Map<string, Set<string>>()
 
@@ -90,7 +91,7 @@ class IndexedTable implements Table {
 
   get size(): number {
     let size = this.#recent.size
-    for (const part of this.#packed.values()) size += part.size
+    for (const part of this.#packed.all()) size += part.size
     return size
   }
 
@@ -100,7 +101,7 @@ class IndexedTable implements Table {
 
   set(id: string, fields: EntryFields): void {
     const section = this.#sectionOf(id)
-    this.#packed.get(section)?.delete(id)
+    this.#packed.delete(section, id)
     this.#recent.set(id, fields)
     this.#change(section, id)
   }
@@ -108,7 +109,7 @@ class IndexedTable implements Table {
   delete(id: string): boolean {
     const section = this.#sectionOf(id)
     const packed = this.#packed.get(section)
-    const existed = this.#recent.delete(id) || packed?.delete(id) === true
+    const existed = this.#recent.delete(id) || this.#packed.delete(section, id)
     if (packed === undefined) this.#changed.get(section)?.delete(id)
     else if (existed) this.#change(section, id)
     return existed
@@ -122,7 +123,7 @@ class IndexedTable implements Table {
 
   *entries(section?: string): Generator<Entry> {
     if (section === undefined) {
-      for (const part of this.#packed.values()) yield* part.entries()
+      for (const part of this.#packed.all()) yield* part.entries()
       yield* this.#recent.entries()
       return
     }
@@ -163,7 +164,12 @@ class IndexedTable implements Table {
 
   parts(): readonly Part[] {
     this.build()
-    return [...this.#packed.values(), this.#recent].filter(({ size }) => size > 0)
+    const { searched } = this.#packed
+    return this.#recent.size > 0 ? [...searched, this.#recent] : searched
+  }
+
+  static packedOf(table: IndexedTable): PackedParts {
+    return table.#packed
   }
 
   query({ where, sort, limit, cursor }: TableQuery = {}): TablePage {
@@ -174,6 +180,10 @@ class IndexedTable implements Table {
     const page = items.map(({ id, fields }) => ({ id, fields }))
     return last === undefined ? { items: page } : { items: page, cursor: writeCursor(last, request) }
   }
+}
+
+export function packedPartsOf(table: Table): PackedParts {
+  return IndexedTable.packedOf(table as IndexedTable)
 }
 
 export interface SearchRequest {
@@ -197,14 +207,18 @@ export interface SearchPage {
 
 /** Searches several tables at once, for callers that manage their own cursors. Throws `QUERY_INVALID`. */
 export function searchTables(tables: Readonly<Record<string, Table>>, request: SearchRequest): SearchPage {
-  const { limits, limit = limits.queryLimitDefault, ...rest } = request
+  const { expression, sort, natural, after, limits, limit = limits.queryLimitDefault } = request
   const size = Math.min(limit, limits.queryLimitMax)
-  const parts = Object.entries(tables).flatMap(([table, entries]) =>
-    (entries as IndexedTable).parts().map((part) => ({ table, part })),
-  )
+  const parts: TablePart[] = []
+  for (const table of Object.keys(tables)) {
+    for (const part of (tables[table] as IndexedTable).parts()) parts.push({ table, part })
+  }
   // Fetch one extra match to find out whether there is another page.
-  const matches = firstMatches(parts, { ...rest, limits, count: size + 1 })
-  const items = matches.slice(0, size).map(({ part, n, place: { table } }) => ({ ...part.entry(n), table }))
+  const matches = firstMatches(parts, { expression, sort, natural, after, limits, count: size + 1 })
+  const items = matches.slice(0, size).map((match) => {
+    const { id, fields } = match.entry()
+    return { id, fields, table: match.table }
+  })
   const last = matches[size - 1]?.place
   return matches.length <= size || last === undefined ? { items } : { items, last }
 }

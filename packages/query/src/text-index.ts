@@ -65,5 +65,5 @@ function append(postings: Postings, entry: number): void {
 
 function addAll(found: number | Postings | undefined, into: Bitset): void {
   if (typeof found === 'number') into.add(found)
-  else if (found !== undefined) into.addAll(found.entries, found.length)
+  else if (found !== undefined) into.addAll(found.entries, 0, found.length)
 }

@@ -3,6 +3,7 @@ import type { JsonValue } from '@joinery/core'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
+  combineSections,
   createTable,
   type EntryFields,
   type Packed,
@@ -35,12 +36,14 @@ type Step =
   | { readonly type: 'set'; readonly id: string; readonly fields: EntryFields }
   | { readonly type: 'delete'; readonly id: string }
   | { readonly type: 'pack' | 'restart'; readonly section: string }
+  | { readonly type: 'combine'; readonly steps: number }
 
 const section = fc.constantFrom('a', 'b')
 const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 10, arbitrary: fc.record({ type: fc.constant('set' as const), id, fields }) },
   { weight: 3, arbitrary: fc.record({ type: fc.constant('delete' as const), id }) },
   { weight: 2, arbitrary: fc.record({ type: fc.constantFrom('pack' as const, 'restart' as const), section }) },
+  { weight: 2, arbitrary: fc.record({ type: fc.constant('combine' as const), steps: fc.constantFrom(3, 100) }) },
 )
 
 const options = { indexed: ['x', 'y'], sectionOf: (each: string) => each[0] as string }
@@ -59,9 +62,14 @@ function restored(text: string): Packed {
 /** Plays the steps on a table that is packed and opened again now and then, and on one that never is. */
 function played(steps: readonly Step[]): readonly [packed: Table, plain: Table] {
   const [packed, plain] = [createTable(options), createTable(options)]
+  let combining = combineSections(packed)
+  const combine = (count: number): void => {
+    if (Array.from({ length: count }, () => combining.next()).at(-1)?.done) combining = combineSections(packed)
+  }
   for (const each of steps) {
     if (each.type === 'set') for (const table of [packed, plain]) table.set(each.id, each.fields)
     else if (each.type === 'delete') expect(packed.delete(each.id)).toBe(plain.delete(each.id))
+    else if (each.type === 'combine') combine(each.steps)
     else if (each.type === 'pack') packed.pack(each.section)
     else expect(packed.open(restored(stored(packed, each.section)), each.section)).toBe(true)
   }
@@ -111,7 +119,7 @@ describe('a table that is packed now and then', () => {
   test('has the same entries, and finds them in the same order, page by page', () => {
     fc.assert(
       fc.property(
-        fc.array(step, { maxLength: 80 }),
+        fc.array(step, { maxLength: 80, size: 'large' }),
         fc.constantFrom(...queries, ...others),
         fc.constantFrom('id', '-id', 'x', '-x', 'z', '-z', 'none'),
         fc.boolean(),
@@ -125,7 +133,7 @@ describe('a table that is packed now and then', () => {
           expect(pages(packed, q, { sort, natural }, limit)).toEqual(expected)
         },
       ),
-      { numRuns: 1_000 },
+      { numRuns: 500 },
     )
   })
 

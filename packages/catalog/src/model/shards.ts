@@ -3,7 +3,7 @@
  * of 1,000,000 entries would take seconds and hundreds of megabytes. With 256 it takes milliseconds, and the combined
  * versions are still small. The shard count is part of the format and must be the same on all nodes.
  */
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import type { EntryKey } from './kinds.ts'
 
 /** Two hexadecimal digits. */
@@ -15,7 +15,7 @@ export const shards: readonly Shard[] = Array.from({ length: 256 }, (_, i) => i.
 
 /** Returns an entry's shard: the first byte of the SHA-256 hash of `kind:id`. */
 export function shardOf({ kind, id }: EntryKey): Shard {
-  return shards[createHash('sha256').update(`${kind}:${id}`).digest()[0] as number] as Shard
+  return shards[hash('sha256', `${kind}:${id}`, 'binary').charCodeAt(0)] as Shard
 }
 
 export function documentOf(shard: Shard): string {

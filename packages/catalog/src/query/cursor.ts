@@ -1,5 +1,5 @@
 /** A cursor holds the last entry of a page, not an offset, so additions and removals do not shift the next page. */
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import type { EntryPlace } from '@joinery/query'
 import { CatalogError } from '../errors.ts'
 import { type EntryKey, isKind, type Kind } from '../model/kinds.ts'
@@ -42,10 +42,7 @@ function parsed(text: string): readonly unknown[] {
 }
 
 function markOf({ kind, q = '', sort = '', natural = false }: Request): string {
-  return createHash('sha256')
-    .update(JSON.stringify([kind ?? '', q, sort, ...(natural ? ['natural'] : [])]))
-    .digest('base64url')
-    .slice(0, 8)
+  return hash('sha256', JSON.stringify([kind ?? '', q, sort, ...(natural ? ['natural'] : [])]), 'base64url').slice(0, 8)
 }
 
 function refuse(detail: string): never {

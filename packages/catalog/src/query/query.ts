@@ -1,8 +1,8 @@
 /** Runs a query over snapshots and images, and returns one page of matches. */
 import type { JsonValue } from '@joinery/core'
-import { type EntryPlace, searchTables } from '@joinery/query'
+import { type EntryPlace, type Expression, type SearchPage, searchTables } from '@joinery/query'
 import type { CatalogLimits } from '../limits.ts'
-import type { EntryKey, Kind } from '../model/kinds.ts'
+import { type EntryKey, type Kind, kinds } from '../model/kinds.ts'
 import { type Place, readCursor, writeCursor } from './cursor.ts'
 import { parseQuery, refusing } from './parse.ts'
 import type { Table } from './table.ts'
@@ -45,7 +45,9 @@ export function runQuery(table: Table, request: QueryRequest, limits: CatalogLim
   const expression = parseQuery(q, limits)
   const after = cursor === undefined ? undefined : placeOf(readCursor(cursor, request))
   const tables = kind === undefined ? table.ofKind : { [kind]: table.ofKind[kind] }
-  const { items, last } = refusing(() => searchTables(tables, { expression, sort, natural, limit, after, limits }))
+  const { items, last } =
+    byId(table, expression, request) ??
+    refusing(() => searchTables(tables, { expression, sort, natural, limit, after, limits }))
   const shown = items.map((item) => ({
     kind: item.table as Kind,
     id: item.id,
@@ -53,6 +55,21 @@ export function runQuery(table: Table, request: QueryRequest, limits: CatalogLim
   }))
   if (last === undefined) return { items: shown }
   return { items: shown, cursor: writeCursor({ key: last.key, kind: last.table as Kind, id: last.id }, request) }
+}
+
+/** Answers a query for one id from its shard alone. Returns undefined if the query needs a search. */
+function byId(table: Table, expression: Expression | undefined, request: QueryRequest): SearchPage | undefined {
+  const { kind, cursor, limit = 1 } = request
+  if (expression?.type !== 'id' || cursor !== undefined || limit < 1) return undefined
+  const { min, max } = expression.range
+  if (!min?.inclusive || !max?.inclusive || min.key !== max.key) return undefined
+  const id = String(min.key)
+  const items: SearchPage['items'][number][] = []
+  for (const each of kind === undefined ? kinds : [kind]) {
+    const fields = table.ofKind[each].get(id)
+    if (fields !== undefined) items.push({ id, fields, table: each })
+  }
+  return items.length > 1 ? undefined : { items }
 }
 
 function placeOf({ key, kind, id }: Place): EntryPlace {

@@ -3,10 +3,10 @@
  * entry stores the number of its value. A key range is thus a range of numbers, so the column is its own index.
  */
 import type { JsonValue } from '@joinery/core'
-import { firstWhere } from '@joinery/core/internal'
 import type { Bitset } from '../bitset.ts'
-import { compareKeys, type IndexKey, isBefore, isBeyond, isWithin, type KeyRange, keysOf } from '../index-key.ts'
+import { compareKeys, type IndexKey, isWithin, type KeyRange, keysOf, sortKeyOf } from '../index-key.ts'
 import type { Numbers, PackReader, PackWriter, Texts } from './sections.ts'
+import { spanOf } from './span.ts'
 
 /** Marks a string that is stored verbatim. JSON never starts with this character and does not need to escape it. */
 const QUOTE = "'"
@@ -15,8 +15,29 @@ function textOf(value: JsonValue): string {
   return typeof value === 'string' ? QUOTE + value : JSON.stringify(value)
 }
 
-function parsed(text: string): JsonValue {
-  return text[0] === QUOTE ? text.slice(1) : (JSON.parse(text) as JsonValue)
+/** Parses the value that is stored at [`from`, `to`) of `texts`. */
+export function parseValue(texts: string, from: number, to: number): JsonValue {
+  if (texts[from] === QUOTE) return texts.slice(from + 1, to)
+  return wholeNumber(texts, from, to) ?? (JSON.parse(texts.slice(from, to)) as JsonValue)
+}
+
+/** Numbers with this many digits are always exact. */
+const DIGITS_MAX = 15
+
+/** A fast path for sizes and counts. Returns undefined for anything but a short run of digits. */
+function wholeNumber(texts: string, from: number, to: number): number | undefined {
+  if (to - from > DIGITS_MAX) return undefined
+  let number = 0
+  for (let at = from; at < to; at += 1) {
+    const digit = texts.charCodeAt(at) - 0x30
+    if (digit < 0 || digit > 9) return undefined
+    number = 10 * number + digit
+  }
+  return number
+}
+
+function parsed({ all, from, ends }: Texts, i: number): JsonValue {
+  return parseValue(all, from + (ends[i] as number), from + (ends[i + 1] as number))
 }
 
 interface Distinct {
@@ -69,8 +90,8 @@ export class Column {
   /** The number of distinct values that have a key. */
   readonly #keyed: number
   /** For each entry, the index of its value plus 1, or 0 if it does not have the field. */
-  readonly #numbers: Numbers
-  readonly #values: Texts
+  readonly numbers: Numbers
+  readonly values: Texts
   /** Indexes of values whose first key equals that of the previous value. */
   readonly #same: Numbers
   /** Indexes of array values that have more than one key. */
@@ -79,71 +100,62 @@ export class Column {
 
   constructor(reader: PackReader) {
     this.#keyed = reader.numbers()[0] ?? 0
-    this.#numbers = reader.numbers()
-    this.#values = reader.texts()
+    this.numbers = reader.numbers()
+    this.values = reader.texts()
     this.#same = reader.numbers()
     this.#multiple = reader.numbers()
   }
 
-  /** Returns an entry's value, or undefined if the entry does not have this field. */
-  value(entry: number): JsonValue | undefined {
-    const number = this.#numbers[entry] as number
-    return number === 0 ? undefined : parsed(this.#values.at(number - 1))
-  }
-
   /** The key by which an entry is sorted. */
   keyOf(entry: number): IndexKey | null {
-    return this.isKeyed(entry) ? this.#firstKey((this.#numbers[entry] as number) - 1) : null
+    return this.#isKeyed(entry) ? this.#firstKey((this.numbers[entry] as number) - 1) : null
   }
 
-  isKeyed(entry: number): boolean {
-    const number = this.#numbers[entry] as number
+  #isKeyed(entry: number): boolean {
+    const number = this.numbers[entry] as number
     return number > 0 && number <= this.#keyed
   }
 
-  /** Adds every entry that has this field to `into`. */
-  collectAll(into: Bitset): void {
-    into.addIndexesOf(this.#numbers, 1, this.#values.length + 1)
+  /** Whether every value has exactly one key. */
+  get isRegular(): boolean {
+    return this.#multiple.length === 0 && this.#keyed === this.values.length
+  }
+
+  /** Adds every entry that has this field to `into`, with `offset` added to its number. */
+  collectAll(into: Bitset, offset = 0): void {
+    into.addIndexesOf(this.numbers, 1, this.values.length + 1, offset)
   }
 
   collect(range: KeyRange, into: Bitset): void {
-    const { min, max } = range
-    const from = min === undefined ? 0 : this.#find((key) => isBefore(key, min))
-    const to = max === undefined ? this.#keyed : this.#find((key) => !isBeyond(key, max), from)
+    const { from, to } = spanOf(range, this.#keyed, (value) => this.#firstKey(value))
     if (from < to) {
       const { entries, starts } = this.sorted
-      into.addAll(entries.subarray(starts[from], starts[to]))
+      into.addAll(entries, starts[from], starts[to])
     }
+    this.collectArrays(range, into, 0)
+  }
+
+  /** Adds the entries with an array that has a key in the range, although its first key is not. */
+  collectArrays(range: KeyRange, into: Bitset, offset: number): void {
     for (const value of this.#multiple) {
-      if (value >= from && value < to) continue
-      if (keysOf(parsed(this.#values.at(value))).some((key) => isWithin(key, range))) {
-        into.addIndexesOf(this.#numbers, value + 1, value + 2)
+      if (keysOf(parsed(this.values, value)).findIndex((key) => isWithin(key, range)) > 0) {
+        into.addIndexesOf(this.numbers, value + 1, value + 2, offset)
       }
     }
   }
 
   get sorted(): SortedEntries {
-    this.#order ??= this.#sort()
+    this.#order ??= this.sort()
     return this.#order
   }
 
-  /** Finds the first value for which `isLess` is false. It is often near `first`, so this uses galloping search. */
-  #find(isLess: (key: IndexKey) => boolean, first = 0): number {
-    let [from, to] = [first, this.#keyed]
-    for (let step = 1; first > 0 && from + step < to; step *= 2) {
-      if (isLess(this.#firstKey(from + step))) from += step + 1
-      else to = from + step
-    }
-    return from + firstWhere(to - from, (i) => !isLess(this.#firstKey(from + i)))
-  }
-
   #firstKey(value: number): IndexKey {
-    return keysOf(parsed(this.#values.at(value)))[0] as IndexKey
+    return sortKeyOf(parsed(this.values, value)) as IndexKey
   }
 
   /** Sorts the entries by key with a counting sort. Uses plain loops for speed: the first query sorts them all. */
-  #sort(): SortedEntries {
-    const [keyed, numbers] = [this.#keyed, this.#numbers]
+  sort(): SortedEntries {
+    const [keyed, numbers] = [this.#keyed, this.numbers]
     // Values with equal keys share the bucket of the first one.
     const places = new Uint32Array(keyed)
     for (let value = 0; value < keyed; value += 1) places[value] = value

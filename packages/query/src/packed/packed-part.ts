@@ -1,13 +1,15 @@
 /** Immutable packed entries and their indexes. Replacing or deleting an entry only removes it from the `all` set. */
-import type { JsonValue } from '@joinery/core'
 import { firstWhere } from '@joinery/core/internal'
 import { Bitset } from '../bitset.ts'
-import { comparePlaces, type Entry, type EntryFields, type EntryPlace } from '../entry.ts'
-import { isBefore, isBeyond, type KeyRange, LISTED } from '../index-key.ts'
+import type { Entry, EntryFields, EntryPlace } from '../entry.ts'
+import { type IndexKey, type KeyRange, LISTED, sortKeyOf } from '../index-key.ts'
 import { compareIds } from '../natural-order.ts'
 import type { Match, Order, Part, WalkOptions } from '../part.ts'
 import { Column } from './column.ts'
+import { Rows } from './rows.ts'
 import { type Numbers, openPacked, type Packed, type PackReader, type Texts } from './sections.ts'
+import { spanOf } from './span.ts'
+import { walkSorted } from './walk.ts'
 import { WordList } from './word-list.ts'
 
 export class PackedPart implements Part {
@@ -15,23 +17,25 @@ export class PackedPart implements Part {
   readonly source: Packed
   readonly all: Bitset
   /** Entry ids in natural order. */
-  readonly #ids: Texts
+  readonly ids: Texts
   /** Entry numbers, sorted by id in code unit order. */
-  readonly #byUnits: Numbers
-  readonly #columns: ReadonlyMap<string, Column>
-  readonly #words: WordList
+  readonly byUnits: Numbers
+  readonly columns: ReadonlyMap<string, Column>
+  readonly words: WordList
+  readonly #rows: Rows
   #size: number
   #natural: Numbers | undefined
 
   constructor(source: Packed, reader: PackReader) {
     this.source = source
-    this.#ids = reader.texts()
-    this.all = Bitset.below(this.#ids.length)
-    this.#byUnits = reader.numbers()
+    this.ids = reader.texts()
+    this.all = Bitset.below(this.ids.length)
+    this.byUnits = reader.numbers()
     const fields = reader.texts()
-    this.#columns = new Map(Array.from({ length: fields.length }, (_, i) => [fields.at(i), new Column(reader)]))
-    this.#words = new WordList(reader)
-    this.#size = this.#ids.length
+    this.columns = new Map(Array.from({ length: fields.length }, (_, i) => [fields.at(i), new Column(reader)]))
+    this.#rows = new Rows(this.columns, this.byUnits.buffer, source.texts)
+    this.words = new WordList(reader)
+    this.#size = this.ids.length
   }
 
   get size(): number {
@@ -45,19 +49,12 @@ export class PackedPart implements Part {
   }
 
   entry(n: number): Entry {
-    const fields: Record<string, JsonValue> = {}
-    for (const [field, column] of this.#columns) {
-      const value = column.value(n)
-      if (value === undefined) continue
-      if (field !== '__proto__') fields[field] = value
-      else Object.defineProperty(fields, field, { value, enumerable: true, configurable: true, writable: true })
-    }
-    return { id: this.#ids.at(n), fields }
+    return { id: this.ids.at(n), fields: this.#rows.fieldsOf(n) }
   }
 
   get(id: string): EntryFields | undefined {
     const n = this.#find(id)
-    return n === undefined ? undefined : this.entry(n).fields
+    return n === undefined ? undefined : this.#rows.fieldsOf(n)
   }
 
   has(id: string): boolean {
@@ -65,87 +62,76 @@ export class PackedPart implements Part {
   }
 
   *entries(): Generator<Entry> {
-    for (let n = 0; n < this.#ids.length; n += 1) if (this.all.has(n)) yield this.entry(n)
+    for (let n = 0; n < this.ids.length; n += 1) if (this.all.has(n)) yield this.entry(n)
   }
 
-  /** Deletes an entry. Returns whether it existed. */
-  delete(id: string): boolean {
+  /** Deletes an entry. Returns its number, or undefined if it did not exist. */
+  delete(id: string): number | undefined {
     const n = this.#find(id)
-    if (n === undefined) return false
+    if (n === undefined) return undefined
     this.all.delete(n)
     this.#size -= 1
-    return true
+    return n
   }
 
   collectWord(word: string, into: Bitset): void {
-    this.#words.collect(word, into)
+    this.words.collect(word, into)
   }
 
   collectPrefix(prefix: string, into: Bitset): void {
-    this.#words.collectPrefix(prefix, into)
+    this.words.collectPrefix(prefix, into)
   }
 
-  collectIds({ min, max }: KeyRange, into: Bitset): void {
-    const idAt = (i: number): string => this.#ids.at(this.#byUnits[i] as number)
-    const from = min === undefined ? 0 : firstWhere(this.#ids.length, (i) => !isBefore(idAt(i), min))
-    const to = max === undefined ? this.#ids.length : firstWhere(this.#ids.length, (i) => isBeyond(idAt(i), max))
-    if (from < to) into.addAll(this.#byUnits.subarray(from, to))
+  collectIds(range: KeyRange, into: Bitset): void {
+    const { from, to } = spanOf(range, this.ids.length, (i) => this.ids.at(this.byUnits[i] as number))
+    into.addAll(this.byUnits, from, to)
   }
 
   collectField(field: string, ranges: readonly KeyRange[], into: Bitset): boolean {
-    const column = this.#columns.get(field)
+    const column = this.columns.get(field)
     for (const range of ranges) column?.collect(range, into)
     return true
   }
 
   collectExisting(field: string, into: Bitset): boolean {
-    this.#columns.get(field)?.collectAll(into)
+    this.columns.get(field)?.collectAll(into)
     return true
   }
 
+  keyOf(n: number, field: string): IndexKey | null {
+    return sortKeyOf(this.#rows.fieldOf(n, field)) ?? null
+  }
+
   place(n: number, { field, isNatural }: Order, table: string): EntryPlace {
-    const id = this.#ids.at(n)
-    if (field !== undefined) return { key: this.#columns.get(field)?.keyOf(n) ?? null, id, table }
+    const id = this.ids.at(n)
+    if (field !== undefined) return { key: this.keyOf(n, field), id, table }
     return { key: isNatural ? LISTED : id, id, table }
   }
 
-  *walk({ table, order, among, after }: WalkOptions): Generator<Match> {
-    const { isDescending, field } = order
-    const matchOf = (n: number): Match => ({ place: this.place(n, order, table), part: this, n })
-    if (after?.key !== null) {
-      const sorted = this.#sorted(order)
-      const { length } = sorted
-      const compare = (i: number): number =>
-        after === undefined ? 1 : comparePlaces(this.place(sorted[i] as number, order, table), after, false)
-      if (isDescending) {
-        const end = after === undefined ? length : firstWhere(length, (i) => compare(i) >= 0)
-        for (let i = end - 1; i >= 0; i -= 1) if (among.has(sorted[i] as number)) yield matchOf(sorted[i] as number)
-      } else {
-        const from = after === undefined ? 0 : firstWhere(length, (i) => compare(i) > 0)
-        for (let i = from; i < length; i += 1) if (among.has(sorted[i] as number)) yield matchOf(sorted[i] as number)
-      }
-    }
-    if (field === undefined) return
-    const column = this.#columns.get(field)
-    for (let n = 0; n < this.#ids.length; n += 1) {
-      if (!among.has(n) || column?.isKeyed(n)) continue
-      const match = matchOf(n)
-      if (after?.key !== null || comparePlaces(match.place, after, false) > 0) yield match
-    }
+  walk(options: WalkOptions): Iterator<Match> | undefined {
+    if (!options.among.hasMoreThan(2)) return undefined
+    const keyed = this.#sorted(options.order)
+    return walkSorted(
+      this,
+      keyed,
+      keyed?.length === this.ids.length ? undefined : () => this.#inNaturalOrder(),
+      options,
+    )
   }
 
   /** Returns the entries that have a sort key for the given order, in ascending order. */
-  #sorted({ field, isNatural }: Order): Numbers {
-    if (field !== undefined) return this.#columns.get(field)?.sorted.entries ?? NONE
-    if (!isNatural) return this.#byUnits
-    this.#natural ??= Uint32Array.from({ length: this.#ids.length }, (_, n) => n)
+  #sorted({ field, isNatural }: Order): Numbers | undefined {
+    if (field !== undefined) return this.columns.get(field)?.sorted.entries
+    return isNatural ? this.#inNaturalOrder() : this.byUnits
+  }
+
+  #inNaturalOrder(): Numbers {
+    this.#natural ??= Uint32Array.from({ length: this.ids.length }, (_, n) => n)
     return this.#natural
   }
 
   #find(id: string): number | undefined {
-    const n = firstWhere(this.#ids.length, (i) => compareIds(this.#ids.at(i), id) >= 0)
-    return n < this.#ids.length && this.#ids.at(n) === id && this.all.has(n) ? n : undefined
+    const n = firstWhere(this.ids.length, (i) => compareIds(this.ids.at(i), id) >= 0)
+    return n < this.ids.length && this.ids.at(n) === id && this.all.has(n) ? n : undefined
   }
 }
-
-const NONE = new Uint8Array(0)

@@ -59,23 +59,23 @@ function aligned(length: number): number {
 
 /** A list of strings stored as slices of one long string. */
 export class Texts {
-  readonly #all: string
-  readonly #from: number
-  readonly #ends: Numbers
+  readonly all: string
+  readonly from: number
+  readonly ends: Numbers
 
   constructor(all: string, from: number, ends: Numbers) {
-    this.#all = all
-    this.#from = from
-    this.#ends = ends
+    this.all = all
+    this.from = from
+    this.ends = ends
   }
 
   get length(): number {
-    return this.#ends.length - 1
+    return this.ends.length - 1
   }
 
   /** Returns the string at index `i`, which must be in range. */
   at(i: number): string {
-    return this.#all.slice(this.#from + (this.#ends[i] as number), this.#from + (this.#ends[i + 1] as number))
+    return this.all.slice(this.from + (this.ends[i] as number), this.from + (this.ends[i + 1] as number))
   }
 }
 

@@ -1,10 +1,10 @@
 /** The sorted inverted index of a packed part. Frequent words use bitmaps, which are smaller and faster than lists. */
 import { firstWhere } from '@joinery/core/internal'
-import type { Bitset } from '../bitset.ts'
+import { type Bitset, ones } from '../bitset.ts'
 import type { Numbers, PackReader, PackWriter, Texts } from './sections.ts'
 
 /** Words in more than this fraction of entries use a bitmap (1 bit per entry), not a list (16 bits per match). */
-const FREQUENT_SHARE = 1 / 16
+export const FREQUENT_SHARE: number = 1 / 16
 
 /** Writes the word index. `entriesOf` maps words to ascending entry numbers; `count` is the number of entries. */
 export function writeWords(writer: PackWriter, entriesOf: ReadonlyMap<string, readonly number[]>, count: number): void {
@@ -35,13 +35,13 @@ function bitsOf(entries: readonly number[], count: number): Uint32Array {
 }
 
 export class WordList {
-  readonly #words: Texts
+  readonly texts: Texts
   readonly #ends: Numbers
   readonly #entries: Numbers
   readonly #bits = new Map<number, Numbers>()
 
   constructor(reader: PackReader) {
-    this.#words = reader.texts()
+    this.texts = reader.texts()
     this.#ends = reader.numbers()
     this.#entries = reader.numbers()
     const frequent = reader.numbers()
@@ -52,23 +52,33 @@ export class WordList {
 
   collect(word: string, into: Bitset): void {
     const at = this.#find(word)
-    if (at < this.#words.length && this.#words.at(at) === word) this.#collect(at, at + 1, into)
+    if (at < this.texts.length && this.texts.at(at) === word) this.collectAt(at, into)
   }
 
   collectPrefix(prefix: string, into: Bitset): void {
-    const from = this.#find(prefix)
-    let to = from
-    while (to < this.#words.length && this.#words.at(to).startsWith(prefix)) to += 1
-    this.#collect(from, to, into)
+    for (let at = this.#find(prefix); at < this.texts.length && this.texts.at(at).startsWith(prefix); at += 1) {
+      this.collectAt(at, into)
+    }
   }
 
-  #collect(from: number, to: number, into: Bitset): void {
-    into.addAll(this.#entries.subarray(this.#ends[from], this.#ends[to]))
-    for (const [word, bits] of this.#bits) if (word >= from && word < to) into.addBits(bits)
+  /** Adds the entries that contain the word at index `at` to `into`, with `offset` added to their numbers. */
+  collectAt(at: number, into: Bitset, offset = 0): void {
+    const from = this.#ends[at] as number
+    const to = this.#ends[at + 1] as number
+    // Only a frequent word has an empty list.
+    if (from === to) into.addBits(this.#bits.get(at) as Numbers, offset)
+    for (let i = from; i < to; i += 1) into.add(offset + (this.#entries[i] as number))
+  }
+
+  /** Returns the number of entries that contain the word at index `at`. */
+  countAt(at: number): number {
+    let count = (this.#ends[at + 1] as number) - (this.#ends[at] as number)
+    if (count === 0) for (const bits of this.#bits.get(at) as Numbers) count += ones(bits)
+    return count
   }
 
   /** Returns the index of the first word that is greater than or equal to `word`. */
   #find(word: string): number {
-    return firstWhere(this.#words.length, (i) => this.#words.at(i) >= word)
+    return firstWhere(this.texts.length, (i) => this.texts.at(i) >= word)
   }
 }
