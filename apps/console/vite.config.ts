@@ -28,7 +28,7 @@ export default defineConfig({
     modulePreload: { polyfill: false },
     // A page per host.
     rolldownOptions: {
-      input: [here('catalog.html'), here('cluster.html'), here('server.html')],
+      input: [here('catalog.html'), here('cluster.html'), here('node.html'), here('server.html')],
       checks: { bundlerTimings: false },
     },
   },

@@ -67,3 +67,45 @@ tests:
             exp_annotations:
               summary: 'Peers answer fewer than 20 % of the comparisons of a'
               action: 'Missed changes are repaired late. Look for refused connections in the log, and for overloaded peers.'
+  - interval: 1m
+    input_series:
+      - series: 'joinery_node_shards_under_replicated{instance="a",rule="eu/*"}'
+        values: '3x30'
+      - series: 'joinery_node_shards_under_replicated{instance="a",rule="us/*"}'
+        values: '0x30'
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: JoineryNodeShardsUnderReplicated
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a, rule: 'eu/*' }
+            exp_annotations:
+              summary: 'Shards of eu/* have too few copies, as seen from a'
+              action: 'Start the owners that are down, retire lost ones with joinery node retire, or add nodes.'
+  - interval: 1m
+    input_series:
+      - series: 'joinery_node_shards_unavailable{instance="a",rule="eu/*"}'
+        values: '3x30'
+      - series: 'joinery_node_shards_unavailable{instance="b",rule="eu/*"}'
+        values: '0x30'
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: JoineryNodeShardsUnavailable
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a, rule: 'eu/*' }
+            exp_annotations:
+              summary: 'a reaches no owner of some shards of eu/*'
+              action: 'Reads and writes of these documents fail. Start an owner, or repair the network to it.'
+  - interval: 1m
+    input_series:
+      - series: 'joinery_node_handover_remaining_documents{instance="a"}'
+        values: '50x30'
+      - series: 'joinery_node_handover_remaining_documents{instance="b"}'
+        values: '50-1x30'
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: JoineryNodeHandoverStalled
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: 'The handover of a makes no progress'
+              action: 'joinery node status names the new owners. Check that they are running and have disk space.'

@@ -29,3 +29,30 @@ groups:
         annotations:
           summary: 'Peers answer fewer than 20 % of the comparisons of {{ $labels.instance }}'
           action: 'Missed changes are repaired late. Look for refused connections in the log, and for overloaded peers.'
+      - alert: JoineryNodeShardsUnderReplicated
+        expr: >-
+          joinery_node_shards_under_replicated > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Shards of {{ $labels.rule }} have too few copies, as seen from {{ $labels.instance }}'
+          action: 'Start the owners that are down, retire lost ones with joinery node retire, or add nodes.'
+      - alert: JoineryNodeShardsUnavailable
+        expr: >-
+          joinery_node_shards_unavailable > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.instance }} reaches no owner of some shards of {{ $labels.rule }}'
+          action: 'Reads and writes of these documents fail. Start an owner, or repair the network to it.'
+      - alert: JoineryNodeHandoverStalled
+        expr: >-
+          joinery_node_handover_remaining_documents > 0 and changes(joinery_node_handover_remaining_documents[5m]) == 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The handover of {{ $labels.instance }} makes no progress'
+          action: 'joinery node status names the new owners. Check that they are running and have disk space.'

@@ -23,7 +23,7 @@ import { type Entry, Table } from './query/table.ts'
 import { ShardDocuments } from './shard-documents.ts'
 
 /** Options of a catalog and of the node that replicates it. */
-export interface CatalogOptions extends NodeOptions {
+export interface CatalogOptions extends Omit<NodeOptions, 'placement'> {
   /** The metadata fields to index. Default: `indexedByDefault`. */
   readonly indexed?: readonly string[]
   /** Overrides individual limits. The others keep their defaults. */
@@ -142,7 +142,12 @@ export async function startCatalog(options: CatalogOptions): Promise<Catalog> {
   const memoryPressure: MemoryPressure | undefined = pressure && {
     subscribe: (evict) => pressure.subscribe((fraction) => documents?.evict(() => evict(fraction))),
   }
-  const node = await startNode({ ...rest, replication: loaded, ...(memoryPressure && { memoryPressure }) })
+  const node = await startNode({
+    ...rest,
+    replication: loaded,
+    placement: false,
+    ...(memoryPressure && { memoryPressure }),
+  })
   try {
     const running = new RunningCatalog({ ...options, node, table, consumers, limits })
     documents = documentsOf.get(running)

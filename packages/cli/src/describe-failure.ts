@@ -5,7 +5,7 @@
 import { Refusal, StartError } from '@joinery/http'
 import { MqttError } from '@joinery/mqtt/errors'
 import { NatsKvError } from '@joinery/nats-kv/errors'
-import { NodeError, NodeRefusal } from '@joinery/node'
+import { NodeError, NodeRefusal, PlacementError } from '@joinery/node'
 import { ServerStartError } from '@joinery/server/start-error'
 import { DataError } from '@joinery/storage/archive'
 import { StoreUrlError } from '@joinery/storage/url'
@@ -62,6 +62,10 @@ const nodeAdvice: Readonly<Record<string, string>> = {
     'The node is still running. Run joinery node status to list connected nodes, or use --force to leave anyway.',
   NODE_STORE_SHARED: 'Use --store sqlite:PATH or leveldb:DIR.',
   NODE_KEY_FILE: 'Create keys and secrets with joinery node keygen. Each line of a node list must be NAME ed25519:KEY.',
+  PLACEMENT_INVALID: 'Nothing was changed. Run joinery node status to see the rules, nodes and regions.',
+  PLACEMENT_NO_OWNER: 'Run joinery node status to see which nodes are down.',
+  PLACEMENT_UNCONFIRMED: 'Read the document before you repeat the change, because it may have been stored.',
+  PLACEMENT_CONFINED: 'Use one of the nodes that joinery node owners lists for the document.',
   TRANSPORT_ADDRESS: 'Use tcp://HOST:PORT, ws://HOST:PORT/PATH or wss://HOST/PATH.',
   TRANSPORT_UNAVAILABLE:
     'Set --listen (or --libp2p) to an unused address on this machine; use --advertise for the address that other nodes dial.',
@@ -81,7 +85,12 @@ export function describeFailure(error: unknown): Failure {
   if (error instanceof DamagedRecordError) return withCode(error, 'Run joinery verify for recovery steps.', 3)
   if (error instanceof DataError) return withCode(error, ...dataAdvice[error.code])
   if (error instanceof StoreError) return withCode(error, storeAdviceFor(error))
-  if (error instanceof NodeError || error instanceof TransportError || error instanceof NodeRefusal) {
+  if (
+    error instanceof NodeError ||
+    error instanceof TransportError ||
+    error instanceof NodeRefusal ||
+    error instanceof PlacementError
+  ) {
     return withCode(error, nodeAdvice[error.code])
   }
   const isAdvised = [StartError, ServerStartError, MqttError, NatsKvError, HostRefusal, Refusal].some(

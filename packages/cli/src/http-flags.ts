@@ -13,10 +13,9 @@ export interface HttpOptions extends TlsOptions {
 }
 
 export function httpFlags(command: Command, defaultAddress: string): Command {
-  const withFlags = command
-    .option('--addr <address>', `HOST:PORT or :PORT of the HTTP API (env ADDR, default ${defaultAddress})`)
-    .option('--tls-cert <file>', 'PEM certificate chain for HTTPS; TLS 1.3 only (env TLS_CERT)')
-    .option('--tls-key <file>', 'PEM private key of that certificate (env TLS_KEY)')
+  const withFlags = tlsFlags(
+    command.option('--addr <address>', `HOST:PORT or :PORT of the HTTP API (env ADDR, default ${defaultAddress})`),
+  )
     .option(
       '--allow-origin <origin>',
       'allow web pages from this origin to use the API; repeatable (env ALLOW_ORIGIN, comma-separated)',
@@ -24,6 +23,12 @@ export function httpFlags(command: Command, defaultAddress: string): Command {
     )
     .option('--insecure', 'accept requests from other machines even without API keys (env INSECURE=true)')
   return keepAliveFlag(withFlags).configureOutput({ outputError: (text, write) => write(withAddressHint(text)) })
+}
+
+export function tlsFlags(command: Command): Command {
+  return command
+    .option('--tls-cert <file>', 'PEM certificate chain for HTTPS; TLS 1.3 only (env TLS_CERT)')
+    .option('--tls-key <file>', 'PEM private key of that certificate (env TLS_KEY)')
 }
 
 /** Points to `--addr` from the names that other servers use, instead of to an option with a similar spelling. */

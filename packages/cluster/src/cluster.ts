@@ -67,7 +67,12 @@ export class Cluster {
 
   async #start(): Promise<void> {
     const { limits: _, ...options } = this.#options
-    const node = await startNode({ ...options, node: options.nodeId, replication: replicationOf(options) })
+    const node = await startNode({
+      ...options,
+      node: options.nodeId,
+      replication: replicationOf(options),
+      placement: false,
+    })
     try {
       this.#running = await run(node, options, this.limits)
     } catch (error) {

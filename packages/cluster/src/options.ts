@@ -4,7 +4,7 @@ import type { ClusterLimits } from './limits.ts'
 import type { NodeUsage } from './model/types.ts'
 
 /** Options of `createCluster`. */
-export interface ClusterOptions extends Omit<NodeOptions, 'node' | 'limits'> {
+export interface ClusterOptions extends Omit<NodeOptions, 'node' | 'limits' | 'placement'> {
   /** Name of this node, unique in its cluster. */
   readonly nodeId: string
   /** Maximum time between anti-entropy rounds, in milliseconds. While data is changing, they run every second. */

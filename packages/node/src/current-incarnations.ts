@@ -48,6 +48,10 @@ export class CurrentIncarnations {
     this.#last.set(document, last)
   }
 
+  forget(document: string): void {
+    this.#last.delete(document)
+  }
+
   /** Returns a document's current incarnation, or undefined if the document is deleted or does not exist. */
   current(document: string): IncarnationKey | undefined {
     const last = this.#last.get(document)

@@ -1,6 +1,7 @@
 /** Runs an engine: passes it one input at a time, and performs its outputs in order. */
 import type { Scheduler } from '@joinery/sync'
-import type { IncarnationKey, IncarnationWrite, Input, NodeEngine, Output } from '@joinery/sync/replication'
+import { isPlacementKey, type PlacedEngine, type PlacedInput, type PlacedOutput } from '@joinery/sync/placement'
+import type { IncarnationKey, IncarnationWrite, Output } from '@joinery/sync/replication'
 import { type IncarnationStore, isUnreadable } from './incarnation-store.ts'
 import type { NodeActor } from './node-actor.ts'
 import type { NodeObserver } from './observer.ts'
@@ -11,7 +12,7 @@ const LOAD_AGAIN_MS = 500
 const LOST_READS = 5
 
 export interface EngineLoopOptions {
-  readonly engine: NodeEngine
+  readonly engine: Pick<PlacedEngine, 'handle'>
   readonly store: IncarnationStore
   readonly actor: NodeActor
   readonly scheduler: Scheduler
@@ -19,13 +20,15 @@ export interface EngineLoopOptions {
   readonly send: (to: string, bytes: Uint8Array) => void
   /** Called for each output before it is performed. */
   readonly onOutput: (output: Output) => void
+  /** Performs the outputs that placement adds. */
+  readonly onPlacement: (output: Exclude<PlacedOutput, Output>) => void
   /** Called with the error of a failed write. The write is retried. */
   readonly onWriteFailed: (error: unknown) => void
 }
 
 export class EngineLoop {
   readonly #options: EngineLoopOptions
-  readonly #inputs: Input[] = []
+  readonly #inputs: PlacedInput[] = []
   readonly #busy = new Set<Promise<void>>()
   #isHandling = false
   #isStopped = false
@@ -36,14 +39,14 @@ export class EngineLoop {
   }
 
   /** Passes an input to the engine. Inputs from reentrant calls are queued. */
-  take(input: Input): void {
+  take(input: PlacedInput): void {
     this.#inputs.push(input)
     if (this.#isHandling) return
     this.#isHandling = true
     try {
       for (let next = this.#inputs.shift(); next !== undefined && !this.#isStopped; next = this.#inputs.shift()) {
         const { engine, scheduler } = this.#options
-        for (const output of engine.handle(next, scheduler.nowMs())) this.#perform(output)
+        for (const output of engine.handle(next, scheduler.nowMs())) this.#dispatch(output)
       }
     } finally {
       this.#isHandling = false
@@ -60,6 +63,12 @@ export class EngineLoop {
   /** Resolves when no read or write is under way. */
   async idle(): Promise<void> {
     while (this.#busy.size > 0) await Promise.all(this.#busy)
+  }
+
+  #dispatch(output: PlacedOutput): void {
+    if (output.type === 'drop' || output.type === 'listed' || output.type === 'placement') {
+      this.#options.onPlacement(output)
+    } else if (output.type !== 'changed' || !isPlacementKey(output.life)) this.#perform(output)
   }
 
   #perform(output: Output): void {

@@ -31,6 +31,8 @@ type StoreLimits = Pick<NodeLimits, 'startReadsMax' | 'startPageLivesMax' | 'rea
 export class IncarnationStore {
   readonly #store: Store
   readonly #limits: StoreLimits
+  /** Ids of dropped incarnations that the store cannot remove. They count as absent, and a write replaces them. */
+  readonly #stale = new Set<string>()
 
   /** Throws `NODE_STORE_SHARED`. */
   constructor(store: Store, limits: StoreLimits) {
@@ -76,7 +78,7 @@ export class IncarnationStore {
   async load(incarnation: IncarnationKey): Promise<Uint8Array[]> {
     const key = keyOf(incarnation)
     const head = await this.#store.head(key)
-    if (head === undefined) return []
+    if (head === undefined || this.#stale.has(key.id)) return []
     if (head.deleted) {
       const tombstone = await this.#store.tombstone(key)
       return tombstone === undefined ? [] : [tombstone.change]
@@ -95,9 +97,17 @@ export class IncarnationStore {
       // The write holds the complete incarnation, so treat the damaged record as deleted and replace it.
       return neverHere(key, write.incarnation)
     })
-    if (write.kind === 'append') await this.#append(key, head, write)
-    else if (write.kind === 'replace') await this.#replace(key, head, write)
-    else await this.#end(key, head, write)
+    if (write.kind === 'end') await this.#end(key, head, write)
+    else if (write.kind === 'replace' || this.#stale.has(key.id)) await this.#replace(key, head, write)
+    else await this.#append(key, head, write)
+    this.#stale.delete(key.id)
+  }
+
+  /** Removes incarnations atomically, without leaving tombstones. */
+  async forget(incarnations: readonly IncarnationKey[]): Promise<void> {
+    const keys = incarnations.map(keyOf)
+    if (this.#store.forget !== undefined) await this.#store.forget(keys)
+    else for (const { id } of keys) this.#stale.add(id)
   }
 
   async #append(key: DocumentKey, head: DocumentHead | undefined, write: IncarnationWrite): Promise<void> {

@@ -1,3 +1,13 @@
+export {
+  type HandOverStatus,
+  type Listing,
+  type PlacedNode,
+  PlacementError,
+  type PlacementErrorCode,
+  type PlacementRule,
+  type PlacementStatus,
+  type RuleStatus,
+} from '@joinery/sync/placement'
 export { type ClusterKeys, clusterKeys } from './cluster-keys.ts'
 export { type NodeControlClient, nodeControlClient } from './control/control-client.ts'
 export { type NodeControl, type NodeControlOptions, serveNodeControl } from './control/control-server.ts'
@@ -6,9 +16,12 @@ export { NodeError, type NodeErrorCode, NodeRefusal } from './errors.ts'
 export { allowListFile, readIdentityFile, readSecretFile, writeIdentity, writeSecret } from './key-files.ts'
 export { type NodeLimits, nodeLimits } from './limits.ts'
 export { type NodeMetrics, nodeMetrics } from './metrics/metrics.ts'
+export { placementMetrics } from './metrics/placement-metrics.ts'
 export { startNode } from './node.ts'
 export { type NodeLogOptions, nodeLog, observers } from './node-log.ts'
 export type { NodeObserver } from './observer.ts'
+export { placementOf } from './placement/registry.ts'
+export type { NodePlacement, NodePlacementStatus, PlacementEvent } from './placement/types.ts'
 export { type NodeSigning, signingWith } from './signing.ts'
 export type {
   DocumentNews,

@@ -16,7 +16,7 @@ export const nodeLimits = {
   logLinesBurstMax: 100,
   /** How long a stopping node waits for its pending writes. */
   stopMsMax: 10_000,
-  /** How long a leaving node waits for a peer to receive all of its data. */
+  /** How long a leaving node waits for a peer to receive all of its data, or for its shards to make progress. */
   handOverMsMax: 30_000,
 } as const
 

@@ -100,6 +100,11 @@ export class NodeActor {
     return this.ofIncarnation(incarnation)
   }
 
+  /** Returns an unused actor that is not stored, for changes to documents that other nodes store. */
+  temporary(): Actor {
+    return { id: newId(this.#options), clock: this.#options.clock }
+  }
+
   /** Creates a new actor. Its changes must not be stored before `durable` resolves. */
   renew(): void {
     this.#id = newId(this.#options)

@@ -66,6 +66,12 @@ export class NodeDocuments {
     else this.#watched.opened(document, next, false)
   }
 
+  /** Called when a document has moved to other nodes. */
+  forget(document: string): void {
+    this.incarnations.forget(document)
+    this.#watched.reset(document)
+  }
+
   /** @param open returns a document if it is in memory. */
   watch(
     document: string,

@@ -4,6 +4,7 @@ import type { Output } from '@joinery/sync/replication'
 import type { Logger } from 'pino'
 import { type NodeLimits, nodeLimits } from './limits.ts'
 import type { NodeObserver } from './observer.ts'
+import { logLineOf } from './placement/log-lines.ts'
 
 /** Options of the observer that logs a node's activity. */
 export interface NodeLogOptions {
@@ -36,6 +37,7 @@ export function nodeLog({ logger, scheduler, limits }: NodeLogOptions): NodeObse
     refused: (code, { node, remote, detail }) => say('warn', { code, peer: node, remote, detail }, 'connection failed'),
     storeFailed: (error, document) => say('error', { document, ...described(error) }, 'the store failed'),
     output: (output) => sayOutput(output, say),
+    placement: (event) => say(...logLineOf(event)),
   }
 }
 
@@ -96,6 +98,7 @@ export function observers(all: readonly NodeObserver[]): NodeObserver {
     disconnected: (node) => each((one) => one.disconnected?.(node)),
     refused: (code, who) => each((one) => one.refused?.(code, who)),
     output: (output) => each((one) => one.output?.(output)),
+    placement: (event) => each((one) => one.placement?.(event)),
     stored: (seconds) => each((one) => one.stored?.(seconds)),
     storeFailed: (error, document) => each((one) => one.storeFailed?.(error, document)),
   }

@@ -8,28 +8,31 @@ import {
   type VersionVector,
 } from '@joinery/core'
 import { StoreError } from '@joinery/sync'
+import type { PlacedInput } from '@joinery/sync/placement'
 import {
   durableState,
   evictDocuments,
-  type Input,
   NodeEngine,
   type Output,
   presenceBytesMax,
   ReplicationError,
 } from '@joinery/sync/replication'
-import { nodeCompression } from '@joinery/transport/deflate'
 import type { TransportPeer } from '@joinery/transport/nodes'
-import { checkDocumentName, successorOf } from './current-incarnations.ts'
+import { checkDocumentName } from './current-incarnations.ts'
+import { Departure } from './departure.ts'
 import { registerDurableStates } from './durable-states.ts'
 import { EngineLoop } from './engine-loop.ts'
+import { engineOptions } from './engine-options.ts'
 import { NodeError } from './errors.ts'
-import { HandOver } from './hand-over.ts'
 import { IncarnationStore } from './incarnation-store.ts'
 import { type NodeLimits, nodeLimits } from './limits.ts'
 import { NodeActor } from './node-actor.ts'
 import { NodeDocuments, nameOf } from './node-documents.ts'
-import { Outcomes } from './outcomes.ts'
-import { requireSigning, signingWith } from './signing.ts'
+import type { NodeParts } from './node-parts.ts'
+import { type OnAdmitted, Outcomes } from './outcomes.ts'
+import { PlacementHost, preparePlacement } from './placement/placement-host.ts'
+import { placements } from './placement/registry.ts'
+import { requireSigning } from './signing.ts'
 import { Transports } from './transports.ts'
 import type {
   DocumentNews,
@@ -61,15 +64,14 @@ class RunningNode implements JoineryNode {
   readonly #store: IncarnationStore
   readonly #transports: Transports
   readonly #outcomes: Outcomes
+  readonly #departure: Departure
   readonly #documents = new NodeDocuments(() => this.#running?.engine)
   readonly #presenceListeners = new Set<PresenceListener>()
   #running: Running | undefined
   #address = ''
   isIsolated = false
   storeLost: StoreError | undefined
-  #handOver: HandOver | undefined
-  /** Whether the node is leaving permanently. Local writes are refused because they could be lost with its disk. */
-  #isLeaving = false
+  #placement: PlacementHost | undefined
   /** Whether peer addresses may have changed since the transports were last updated. */
   #hasNewAddresses = false
   #stopEvicting: (() => void) | undefined
@@ -80,6 +82,16 @@ class RunningNode implements JoineryNode {
     this.#store = new IncarnationStore(options.store, this.#limits)
     this.#transports = new Transports(options.transports)
     this.#outcomes = new Outcomes(options.scheduler, this.#limits)
+    this.#departure = new Departure({
+      ...this.#limits,
+      scheduler: options.scheduler,
+      idle: () => this.#inTime(this.#require().loop.idle()),
+      isEmpty: () => this.#require().engine.status().lives === 0,
+      retirement: () => this.#placement?.retirement,
+      compare: () => {
+        for (const { node } of this.#transports.peers()) this.doorbell(node)
+      },
+    })
     registerDurableStates(this, (document) => {
       const incarnation = this.#documents.incarnations.current(document)
       return incarnation && this.#running && durableState(this.#running.engine, incarnation)
@@ -87,19 +99,20 @@ class RunningNode implements JoineryNode {
   }
 
   async start(): Promise<void> {
-    const { node, region, store, wallMs, randomBytes, digestKey, scheduler, observer = {} } = this.#options
-    const { replication, signing } = this.#options
+    const { node, store, wallMs, randomBytes, scheduler, signing, placement = true, observer = {} } = this.#options
     const actor = await NodeActor.open({ store, node, clock: new HybridClock(wallMs), randomBytes })
     const incarnations = await this.#store.incarnations()
     requireSigning(incarnations, signing !== undefined)
     for (const incarnation of incarnations) this.#documents.incarnations.add(incarnation, incarnation.ended)
+    const parts = this.#parts(actor)
+    const stored = placement ? await preparePlacement(parts, incarnations) : undefined
     // Queue peers that connect before the engine exists. Their early messages are dropped; the protocol allows that.
     const early: TransportPeer[] = []
     this.#address = await this.#transports.open({
       message: (from, bytes) => {
         if (this.isIsolated) return
         this.#running?.loop.take({ type: 'message', from, bytes })
-        this.#handOver?.heard(bytes)
+        this.#departure.handOver?.heard(bytes)
       },
       connected: (peer) => {
         observer.connected?.(peer)
@@ -109,26 +122,19 @@ class RunningNode implements JoineryNode {
       disconnected: (peer) => observer.disconnected?.(peer),
       refused: (code, who) => observer.refused?.(code, who),
     })
-    const engine = new NodeEngine({
-      node,
-      region,
-      address: this.#address,
-      digestKey,
-      compression: nodeCompression,
-      random: (bound) => randomBelow(bound, randomBytes),
-      open: (incarnation, parts, choice) => this.#documents.open(incarnation, parts, choice, actor),
-      successor: successorOf,
-      ...(replication !== undefined && { limits: replication }),
-      ...(signing !== undefined && { signing: signingWith(signing) }),
-    })
+    const settings = engineOptions(parts, this.#address)
+    this.#placement = stored && new PlacementHost(parts, settings, stored)
+    if (this.#placement) placements.set(this, this.#placement.controls)
+    const engine = this.#placement?.placed.engine ?? new NodeEngine(settings)
     const loop = new EngineLoop({
-      engine,
+      engine: this.#placement?.placed ?? engine,
       actor,
       scheduler,
       observer,
       store: this.#store,
       send: (to, bytes) => this.#send(engine, to, bytes),
       onOutput: (output) => this.#onOutput(output),
+      onPlacement: (output) => this.#placement?.perform(output),
       // On a full disk the engine retries indefinitely, so reject pending writes rather than keep callers waiting.
       onWriteFailed: (error) => {
         if (error instanceof StoreError && error.code === 'STORE_FULL') this.#outcomes.refuseWrites(refusalOf(error))
@@ -139,6 +145,22 @@ class RunningNode implements JoineryNode {
     for (const peer of early) loop.take({ type: 'peer', ...peer })
     this.#stopEvicting = this.#options.memoryPressure?.subscribe((fraction) => evictDocuments(engine, fraction))
     void store.lost?.then((reason) => this.#lose(reason))
+    // A damaged placement is only restored later, from peers.
+    await Promise.race([this.#placement?.loaded, loop.idle()])
+  }
+
+  #parts(actor: NodeActor): NodeParts {
+    return {
+      actor,
+      options: this.#options,
+      limits: this.#limits,
+      store: this.#store,
+      documents: this.#documents,
+      outcomes: this.#outcomes,
+      transports: this.#transports,
+      take: (input) => this.#running?.loop.take(input),
+      ask: (...request) => this.#ask(...request),
+    }
   }
 
   join(address: string): () => void {
@@ -155,8 +177,10 @@ class RunningNode implements JoineryNode {
     { acknowledge = 'stored' }: EditOptions = {},
   ): Promise<readonly ChangeHeader[]> {
     this.#requireWriting(document)
-    const incarnation = this.#documents.toEdit(document)
     const change = (doc: SchemaDoc) => doc.change(() => write(doc as Doc))
+    const routed = this.#placement?.route(document)
+    if (routed) return await routed.edit(document, change, acknowledge === 'replicated')
+    const incarnation = this.#documents.toEdit(document)
     const headers = await this.#ask((ticket) => ({ type: 'edit', life: incarnation, ticket, write: change }))
     const last = headers.at(-1)
     if (last === undefined) return headers
@@ -167,12 +191,16 @@ class RunningNode implements JoineryNode {
 
   async submit(document: string, parts: readonly Uint8Array[]): Promise<void> {
     this.#requireWriting(document)
+    const routed = this.#placement?.route(document)
+    if (routed) return await routed.submit(document, parts)
     const incarnation = this.#documents.incarnations.toWrite(document)
     const headers = await this.#ask((ticket) => ({ type: 'submit', life: incarnation, ticket, changes: parts }))
     if (headers.length > 0) this.#documents.changed(document, 'local')
   }
 
   async read<T>(document: string, look: (doc: Doc) => T): Promise<T> {
+    const routed = this.#placement?.route(document)
+    if (routed) return await routed.read(document, look)
     const incarnation = this.#documents.existing(document)
     let seen: { readonly value: T } | undefined
     const write = (doc: SchemaDoc) => {
@@ -185,7 +213,7 @@ class RunningNode implements JoineryNode {
 
   #requireWriting(document: string): void {
     checkDocumentName(document)
-    if (this.#isLeaving) throw new NodeError('NODE_STOPPED', 'the node is leaving the cluster')
+    if (this.#departure.isLeaving) throw new NodeError('NODE_STOPPED', 'the node is leaving the cluster')
     const full = this.storeFull
     if (full !== undefined) throw refusalOf(full)
   }
@@ -196,6 +224,8 @@ class RunningNode implements JoineryNode {
 
   async delete(document: string): Promise<void> {
     this.#requireWriting(document)
+    const routed = this.#placement?.route(document)
+    if (routed) return await routed.delete(document)
     const incarnation = this.#documents.existing(document)
     await this.#ask((ticket) => ({ type: 'end', life: incarnation, ticket }))
     this.#documents.changed(document, 'local')
@@ -260,34 +290,8 @@ class RunningNode implements JoineryNode {
   }
 
   async handOver(signal?: AbortSignal): Promise<void> {
-    const { engine, loop } = this.#require()
-    this.#isLeaving = true
-    await this.#inTime(loop.idle())
-    if (engine.status().lives === 0) return
-    const handOver = this.#handOver ?? this.#beginHandOver()
-    const giveUp = (): void => handOver.stop(new NodeError('NODE_NOT_HANDED_OVER', 'the handover was cancelled'))
-    signal?.addEventListener('abort', giveUp)
-    if (signal?.aborted) giveUp()
-    try {
-      await handOver.done
-    } catch (error) {
-      this.#isLeaving = false
-      throw error
-    } finally {
-      signal?.removeEventListener('abort', giveUp)
-      this.#handOver = undefined
-    }
-  }
-
-  #beginHandOver(): HandOver {
-    this.#handOver = new HandOver({
-      ...this.#limits,
-      scheduler: this.#options.scheduler,
-      compare: () => {
-        for (const { node } of this.#transports.peers()) this.doorbell(node)
-      },
-    })
-    return this.#handOver
+    this.#require()
+    await this.#departure.prepare(signal)
   }
 
   async stop({ leave = false, force = false }: StopOptions = {}): Promise<void> {
@@ -298,9 +302,9 @@ class RunningNode implements JoineryNode {
     await this.#inTime(loop.idle())
     if (leave) loop.take({ type: 'leave' })
     this.#running = undefined
-    this.#handOver?.stop()
+    this.#departure.stop()
     await this.#transports.close()
-    await this.#inTime(loop.stop())
+    await this.#inTime(Promise.all([loop.stop(), this.#placement?.stop()]))
     this.#outcomes.stop()
     this.#stopEvicting?.()
     this.#documents.clear()
@@ -308,19 +312,23 @@ class RunningNode implements JoineryNode {
   }
 
   /** Waits for `work` for at most `stopMsMax`, so that a hung store cannot keep the process alive. */
-  #inTime(work: Promise<void>): Promise<void> {
+  #inTime(work: Promise<unknown>): Promise<void> {
     const { scheduler } = this.#options
     return new Promise((resolve, reject) => {
       const cancel = scheduler.after(this.#limits.stopMsMax, resolve)
-      work.then(resolve, reject).finally(cancel)
+      work.then(() => resolve(), reject).finally(cancel)
     })
   }
 
   /** Passes an input to the engine and waits for its outcome. Throws `REPLICATION_STORE`. */
-  async #ask(input: (ticket: number) => Input, isWrite = true): Promise<readonly ChangeHeader[]> {
+  async #ask(
+    input: (ticket: number) => PlacedInput,
+    isWrite = true,
+    onAdmitted?: OnAdmitted,
+  ): Promise<readonly ChangeHeader[]> {
     const { loop } = this.#require()
     if (this.storeLost !== undefined) throw refusalOf(this.storeLost)
-    const { ticket, outcome } = this.#outcomes.ticket(isWrite)
+    const { ticket, outcome } = this.#outcomes.ticket(isWrite, onAdmitted)
     loop.take(input(ticket))
     return await outcome
   }
@@ -329,6 +337,7 @@ class RunningNode implements JoineryNode {
   #lose(reason: StoreError): void {
     this.storeLost = reason
     void this.#running?.loop.stop()
+    void this.#placement?.stop()
     this.#outcomes.refuseAll(refusalOf(reason))
   }
 
@@ -342,7 +351,7 @@ class RunningNode implements JoineryNode {
       this.#hasNewAddresses = false
       for (const { node, address } of engine.members()) if (address !== '') this.#transports.locate(node, address)
     }
-    if (!this.isIsolated && this.#handOver?.maySend(bytes) !== false) this.#transports.send(to, bytes)
+    if (!this.isIsolated && this.#departure.handOver?.maySend(bytes) !== false) this.#transports.send(to, bytes)
   }
 
   #onOutput(output: Output): void {
@@ -379,9 +388,4 @@ function refusalOf(cause: StoreError): ReplicationError {
       ? 'the disk is full: free up space, then check whether the change was stored'
       : 'the store must be reopened after a failure: restart the node'
   return new ReplicationError('REPLICATION_STORE', why, { cause })
-}
-
-/** Returns a random integer below `bound`: 48 random bits modulo `bound`, so slightly biased. */
-function randomBelow(bound: number, randomBytes: (count: number) => Uint8Array): number {
-  return Buffer.from(randomBytes(6)).readUIntBE(0, 6) % bound
 }

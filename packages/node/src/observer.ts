@@ -1,6 +1,7 @@
 /** Observes what a node does, for metrics and logs. */
 import type { Output } from '@joinery/sync/replication'
 import type { RefusedEnd, TransportPeer, TransportRefusal } from '@joinery/transport/nodes'
+import type { PlacementEvent } from './placement/types.ts'
 
 /** Callbacks for logging and measuring a node's activity. */
 export interface NodeObserver {
@@ -12,6 +13,8 @@ export interface NodeObserver {
   refused?(code: TransportRefusal, who: RefusedEnd): void
   /** Called with each output of the replication engine, before the node acts on it. */
   output?(output: Output): void
+  /** The placement has changed, or a handover has made progress. */
+  placement?(event: PlacementEvent): void
   /** A write became durable. `seconds` is its duration. */
   stored?(seconds: number): void
   /** A store read or write failed and will be retried. */

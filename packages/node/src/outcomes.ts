@@ -10,8 +10,12 @@ interface Waiting<T> {
   readonly reject: (error: Error) => void
 }
 
+/** Called synchronously, before the engine's next output is performed. */
+export type OnAdmitted = (headers: readonly ChangeHeader[]) => void
+
 interface TicketWaiter extends Waiting<readonly ChangeHeader[]> {
   readonly isWrite: boolean
+  readonly onAdmitted: OnAdmitted | undefined
 }
 
 type Replicated = Extract<Output, { type: 'replicated' }>
@@ -36,17 +40,22 @@ export class Outcomes {
   }
 
   /** Returns a new request id (`ticket`) and a promise for the request's result. */
-  ticket(isWrite: boolean): { readonly ticket: number; readonly outcome: Promise<readonly ChangeHeader[]> } {
+  ticket(
+    isWrite: boolean,
+    onAdmitted?: OnAdmitted,
+  ): { readonly ticket: number; readonly outcome: Promise<readonly ChangeHeader[]> } {
     this.#lastTicket += 1
     const ticket = this.#lastTicket
     const outcome = new Promise<readonly ChangeHeader[]>((resolve, reject) => {
-      this.#byTicket.set(ticket, { resolve, reject, isWrite })
+      this.#byTicket.set(ticket, { resolve, reject, isWrite, onAdmitted })
     })
     return { ticket, outcome }
   }
 
   admitted(ticket: number, headers: readonly ChangeHeader[]): void {
-    this.#byTicket.get(ticket)?.resolve(headers)
+    const waiter = this.#byTicket.get(ticket)
+    waiter?.onAdmitted?.(headers)
+    waiter?.resolve(headers)
     this.#byTicket.delete(ticket)
   }
 

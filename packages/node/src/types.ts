@@ -30,6 +30,11 @@ export interface NodeOptions {
   readonly signing?: NodeSigning
   /** Tells the node when to evict documents from memory. */
   readonly memoryPressure?: MemoryPressure
+  /**
+   * Whether the node follows placement rules. If false, it never gives up a document, and nodes that have rules refuse
+   * its connections. Default: true.
+   */
+  readonly placement?: boolean
   /** Receives events for logs and metrics. */
   readonly observer?: NodeObserver
   /** Overrides individual limits. The others keep their defaults. */
@@ -120,7 +125,7 @@ export interface JoineryNode {
    * signed. Throws `NODE_DOCUMENT_MISSING`.
    */
   delete(document: string): Promise<void>
-  /** Returns the sorted names of all documents. */
+  /** Returns the sorted names of the documents that this node stores. See also `NodePlacement.list`. */
   documents(): string[]
   /** Returns the actor id that this node uses to write to a document. A document restored from peers has its own id. */
   actorOf(document: string): ActorId
@@ -149,7 +154,8 @@ export interface JoineryNode {
   status(): NodeStatus
   /**
    * Stops accepting writes in preparation for `stop`, and resolves when another node has all of this node's data. On
-   * timeout or abort, rejects with `NODE_NOT_HANDED_OVER` and accepts writes again.
+   * timeout or abort, rejects with `NODE_NOT_HANDED_OVER` and accepts writes again. Under placement rules, the node
+   * first retires, and its shards move to their new owners.
    */
   handOver(signal?: AbortSignal): Promise<void>
   /**

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { pino } from 'pino'
 import { expect, it } from 'vitest'
 import { metricsSection, registered } from '../../server/test/registered-metrics.ts'
-import { type NodeStatus, nodeLog, nodeMetrics, observers } from '../src/index.ts'
+import { type NodeStatus, nodeLog, nodeMetrics, observers, placementMetrics } from '../src/index.ts'
 import { converged, increment, scheduler, set, testNetwork } from './nodes.ts'
 
 const all = registered(() => nodeMetrics().watch(() => ({}) as NodeStatus))
@@ -23,7 +23,8 @@ it.each(['alerts.yml', 'dashboard.json'])('deploy/node/%s uses existing metrics'
   const text = readFileSync(new URL(`../../../deploy/node/${file}`, import.meta.url), 'utf8')
   const used = (text.match(/joinery_\w+/g) ?? []).map((name) => name.replace(/_(bucket|sum|count)$/, ''))
   expect(used).not.toEqual([])
-  expect(all.map(({ name }) => name)).toEqual(expect.arrayContaining(used))
+  const ofPlacement = registered(() => placementMetrics({ status: () => undefined }))
+  expect([...all, ...ofPlacement].map(({ name }) => name)).toEqual(expect.arrayContaining(used))
 })
 
 it('two connected nodes count their messages, and keep to the limit of their logs', async () => {

@@ -1,4 +1,4 @@
-/** `joinery node status|join|ls|get|set|…`: sends requests to the running node over its control socket. */
+/** `joinery node status|join|get|set|…`: sends requests to the running node over its control socket. */
 
 import { existsSync } from 'node:fs'
 import type { NodeStatus } from '@joinery/node'
@@ -12,6 +12,7 @@ import { UsageError } from '../failure.ts'
 import { objectArgument } from '../json-argument.ts'
 import { printLine } from '../output.ts'
 import { printable } from '../printable.ts'
+import { placementLines } from './placement-text.ts'
 
 /** How to find a running node. */
 export interface NodeTarget {
@@ -31,9 +32,14 @@ export function controlPathOf({ store, control }: NodeTarget): string {
 }
 
 export function nodeAt(target: NodeTarget): NodeControlClient {
+  return nodeControlClient(socketOf(target))
+}
+
+/** Finds the control socket of a running node. */
+export function socketOf(target: NodeTarget): string {
   const places = target.control === undefined ? pathsOf(parseStoreUrl(target.store)) : []
   const found = places.flatMap((place) => controlSocketPath(place) ?? []).find((path) => existsSync(path))
-  return nodeControlClient(found ?? controlPathOf(target))
+  return found ?? controlPathOf(target)
 }
 
 export interface RequestFlags extends NodeTarget {
@@ -43,6 +49,7 @@ export interface RequestFlags extends NodeTarget {
 export async function printStatus({ json, ...target }: RequestFlags, { stdout }: Environment): Promise<void> {
   const status = await nodeAt(target).status()
   printLine(stdout, json ? status : statusText(status))
+  if (!json && status.placement) printLine(stdout, placementLines(status.placement).map(printable).join('\n'))
 }
 
 function statusText({
@@ -79,12 +86,6 @@ function statusText({
   ]
     .map(printable)
     .join('\n')
-}
-
-export async function listDocuments({ json, ...target }: RequestFlags, { stdout }: Environment): Promise<void> {
-  const documents = await nodeAt(target).documents()
-  if (json) printLine(stdout, documents)
-  else for (const document of documents) printLine(stdout, printable(document))
 }
 
 export async function getDocument(

@@ -2,8 +2,10 @@
 import type { Command } from 'commander'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
+import { tlsFlags } from '../http-flags.ts'
 import type { RequestFlags } from './ask.ts'
 import { peeringFlags, requireName } from './peering-flags.ts'
+import { addPlacement } from './placement-commands.ts'
 import type { StartOptions } from './start.ts'
 
 const DEFAULT_STORE = 'sqlite:joinery-node.sqlite'
@@ -37,13 +39,15 @@ function addKeygen(node: Command, environment: Environment): void {
 }
 
 function addStart(node: Command, environment: Environment, done: (status: number) => void): void {
-  peeringFlags(node.command('start').description('run a node until it is stopped'), DEFAULT_STORE)
+  const start = peeringFlags(node.command('start').description('run a node until it is stopped'), DEFAULT_STORE)
     .option('--control <path>', 'path of the control socket (env CONTROL, default: next to the store)')
-    .action(async (flags: StartOptions) => {
-      const name = requireName(flags.name)
-      const { startCommand } = await import('./start.ts')
-      done(await startCommand({ ...flags, name }, environment))
-    })
+    .option('--http <address>', 'serve the console, metrics and health checks at HOST:PORT (env NODE_HTTP)')
+    .option('--insecure', 'accept HTTP requests from other machines even without API keys (env INSECURE=true)')
+  tlsFlags(start).action(async (flags: StartOptions) => {
+    const name = requireName(flags.name)
+    const { startCommand } = await import('./start.ts')
+    done(await startCommand({ ...flags, name }, environment))
+  })
 }
 
 /** The commands that send a request to the running node. */
@@ -69,7 +73,11 @@ function addRequests(node: Command, environment: Environment): void {
   command('leave', 'hand over all data, leave the cluster permanently, and stop the node')
     .option('--force', 'leave even if no other node has all the data', false)
     .action(async (flags: RequestFlags & { readonly force: boolean }) => (await running(flags)).leave(flags))
-  command('ls', 'list documents').action(async (flags: RequestFlags) => (await ask()).listDocuments(flags, environment))
+  command('ls', 'list the documents of the cluster')
+    .option('--local', 'list only the documents that this node stores', false)
+    .action(async (flags: RequestFlags & { readonly local: boolean }) =>
+      (await import('./placement.ts')).listDocuments(flags, environment),
+    )
   command('get', 'print a document')
     .argument('<document>')
     .action(async (document: string, flags: RequestFlags) => (await ask()).getDocument(document, flags, environment))
@@ -86,4 +94,5 @@ function addRequests(node: Command, environment: Environment): void {
   command('rm', 'delete a document on all nodes; it is kept if another node changes it concurrently')
     .argument('<document>')
     .action(async (document: string, flags: RequestFlags) => (await running(flags)).delete(document))
+  addPlacement(command, environment)
 }

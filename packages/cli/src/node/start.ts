@@ -1,5 +1,16 @@
 /** `joinery node start`: sets up a node with its store, identity and transports, and shuts them down in order. */
-import { type NodeControl, nodeLog, nodeMetrics, observers, serveNodeControl, startNode } from '@joinery/node'
+
+import type { RunningHost } from '@joinery/http'
+import {
+  type NodeControl,
+  nodeLog,
+  nodeMetrics,
+  observers,
+  placementMetrics,
+  placementOf,
+  serveNodeControl,
+  startNode,
+} from '@joinery/node'
 import { warnOfMissingWrites } from '@joinery/storage/internal'
 import { formatStoreUrl, openStore, parseStoreUrl } from '@joinery/storage/url'
 import { nodeScheduler } from '@joinery/transport/scheduler'
@@ -12,9 +23,11 @@ import { controlPathOf } from './ask.ts'
 import { openOrRebuild } from './damaged.ts'
 import { peeringOf } from './peering.ts'
 import type { NodeOptions } from './peering-flags.ts'
+import type { ConsoleOptions } from './serve-console.ts'
 import { tuningOf } from './tuning.ts'
 
-export interface StartOptions extends NodeOptions {
+export interface StartOptions extends NodeOptions, Omit<ConsoleOptions, 'http'> {
+  readonly http?: string
   readonly control?: string
 }
 
@@ -49,11 +62,19 @@ export async function startCommand(options: StartOptions, environment: Environme
       observer: observers([metrics, nodeLog({ logger, scheduler })]),
     })
     metrics.watch(() => node.status())
+    const ofPlacement = placementMetrics(placementOf(node))
+    const served = { node, logger, metrics: { text: async () => (await metrics.text()) + (await ofPlacement.text()) } }
     let socket: NodeControl
+    let host: RunningHost | undefined
     try {
       for (const address of options.join) node.join(address)
-      socket = await serveNodeControl(control, { node, metrics, logger, wallMs, onLeave: leaving })
+      if (options.http !== undefined) {
+        const { serveConsole } = await import('./serve-console.ts')
+        host = await serveConsole({ ...options, http: options.http }, { ...served, store, scheduler }, environment)
+      }
+      socket = await serveNodeControl(control, { ...served, wallMs, onLeave: leaving })
     } catch (error) {
+      await host?.close()
       await node.stop()
       throw error
     }
@@ -64,11 +85,13 @@ export async function startCommand(options: StartOptions, environment: Environme
       `  key      ${publicKey}`,
       `  store    ${formatStoreUrl(url)}`,
       `  control  ${control}`,
+      ...(host === undefined ? [] : [`  console  ${host.url}`]),
       '',
     ]
     stdout.write(lines.join('\n'))
     warnOfMissingWrites(store, logger)
     const why = await Promise.race([stop, left, storeLoss(store, logger)])
+    await host?.close()
     // Do not wait for other nodes here: the leave command has already done so, unless it was forced.
     await node.stop({ leave: why === 'leave', force: true })
     await socket.close()

@@ -2,14 +2,16 @@
 import { askControl, type ControlCall, readText } from '@joinery/control'
 import type { JsonValue } from '@joinery/core'
 import type { Operation } from '@joinery/sync'
+import type { Listing, PlacementChange } from '@joinery/sync/placement'
 import { NodeError, NodeRefusal } from '../errors.ts'
+import type { NodePlacementStatus } from '../placement/types.ts'
 import type { NodeStatus } from '../types.ts'
 import { controlLimits } from './limits.ts'
 
 /** Methods reject with `NodeRefusal` if the node refuses, or `NODE_NOT_RUNNING` if it does not respond. */
 export interface NodeControlClient {
-  /** Returns the node's identity, peers and replication state. */
-  status(): Promise<NodeStatus>
+  /** Returns the node's identity, peers, replication state and placement. */
+  status(): Promise<NodeStatus & { readonly placement?: NodePlacementStatus }>
   /** Returns the metrics in the Prometheus text format. */
   metrics(): Promise<string>
   /** Returns the names of the node's documents. */
@@ -52,10 +54,35 @@ export function nodeControlClient(path: string): NodeControlClient {
   }
 }
 
+/** Requests that concern the whole cluster. They fail like those of `NodeControlClient`. */
+export interface PlacementControlClient {
+  /** Changes a rule, or retires or declares a node. */
+  change(change: PlacementChange): Promise<void>
+  /** Returns the nodes that should store a document: all members if no rule applies. */
+  owners(document: string): Promise<readonly string[]>
+  /** Lists the documents of all nodes. */
+  list(): Promise<Listing>
+}
+
+/** Creates a placement client for the socket at `path`. */
+export function placementControlClient(path: string): PlacementControlClient {
+  return {
+    change: async (change) => void (await send(path, 'POST', '/placement', change)),
+    owners: async (document) => JSON.parse(await send(path, 'GET', `/owners/${encodeURIComponent(document)}`)),
+    async list() {
+      const listing: Listing | string[] = JSON.parse(await send(path, 'GET', '/docs?scope=cluster'))
+      // A node without placement has all documents, and responds with their names.
+      return Array.isArray(listing) ? { documents: listing, unanswered: [] } : listing
+    },
+  }
+}
+
 async function send(socketPath: string, method: Method, path: string, body?: unknown): Promise<string> {
   const { answerMsMax, answerBytesMax } = controlLimits
+  // A handover takes as long as its data requires. The node gives up if it stalls.
+  const silenceMsMax = path === '/leave' ? 0 : answerMsMax
   try {
-    const answer = await askControl(socketPath, { method, path, body, silenceMsMax: answerMsMax })
+    const answer = await askControl(socketPath, { method, path, body, silenceMsMax })
     const text = await readText(answer, answerBytesMax)
     if (answer.statusCode === 200) return text
     throw refusal(text)

@@ -2,6 +2,7 @@
  * The operator API that a running node serves on its control socket.
  *
  *     GET /status · GET /metrics · GET /docs · GET, POST, DELETE /docs/NAME · POST /join · POST /leave
+ *     POST /placement · GET /owners/NAME
  */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { type ControlSocket, listenForControl, readText } from '@joinery/control'
@@ -11,8 +12,10 @@ import { InexactNumberError, type JsonPath, parseExactJson } from '@joinery/sync
 import type { Logger } from 'pino'
 import { NodeError } from '../errors.ts'
 import type { NodeMetrics } from '../metrics/metrics.ts'
+import { placementOf, placements } from '../placement/registry.ts'
 import type { JoineryNode } from '../types.ts'
 import { controlLimits } from './limits.ts'
+import { changePlacement } from './placement-requests.ts'
 
 /** The dependencies of a node's control socket. */
 export interface NodeControlOptions {
@@ -63,7 +66,7 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
   const [, place = '', ...rest] = pathname.split('/')
   switch (`${method} /${place}${rest.length > 0 ? '/' : ''}`) {
     case 'GET /status':
-      return json(node.status())
+      return json({ ...node.status(), placement: placements.get(node)?.status() })
     case 'GET /metrics':
       return { status: 200, type: 'text/plain; version=0.0.4', body: await metrics.text() }
     case 'POST /join':
@@ -73,8 +76,13 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
       if (searchParams.get('force') !== 'true') await node.handOver(gone(request))
       onLeave()
       return json({})
+    case 'POST /placement':
+      await changePlacement(placementOf(node), await bodyOf(request))
+      return json({})
+    case 'GET /owners/':
+      return json(placementOf(node).owners(nameIn(rest)) ?? membersOf(node))
     case 'GET /docs':
-      return json(node.documents())
+      return json(await documentsOf(node, searchParams.get('scope')))
     case 'GET /docs/':
       return json(await node.read(nameIn(rest), (doc) => documentValue(doc, 'doc')))
     case 'DELETE /docs/':
@@ -85,6 +93,16 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
     default:
       return json({ code: 'NODE_REQUEST_INVALID', message: 'unknown control socket endpoint' }, 404)
   }
+}
+
+function membersOf(node: JoineryNode): string[] {
+  const members = node.status().members.filter(({ state }) => state !== 'left')
+  return members.map((member) => member.node).toSorted()
+}
+
+async function documentsOf(node: JoineryNode, scope: string | null): Promise<object> {
+  const placement = scope === 'cluster' ? placements.get(node) : undefined
+  return placement === undefined ? node.documents() : await placement.list()
 }
 
 /** Returns a signal that aborts when the client disconnects, so an abandoned request has no later effect. */

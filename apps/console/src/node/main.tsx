@@ -1,0 +1,4 @@
+import { start } from '../start.tsx'
+import { App } from './app.tsx'
+
+start(<App />)

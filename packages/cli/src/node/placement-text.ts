@@ -1,0 +1,59 @@
+/** Formats the placement for `joinery node status` and `joinery node place`. */
+import type { NodePlacementStatus, PlacedNode, RuleStatus } from '@joinery/node'
+
+export function placementLines(status: NodePlacementStatus): string[] {
+  const { version, rules, nodes, handOver, receiving, isErasing, residue } = status
+  const { done, remaining, to } = handOver
+  return present(
+    `  placement  version ${version}`,
+    ...rules.map((rule) => `  rule       ${ruleText(rule)}`),
+    ...nodes.map((node) => `  owner      ${nodeText(node)}`),
+    remaining > 0 &&
+      `  handover   ${done} of ${counted(done + remaining, 'document')} done, waiting for ${to.join(', ')}`,
+    remaining === 0 && isErasing && '  handover   erasing the documents from the store',
+    receiving > 0 && `  receiving  ${counted(receiving, 'shard')}`,
+    residue !== undefined && `  residue    ${residue}`,
+  )
+}
+
+export function ruleText(rule: RuleStatus): string {
+  const { pattern, copies, regions, nodes, lazy, confined, shards, owned, underReplicated, unavailable } = rule
+  const settings = present(
+    counted(copies, 'copy', 'copies'),
+    regions && `in ${regions.join(',')}`,
+    nodes && `on ${nodes.join(',')}`,
+    lazy && '(lazy)',
+    confined && '(confined)',
+  )
+  const state = present(
+    `${owned} of ${counted(shards, 'shard')} here`,
+    underReplicated > 0 && `${underReplicated} with too few copies`,
+    unavailable > 0 && `${unavailable} unavailable`,
+  )
+  return `${pattern}  ${settings.join(' ')}  ${state.join(', ')}`
+}
+
+/** Joins shard names without repeating their pattern, as in `eu/*#3,17 us/*#0`. */
+export function shardsText(shards: readonly string[]): string {
+  const prefixOf = (shard = ''): string => shard.replace(/(?<=#)\d+$/, '')
+  const shorten = (shard: string, i: number): string =>
+    prefixOf(shard) === prefixOf(shards[i - 1]) ? `,${shard.slice(prefixOf(shard).length)}` : ` ${shard}`
+  return shards.map(shorten).join('').slice(1)
+}
+
+function nodeText({ node, region, shards, isUp, isRetired, handingOver = 0 }: PlacedNode): string {
+  const state = present(
+    isUp ? 'up' : 'down',
+    isRetired ? 'retired' : counted(shards, 'shard'),
+    handingOver > 0 && `${counted(handingOver, 'document')} to hand over`,
+  )
+  return `${node}  ${region}  ${state.join(', ')}`
+}
+
+function present(...parts: readonly (string | false | undefined)[]): string[] {
+  return parts.filter((part) => typeof part === 'string')
+}
+
+function counted(count: number, one: string, many = `${one}s`): string {
+  return `${count} ${count === 1 ? one : many}`
+}

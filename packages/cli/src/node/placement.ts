@@ -1,0 +1,61 @@
+/** `joinery node place|owners|ls`: requests that concern the whole cluster. */
+import { type PlacementControlClient, placementControlClient } from '@joinery/node/control'
+import { PlacementError } from '@joinery/sync/placement'
+import type { Environment } from '../environment.ts'
+import { UsageError } from '../failure.ts'
+import { defined } from '../options.ts'
+import { type Output, printLine } from '../output.ts'
+import { printable } from '../printable.ts'
+import { type NodeTarget, nodeAt, type RequestFlags, socketOf } from './ask.ts'
+import { ruleText, shardsText } from './placement-text.ts'
+
+export interface RuleFlags extends RequestFlags {
+  readonly copies?: number
+  readonly region?: readonly string[]
+  readonly nodes?: readonly string[]
+  readonly lazy?: boolean
+  readonly confined?: boolean
+}
+
+export function placementAt(target: NodeTarget): PlacementControlClient {
+  return placementControlClient(socketOf(target))
+}
+
+/** Adds a rule and prints it, or prints all rules if there is no pattern. */
+export async function place(pattern: string | undefined, flags: RuleFlags, { stdout }: Environment): Promise<void> {
+  const { copies, region: regions, nodes, lazy, confined, json } = flags
+  const settings = defined({ copies, regions, nodes, lazy, confined })
+  if (regions?.length === 0 || nodes?.length === 0) {
+    throw new UsageError('--region and --nodes cannot be empty', 'Omit the option to allow all regions or nodes.')
+  }
+  if (pattern !== undefined) await placementAt(flags).change({ kind: 'place', rule: { pattern, ...settings } })
+  else if (Object.keys(settings).length > 0) {
+    throw new UsageError('a rule requires a pattern', "Specify it in quotes, as in joinery node place 'eu/*'.")
+  }
+  const { placement } = await nodeAt(flags).status()
+  const rules = (placement?.rules ?? []).filter((rule) => pattern === undefined || rule.pattern === pattern)
+  if (json) printLine(stdout, rules)
+  else printList(stdout, rules.map(ruleText), false)
+}
+
+export async function printOwners(document: string, flags: RequestFlags, { stdout }: Environment): Promise<void> {
+  printList(stdout, await placementAt(flags).owners(document), flags.json)
+}
+
+/** Prints the documents that could be listed. Fails afterwards if some may be missing, so that scripts notice. */
+export async function listDocuments(
+  flags: RequestFlags & { readonly local: boolean },
+  { stdout }: Environment,
+): Promise<void> {
+  if (flags.local) return printList(stdout, await nodeAt(flags).documents(), flags.json)
+  const { documents, unanswered } = await placementAt(flags).list()
+  printList(stdout, documents, flags.json)
+  if (unanswered.length === 0) return
+  const message = `the list may be incomplete, because these shards did not respond: ${shardsText(unanswered)}`
+  throw new PlacementError('PLACEMENT_NO_OWNER', message)
+}
+
+function printList(output: Output, lines: readonly string[], json: boolean): void {
+  if (json) printLine(output, lines)
+  else for (const line of lines) printLine(output, printable(line))
+}

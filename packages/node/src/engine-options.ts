@@ -1,0 +1,23 @@
+import type { NodeOptions as EngineOptions } from '@joinery/sync/replication'
+import { nodeCompression } from '@joinery/transport/deflate'
+import { successorOf } from './current-incarnations.ts'
+import type { NodeParts } from './node-parts.ts'
+import { signingWith } from './signing.ts'
+
+/** Derives the options of a node's replication engine. */
+export function engineOptions({ options, documents, actor }: NodeParts, address: string): EngineOptions {
+  const { node, region, digestKey, randomBytes, replication, signing } = options
+  return {
+    node,
+    region,
+    address,
+    digestKey,
+    compression: nodeCompression,
+    // 48 random bits modulo `bound`, so slightly biased.
+    random: (bound) => Buffer.from(randomBytes(6)).readUIntBE(0, 6) % bound,
+    open: (incarnation, parts, choice) => documents.open(incarnation, parts, choice, actor),
+    successor: successorOf,
+    ...(replication !== undefined && { limits: replication }),
+    ...(signing !== undefined && { signing: signingWith(signing) }),
+  }
+}

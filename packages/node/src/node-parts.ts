@@ -1,0 +1,28 @@
+import type { ChangeHeader } from '@joinery/core'
+import type { PlacedInput } from '@joinery/sync/placement'
+import type { IncarnationStore } from './incarnation-store.ts'
+import type { NodeLimits } from './limits.ts'
+import type { NodeActor } from './node-actor.ts'
+import type { NodeDocuments } from './node-documents.ts'
+import type { OnAdmitted, Outcomes } from './outcomes.ts'
+import type { Transports } from './transports.ts'
+import type { NodeOptions } from './types.ts'
+
+/** The parts of a running node that its features work with. */
+export interface NodeParts {
+  readonly options: NodeOptions
+  readonly limits: NodeLimits
+  readonly store: IncarnationStore
+  readonly actor: NodeActor
+  readonly documents: NodeDocuments
+  readonly outcomes: Outcomes
+  readonly transports: Transports
+  /** Passes an input to the engine, unless the node has stopped. */
+  take(input: PlacedInput): void
+  /** Passes an input to the engine and waits for its outcome. */
+  ask(
+    input: (ticket: number) => PlacedInput,
+    isWrite?: boolean,
+    onAdmitted?: OnAdmitted,
+  ): Promise<readonly ChangeHeader[]>
+}

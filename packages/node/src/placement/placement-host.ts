@@ -1,0 +1,138 @@
+/** Performs the I/O that placement adds to a node: dropping documents, erasing them, and reporting progress. */
+import { Doc } from '@joinery/core'
+import { isPlacementKey, PlacedEngine, type PlacedOutput } from '@joinery/sync/placement'
+import type { NodeOptions as EngineOptions, IncarnationKey, Output } from '@joinery/sync/replication'
+import { successorOf } from '../current-incarnations.ts'
+import type { NodeParts } from '../node-parts.ts'
+import { Controls } from './controls.ts'
+import { Dropper } from './dropper.ts'
+import { Marker } from './marker.ts'
+import { Reporter } from './reporter.ts'
+import { Retirement } from './retirement.ts'
+import { RoutedDocuments } from './routed-documents.ts'
+
+/** Interval at which progress is checked and failed store operations are retried. */
+const CHECK_MS = 1_000
+/** The same while nothing is leaving this node. A check takes time in proportion to the number of shards. */
+const IDLE_CHECK_MS = 5_000
+
+interface StoredState {
+  readonly hasPlacement: boolean
+  readonly unerased: Marker
+  readonly leaving: Marker
+}
+
+/** Reads what the last run left behind, and prepares the transports, which must not be open yet. */
+export async function preparePlacement(
+  { options: { store }, transports }: NodeParts,
+  incarnations: readonly IncarnationKey[],
+): Promise<StoredState> {
+  const hasPlacement = incarnations.some(isPlacementKey)
+  // Until a stored placement is loaded, assume that it has rules.
+  transports.setPlacement(hasPlacement)
+  return { hasPlacement, unerased: await Marker.open(store, 'unerased'), leaving: await Marker.open(store, 'leaving') }
+}
+
+export class PlacementHost {
+  readonly placed: PlacedEngine
+  readonly controls: Controls
+  readonly retirement: Retirement
+  /** Resolves when the stored placement, if any, is in effect. */
+  readonly loaded: Promise<void>
+  readonly #node: NodeParts
+  readonly #routed: RoutedDocuments
+  readonly #dropper: Dropper
+  readonly #reporter: Reporter
+  #toDrop: readonly IncarnationKey[] | undefined
+  #work: Promise<void> | undefined
+  #isStopped = false
+  #cancelCheck: () => void = () => {}
+  #onLoaded: () => void = () => {}
+
+  constructor(node: NodeParts, engine: EngineOptions, stored: StoredState) {
+    this.loaded = new Promise((resolve) => {
+      if (stored.hasPlacement) this.#onLoaded = resolve
+      else resolve()
+    })
+    this.#node = node
+    this.placed = new PlacedEngine({
+      ...engine,
+      firstIncarnation: '1',
+      successor: successorOf,
+      newActor: () => node.actor.temporary(),
+      openBorrowed: ({ incarnation }, parts, actor) =>
+        parts.length === 0 ? new Doc({ actor, incarnation }) : Doc.load(parts, { actor }),
+    })
+    this.#routed = new RoutedDocuments(node)
+    this.#dropper = new Dropper(node.options.store, node.store, stored.unerased)
+    this.#reporter = new Reporter((event) => node.options.observer?.placement?.(event))
+    this.controls = new Controls(node, this.placed, this.#dropper)
+    this.retirement = new Retirement(node, this.controls, stored.leaving, this.#dropper)
+  }
+
+  /** Returns the way to access a document, or undefined if no rule has ever applied to it. */
+  route(document: string): RoutedDocuments | undefined {
+    return this.placed.isRouted(document) ? this.#routed : undefined
+  }
+
+  perform(output: Exclude<PlacedOutput, Output>): void {
+    if (output.type === 'listed') this.controls.listed(output)
+    else if (output.type === 'drop') {
+      if (output.renew) this.#node.actor.renew()
+      for (const { document } of output.lives) this.#node.documents.forget(document)
+      this.#toDrop = output.lives
+      this.#beginWork()
+    } else {
+      this.#node.transports.setPlacement(this.placed.hasRules)
+      this.#onLoaded()
+      this.#check()
+    }
+  }
+
+  /** Resolves when the store is no longer in use. */
+  async stop(): Promise<void> {
+    this.#isStopped = true
+    this.#cancelCheck()
+    await this.#work
+  }
+
+  #check(): void {
+    const { scheduler } = this.#node.options
+    const status = this.placed.status()
+    if (this.#isStopped || status === undefined) return
+    this.#cancelCheck()
+    const isIdle = status.handOver.remaining === 0 && !this.#dropper.isErasing
+    this.#cancelCheck = scheduler.after(isIdle ? IDLE_CHECK_MS : CHECK_MS, () => this.#check())
+    this.#reporter.report(status, scheduler.nowMs())
+    void this.retirement.undoIfStaying()
+    if (this.#toDrop !== undefined || (this.#dropper.isErasing && status.handOver.remaining === 0)) this.#beginWork()
+  }
+
+  /** Runs the pending drop, or else the erasure. After a failure, the next check retries. */
+  #beginWork(): void {
+    if (this.#work !== undefined || this.#isStopped) return
+    this.#work = (this.#toDrop === undefined ? this.#erase() : this.#drop(this.#toDrop)).then(
+      () => {
+        this.#work = undefined
+        if (this.#toDrop !== undefined) this.#beginWork()
+      },
+      (error: unknown) => {
+        this.#work = undefined
+        this.#node.options.observer?.storeFailed?.(error)
+      },
+    )
+  }
+
+  async #drop(incarnations: readonly IncarnationKey[]): Promise<void> {
+    await this.#node.actor.durable()
+    await this.#dropper.drop(incarnations)
+    this.#toDrop = undefined
+    this.#node.take({ type: 'dropped' })
+  }
+
+  async #erase(): Promise<void> {
+    await this.#dropper.erase()
+    const { residue } = this.#dropper
+    this.#node.options.observer?.placement?.({ type: 'handed-over', ...(residue !== undefined && { residue }) })
+  }
+}

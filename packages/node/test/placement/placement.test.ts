@@ -1,0 +1,118 @@
+import { type DocumentKey, StoreError } from '@joinery/sync'
+import { expect, it, vi } from 'vitest'
+import { metricsSection, registered } from '../../../server/test/registered-metrics.ts'
+import { type PlacementRule, placementMetrics, placementOf } from '../../src/index.ts'
+import { confirmed, converged, increment, set, until } from '../nodes.ts'
+import { inEurope, read, settled, storeWith, threeNodes } from './cluster.ts'
+
+it('reads, writes, lists and deletes through a node that stores nothing', async () => {
+  const { paris, berlin, tokyo, all, store } = await threeNodes()
+  const news = vi.fn()
+  tokyo.subscribe(news)
+  expect(placementOf(tokyo).status()).toBeUndefined()
+  await placementOf(paris).place(inEurope)
+  await settled(all)
+  expect(news).not.toHaveBeenCalled()
+  await confirmed(tokyo, 'eu/a', increment('n'))
+  expect([paris.documents(), berlin.documents(), tokyo.documents()]).toEqual([['eu/a'], ['eu/a'], []])
+  await confirmed(paris, 'eu/a', increment('n'))
+  expect(await read(tokyo, 'eu/a')).toEqual({ n: 2 })
+  await tokyo.submit('eu/b', [await paris.read('eu/a', (doc) => doc.snapshot())])
+  await converged([paris, berlin], 'eu/b')
+  expect(await placementOf(tokyo).list()).toEqual({ documents: ['eu/a', 'eu/b'], unanswered: [] })
+  await tokyo.delete('eu/a')
+  await until(() => all.every((node) => !node.documents().includes('eu/a')))
+  await expect(read(tokyo, 'eu/a')).rejects.toMatchObject({ code: 'NODE_DOCUMENT_MISSING' })
+  await confirmed(tokyo, 'eu/a', increment('n', 7))
+  expect(await read(berlin, 'eu/a')).toEqual({ n: 7 })
+  expect(JSON.stringify(await store.documents('node', { limit: 100, deleted: true }))).not.toContain('eu/')
+})
+
+it.each([true, false])('gets a document back without a fork (store can forget: %s)', async (canForget) => {
+  const store = storeWith(() => (canForget ? {} : { forget: undefined }))
+  const { paris, tokyo, all, startTokyo } = await threeNodes({ store })
+  await set(tokyo, 'eu/a', increment('n'))
+  const { actor } = tokyo.status()
+  await placementOf(tokyo).place(inEurope)
+  await settled(all)
+  await until(() => !placementOf(tokyo).status()?.isErasing)
+  expect(placementOf(tokyo).status()?.residue).toEqual(canForget ? undefined : expect.stringContaining('keeps'))
+  expect(tokyo.documents()).toEqual([])
+  expect(tokyo.status().actor).not.toBe(actor)
+  await confirmed(paris, 'eu/a', increment('n'))
+  await placementOf(tokyo).unplace('eu/*')
+  await set(tokyo, 'eu/a', increment('n'))
+  await converged(all, 'eu/a')
+  expect(all.flatMap((node) => node.status().forks)).toEqual([])
+  for (const node of all.slice(0, 2)) node.isIsolated = true
+  await tokyo.stop()
+  expect(await read(await startTokyo(), 'eu/a')).toEqual({ n: 3 })
+})
+
+it('retries a failed drop, and erases after a restart if it could not before', async () => {
+  const failure = new StoreError('STORE_IO', 'the disk failed')
+  const scrub = vi.fn().mockRejectedValue(failure)
+  const store = storeWith((real) => ({
+    scrub,
+    forget: vi.fn(async (keys: DocumentKey[]) => real.forget?.(keys)).mockRejectedValueOnce(failure),
+  }))
+  const storeFailed = vi.fn()
+  const { tokyo, startTokyo } = await threeNodes({ store, observer: { storeFailed } })
+  await set(tokyo, 'eu/a', increment('n'))
+  await placementOf(tokyo).place(inEurope)
+  await until(() => storeFailed.mock.calls.length >= 2)
+  await tokyo.stop()
+  scrub.mockResolvedValue('a trace')
+  const again = await startTokyo()
+  expect(again.documents()).toEqual([])
+  await expect.poll(() => placementOf(again).status()).toMatchObject({ isErasing: false, residue: 'a trace' })
+})
+
+it('keeps a node without placement whole, and apart from nodes with rules', async () => {
+  const { paris, all, start } = await threeNodes()
+  const store = storeWith(() => ({}))
+  const whole = await start('whole', { store, placement: false })
+  await set(whole, 'eu/a', increment('n'))
+  await converged([...all, whole], 'eu/a')
+  expect(() => placementOf(whole)).toThrow('does not follow placement rules')
+  await expect(placementOf(paris).place(inEurope)).rejects.toThrow(/cannot follow placement rules.*: whole/)
+  await whole.stop()
+  await placementOf(paris).place({ pattern: '*', nodes: ['paris'] })
+  await until(() => all.flatMap((node) => node.documents()).length === 1)
+  const refused = vi.fn()
+  const again = await start('whole', { store, placement: false, observer: { refused } })
+  expect(refused).toHaveBeenCalledWith('TRANSPORT_VERSION', expect.anything())
+  expect(again.documents()).toEqual(['eu/a'])
+})
+
+it.each([
+  {},
+  { pattern: 'a*b' },
+  { pattern: '*', copies: 0 },
+  { pattern: '*', regions: 'eu' },
+  { pattern: '*', region: 'eu' },
+  { pattern: '*', regions: [] },
+  { pattern: '*', regions: ['mars'] },
+  { pattern: '*', nodes: ['rome'] },
+])('refuses the rule %j', async (rule) => {
+  const placement = placementOf((await threeNodes()).paris)
+  await expect(placement.place(rule as PlacementRule)).rejects.toMatchObject({ code: 'PLACEMENT_INVALID' })
+  expect(placement.status()).toBeUndefined()
+})
+
+it('reports shards with too few copies until their rule is removed', async () => {
+  const placement = vi.fn()
+  const { tokyo } = await threeNodes({ observer: { placement } })
+  const metrics = placementMetrics(placementOf(tokyo))
+  await placementOf(tokyo).place({ ...inEurope, copies: 3 })
+  expect(await metrics.text()).toContain('joinery_node_shards_under_replicated{rule="eu/*"} 256\n')
+  expect(placement).toHaveBeenCalledWith({ type: 'copies', underReplicated: 256, unavailable: 0 })
+  await placementOf(tokyo).unplace('eu/*')
+  expect(await metrics.text()).not.toContain('eu/*')
+})
+
+it('docs/reference/metrics.md has the placement metrics (JOINERY_UPDATE_DOCS=1 writes it)', () => {
+  const all = registered(() => placementMetrics({ status: () => undefined }))
+  const { found, expected } = metricsSection('packages/node/src/metrics/placement-metrics.ts', all)
+  expect(found).toBe(expected)
+})
