@@ -32,6 +32,7 @@ const suites = {
   memory: './memory/suite.mjs',
   mqtt: './mqtt/suite.mjs',
   nats: './nats/suite.mjs',
+  placement: './placement/suite.mjs',
   prefetch: './prefetch/suite.mjs',
   semantics: './semantics/suite.mjs',
   richtext: './richtext/suite.mjs',

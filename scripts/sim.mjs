@@ -3,10 +3,11 @@
  *
  * `--seeds COUNT` runs so many, from `--seed` on; without `--scenario` every seed runs every one. Ends with 1 if any
  * fails, and says how to run it again. `--list` tells the scenarios. Runs what was built (`npm run build`).
+ * `--copies COUNT` selects the scenarios with placement rules.
  */
 import { parseArgs } from 'node:util'
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
-import { scenarios, simulate } from '@joinery/testing'
+import { placementScenarios, scenarios as replicationScenarios, simulate } from '@joinery/testing'
 
 const { values } = parseArgs({
   options: {
@@ -15,9 +16,10 @@ const { values } = parseArgs({
     nodes: { type: 'string', default: '5' },
     regions: { type: 'string', default: '2' },
     loss: { type: 'string', default: '0' },
-    documents: { type: 'string', default: '2' },
-    operations: { type: 'string', default: '60' },
-    seconds: { type: 'string', default: '30' },
+    copies: { type: 'string' },
+    documents: { type: 'string' },
+    operations: { type: 'string' },
+    seconds: { type: 'string' },
     scenario: { type: 'string' },
     mode: { type: 'string', default: 'safety' },
     /** Logs are folded after each write, so that snapshots travel. */
@@ -26,6 +28,8 @@ const { values } = parseArgs({
     list: { type: 'boolean', default: false },
   },
 })
+
+const scenarios = values.copies === undefined ? replicationScenarios : placementScenarios
 
 const compression = {
   deflate: (bytes) => new Uint8Array(deflateRawSync(bytes, { level: 1 })),
@@ -49,7 +53,7 @@ if (values.scenario !== undefined && scenarios[values.scenario] === undefined) {
 }
 
 const options = Object.fromEntries(
-  ['nodes', 'regions', 'loss', 'documents', 'operations', 'seconds'].map((name) => [name, number(name)]),
+  ['nodes', 'regions', 'loss', 'copies', 'documents', 'operations', 'seconds'].filter((name) => values[name] !== undefined).map((name) => [name, number(name)]),
 )
 const limits = values.fold ? { foldBytesMin: 1 } : {}
 const first = number('seed')

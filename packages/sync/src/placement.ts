@@ -2,3 +2,4 @@ export { PlacementError, type PlacementErrorCode } from './replication/placement
 export { PlacedEngine } from './replication/placement/placed-engine.ts'
 export { isPlacementKey, placementKey } from './replication/placement/placement-document.ts'
 export type * from './replication/placement/ports.ts'
+export { hadSeen } from './replication/documents/tombstone.ts'

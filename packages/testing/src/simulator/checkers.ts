@@ -34,7 +34,7 @@ export class Checkers {
     this.isSigned = isSigned
   }
 
-  #fail(what: string): void {
+  fail(what: string): void {
     if (this.failures.length < 20) this.failures.push(what)
   }
 
@@ -47,7 +47,7 @@ export class Checkers {
         if (peer === undefined || this.restored.has(by)) break
         if (this.excused.has(by) || this.excused.has(replicaOf(actor))) break
         if (!hasStored(peer, incarnation, actor, counter))
-          this.#fail(`${by} confirmed ${actor}:${counter} of ${incarnation.document} but does not have it on disk`)
+          this.fail(`${by} confirmed ${actor}:${counter} of ${incarnation.document} but does not have it on disk`)
         break
       }
       case 'send': {
@@ -67,7 +67,7 @@ export class Checkers {
         const { actor, first, length } = openChange(part).header
         if (!node.writesAs(actor)) continue
         if (!hasStored(node, incarnation, actor, first + length - 1))
-          this.#fail(`${node.name} sent ${actor}:${first} of ${incarnation.document} before it was durable`)
+          this.fail(`${node.name} sent ${actor}:${first} of ${incarnation.document} before it was durable`)
       }
     }
   }
@@ -80,7 +80,7 @@ export class Checkers {
   ): void {
     for (const { actor, first, length } of headers) {
       if (!hasStored(node, incarnation, actor, first + length - 1))
-        this.#fail(`${node.name} acknowledged ${actor}:${first} of ${incarnation.document} before it was durable`)
+        this.fail(`${node.name} acknowledged ${actor}:${first} of ${incarnation.document} before it was durable`)
     }
   }
 
@@ -89,16 +89,16 @@ export class Checkers {
     const status = node.engine?.status()
     if (status === undefined) return
     if (status.pushes > replicationLimits.pushesMax)
-      this.#fail(`${node.name} has too many unconfirmed pushes (${status.pushes})`)
+      this.fail(`${node.name} has too many unconfirmed pushes (${status.pushes})`)
     if (status.unstoredBytes > 2 * replicationLimits.unstoredBytesMax)
-      this.#fail(`${node.name} exceeded the write backlog limit`)
+      this.fail(`${node.name} exceeded the write backlog limit`)
   }
 
   /** Checks that the rate of unsolicited messages stays bounded under any faults. */
   traffic(messages: number, nodes: number, ms: number): void {
     const perSecond = messages / nodes / (ms / 1000)
     if (perSecond > MESSAGES_PER_SECOND_MAX)
-      this.#fail(`message storm: ${Math.round(perSecond)} messages per second from each node`)
+      this.fail(`message storm: ${Math.round(perSecond)} messages per second from each node`)
   }
 
   /** Checks that a deleted document has the same tombstone everywhere, and that concurrent changes survive. */
@@ -110,9 +110,9 @@ export class Checkers {
     })
     for (const node of nodes) {
       if (isPromised && !node.hasEnded(shortLived))
-        this.#fail(`deleted document ${shortLived.document} reappeared on ${node.name}`)
+        this.fail(`deleted document ${shortLived.document} reappeared on ${node.name}`)
       if (!sameBytes(nodes[0]?.disk.parts(shortLived)[0], node.disk.parts(shortLived)[0]) && isPromised)
-        this.#fail(`${node.name} and ${nodes[0]?.name} have different tombstones for ${shortLived.document}`)
+        this.fail(`${node.name} and ${nodes[0]?.name} have different tombstones for ${shortLived.document}`)
     }
     if (isPromised && !this.isSigned) this.#goesOn(nodes, names, workload)
   }
@@ -127,7 +127,7 @@ export class Checkers {
     for (const { incarnation, kind, value, state, node } of operations) {
       const isLate = incarnation === shortLived && kind === 'add' && state === 'acknowledged' && !seenAtEnd.has(value)
       if (isLate && names.has(node) && !this.excused.has(node) && !present.has(value))
-        this.#fail(`lost: ${value}, which ${node} added to a document that other nodes deleted concurrently`)
+        this.fail(`lost: ${value}, which ${node} added to a document that other nodes deleted concurrently`)
     }
   }
 
@@ -152,9 +152,9 @@ export class Checkers {
         const isNothing = some === undefined && inMemory?.version().size === 0
         const isOther = inMemory !== undefined && !isNothing && !sameBytes(snapshot, inMemory.snapshot())
         if (isOther || !sameBytes(snapshot, document?.snapshot()))
-          this.#fail(`${node.name} and ${some?.node.name} did not converge on ${incarnation.document}`)
+          this.fail(`${node.name} and ${some?.node.name} did not converge on ${incarnation.document}`)
       }
-      for (const problem of brokenPromises(incarnation, some?.document, promised)) this.#fail(problem)
+      for (const problem of brokenPromises(incarnation, some?.document, promised)) this.fail(problem)
     }
   }
 
@@ -168,10 +168,10 @@ export class Checkers {
     const known = nodes.map(forksAt)
     const all = new Set(known.flatMap((names) => [...names]))
     for (const [i, names] of known.entries()) {
-      for (const name of all) if (!names.has(name)) this.#fail(`${nodes[i]?.name} did not detect the fork ${name}`)
+      for (const name of all) if (!names.has(name)) this.fail(`${nodes[i]?.name} did not detect the fork ${name}`)
     }
     for (const { actor } of nodes[0]?.engine?.forks() ?? []) {
-      if (!this.excused.has(replicaOf(actor))) this.#fail(`${actor} was wrongly reported as forked`)
+      if (!this.excused.has(replicaOf(actor))) this.fail(`${actor} was wrongly reported as forked`)
     }
   }
 
@@ -183,7 +183,7 @@ export class Checkers {
       const change = part[0] === KIND_CHANGE ? openChange(part) : undefined
       if (change?.header.signature === undefined && forked.has(change?.header.actor)) continue
       const code = change === undefined ? 'no change' : changeRefusal(signing, incarnation, change)
-      if (code !== undefined) this.#fail(`${node.name} accepted unverified data in ${incarnation.document}: ${code}`)
+      if (code !== undefined) this.fail(`${node.name} accepted unverified data in ${incarnation.document}: ${code}`)
     }
   }
 }
@@ -224,7 +224,7 @@ function hasStored(node: SimNode, incarnation: IncarnationKey, actor: ActorId, c
   return known.some((entry) => (entry.actor === actor || isRenamedFrom(entry.actor, actor)) && entry.counter >= counter)
 }
 
-function sameBytes(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
+export function sameBytes(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
   if (a === undefined || b === undefined) return a === b
   return a.length === b.length && a.every((byte, i) => byte === b[i])
 }

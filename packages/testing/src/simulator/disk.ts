@@ -51,6 +51,12 @@ export class Disk {
     this.#out = this.#out.filter((each) => each !== write)
   }
 
+  /** Removes an incarnation without a tombstone. */
+  drop(key: IncarnationKey): void {
+    this.#incarnations.delete(nameOf(key))
+    for (const name of this.#durable.keys()) if (name.endsWith(` ${nameOf(key)}`)) this.#durable.delete(name)
+  }
+
   /** Simulates a power loss: each pending write is randomly persisted or lost. */
   crash(random: SeededRandom): void {
     for (const write of this.#out) if (random.below(2) === 0) this.#perform(write)

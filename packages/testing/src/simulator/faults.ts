@@ -21,7 +21,7 @@ export interface World {
 
 export type Fault = (world: World) => void
 
-function pick<T>(random: SeededRandom, items: readonly T[]): T {
+export function pick<T>(random: SeededRandom, items: readonly T[]): T {
   return items[random.below(items.length)] as T
 }
 
@@ -166,7 +166,7 @@ function halves(random: SeededRandom, nodes: readonly SimNode[]): [SimNode[], Si
   return [shuffled.slice(0, size), shuffled.slice(size)]
 }
 
-function each(some: readonly SimNode[], others: readonly SimNode[], run: (from: string, to: string) => void): void {
+export function each(some: readonly SimNode[], others: readonly SimNode[], run: (from: string, to: string) => void): void {
   for (const a of some) {
     for (const b of others) {
       run(a.name, b.name)

@@ -18,8 +18,13 @@ import { type SimFields, simSchema } from './workload-schema.ts'
 const EPOCH_MS = 1_767_225_600_000
 
 /** Returns a document's next incarnation. They are named `life-1`, `life-2` and so on. */
-function nextIncarnation({ document, incarnation }: IncarnationKey): IncarnationKey {
+export function nextIncarnation({ document, incarnation }: IncarnationKey): IncarnationKey {
   return { document, incarnation: `life-${Number(incarnation.slice('life-'.length)) + 1}` }
+}
+
+export function openDocument({ incarnation }: IncarnationKey, parts: readonly Uint8Array[], actor: Actor): Doc<SimFields> {
+  const options: DocOptions<SimFields> = { schema: simSchema, actor }
+  return parts.length === 0 ? new Doc({ ...options, incarnation }) : Doc.load(parts, options)
 }
 
 export interface SimNodeOptions {
@@ -67,9 +72,17 @@ export class SimNode {
   restore(image: DiskImage): void {
     this.crash()
     this.disk.restore(image)
+    this.renewActors()
+    this.start()
+  }
+
+  protected renewActors(): void {
     this.actorId = this.#options.newActorId()
     this.#actors.clear()
-    this.start()
+  }
+
+  protected createEngine(options: NodeOptions): NodeEngine {
+    return new NodeEngine(options)
   }
 
   /** Restores an old copy of the disk unnoticed, so the node continues as the same actor. */
@@ -84,7 +97,7 @@ export class SimNode {
     this.#neighbours = knows
     this.#boots += 1
     const { engine, random, name, region } = this.#options
-    this.engine = new NodeEngine({
+    this.engine = this.createEngine({
       ...engine,
       node: name,
       region,
@@ -136,8 +149,7 @@ export class SimNode {
   #open(incarnation: IncarnationKey, parts: readonly Uint8Array[], isNew: boolean): Doc<SimFields> {
     const name = `${incarnation.incarnation}\n${incarnation.document}`
     if (isNew) this.#actors.set(name, this.#options.newActorId())
-    const options: DocOptions<SimFields> = { schema: simSchema, actor: this.#actor(this.#actors.get(name)) }
-    return parts.length === 0 ? new Doc({ ...options, incarnation: incarnation.incarnation }) : Doc.load(parts, options)
+    return openDocument(incarnation, parts, this.#actor(this.#actors.get(name)))
   }
 
   #actor(id: ActorId = this.actorId): Actor {
@@ -147,10 +159,10 @@ export class SimNode {
   handle(input: Input): void {
     const { engine } = this
     if (engine === undefined) return
-    for (const output of engine.handle(input, this.#options.schedule.nowMs)) this.#perform(output)
+    for (const output of engine.handle(input, this.#options.schedule.nowMs)) this.perform(output)
   }
 
-  #perform(output: Output): void {
+  protected perform(output: Output): void {
     this.#options.observe(this, output)
     const { network, schedule } = this.#options
     switch (output.type) {
@@ -161,14 +173,14 @@ export class SimNode {
         this.#write(output.write)
         break
       case 'load':
-        this.#later(this.#latency(), () => {
+        this.later(this.#latency(), () => {
           this.handle({ type: 'loaded', life: output.life, ...this.disk.read(output.life) })
         })
         break
       case 'wake': {
         this.#wakes += 1
         const wake = this.#wakes
-        this.#later(output.atMs - schedule.nowMs, () => {
+        this.later(output.atMs - schedule.nowMs, () => {
           if (wake === this.#wakes) this.handle({ type: 'wake' })
         })
         break
@@ -182,7 +194,7 @@ export class SimNode {
     const target = this.disk
     target.begin(write)
     const fails = disk.failures > 0 && random.below(1000) < disk.failures * 1000
-    this.#later(this.#latency(), () => {
+    this.later(this.#latency(), () => {
       if (fails) target.fail(write)
       else target.finish(write)
       this.handle({ type: fails ? 'store-failed' : 'stored', write: write.write })
@@ -194,7 +206,7 @@ export class SimNode {
   }
 
   /** Schedules a task that is dropped if the node crashes first. */
-  #later(ms: number, run: () => void): void {
+  protected later(ms: number, run: () => void): void {
     const boot = this.#boots
     this.#options.schedule.after(ms, () => {
       if (boot === this.#boots) run()

@@ -13,6 +13,8 @@ export interface SimulationOptions {
   readonly nodes?: number
   /** The number of regions over which the nodes are spread. */
   readonly regions?: number
+  /** Runs with placement rules for this many copies, in safety mode. `scenario` is a key of `placementScenarios`. */
+  readonly copies?: number
   /** Fraction of messages lost. If positive, it overrides the scenario's own loss rate. */
   readonly loss?: number
   /** The number of documents that users write to. */

@@ -5,13 +5,14 @@
  * - Safety mode: all nodes recover, and must converge with every guarantee intact.
  * - Liveness mode: only a majority recovers, and must still converge in bounded time.
  */
-import { type ActorId, actorId, replicaId } from '@joinery/core'
 import { MessageReader } from '@joinery/sync/replication'
 import { type SeededRandom, seededRandom } from '../random.ts'
 import { Checkers, knowSameForks } from './checkers.ts'
 import { losses } from './faults.ts'
 import { Intruder } from './intruder.ts'
 import { Network } from './network.ts'
+import { PlacedSimulation } from './placement/placed-simulation.ts'
+import { actorIds, digestKey, type RunOptions, replayCommand, Trace } from './run.ts'
 import { scenarios } from './scenarios.ts'
 import { Schedule } from './schedule.ts'
 import { SimNode } from './sim-node.ts'
@@ -26,15 +27,14 @@ const HARM_MS = 700
 const CONVERGED_WITHIN_MS = 120_000
 const STEP_MS = 100
 
-const digestKey = new Uint8Array(16).fill(7)
-
 /** Runs a cluster with simulated time, network and disks, injects faults, and reports any violated guarantee. */
 export function simulate(options: SimulationOptions): SimulationReport {
-  return new Simulation(options).run()
+  const { copies } = options
+  return (copies === undefined ? new Simulation(options) : new PlacedSimulation({ ...options, copies })).run()
 }
 
 class Simulation {
-  readonly #options: Required<Omit<SimulationOptions, 'compression' | 'limits'>> & SimulationOptions
+  readonly #options: RunOptions
   readonly #random: SeededRandom
   readonly #schedule = new Schedule()
   readonly #network: Network
@@ -45,10 +45,10 @@ class Simulation {
   /** Only set in scenarios with signed changes. */
   readonly #signers: SimSigners | undefined
   readonly #byName: ReadonlyMap<string, SimNode>
-  #actors = 0
+  readonly #newActorId = actorIds()
   /** The number of messages sent by honest nodes. */
   #sent = 0
-  #trace = 0
+  readonly #trace = new Trace()
 
   constructor(options: SimulationOptions) {
     const defaults = {
@@ -115,23 +115,11 @@ class Simulation {
     })
   }
 
-  #newActorId(name: string): ActorId {
-    this.#actors += 1
-    const epoch = new Uint8Array(12)
-    new DataView(epoch.buffer).setUint32(8, this.#actors)
-    return actorId(replicaId(name), epoch)
-  }
-
   #deliver(from: string, to: string, bytes: Uint8Array): void {
-    this.#note(bytes.length, this.#schedule.nowMs)
+    this.#trace.note(bytes.length, this.#schedule.nowMs)
     const intruder = this.#intruders.find(({ name }) => name === to)
     if (intruder === undefined) this.#byName.get(to)?.handle({ type: 'message', from, bytes })
     else intruder.handle(from, bytes)
-  }
-
-  /** Mixes numbers into the trace. */
-  #note(...numbers: readonly number[]): void {
-    for (const number of numbers) this.#trace = (Math.imul(this.#trace ^ number, 0x0100_0193) + 0x9e37) >>> 0
   }
 
   #observe(node: SimNode, output: Parameters<SimNodeObserver>[1]): void {
@@ -274,13 +262,9 @@ class Simulation {
   }
 
   #report(convergedMs: number, forks: number): SimulationReport {
-    const { seed, scenario, mode, nodes, regions, loss } = this.#options
+    const { seed, scenario, mode, nodes } = this.#options
     const { messages, bytes, lost } = this.#network.counted
     const acknowledged = this.#workload.operations.filter(({ state }) => state === 'acknowledged').length
-    const { documents, operations, seconds, limits } = this.#options
-    const sizes = `--documents ${documents} --operations ${operations} --seconds ${seconds}`
-    const folds = limits?.foldBytesMin === undefined ? '' : ' --fold'
-    const more = ` ${sizes}${loss > 0 ? ` --loss ${loss}` : ''}${mode === 'liveness' ? ' --mode liveness' : ''}${folds}`
     return {
       seed,
       scenario,
@@ -295,8 +279,8 @@ class Simulation {
       messages,
       bytes,
       lost,
-      trace: this.#trace.toString(16).padStart(8, '0'),
-      replay: `npm run sim -- --seed ${seed} --scenario ${scenario} --nodes ${nodes} --regions ${regions}${more}`,
+      trace: this.#trace.text,
+      replay: replayCommand(this.#options),
     }
   }
 

@@ -22,8 +22,8 @@ export interface SimOperation {
   state: 'sent' | 'acknowledged' | 'refused'
 }
 
-type SimDoc = Doc<SimFields>
-const kinds: readonly OperationKind[] = ['add', 'add', 'add', 'remove', 'vote', 'title', 'note']
+export type SimDoc = Doc<SimFields>
+export const kinds: readonly OperationKind[] = ['add', 'add', 'add', 'remove', 'vote', 'title', 'note']
 
 export class Workload {
   readonly operations: SimOperation[] = []
@@ -84,37 +84,8 @@ export class Workload {
         type: 'edit',
         life: incarnation,
         ticket,
-        write: (document) => this.#write(document as SimDoc, operation),
+        write: (document) => applyOperation(document as SimDoc, operation, random),
       })
-  }
-
-  #write(document: SimDoc, operation: SimOperation): Uint8Array | undefined {
-    const { kind, value, votes } = operation
-    return document.change(({ items, votes: tally, title, notes }) => {
-      switch (kind) {
-        case 'add':
-          items.add(value)
-          break
-        case 'remove': {
-          const present = [...items.values()].sort()
-          operation.value = present[this.#random.below(Math.max(1, present.length))] ?? ''
-          if (operation.value !== '') items.remove(operation.value)
-          break
-        }
-        case 'vote':
-          if (votes >= 0) tally.increment(votes)
-          else tally.decrement(-votes)
-          break
-        case 'title':
-          title.set(value)
-          break
-        case 'note':
-          notes.insert(this.#random.below(2) === 0 ? 0 : notes.length, value)
-          break
-        case 'end':
-          break
-      }
-    })
   }
 
   acknowledged(ticket: number): void {
@@ -134,6 +105,36 @@ export class Workload {
     if (operation !== undefined) operation.state = 'refused'
   }
 }
+
+/** Makes the change for an operation. */
+export function applyOperation(document: SimDoc, operation: SimOperation, random: SeededRandom): Uint8Array | undefined {
+    const { kind, value, votes } = operation
+    return document.change(({ items, votes: tally, title, notes }) => {
+      switch (kind) {
+        case 'add':
+          items.add(value)
+          break
+        case 'remove': {
+          const present = [...items.values()].sort()
+          operation.value = present[random.below(Math.max(1, present.length))] ?? ''
+          if (operation.value !== '') items.remove(operation.value)
+          break
+        }
+        case 'vote':
+          if (votes >= 0) tally.increment(votes)
+          else tally.decrement(-votes)
+          break
+        case 'title':
+          title.set(value)
+          break
+        case 'note':
+          notes.insert(random.below(2) === 0 ? 0 : notes.length, value)
+          break
+        case 'end':
+          break
+      }
+    })
+  }
 
 /** Returns the guarantees that a document's final state violates. */
 export function brokenPromises(
