@@ -53,7 +53,9 @@ if (values.scenario !== undefined && scenarios[values.scenario] === undefined) {
 }
 
 const options = Object.fromEntries(
-  ['nodes', 'regions', 'loss', 'copies', 'documents', 'operations', 'seconds'].filter((name) => values[name] !== undefined).map((name) => [name, number(name)]),
+  ['nodes', 'regions', 'loss', 'copies', 'documents', 'operations', 'seconds']
+    .filter((name) => values[name] !== undefined)
+    .map((name) => [name, number(name)]),
 )
 const limits = values.fold ? { foldBytesMin: 1 } : {}
 const first = number('seed')

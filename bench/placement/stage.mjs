@@ -3,7 +3,6 @@ import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { seededRandom } from '@joinery/testing'
 import { PlacedCluster } from '../../packages/testing/dist/simulator/placement/placed-cluster.js'
-import { compression } from '../replication/cluster.mjs'
 
 setFlagsFromString('--expose-gc')
 const collect = runInNewContext('gc')
@@ -18,12 +17,13 @@ export class Stage {
   #cluster
 
   /** Without `copies`, there is no rule and every node stores everything. */
-  constructor(nodes, copies) {
+  constructor(nodes, copies, compression) {
     const observe = (_, output) => {
       if (output.type === 'drop') this.dropped += output.lives.length
     }
     this.#cluster = new PlacedCluster({ seed: 1, nodes, regions: 3, compression, writeFailures: 0, observe })
-    if (copies) this.#request({ type: 'change-placement', change: { kind: 'place', rule: { pattern: 'doc/*', copies } } })
+    if (copies)
+      this.#request({ type: 'change-placement', change: { kind: 'place', rule: { pattern: 'doc/*', copies } } })
     this.run(60_000)
   }
 
@@ -64,14 +64,21 @@ export class Stage {
     const { counted } = this.#cluster.network
     const before = { ...counted, ms: this.nowMs }
     action()
-    return { bytes: counted.bytes - before.bytes, messages: counted.messages - before.messages, seconds: (this.nowMs - before.ms) / 1000 }
+    return {
+      bytes: counted.bytes - before.bytes,
+      messages: counted.messages - before.messages,
+      seconds: (this.nowMs - before.ms) / 1000,
+    }
   }
 
   /** Returns the number and size of the documents on each disk. */
   disks() {
     return this.#cluster.nodes.map(({ disk }) => {
       const keys = disk.incarnations().filter(({ document }) => document.startsWith('doc/'))
-      return { documents: keys.length, bytes: keys.flatMap((key) => disk.parts(key)).reduce((sum, part) => sum + part.length, 0) }
+      return {
+        documents: keys.length,
+        bytes: keys.flatMap((key) => disk.parts(key)).reduce((sum, part) => sum + part.length, 0),
+      }
     })
   }
 

@@ -1,5 +1,6 @@
 /** The suite `placement`: the load on a node with three copies and with full replication. See README.md. */
 import { runRows } from '../lib/rows.mjs'
+import { compression } from '../replication/cluster.mjs'
 import { Stage } from './stage.mjs'
 
 const COPIES = 3
@@ -16,7 +17,7 @@ function idleTraffic(stage) {
 }
 
 function load(nodes, documents, copies) {
-  const stage = new Stage(nodes, copies)
+  const stage = new Stage(nodes, copies, compression)
   const created = stage.traffic(() => stage.write(documents, LETTERS))
   const edited = stage.traffic(() => stage.write(documents, 10))
   const idle = idleTraffic(stage)
@@ -33,7 +34,7 @@ function load(nodes, documents, copies) {
   ].map((each) => ({ ...each, subject: copies ? `${copies} copies` : 'full replication' }))
 }
 
-/** Adds a node to each region in turn. A share is an equal part of all copies. */
+/** Adds a node to each region in turn. A share is an equal part of all copies. Nothing is compressed. */
 function join(nodes, documents) {
   const stage = new Stage(nodes, COPIES)
   stage.write(documents, LETTERS)
@@ -65,7 +66,10 @@ function index(documents) {
 
 const cases = [
   ...[12, 48].flatMap((nodes) => [
-    { name: `load.${nodes}`, run: (quick) => [COPIES, undefined].flatMap((copies) => load(nodes, quick ? 200 : 1_000, copies)) },
+    {
+      name: `load.${nodes}`,
+      run: (quick) => [COPIES, undefined].flatMap((copies) => load(nodes, quick ? 200 : 1_000, copies)),
+    },
     { name: `join.${nodes}`, run: (quick) => join(nodes, quick ? 1_000 : 5_000) },
   ]),
   { name: 'index', run: (quick) => index(quick ? 2_000 : 10_000) },

@@ -95,9 +95,9 @@ export class Checkers {
   }
 
   /** Checks that the rate of unsolicited messages stays bounded under any faults. */
-  traffic(messages: number, nodes: number, ms: number): void {
+  traffic(messages: number, nodes: number, ms: number, perSecondMax: number = MESSAGES_PER_SECOND_MAX): void {
     const perSecond = messages / nodes / (ms / 1000)
-    if (perSecond > MESSAGES_PER_SECOND_MAX)
+    if (perSecond > perSecondMax)
       this.fail(`message storm: ${Math.round(perSecond)} messages per second from each node`)
   }
 

@@ -166,7 +166,11 @@ function halves(random: SeededRandom, nodes: readonly SimNode[]): [SimNode[], Si
   return [shuffled.slice(0, size), shuffled.slice(size)]
 }
 
-export function each(some: readonly SimNode[], others: readonly SimNode[], run: (from: string, to: string) => void): void {
+export function each(
+  some: readonly SimNode[],
+  others: readonly SimNode[],
+  run: (from: string, to: string) => void,
+): void {
   for (const a of some) {
     for (const b of others) {
       run(a.name, b.name)

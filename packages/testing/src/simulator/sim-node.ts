@@ -22,7 +22,11 @@ export function nextIncarnation({ document, incarnation }: IncarnationKey): Inca
   return { document, incarnation: `life-${Number(incarnation.slice('life-'.length)) + 1}` }
 }
 
-export function openDocument({ incarnation }: IncarnationKey, parts: readonly Uint8Array[], actor: Actor): Doc<SimFields> {
+export function openDocument(
+  { incarnation }: IncarnationKey,
+  parts: readonly Uint8Array[],
+  actor: Actor,
+): Doc<SimFields> {
   const options: DocOptions<SimFields> = { schema: simSchema, actor }
   return parts.length === 0 ? new Doc({ ...options, incarnation }) : Doc.load(parts, options)
 }

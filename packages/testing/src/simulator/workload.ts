@@ -107,34 +107,38 @@ export class Workload {
 }
 
 /** Makes the change for an operation. */
-export function applyOperation(document: SimDoc, operation: SimOperation, random: SeededRandom): Uint8Array | undefined {
-    const { kind, value, votes } = operation
-    return document.change(({ items, votes: tally, title, notes }) => {
-      switch (kind) {
-        case 'add':
-          items.add(value)
-          break
-        case 'remove': {
-          const present = [...items.values()].sort()
-          operation.value = present[random.below(Math.max(1, present.length))] ?? ''
-          if (operation.value !== '') items.remove(operation.value)
-          break
-        }
-        case 'vote':
-          if (votes >= 0) tally.increment(votes)
-          else tally.decrement(-votes)
-          break
-        case 'title':
-          title.set(value)
-          break
-        case 'note':
-          notes.insert(random.below(2) === 0 ? 0 : notes.length, value)
-          break
-        case 'end':
-          break
+export function applyOperation(
+  document: SimDoc,
+  operation: SimOperation,
+  random: SeededRandom,
+): Uint8Array | undefined {
+  const { kind, value, votes } = operation
+  return document.change(({ items, votes: tally, title, notes }) => {
+    switch (kind) {
+      case 'add':
+        items.add(value)
+        break
+      case 'remove': {
+        const present = [...items.values()].sort()
+        operation.value = present[random.below(Math.max(1, present.length))] ?? ''
+        if (operation.value !== '') items.remove(operation.value)
+        break
       }
-    })
-  }
+      case 'vote':
+        if (votes >= 0) tally.increment(votes)
+        else tally.decrement(-votes)
+        break
+      case 'title':
+        title.set(value)
+        break
+      case 'note':
+        notes.insert(random.below(2) === 0 ? 0 : notes.length, value)
+        break
+      case 'end':
+        break
+    }
+  })
+}
 
 /** Returns the guarantees that a document's final state violates. */
 export function brokenPromises(

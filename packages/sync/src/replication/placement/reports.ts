@@ -16,6 +16,8 @@ import { type Report, type ReportRequest, report, type ShardReport } from './wir
 const SPREAD_MS = 20
 /** Nodes that share no shard are asked this many times less often. */
 const STRANGER_FACTOR = 10
+/** The number of nodes with unfinished work that are asked again per shortest anti-entropy interval. */
+const BUSY_REQUESTS = 2
 
 interface Reporter {
   readonly node: NodeId
@@ -95,7 +97,7 @@ export class Reports {
 
   #ask(reporter: Reporter): void {
     const { layout, caller, parts } = this.#site
-    const { antiEntropyMinMs, antiEntropyMaxMs } = parts.context.limits
+    const { antiEntropyMaxMs } = parts.context.limits
     const { node, shared } = reporter
     if (!this.#site.isUp(node)) {
       this.#schedule(reporter, antiEntropyMaxMs)
@@ -108,8 +110,14 @@ export class Reports {
       if (result === undefined) this.#comparePlacement(node)
       reporter.isCalm = result !== undefined && this.#take(reporter, result)
       const calmMs = antiEntropyMaxMs * (shared.length === 0 ? STRANGER_FACTOR : 1)
-      this.#schedule(reporter, reporter.isCalm ? calmMs : antiEntropyMinMs)
+      this.#schedule(reporter, reporter.isCalm ? calmMs : this.#busyMs())
     })
+  }
+
+  /** The interval for nodes with unfinished work. It grows with their number, so that the rate of requests does not. */
+  #busyMs(): number {
+    const busy = [...this.#reporters.values()].filter(({ node, isCalm }) => !isCalm && this.#site.isUp(node))
+    return this.#site.parts.context.limits.antiEntropyMinMs * Math.max(1, busy.length / BUSY_REQUESTS)
   }
 
   #comparePlacement(node: NodeId): void {

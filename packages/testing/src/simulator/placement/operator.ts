@@ -29,7 +29,11 @@ export class Operator {
       for (let i = 0; i < count; i += 1) this.#cluster.schedule.at(this.#random.below(withinMs), run)
     }
     const copies = this.#copies
-    const rules = [{ pattern: 'eu/*', copies, regions: ['r0'] }, { pattern: 'data/*', copies }, { pattern: 'shop/*', nodes: this.#someNodes() }]
+    const rules = [
+      { pattern: 'eu/*', copies, regions: ['r0'] },
+      { pattern: 'data/*', copies },
+      { pattern: 'shop/*', nodes: this.#someNodes() },
+    ]
     for (const rule of rules) repeat(1, Math.ceil(endMs / 10), () => this.#change({ kind: 'place', rule }))
     repeat(RULE_CHANGES, endMs, () => this.#changeRule())
     repeat(JOINS, endMs, () => this.#cluster.join())
@@ -51,7 +55,9 @@ export class Operator {
     const random = this.#random
     const pattern = pick(random, patterns)
     for (let count = 1 + random.below(2); count > 0; count -= 1) {
-      this.#change(random.below(4) === 0 ? { kind: 'unplace', pattern } : { kind: 'place', rule: this.#someRule(pattern) })
+      this.#change(
+        random.below(4) === 0 ? { kind: 'unplace', pattern } : { kind: 'place', rule: this.#someRule(pattern) },
+      )
     }
   }
 
@@ -108,7 +114,10 @@ export class Operator {
     const isRetired = placement?.nodes.some((each) => each.node === node.name && each.isRetired)
     if (!isRetired || placement?.handOver.remaining !== 0 || this.#cluster.isBusy(node)) return false
     const status = node.engine?.status()
-    return status?.unstoredBytes === 0 && this.#cluster.serving.some(({ engine }) => engine?.status().digest === status.digest)
+    return (
+      status?.unstoredBytes === 0 &&
+      this.#cluster.serving.some(({ engine }) => engine?.status().digest === status.digest)
+    )
   }
 
   /** Repairs what concurrent changes can leave behind: a declared node that is gone, or a rule without nodes. */

@@ -97,7 +97,12 @@ export class PlacedCluster {
       network: this.network,
       random: seededRandom(seed * 31 + index),
       newActorId: () => this.#newActorId(name),
-      engine: { digestKey, ...(compression && { compression }), ...(limits && { limits }), ...(signers && { signing: signers.of(name) }) },
+      engine: {
+        digestKey,
+        ...(compression && { compression }),
+        ...(limits && { limits }),
+        ...(signers && { signing: signers.of(name) }),
+      },
       observe: (from, output) => this.#observe(from, output),
       disk: { latencyMs: 20, failures: writeFailures },
     })

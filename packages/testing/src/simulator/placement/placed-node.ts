@@ -33,7 +33,9 @@ export class PlacedSimNode extends SimNode {
 
   /** Returns the most specific rule for a document that this node knows. */
   ruleOf(document: string): PlacementRule | undefined {
-    const byPrefix = this.#rules.filter(({ pattern }) => pattern.endsWith('*') && document.startsWith(pattern.slice(0, -1)))
+    const byPrefix = this.#rules.filter(
+      ({ pattern }) => pattern.endsWith('*') && document.startsWith(pattern.slice(0, -1)),
+    )
     byPrefix.sort((a, b) => b.pattern.length - a.pattern.length)
     return this.#rules.find(({ pattern }) => pattern === document) ?? byPrefix[0]
   }
@@ -45,8 +47,8 @@ export class PlacedSimNode extends SimNode {
   }
 
   /**
-   * A node can have documents from before a rule. Until it drops them, it may finish the writes that it had accepted, and
-   * rewrite what it has, but it must not add changes.
+   * A node can have documents from before a rule. Until it drops them, it may finish the writes that it had accepted,
+   * and rewrite what it has, but it must not add changes.
    */
   mayWrite({ document, parts }: IncarnationWrite): boolean {
     if (this.mayStore(document)) return true
@@ -107,9 +109,9 @@ export class PlacedSimNode extends SimNode {
     this.later(random.below(DROP_MS), () => {
       if (drop.renew) this.renewActors()
       for (const key of drop.lives) {
-this.disk.drop(key)
-this.#held.delete(key.document)
-}
+        this.disk.drop(key)
+        this.#held.delete(key.document)
+      }
       this.later(random.below(DROP_MS), () => this.handle({ type: 'dropped' }))
     })
   }

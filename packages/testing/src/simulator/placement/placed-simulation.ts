@@ -10,7 +10,7 @@ import type { SimulationOptions, SimulationReport } from '../simulation-types.ts
 import { JOINS, Operator } from './operator.ts'
 import { PlacedCluster } from './placed-cluster.ts'
 import type { PlacedSimNode } from './placed-node.ts'
-import { checkOutput, checkPromises, checkReads, checkSettled } from './placement-checks.ts'
+import { checkOutput, checkPromises, checkReads, checkSettled, holdersOf } from './placement-checks.ts'
 import { placementScenarios } from './placement-scenarios.ts'
 import { Users } from './users.ts'
 
@@ -23,6 +23,8 @@ const SETTLED_WITHIN_MS = 240_000
 const TIDY_MS = 60_000
 /** Every request, delayed message and planned action is over within this time. */
 const DRAIN_MS = 12_000
+/** Per node. Each change of the placement makes every node call every other, and lost calls are repeated. */
+const MESSAGES_PER_SECOND_MAX = { moving: 150, settled: 20 }
 
 export class PlacedSimulation {
   readonly #options: RunOptions
@@ -40,38 +42,74 @@ export class PlacedSimulation {
     const { seed, scenario, mode, nodes, documents } = this.#options
     const { copies } = options
     const found = placementScenarios[scenario]
-    if (found === undefined) throw new Error(`no scenario ${scenario}; there are: ${Object.keys(placementScenarios).join(', ')}`)
+    if (found === undefined)
+      throw new Error(`no scenario ${scenario}; there are: ${Object.keys(placementScenarios).join(', ')}`)
     if (mode !== 'safety') throw new Error(`expected safety mode for a simulation with copies, got ${mode}`)
-    if (!Number.isInteger(copies) || copies < 1) throw new Error(`expected a positive whole number of copies, got ${copies}`)
+    if (!Number.isInteger(copies) || copies < 1)
+      throw new Error(`expected a positive whole number of copies, got ${copies}`)
     this.#faults = found.faults
     this.#random = seededRandom(seed)
-    if (found.intruders !== undefined) this.#signers = new SimSigners(Array.from({ length: nodes + JOINS }, (_, i) => `n${i}`))
+    if (found.intruders !== undefined)
+      this.#signers = new SimSigners(Array.from({ length: nodes + JOINS }, (_, i) => `n${i}`))
     this.#checkers = new Checkers(new MessageReader(digestKey), this.#signers !== undefined)
-    this.#cluster = new PlacedCluster({ ...this.#options, signers: this.#signers, writeFailures: 0.02, observe: (node, output) => this.#observe(node, output) })
+    this.#cluster = new PlacedCluster({
+      ...this.#options,
+      signers: this.#signers,
+      writeFailures: 0.02,
+      observe: (node, output) => this.#observe(node, output),
+    })
     this.#users = new Users(this.#cluster, seededRandom(seed ^ 0x0f0f), documents, this.#fail)
     this.#operator = new Operator(this.#cluster, seededRandom(seed ^ 0x0707), copies)
   }
 
   run(): SimulationReport {
     const cluster = this.#cluster
-    const { schedule, network } = cluster
     this.#suffer(this.#options.seconds * 1000)
-    network.heal()
+    cluster.network.heal()
     for (const node of cluster.nodes) if (!node.isUp) node.start()
     const convergedMs = this.#settle()
-    for (const problem of [...checkPromises(cluster, this.#users), ...checkSettled(cluster)]) this.#fail(problem)
-    checkReads(cluster, pick(this.#random, cluster.serving), this.#fail)
-    schedule.runUntil(schedule.nowMs + DRAIN_MS)
-    if (cluster.nodes.some((node) => cluster.isBusy(node))) this.#fail('a request was never completed')
-    if (this.#signers !== undefined) this.#checkers.signed(cluster.nodes, this.#signers.of('nobody'))
-    this.#checkers.traffic(network.counted.messages, this.#options.nodes, schedule.nowMs)
+    this.#checkEnd()
+    if (this.#checkers.failures.length === 0) this.#loseDisk()
     return this.#report(convergedMs)
+  }
+
+  #checkEnd(): void {
+    const cluster = this.#cluster
+    const { schedule, network, nodes } = cluster
+    for (const problem of [...checkPromises(cluster, this.#users), ...checkSettled(cluster)]) this.#fail(problem)
+    if (this.#signers !== undefined) this.#checkers.signed(nodes, this.#signers.of('nobody'))
+    checkReads(cluster, pick(this.#random, cluster.serving), this.#fail)
+    const before = network.counted.messages
+    schedule.runUntil(schedule.nowMs + DRAIN_MS)
+    if (nodes.some((node) => cluster.isBusy(node))) this.#fail('a request was never completed')
+    this.#checkers.traffic(network.counted.messages - before, nodes.length, DRAIN_MS, MESSAGES_PER_SECOND_MAX.settled)
+  }
+
+  /** Destroys a node without a hand-over, unless it has the only copy of a document. Others must replace its copies. */
+  #loseDisk(): void {
+    const cluster = this.#cluster
+    const node = pick(this.#random, cluster.serving)
+    const isOnlyHere = (document: string): boolean => holdersOf(cluster, document).every((holder) => holder === node)
+    if (cluster.serving.length < 3 || cluster.documents.some(isOnlyHere)) return
+    node.discard()
+    this.#operator.tidy()
+    this.#settle()
+    this.#checkEnd()
   }
 
   /** Runs the phase with writes, changes of the placement and faults. */
   #suffer(endMs: number): void {
     const { schedule, network, nodes } = this.#cluster
-    const world = { schedule, network, nodes, endMs, random: this.#random, excuse: noDamage, forget: noDamage, write: noDamage }
+    const world = {
+      schedule,
+      network,
+      nodes,
+      endMs,
+      random: this.#random,
+      excuse: noDamage,
+      forget: noDamage,
+      write: noDamage,
+    }
     for (const fault of [...this.#faults, losses(this.#options.loss)]) fault(world)
     this.#operator.plan(endMs)
     this.#users.plan(this.#options.operations, endMs)
@@ -82,7 +120,9 @@ export class PlacedSimulation {
         if (this.#random.below(30) === 0 && node.placed?.status()?.handOver.remaining) this.#interrupt(node)
       }
     }
-    this.#checkers.traffic(network.counted.messages, nodes.length, endMs)
+    // A shorter run has as many changes of the placement, and so needs as many messages.
+    const ms = Math.max(endMs, defaults.seconds * 1000)
+    this.#checkers.traffic(network.counted.messages, nodes.length, ms, MESSAGES_PER_SECOND_MAX.moving)
   }
 
   #observe(node: PlacedSimNode, output: PlacedOutput): void {
@@ -96,7 +136,8 @@ export class PlacedSimulation {
     if (this.#faults.length === 0 || schedule.nowMs >= this.#options.seconds * 1000) return
     const random = this.#random
     const takers = giver.placed?.status()?.handOver.to ?? []
-    const node = random.below(2) === 0 ? giver : pick(random, [giver, ...nodes.filter(({ name }) => takers.includes(name))])
+    const node =
+      random.below(2) === 0 ? giver : pick(random, [giver, ...nodes.filter(({ name }) => takers.includes(name))])
     const fromMs = random.below(500)
     const untilMs = fromMs + random.below(4_000)
     if (random.below(3) === 0) {
@@ -126,13 +167,19 @@ export class PlacedSimulation {
     const { messages, bytes, lost } = this.#cluster.network.counted
     const { operations } = this.#users
     return {
-      seed, scenario, mode, nodes,
+      seed,
+      scenario,
+      mode,
+      nodes,
       failures: this.#checkers.failures,
       operations: operations.length,
       acknowledged: operations.filter(({ state }) => state === 'acknowledged').length,
       forks: this.#cluster.nodes[0]?.engine?.forks().length ?? 0,
       harms: {},
-      convergedMs, messages, bytes, lost,
+      convergedMs,
+      messages,
+      bytes,
+      lost,
       trace: this.#cluster.trace.text,
       replay: replayCommand(this.#options),
     }

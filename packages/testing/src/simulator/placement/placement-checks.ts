@@ -37,9 +37,12 @@ export function* checkSettled(cluster: PlacedCluster): Iterable<string> {
 function* checkCopies(cluster: PlacedCluster, document: string): Iterable<string> {
   const holders = holdersOf(cluster, document)
   const first = holders[0] as PlacedSimNode
-  const found = holders.map(({ name }) => name).sort().join()
+  const found = holders
+    .map(({ name }) => name)
+    .sort()
+    .join()
   const owners = [...(first.placed?.ownersOf(document) ?? cluster.nodes.map(({ name }) => name))].sort().join()
-  if (found !== owners) yield `expected ${document} on ${owners}, found it on ${found}`
+  if (found !== owners) yield `misplaced: expected ${document} on ${owners}, found it on ${found}`
   const copies = copiesOf(cluster, first, document)
   if (holders.length !== copies) yield `expected ${copies} copies of ${document}, found ${holders.length}`
   for (const node of holders) {
@@ -65,14 +68,19 @@ export function* checkPromises(cluster: PlacedCluster, { lasting, shortLived, op
     const { notes = '' } = (currentOf(cluster, key.document)?.toJSON() ?? {}) as { readonly notes?: string }
     const here = operations.filter(({ incarnation }) => incarnation === key)
     const deletion = here.find(({ kind }) => kind === 'end')?.state
-    if (deletion === 'acknowledged' && tombstone === undefined) yield `${key.document}: resurrected: its tombstone is gone`
+    if (deletion === 'acknowledged' && tombstone === undefined)
+      yield `${key.document}: resurrected: its tombstone is gone`
     if (deletion === 'refused' && tombstone !== undefined) yield `${key.document}: refused but deleted`
     for (const problem of checkNotes(here, notes, tombstone)) yield `${key.document}: ${problem}`
   }
 }
 
 /** A deletion removes what it had seen, unless a concurrent edit makes the whole document survive. */
-function* checkNotes(operations: readonly PlacedOperation[], notes: string, tombstone: Uint8Array | undefined): Iterable<string> {
+function* checkNotes(
+  operations: readonly PlacedOperation[],
+  notes: string,
+  tombstone: Uint8Array | undefined,
+): Iterable<string> {
   const before = operations.filter(({ made }) => made?.incarnation === FIRST_INCARNATION)
   const deleted = before.filter(({ made }) => tombstone && made && hadSeen(tombstone, made.chain))
   for (const operation of operations.filter(({ kind }) => kind === 'note')) {
@@ -112,7 +120,7 @@ function keysOf(document: string): IncarnationKey[] {
   return [first, nextIncarnation(first)]
 }
 
-function holdersOf({ nodes }: PlacedCluster, document: string): PlacedSimNode[] {
+export function holdersOf({ nodes }: PlacedCluster, document: string): PlacedSimNode[] {
   return nodes.filter(({ disk }) => keysOf(document).some((key) => disk.parts(key).length > 0))
 }
 

@@ -29,7 +29,10 @@ export class Users {
     this.#random = random
     this.#fail = fail
     const keys = (suffix: string): IncarnationKey[] =>
-      Array.from({ length: documents }, (_, i) => ({ document: `${folders[i % folders.length]}/${i}${suffix}`, incarnation: FIRST_INCARNATION }))
+      Array.from({ length: documents }, (_, i) => ({
+        document: `${folders[i % folders.length]}/${i}${suffix}`,
+        incarnation: FIRST_INCARNATION,
+      }))
     this.lasting = keys('')
     this.shortLived = keys('-short')
   }
@@ -61,7 +64,8 @@ export class Users {
       looks += 1
     }
     this.#cluster.request(node, { type: 'access', document, access: { kind: 'read', look } }, ({ type }) => {
-      if (looks !== (type === 'admitted' ? 1 : 0)) this.#fail(`${node.name} ${type} a read of ${document} after ${looks} results`)
+      if (looks !== (type === 'admitted' ? 1 : 0))
+        this.#fail(`${node.name} ${type} a read of ${document} after ${looks} results`)
     })
   }
 
@@ -71,9 +75,18 @@ export class Users {
     const node = pick(this.#random, serving)
     const ticket = this.operations.length + 1
     const votes = kind === 'vote' ? 1 : 0
-    const operation: PlacedOperation = { ticket, incarnation: key, kind, node: node.name, value: `<${ticket}>`, votes, state: 'sent' }
+    const operation: PlacedOperation = {
+      ticket,
+      incarnation: key,
+      kind,
+      node: node.name,
+      value: `<${ticket}>`,
+      votes,
+      state: 'sent',
+    }
     this.operations.push(operation)
-    const access: Access = kind === 'end' ? { kind: 'delete' } : { kind: 'edit', write: (doc) => this.#write(doc as SimDoc, operation) }
+    const access: Access =
+      kind === 'end' ? { kind: 'delete' } : { kind: 'edit', write: (doc) => this.#write(doc as SimDoc, operation) }
     this.#cluster.request(node, { type: 'access', document: key.document, access }, (outcome) => {
       operation.state = stateAfter(outcome)
     })

@@ -1,0 +1,44 @@
+/** Bugs that are added to the hand-over on purpose, one at a time. */
+import type { HistoricalBug } from './historical-bugs.ts'
+
+interface HandOverBug extends Omit<HistoricalBug, 'system' | 'history'> {
+  /** The word with which a checker reports the bug. */
+  readonly symptom: string
+}
+
+const placement = 'packages/sync/src/replication/placement'
+
+export const handOverBugs: readonly HandOverBug[] = [
+  {
+    name: 'stale confirmation',
+    what: 'An owner confirms a document of which it has only an older state.',
+    file: `${placement}/take-over.ts`,
+    find: ' && covers(replica, entries)',
+    replace: '',
+    symptom: 'lost',
+  },
+  {
+    name: 'forgotten deletion',
+    what: 'Tombstones are dropped without being handed over (compare Riak KV #1850).',
+    file: `${placement}/take-over.ts`,
+    find: 'done(includes(replica, each))',
+    replace: 'done(each.tombstone.length > 0 || includes(replica, each))',
+    symptom: 'resurrected',
+  },
+  {
+    name: 'returning actor',
+    what: 'A node keeps its actor after dropping a document, and uses it again when the document returns.',
+    file: `${placement}/hand-over.ts`,
+    find: 'renew: !this.#hasRenewed',
+    replace: 'renew: false',
+    symptom: 'fork',
+  },
+  {
+    name: 'abandoned hand-over',
+    what: 'A node does not resume its hand-over after a restart (compare Riak Core #154).',
+    file: `${placement}/placed-engine.ts`,
+    find: 'this.#handOver.reset()',
+    replace: "if (before.version !== '') this.#handOver.reset()",
+    symptom: 'misplaced',
+  },
+]
