@@ -16,7 +16,8 @@ export function statusOf(site: Site, reports: Reports, handOver: HandOver): Plac
       ...declared,
       isUp: site.isUp(node),
       shards: owned.get(node) ?? 0,
-      ...(handingOver !== undefined && { handingOver }),
+      // The last report of a node that has left may be from the middle of its hand-over.
+      ...(handingOver !== undefined && site.isUp(node) && { handingOver }),
     }
   })
   return {
