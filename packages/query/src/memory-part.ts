@@ -3,7 +3,7 @@
 import { pushTo } from '@joinery/core/internal'
 import { Bitset } from './bitset.ts'
 import { comparePlaces, type Entry, type EntryFields, type EntryPlace, fieldOf } from './entry.ts'
-import { type IndexKey, type KeyRange, keysOf, LISTED, sortKeyOf } from './index-key.ts'
+import { type IndexKey, isWithin, type KeyRange, keysOf, LISTED, sortKeyOf } from './index-key.ts'
 import type { QueryLimits } from './limits.ts'
 import { compareIds, sortIds } from './natural-order.ts'
 import { type IndexPlace, OrderedIndex } from './ordered-index.ts'
@@ -21,6 +21,8 @@ export class MemoryPart implements Part {
   readonly #fields: ReadonlyMap<string, OrderedIndex>
   /** The entries that have each indexed field, including values without a key. */
   readonly #having: ReadonlyMap<string, Bitset>
+  /** Indexed fields that have held an array, which can match by one element and sort by another. */
+  readonly #withArrays = new Set<string>()
   readonly #limits: QueryLimits
   readonly #entries: (Entry | undefined)[] = []
   readonly #free: number[] = []
@@ -124,6 +126,27 @@ export class MemoryPart implements Part {
     return index && this.#walk(index, options)
   }
 
+  walkRange(options: WalkOptions): Iterator<Match> | undefined {
+    const { order, within, after } = options
+    if (within === undefined || (order.field !== undefined && this.#withArrays.has(order.field))) return undefined
+    if (after !== undefined && (after.key === null || !isWithin(after.key, within))) return undefined
+    const index = this.#indexOf(order)
+    return index && this.#walkRange(index, within, options)
+  }
+
+  *#walkRange(index: OrderedIndex, range: KeyRange, options: WalkOptions): Generator<Match> {
+    const { table, order, among, after } = options
+    const bound = order.isDescending ? range.max : range.min
+    // Start on the side of the bound's key from which the walk reaches that key only if it is included.
+    const start = bound && { key: bound.key, compare: () => (bound.inclusive === order.isDescending ? 1 : -1) }
+    const from = after === undefined ? start : this.#placeOf(after, after.key as IndexKey, table)
+    const accepts = (n: number): boolean => among.has(n)
+    for (const [n, key] of order.isDescending ? index.walkBack(accepts, from) : index.walk(accepts, from)) {
+      if (!isWithin(key, range)) return
+      yield new Match(this, n, options)
+    }
+  }
+
   /** Walks an index, then the entries that are not in it. */
   *#walk(index: OrderedIndex, options: WalkOptions): Generator<Match> {
     const { table, order, among, after } = options
@@ -174,7 +197,9 @@ export class MemoryPart implements Part {
 
   #reindex(n: number, before: Entry | undefined, after: Entry | undefined): void {
     for (const [field, having] of this.#having) {
-      if (after === undefined || fieldOf(after, field) === undefined) having.delete(n)
+      const value = after && fieldOf(after, field)
+      if (Array.isArray(value)) this.#withArrays.add(field)
+      if (value === undefined) having.delete(n)
       else having.add(n)
     }
     if (!this.#isBuilt) return

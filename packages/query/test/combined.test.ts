@@ -29,6 +29,7 @@ function filled(): Table {
 
 const queries = [
   ...['status:failed', 'status!=failed', 'size:7', 'size:100..130', 'size>=300 size<900', 'at>2026-01-20', 'at:*'],
+  ...['size>190', 'size>=190', 'size<190', 'size<=190', 'id<e370', 'id>=e370'],
   ...['mixed:red', 'mixed>7', 'mixed:*', 'none:1', 'id:e1*', 'id>e5', 'backup e77', 'e77 backup', 'e1*', '1*', 'zz'],
   ...['"backup 3"', 'size<30 "3 of"', '"of 3" done', 'size:7 OR done OR size:8', 'size<20 -done', '-size:7'],
 ]
