@@ -11,6 +11,7 @@ if (isMainThread) {
   setInterval(() => {
     peak = Math.max(peak, usedBytes())
   }, 20).unref()
+  process.once('disconnect', () => process.exit())
   process.once('message', () => {
     // Buffers are released by the second collection.
     globalThis.gc()

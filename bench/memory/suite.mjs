@@ -12,11 +12,12 @@ import { hosts } from './hosts.mjs'
 const COMMAND = fileURLToPath(new URL('../../lib/cli/bin/joinery.js', import.meta.url))
 const execArgv = ['--expose-gc', '--import', new URL('probe.mjs', import.meta.url).href]
 const CLIENTS = 4
+const LIMITS = process.env.JOINERY_MEMORY_LIMIT ? [process.env.JOINERY_MEMORY_LIMIT] : ['', '64MiB']
 
 export async function run({ wanted, fail }) {
   for (const name of wanted.length > 0 ? wanted : Object.keys(hosts)) {
     const host = hosts[name] ?? fail(`no case ${name}; there are: ${Object.keys(hosts).join(', ')}`)
-    for (const limit of ['', '64MiB']) {
+    for (const limit of LIMITS) {
       process.stdout.write(`${name}, ${limit || 'no limit'}: ${describe(await measure(host, limit))}\n`)
     }
   }
