@@ -118,7 +118,7 @@ export interface Catalog {
 /** Maximum number of loaded documents: enough for all shards, with room for the node's other documents. */
 const DOCUMENTS_LOADED_MAX = 2 * shards.length
 
-const documentsOf = new WeakMap<Catalog, ShardDocuments>()
+export const documentsOf: WeakMap<Catalog, ShardDocuments> = new WeakMap()
 
 /** Loads the documents of the given entries (default: all). Needed only with `early` or `memoryPressure`. */
 export async function catalogLoaded(catalog: Catalog, entries?: readonly EntryKey[]): Promise<void> {

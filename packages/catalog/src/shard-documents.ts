@@ -117,6 +117,13 @@ export class ShardDocuments {
     return document
   }
 
+  /** Returns whether the table may lag behind a shard's document. */
+  isStale(shard: Shard): boolean {
+    return (
+      this.#reading.has(shard) && (this.#documents.has(shard) || this.#node.documents().includes(documentOf(shard)))
+    )
+  }
+
   /** Loads the documents that contain concurrent writes. */
   async loadContested(): Promise<void> {
     await this.load(shards.filter((shard) => this.#unread.get(shard)?.isContested !== false))

@@ -3,8 +3,8 @@ import { randomBytes } from 'node:crypto'
 import { Writable } from 'node:stream'
 import type { KeyCheck, RunningHost } from '@joinery/http'
 import { type Logger, pino } from 'pino'
-import { afterEach, describe, expect, test } from 'vitest'
-import { type Catalog, catalogMetrics, type ServeCatalogOptions, serveCatalog } from '../src/index.ts'
+import { afterEach, describe, expect, test, vi } from 'vitest'
+import { type Catalog, catalogMetrics, catalogTokens, type ServeCatalogOptions, serveCatalog } from '../src/index.ts'
 import { catalogInstruments } from '../src/metrics/instruments.ts'
 import { catalog, everyDelta, scheduler, until, wired } from './catalogs.ts'
 
@@ -280,4 +280,42 @@ test('returns status, metrics and description', async () => {
     '/snapshots/remove/{id}',
     '/snapshots/{id}',
   ])
+})
+
+describe('consistency tokens', () => {
+  const patient = (token: string) => ({ 'x-consistency-token': token, 'x-consistency-timeout-ms': '30000' })
+
+  test('a query waits for an entry that was written or found elsewhere, and a removal does too', async () => {
+    const origin = 'http://localhost:5173'
+    const [a, b] = [await served({ allowOrigins: [origin] }), await served({ catalog: await catalog('b') })]
+    const tokenOf = async (method: string, path: string) => {
+      const { headers } = await fetch(a.url + path, { method, headers: { origin, ...patient('new') } })
+      expect(headers.get('access-control-expose-headers')).toContain('X-Consistency-Token')
+      const token = headers.get('x-consistency-token') as string
+      await expect(catalogTokens(b.node).wait(token, { timeoutMs: 0 })).rejects.toMatchObject({ code: 'TOKEN_TIMEOUT' })
+      return token
+    }
+    const found = async (token: string) => {
+      const waiting = ask(b.url, 'GET', '/catalog/query', undefined, patient(token))
+      await b.node.apply(wired(everyDelta(a.node, 'b')))
+      return (await waiting).body.items
+    }
+    expect(await tokenOf('POST', '/images/add/x')).toBe(await tokenOf('GET', '/catalog/query'))
+    expect(await found(await tokenOf('GET', '/images/x'))).toHaveLength(1)
+    expect(await found(await tokenOf('DELETE', '/images/remove/x'))).toEqual([])
+  })
+
+  test('a waiting request leaves its slot to others, and ends when the server stops', async () => {
+    const [a, b] = [
+      await catalog('a'),
+      await served({ catalog: await catalog('b'), limits: { requestsConcurrentMax: 1 } }),
+    ]
+    const { token } = await catalogTokens(a).run(() => a.add({ kind: 'images', id: 'x' }))
+    const doorbell = vi.spyOn(b.node.node, 'doorbell')
+    const waiting = ask(b.url, 'GET', '/images/x', undefined, patient(token))
+    await until(() => doorbell.mock.calls.length > 0, 'the request waits')
+    expect((await ask(b.url, 'GET', '/images/x')).status).toBe(404)
+    await hosts.pop()?.close()
+    expect((await waiting).body.code).toBe('SHUTTING_DOWN')
+  })
 })

@@ -57,6 +57,8 @@ const dataAdvice: Readonly<Record<DataError['code'], readonly [string, number]>>
 const nodeAdvice: Readonly<Record<string, string>> = {
   NODE_NOT_RUNNING: 'Start the node with joinery node start, and pass the same --store or --control here.',
   NODE_DOCUMENT_MISSING: 'List documents with joinery node ls, or create one with joinery node set.',
+  TOKEN_TIMEOUT: 'Try again, or use the node that issued the token.',
+  TOKEN_INVALID: 'Pass the output of joinery node set --print-token from the same cluster.',
   NODE_NOT_REPLICATED: 'Run joinery node status to see which other nodes are connected.',
   NODE_NOT_HANDED_OVER:
     'The node is still running. Run joinery node status to list connected nodes, or use --force to leave anyway.',

@@ -34,6 +34,9 @@ import { resourceOf } from './view/resources.ts'
 import { deleteVm, ofExistingVm, writeVms } from './view/vm-writes.ts'
 import { listVms, vmOf } from './view/vms.ts'
 
+/** Returns each cluster's running state, for features outside the class. */
+export const runningOf: WeakMap<Cluster, () => RunningCluster> = new WeakMap()
+
 /** Creates this machine's member of a cluster. Call `start` before using it. */
 export function createCluster(options: ClusterOptions): Cluster {
   return new Cluster(options)
@@ -54,6 +57,7 @@ export class Cluster {
     checkId('node', options.nodeId, clusterLimits)
     this.#options = options
     this.limits = { ...clusterLimits, ...options.limits }
+    runningOf.set(this, () => this.#usable)
   }
 
   /** Connects, loads the store and registers the node. Throws `TransportError`, `StoreError`, `NODE_STORE_SHARED`. */

@@ -24,4 +24,5 @@ export type {
 } from './model/types.ts'
 export type { ClusterOptions } from './options.ts'
 export type { ClusterCounts, ClusterStats } from './stats.ts'
+export { type ClusterScope, clusterTokens } from './tokens.ts'
 export type { ClusterListener } from './view/events.ts'

@@ -5,6 +5,7 @@ import { memoryStore } from '@joinery/storage/memory'
 import { StoreError } from '@joinery/sync'
 import { pino } from 'pino'
 import { afterEach, expect, test } from 'vitest'
+import { tokenErrors } from '../../http/src/tokens/errors.ts'
 import { type Cluster, clusterErrors, clusterLimits, serveCluster } from '../src/index.ts'
 import { scheduler, storeWith, testNetwork, until } from './clusters.ts'
 
@@ -252,7 +253,8 @@ test('the description contains every endpoint and every error', async () => {
     }
   }
   expect(named.size).toBeGreaterThan(15)
-  for (const [code, status] of named) expect(clusterErrors[code as 'INTERNAL'].status, code).toBe(status)
+  const errors = { ...clusterErrors, ...tokenErrors }
+  for (const [code, status] of named) expect(errors[code as 'INTERNAL'].status, code).toBe(status)
 })
 
 test('once there are keys, every request needs one', async () => {
@@ -260,4 +262,34 @@ test('once there are keys, every request needs one', async () => {
   const host = await serve(cluster, 'k')
   expect((await ask(host, 'GET', '/v1/vms')).body.code).toBe('UNAUTHENTICATED')
   expect((await fetch(`${host.url}/v1/vms`, { headers: { 'x-api-key': 'k' } })).status).toBe(200)
+})
+
+test('a consistency token carries an assignment, its machine and earlier writes to another node', async () => {
+  const network = testNetwork()
+  const [a, b] = [await network.start({ nodeId: 'a' }), await network.start({ nodeId: 'b' })]
+  const [first, second] = [await serve(a), await serve(b)]
+  let token = 'new'
+  const send = async (url: string, { body = '', timeout = '30000' } = {}) => {
+    const headers = {
+      'content-type': 'application/json',
+      'x-consistency-token': token,
+      'x-consistency-timeout-ms': timeout,
+    }
+    const response = await fetch(url, { headers, ...(body !== '' && { method: 'PUT', body }) })
+    token = response.headers.get('x-consistency-token') ?? token
+    return await response.json()
+  }
+  await a.updateVm('web', { status: 'running' })
+  await send(`${first.url}/v1/vms/db`, { body: '{"status":"stopped"}' })
+  await send(`${first.url}/v1/vms/web/assignment`, { body: '{"node":"a"}' })
+  const refused = await send(`${second.url}/v1/vms/other`, { body: '{"status":"x"}', timeout: '0' })
+  expect(refused).toMatchObject({ status: 503, code: 'TOKEN_TIMEOUT' })
+  expect(await send(`${second.url}/v1/vms`, { timeout: '30001' })).toMatchObject({ status: 400 })
+  const waiting = send(`${second.url}/v1/vms`)
+  b.join(a.status().address)
+  expect(await waiting).toMatchObject({ vms: [{ id: 'db' }, { status: 'running', nodeId: 'a', region: 'region-a' }] })
+  token = token.slice(0, -2)
+  expect(await send(`${second.url}/v1/vms`)).toMatchObject({ status: 400, code: 'TOKEN_INVALID' })
+  const { body } = await ask(first, 'GET', '/openapi.json')
+  expect(body).toHaveProperty(['paths', '/v1/vms', 'get', 'responses', '200', 'headers', 'X-Consistency-Token'])
 })

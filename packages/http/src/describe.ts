@@ -27,13 +27,14 @@ export interface EndpointDescription<Query, Body> {
 export interface DescribedBeside<Code extends string> {
   readonly params?: z.ZodObject
   readonly headers?: z.ZodObject
+  readonly responseHeaders?: z.ZodObject
   readonly refusals: readonly Code[]
   readonly table: Readonly<Record<Code, ErrorEntry>>
 }
 
 export function describeEndpoint<Query, Body, Code extends string>(
   endpoint: EndpointDescription<Query, Body>,
-  { params, headers, refusals, table }: DescribedBeside<Code>,
+  { params, headers, responseHeaders, refusals, table }: DescribedBeside<Code>,
 ): RouteConfig {
   const { method, path, operationId, summary, description, query, body, mediaType = 'application/json' } = endpoint
   const content = endpoint.takesBytes
@@ -57,7 +58,11 @@ export function describeEndpoint<Query, Body, Code extends string>(
       ...Object.fromEntries(
         Object.entries(endpoint.answers).map(([status, { description: means, schema }]) => [
           status,
-          { description: means, content: { [mediaType]: { schema } } },
+          {
+            description: means,
+            ...(responseHeaders && { headers: responseHeaders }),
+            content: { [mediaType]: { schema } },
+          },
         ]),
       ),
       ...refusalsOf(refusals, table),

@@ -36,7 +36,21 @@ export interface Endpoint<Query, Body, Code extends string> extends EndpointDesc
   readonly handle: (input: EndpointInput<Query, Body>) => Promise<EndpointAnswer>
 }
 
+/** Adds optional headers, and the behaviour and errors that belong to them, to every endpoint. */
+export interface EndpointWrapper {
+  readonly headers: z.ZodObject
+  readonly responseHeaders: z.ZodObject
+  readonly table: Readonly<Record<string, ErrorEntry>>
+  /** Called for each authenticated and validated request. `next` runs the endpoint. */
+  handle(
+    path: string,
+    input: EndpointInput<unknown, unknown>,
+    next: () => Promise<EndpointAnswer>,
+  ): Promise<EndpointAnswer>
+}
+
 export interface Endpoints<Code extends string> {
+  readonly wrapper?: EndpointWrapper
   readonly app: OpenAPIHono<HttpEnv>
   readonly load: Load
   readonly limits: HttpLimits
@@ -67,18 +81,27 @@ export function addEndpoint<Query, Body = undefined, Code extends string = never
   to: Endpoints<Code>,
   endpoint: Endpoint<Query, Body, NoInfer<Code | HttpErrorCode>>,
 ): void {
-  const { app, load, keys, table, parameters } = to
+  const { app, load, keys, table, parameters, wrapper } = to
   const about = Object.fromEntries(Object.entries(parameters).map(([name, rule]) => [name, rule.about]))
   const params = pathParameters(endpoint.path, about)
   const refusals = [...endpoint.refusals, ...common, ...(endpoint.body === undefined ? [] : bodyRefusals)]
-  app.openAPIRegistry.registerPath(describeEndpoint(endpoint, { ...(params && { params }), refusals, table }))
+  app.openAPIRegistry.registerPath(
+    describeEndpoint<Query, Body, string>(endpoint, {
+      ...wrapper,
+      ...(params && { params }),
+      refusals: [...refusals, ...Object.keys(wrapper?.table ?? {})],
+      table: { ...table, ...wrapper?.table },
+    }),
+  )
   app.on([endpoint.method.toUpperCase()], [endpoint.path.replaceAll(/\{(\w+)\}/g, ':$1')], async (c) => {
     if (keys.required() && !keys.isValid(c.req.header('x-api-key'))) {
       throw new HttpError('UNAUTHENTICATED', 'X-API-Key is missing or invalid')
     }
     const visit = load.enter(EVERYBODY)
     try {
-      const answer = await endpoint.handle(await inputOf(c, to, endpoint, visit))
+      const input = await inputOf(c, to, endpoint, visit)
+      const next = () => endpoint.handle(input)
+      const answer = await (wrapper === undefined ? next() : wrapper.handle(endpoint.path, input, next))
       return answer.body instanceof ReadableStream
         ? c.body(answer.body, answer.status, answer.headers)
         : c.json(answer.body, answer.status, answer.headers)

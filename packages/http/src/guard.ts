@@ -103,6 +103,8 @@ export interface CrossOriginOptions {
   readonly allowOrigins: readonly string[]
   /** Additional request headers that CORS allows. */
   readonly headers: readonly string[]
+  /** Additional response headers that pages may read. */
+  readonly exposed?: readonly string[]
   /** Whether the routes at a path check the origin themselves. If so, any page may read their error response. */
   readonly explainsOrigin?: (path: string) => boolean
   /** Whether clients authenticate with cookies instead of a key. If so, writes need an origin check against CSRF. */
@@ -113,10 +115,12 @@ export interface CrossOriginOptions {
 export function crossOrigin({
   allowOrigins,
   headers,
+  exposed = [],
   explainsOrigin,
   cookies = false,
 }: CrossOriginOptions): MiddlewareHandler<HttpEnv> {
   const allowed = new Set(allowOrigins)
+  const exposedHeaders = [EXPOSED, ...exposed].join(', ')
   const allowedHeaders = [...HEADERS, ...headers].join(', ')
   return async (c, next) => {
     const origin = c.req.header('origin')
@@ -124,7 +128,7 @@ export function crossOrigin({
     const granted = origin !== undefined && (explains || allowed.has(origin))
     if (granted) {
       c.header('Access-Control-Allow-Origin', origin)
-      c.header('Access-Control-Expose-Headers', EXPOSED)
+      c.header('Access-Control-Expose-Headers', exposedHeaders)
       if (cookies && allowed.has(origin)) c.header('Access-Control-Allow-Credentials', 'true')
     }
     if (explains || allowed.size > 0) c.header('Vary', 'Origin', { append: true })

@@ -56,4 +56,5 @@ export { type AddressChoice, type Bound, type ChosenAddress, checkOrigin, choose
 export { StartError, type StartErrorCode } from './start-error.ts'
 export { type Instrument, instrument, metricsText } from './status-metrics.ts'
 export { headerText, isDotSegment, isUsableText, segmentText, type TextRule } from './text.ts'
+export { type ServedRequest, tokenHeaders, tokenWrapper } from './tokens/token-headers.ts'
 export { addWatchEndpoint, type WatchEndpoint } from './watch-endpoint.ts'

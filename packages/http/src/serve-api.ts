@@ -45,7 +45,7 @@ export interface ServeApiOptions {
 }
 
 /** The definition of the API to serve. */
-export interface Api<Code extends string> extends Pick<HostAppOptions, 'headers' | 'gated' | 'asRefusal'> {
+export interface Api<Code extends string> extends Pick<HostAppOptions, 'headers' | 'exposed' | 'gated' | 'asRefusal'> {
   readonly info: Pick<ApiInfo, 'title' | 'description'>
   /** Limits that differ from the default. */
   readonly limits?: Partial<HttpLimits>

@@ -23,6 +23,17 @@ export type { NodeObserver } from './observer.ts'
 export { placementOf } from './placement/registry.ts'
 export type { NodePlacement, NodePlacementStatus, PlacementEvent } from './placement/types.ts'
 export { type NodeSigning, signingWith } from './signing.ts'
+export { TokenError, type TokenErrorCode } from './tokens/errors.ts'
+export { tokenLimits } from './tokens/limits.ts'
+export { nodeTokens } from './tokens/node-tokens.ts'
+export type {
+  NodeTokens,
+  TokenOptions,
+  TokenRunOptions,
+  TokenWaitOptions,
+  ViewTokens,
+  WithToken,
+} from './tokens/types.ts'
 export type {
   DocumentNews,
   EditOptions,

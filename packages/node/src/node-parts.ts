@@ -1,12 +1,13 @@
 import type { ChangeHeader } from '@joinery/core'
 import type { PlacedInput } from '@joinery/sync/placement'
+import type { NodeEngine } from '@joinery/sync/replication'
 import type { IncarnationStore } from './incarnation-store.ts'
 import type { NodeLimits } from './limits.ts'
 import type { NodeActor } from './node-actor.ts'
 import type { NodeDocuments } from './node-documents.ts'
 import type { OnAdmitted, Outcomes } from './outcomes.ts'
 import type { Transports } from './transports.ts'
-import type { NodeOptions } from './types.ts'
+import type { JoineryNode, NodeOptions } from './types.ts'
 
 /** The parts of a running node that its features work with. */
 export interface NodeParts {
@@ -26,3 +27,7 @@ export interface NodeParts {
     onAdmitted?: OnAdmitted,
   ): Promise<readonly ChangeHeader[]>
 }
+
+/** Gives features that are created on demand access to a started node. */
+export const internalsOf: WeakMap<JoineryNode, { readonly parts: NodeParts; readonly engine: NodeEngine }> =
+  new WeakMap()

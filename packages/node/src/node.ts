@@ -28,7 +28,7 @@ import { IncarnationStore } from './incarnation-store.ts'
 import { type NodeLimits, nodeLimits } from './limits.ts'
 import { NodeActor } from './node-actor.ts'
 import { NodeDocuments, nameOf } from './node-documents.ts'
-import type { NodeParts } from './node-parts.ts'
+import { internalsOf, type NodeParts } from './node-parts.ts'
 import { type OnAdmitted, Outcomes } from './outcomes.ts'
 import { PlacementHost, preparePlacement } from './placement/placement-host.ts'
 import { placements } from './placement/registry.ts'
@@ -140,6 +140,7 @@ class RunningNode implements JoineryNode {
         if (error instanceof StoreError && error.code === 'STORE_FULL') this.#outcomes.refuseWrites(refusalOf(error))
       },
     })
+    internalsOf.set(this, { parts, engine })
     this.#running = { engine, loop, actor }
     loop.take({ type: 'start', lives: incarnations })
     for (const peer of early) loop.take({ type: 'peer', ...peer })

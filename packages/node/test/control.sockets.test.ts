@@ -5,6 +5,7 @@ import { request } from 'node:http'
 import { join } from 'node:path'
 import { pino } from 'pino'
 import { expect, test } from 'vitest'
+import { tokenControlClient } from '../src/control/control-client.ts'
 import { controlLimits } from '../src/control/limits.ts'
 import { nodeControlClient, nodeMetrics, serveNodeControl } from '../src/index.ts'
 import { Outcomes } from '../src/outcomes.ts'
@@ -114,4 +115,14 @@ test('only so many wait for their confirmation', async () => {
   await waiting[0]
   outcomes.stop()
   await expect(waiting[1]).rejects.toMatchObject({ code: 'NODE_STOPPED' })
+})
+
+test('consistency tokens pass through the socket', async () => {
+  const [a, b] = [await started(), await started()]
+  const token = await tokenControlClient(a.path).set('d', [increment('n')], { replicated: false })
+  const waiting = tokenControlClient(b.path).get('d', token)
+  await b.node.submit('d', [await a.node.read('d', (doc) => doc.snapshot())])
+  expect(await waiting).toEqual({ n: 1 })
+  await expect(tokenControlClient(b.path).get('d', '')).rejects.toMatchObject({ code: 'TOKEN_INVALID' })
+  await Promise.all([a.control.close(), b.control.close()])
 })

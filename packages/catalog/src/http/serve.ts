@@ -1,11 +1,14 @@
 /** The HTTP server of a catalog node: API, metrics and the console. */
-import { asRefusal, type RunningHost, type ServeApiOptions, serveApi } from '@joinery/http'
+import { asRefusal, type RunningHost, type ServeApiOptions, serveApi, tokenHeaders, tokenWrapper } from '@joinery/http'
+import { tokenLimits } from '@joinery/node'
 import type { Catalog } from '../catalog.ts'
 import { catalogErrors } from '../errors.ts'
 import { catalogHttpLimits } from '../limits.ts'
+import { catalogTokens } from '../tokens.ts'
 import { addDeltaRoutes } from './delta-routes.ts'
 import { addEntryRoutes } from './entry-routes.ts'
 import { addQueryRoutes } from './query-routes.ts'
+import { scopeOf } from './token-scope.ts'
 
 /** Options for serving a catalog's HTTP API. */
 export interface ServeCatalogOptions extends ServeApiOptions {
@@ -24,7 +27,8 @@ export async function serveCatalog(options: ServeCatalogOptions): Promise<Runnin
       description: 'A catalog of snapshots and images that can be written on every node. See docs/guides/catalog.md.',
     },
     limits: catalogHttpLimits,
-    headers: ['X-Node-ID'],
+    headers: ['X-Node-ID', ...tokenHeaders.headers],
+    exposed: tokenHeaders.exposed,
     gated: ['/snapshots/*', '/images/*', '/catalog/*', '/crdt/*', '/events'],
     table: catalogErrors,
     parameters: { id: { name: 'the id', bytesMax, about } },
@@ -32,7 +36,13 @@ export async function serveCatalog(options: ServeCatalogOptions): Promise<Runnin
     asRefusal,
     storeLost: () => catalog.node.storeLost ?? catalog.node.storeFull,
     addRoutes(to) {
-      const endpoints = { ...to, catalog, scheduler }
+      const wrapper = tokenWrapper({
+        tokens: () => catalogTokens(catalog),
+        scopeOf,
+        limits: tokenLimits,
+        load: to.load,
+      })
+      const endpoints = { ...to, wrapper, catalog, scheduler }
       addQueryRoutes(endpoints)
       addDeltaRoutes(endpoints)
       addEntryRoutes(endpoints)

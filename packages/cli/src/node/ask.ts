@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs'
 import type { NodeStatus } from '@joinery/node'
-import { type NodeControlClient, nodeControlClient } from '@joinery/node/control'
+import { type NodeControlClient, nodeControlClient, tokenControlClient } from '@joinery/node/control'
 import { controlSocketPath } from '@joinery/server/control-path'
 import { parseStoreUrl, storePath } from '@joinery/storage/url'
 import type { Operation } from '@joinery/sync'
@@ -90,23 +90,33 @@ function statusText({
 
 export async function getDocument(
   document: string,
-  { json, ...target }: RequestFlags,
+  { json, after, ...target }: RequestFlags & { readonly after?: string },
   { stdout }: Environment,
 ): Promise<void> {
-  const value = await nodeAt(target).get(document)
+  const value = await (after === undefined
+    ? nodeAt(target).get(document)
+    : tokenControlClient(socketOf(target)).get(document, after))
   printLine(stdout, `${JSON.stringify(value, undefined, json ? undefined : 2)}`)
 }
 
-export interface SetOptions {
+export interface SetOptions extends RequestFlags {
   readonly document: string
   /** One JSON string per operation. */
   readonly operations: readonly string[]
   /** Wait until another node has the change. */
   readonly replicated: boolean
+  readonly after?: string
+  readonly printToken: boolean
 }
 
-export async function setDocument({ document, operations, replicated }: SetOptions, target: NodeTarget): Promise<void> {
-  await nodeAt(target).set(document, operations.map(parsed), { replicated })
+export async function setDocument(options: SetOptions, { stdout }: Environment): Promise<void> {
+  const { document, after, printToken, json } = options
+  const operations = options.operations.map(parsed)
+  if (after === undefined && !printToken) await nodeAt(options).set(document, operations, options)
+  else {
+    const token = await tokenControlClient(socketOf(options)).set(document, operations, options)
+    if (printToken) printLine(stdout, json ? { token } : token)
+  }
 }
 
 function parsed(text: string): Operation {

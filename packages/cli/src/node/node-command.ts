@@ -3,7 +3,7 @@ import type { Command } from 'commander'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
 import { tlsFlags } from '../http-flags.ts'
-import type { RequestFlags } from './ask.ts'
+import type { RequestFlags, SetOptions } from './ask.ts'
 import { peeringFlags, requireName } from './peering-flags.ts'
 import { addPlacement } from './placement-commands.ts'
 import type { StartOptions } from './start.ts'
@@ -79,6 +79,7 @@ function addRequests(node: Command, environment: Environment): void {
       (await import('./placement.ts')).listDocuments(flags, environment),
     )
   command('get', 'print a document')
+    .option('--after <token>', 'first wait for the writes that a consistency token covers')
     .argument('<document>')
     .action(async (document: string, flags: RequestFlags) => (await ask()).getDocument(document, flags, environment))
   command('set', 'change or create a document; all operations are applied as a single change')
@@ -88,8 +89,10 @@ function addRequests(node: Command, environment: Environment): void {
       `JSON such as '{"path":["title"],"of":"lww","set":"Hello"}': see docs/guides/http-api.md`,
     )
     .option('--replicated', 'wait until another node has the change', false)
-    .action(async (document: string, operations: string[], flags: RequestFlags & { readonly replicated: boolean }) =>
-      (await ask()).setDocument({ document, operations, replicated: flags.replicated }, flags),
+    .option('--after <token>', 'first wait for the writes that a consistency token covers')
+    .option('--print-token', 'print a consistency token for --after on another node', false)
+    .action(async (document: string, operations: string[], flags: Omit<SetOptions, 'document' | 'operations'>) =>
+      (await ask()).setDocument({ ...flags, document, operations }, environment),
     )
   command('rm', 'delete a document on all nodes; it is kept if another node changes it concurrently')
     .argument('<document>')

@@ -1,11 +1,14 @@
 /** The HTTP server of a cluster node: API, metrics and the console. */
-import { type RunningHost, type ServeApiOptions, serveApi } from '@joinery/http'
+import { type RunningHost, type ServeApiOptions, serveApi, tokenHeaders, tokenWrapper } from '@joinery/http'
+import { tokenLimits } from '@joinery/node'
 import type { Cluster } from '../cluster.ts'
 import { clusterErrors } from '../errors.ts'
 import { clusterHttpLimits } from '../limits.ts'
+import { clusterTokens } from '../tokens.ts'
 import { addNodeRoutes } from './node-routes.ts'
 import { asClusterRefusal } from './refusals.ts'
 import { addResourceRoutes } from './resource-routes.ts'
+import { scopeOf } from './token-scope.ts'
 import { addVmRoutes } from './vm-routes.ts'
 
 /** Options for serving a cluster node's HTTP API. */
@@ -30,7 +33,7 @@ export async function serveCluster(options: ServeClusterOptions): Promise<Runnin
         'Metadata of virtual machines and nodes that can be written in every region. See docs/guides/cluster.md.',
     },
     limits: clusterHttpLimits,
-    headers: [],
+    ...tokenHeaders,
     gated: ['/v1/*'],
     table: clusterErrors,
     parameters: {
@@ -43,7 +46,13 @@ export async function serveCluster(options: ServeClusterOptions): Promise<Runnin
     asRefusal: asClusterRefusal,
     storeLost: () => cluster.storeLost,
     addRoutes(to) {
-      const endpoints = { ...to, cluster, scheduler }
+      const wrapper = tokenWrapper({
+        tokens: () => clusterTokens(cluster),
+        scopeOf,
+        limits: tokenLimits,
+        load: to.load,
+      })
+      const endpoints = { ...to, wrapper, cluster, scheduler }
       addVmRoutes(endpoints)
       addNodeRoutes(endpoints)
       addResourceRoutes(endpoints)

@@ -4,7 +4,7 @@ import type { EditOptions, JoineryNode } from '@joinery/node'
 import { ClusterError } from '../errors.ts'
 import { readOr } from './missing-documents.ts'
 
-const DOCUMENT = 'counters'
+export const COUNTERS_DOCUMENT = 'counters'
 const spec = orMap(pnCounter())
 
 export class Counters {
@@ -21,9 +21,9 @@ export class Counters {
     }
     let value = 0
     await this.#node.edit(
-      DOCUMENT,
+      COUNTERS_DOCUMENT,
       (doc) => {
-        const counter = doc.field(DOCUMENT, spec).open(name)
+        const counter = doc.field(COUNTERS_DOCUMENT, spec).open(name)
         if (by > 0) counter.increment(by)
         else counter.decrement(-by)
         value = Number(counter.value)
@@ -34,8 +34,8 @@ export class Counters {
   }
 
   async all(): Promise<ReadonlyMap<string, number>> {
-    const read = this.#node.read(DOCUMENT, (doc) => {
-      const map = doc.field(DOCUMENT, spec)
+    const read = this.#node.read(COUNTERS_DOCUMENT, (doc) => {
+      const map = doc.field(COUNTERS_DOCUMENT, spec)
       return new Map(map.keys().map((name) => [name, Number(map.open(name).value)]))
     })
     return await readOr(read, () => new Map())

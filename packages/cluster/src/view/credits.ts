@@ -9,7 +9,7 @@ import type { Credits as CreditsOf } from '../model/types.ts'
 import { transfersFromFormerActors } from './former-credits.ts'
 import { readOr } from './missing-documents.ts'
 
-const DOCUMENT = 'credits'
+export const CREDITS_DOCUMENT = 'credits'
 const spec = boundedCounter()
 
 type Node = Pick<JoineryNode, 'actorOf' | 'edit' | 'read' | 'submit'>
@@ -23,7 +23,7 @@ export class Credits {
 
   /** The actor that holds the credits of this node. */
   get holder(): ActorId {
-    return this.#node.actorOf(DOCUMENT)
+    return this.#node.actorOf(CREDITS_DOCUMENT)
   }
 
   async add(resource: string, amount: number, options: EditOptions): Promise<CreditsOf> {
@@ -42,15 +42,15 @@ export class Credits {
 
   /** Takes over the credits that this node held under previous actors. */
   async reclaim(): Promise<void> {
-    const changes = await readOr(this.#node.read(DOCUMENT, transfersFromFormerActors), () => [])
-    if (changes.length > 0) await this.#node.submit(DOCUMENT, changes)
+    const changes = await readOr(this.#node.read(CREDITS_DOCUMENT, transfersFromFormerActors), () => [])
+    if (changes.length > 0) await this.#node.submit(CREDITS_DOCUMENT, changes)
   }
 
   async #change(resource: string, options: EditOptions, change: (counter: BoundedCounter) => void): Promise<CreditsOf> {
     let seen: CreditsOf | undefined
     try {
       await this.#node.edit(
-        DOCUMENT,
+        CREDITS_DOCUMENT,
         (doc) => {
           const counter = doc.field(resource, spec)
           change(counter)
@@ -65,7 +65,7 @@ export class Credits {
   }
 
   async all(): Promise<readonly CreditsOf[]> {
-    const read = this.#node.read(DOCUMENT, (doc) =>
+    const read = this.#node.read(CREDITS_DOCUMENT, (doc) =>
       Object.keys(doc.toJSON() as object).map((name) => shown(name, (doc as Doc).field(name, spec))),
     )
     return await readOr(read, () => [])

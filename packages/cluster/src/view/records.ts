@@ -58,6 +58,8 @@ export class Records {
   readonly #rows = new Map<string, Rows>()
   /** Conflicts keyed by `FIELD:ID`. */
   readonly #conflicts = new Map<string, Conflict>()
+  /** Documents whose rows are out of date until they have been read again. */
+  readonly #stale = new Set<string>()
   #ids: string[] | undefined
   /** The cached natural-order ids, and the `ids()` array they were computed from. */
   #natural: { readonly ids: readonly string[]; readonly sorted: readonly string[] } | undefined
@@ -87,6 +89,10 @@ export class Records {
   documents(): string[] {
     const { name, isSharded } = this.#options
     return isSharded ? Array.from({ length: SHARDS }, (_, shard) => shardName(name, shard)) : [name]
+  }
+
+  isStale(document: string): boolean {
+    return this.#stale.has(document)
   }
 
   get size(): number {
@@ -187,6 +193,7 @@ export class Records {
 
   /** Reloads a document, retrying while the node is overloaded. The rows are stale until a read succeeds. */
   #readAgain(document: string): void {
+    this.#stale.add(document)
     this.#readAll(document).catch((error: unknown) => {
       // Retry only on overload. Otherwise the node is stopping, reports a store failure itself, or will reset again.
       if (!isBusy(error)) return
@@ -243,6 +250,7 @@ export class Records {
   }
 
   #replace(document: string, map: OrMap): void {
+    this.#stale.delete(document)
     const rows: Rows = new Map()
     for (const key of map.keys()) {
       const of = parseFieldKey(key)
@@ -277,6 +285,7 @@ export class Records {
   }
 
   #forget(document: string): void {
+    this.#stale.delete(document)
     this.#rowsOf(document).clear()
     for (const [key, { id }] of [...this.#conflicts]) {
       if (this.#documentOf(id) === document) this.#conflicts.delete(key)

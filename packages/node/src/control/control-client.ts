@@ -77,6 +77,31 @@ export function placementControlClient(path: string): PlacementControlClient {
   }
 }
 
+/** Reads and writes with consistency tokens. They have their own route, so that an older node refuses them. */
+export interface TokenControlClient {
+  /** Waits for a token, and returns the content of a document as JSON. */
+  get(document: string, after: string): Promise<JsonValue>
+  /** Waits for `after`, applies operations, and returns a token. */
+  set(
+    document: string,
+    operations: readonly Operation[],
+    options: { readonly replicated: boolean; readonly after?: string | undefined },
+  ): Promise<string>
+}
+
+/** Creates a token client for the socket at `path`. */
+export function tokenControlClient(path: string): TokenControlClient {
+  const at = (document: string, query: Record<string, string>): string =>
+    `/tokens/${encodeURIComponent(document)}?${new URLSearchParams(query)}`
+  return {
+    get: async (document, after) => JSON.parse(await send(path, 'GET', at(document, { after }))).value,
+    async set(document, operations, { replicated, after }) {
+      const query = { ...(replicated && { ack: 'replicated' }), ...(after !== undefined && { after }) }
+      return JSON.parse(await send(path, 'POST', at(document, query), operations))
+    },
+  }
+}
+
 async function send(socketPath: string, method: Method, path: string, body?: unknown): Promise<string> {
   const { answerMsMax, answerBytesMax } = controlLimits
   // A handover takes as long as its data requires. The node gives up if it stalls.

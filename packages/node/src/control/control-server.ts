@@ -2,17 +2,18 @@
  * The operator API that a running node serves on its control socket.
  *
  *     GET /status · GET /metrics · GET /docs · GET, POST, DELETE /docs/NAME · POST /join · POST /leave
- *     POST /placement · GET /owners/NAME
+ *     POST /placement · GET /owners/NAME · GET, POST /tokens/NAME
  */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { type ControlSocket, listenForControl, readText } from '@joinery/control'
-import { limits as coreLimits } from '@joinery/core'
+import { limits as coreLimits, type Doc } from '@joinery/core'
 import { applyToDocument, documentValue, type Operation } from '@joinery/sync'
 import { InexactNumberError, type JsonPath, parseExactJson } from '@joinery/sync/exact-json'
 import type { Logger } from 'pino'
 import { NodeError } from '../errors.ts'
 import type { NodeMetrics } from '../metrics/metrics.ts'
 import { placementOf, placements } from '../placement/registry.ts'
+import { nodeTokens } from '../tokens/node-tokens.ts'
 import type { JoineryNode } from '../types.ts'
 import { controlLimits } from './limits.ts'
 import { changePlacement } from './placement-requests.ts'
@@ -64,6 +65,8 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
   const searchParams = new URLSearchParams(query)
   const { node, metrics, onLeave } = options
   const [, place = '', ...rest] = pathname.split('/')
+  const acknowledge = searchParams.get('ack') === 'replicated' ? 'replicated' : 'stored'
+  const after = searchParams.get('after') ?? undefined
   switch (`${method} /${place}${rest.length > 0 ? '/' : ''}`) {
     case 'GET /status':
       return json({ ...node.status(), placement: placements.get(node)?.status() })
@@ -89,7 +92,11 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
       await node.delete(nameIn(rest))
       return json({})
     case 'POST /docs/':
-      return json(await write(nameIn(rest), await bodyOf(request), searchParams.get('ack') === 'replicated', options))
+      return json({ changes: (await node.edit(nameIn(rest), await editIn(request, options), { acknowledge })).length })
+    case 'GET /tokens/':
+      return json(await nodeTokens(node).read(nameIn(rest), (doc) => documentValue(doc, 'doc'), { after }))
+    case 'POST /tokens/':
+      return json(await nodeTokens(node).edit(nameIn(rest), await editIn(request, options), { acknowledge, after }))
     default:
       return json({ code: 'NODE_REQUEST_INVALID', message: 'unknown control socket endpoint' }, 404)
   }
@@ -112,24 +119,15 @@ function gone({ socket }: IncomingMessage): AbortSignal {
   return controller.signal
 }
 
-/** Applies the operations atomically, as one change. */
-async function write(
-  document: string,
-  operations: unknown,
-  isReplicated: boolean,
-  { node, wallMs }: NodeControlOptions,
-): Promise<{ readonly changes: number }> {
+/** Returns an edit that applies the operations in a request's body. */
+async function editIn(request: IncomingMessage, { node, wallMs }: NodeControlOptions): Promise<(doc: Doc) => void> {
+  const operations = await bodyOf(request)
   if (!Array.isArray(operations)) throw new NodeError('NODE_REQUEST_INVALID', 'expected an array of operations')
   const driftMsMax = coreLimits.clockDriftMsMax
   const context = { node: node.status().node, nowMicros: wallMs() * 1000, driftMsMax }
-  const headers = await node.edit(
-    document,
-    (doc) => {
-      for (const operation of operations as Operation[]) applyToDocument(doc, 'doc', operation, context)
-    },
-    { acknowledge: isReplicated ? 'replicated' : 'stored' },
-  )
-  return { changes: headers.length }
+  return (doc) => {
+    for (const operation of operations as Operation[]) applyToDocument(doc, 'doc', operation, context)
+  }
 }
 
 function nameIn(steps: readonly string[]): string {

@@ -2,7 +2,7 @@
  * The per-document part of a fork policy: tracks each actor's history and checks incoming parts against it. An actor
  * forks when it writes two histories under the same dots, usually because its disk was copied or restored.
  */
-import type { ActorId, ChangeHeader, readChangeRecord } from '@joinery/core'
+import type { ActorId, ChangeHeader, readChangeRecord, SchemaDoc } from '@joinery/core'
 import type { ForkProof } from '../messages/fork-proof.ts'
 import type { FrontierEntry } from '../messages/messages.ts'
 
@@ -59,3 +59,6 @@ export interface Histories {
   /** Returns whether all content matches its authors' signatures. Always true if changes are not signed. */
   isSound(): boolean
 }
+
+/** The histories of each open document, whether it is stored on this node or borrowed. */
+export const historiesOf: WeakMap<SchemaDoc, Histories> = new WeakMap()

@@ -140,7 +140,7 @@ function renamed({ key: before, snapshot, chains, known }: Content, key: Incarna
 }
 
 /** Derives the actor that owns `actor`'s content in the next incarnation. No node writes as this actor. */
-function successorOf(actor: ActorId, { document, incarnation }: IncarnationKey): ActorId {
+export function successorOf(actor: ActorId, { document, incarnation }: IncarnationKey): ActorId {
   const writer = new Writer(256)
   for (const text of [actor, document, incarnation]) writer.string(text)
   return `${replicaOf(actor)}~${hashText(hash64(NAMING, writer.finish()))}` as ActorId

@@ -9,6 +9,7 @@ import type { RepairBudget } from '../../anti-entropy/budget.ts'
 import type { Context } from '../../context.ts'
 import type { Documents } from '../../documents/documents.ts'
 import type { Fork, ForkPolicy } from '../../documents/fork-policy.ts'
+import { historiesOf } from '../../documents/histories.ts'
 import type { IntakeResult } from '../../documents/intake.ts'
 import type { Via } from '../../documents/parts.ts'
 import type { DocumentReplica } from '../../documents/replica.ts'
@@ -82,6 +83,7 @@ export class QuarantinePolicy implements ForkPolicy {
     const document = this.#context.options.open(replica.key, signed.load(parts), choice)
     document.sealWith(signed.isPrivate ? REFUSING : signed.seal())
     replica.histories = signed
+    historiesOf.set(document, signed)
     return document
   }
 

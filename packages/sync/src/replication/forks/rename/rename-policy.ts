@@ -8,6 +8,7 @@ import type { Context } from '../../context.ts'
 import { documentParts } from '../../documents/chained-snapshot.ts'
 import type { Documents } from '../../documents/documents.ts'
 import type { Fork, ForkPolicy } from '../../documents/fork-policy.ts'
+import { historiesOf } from '../../documents/histories.ts'
 import type { IntakeResult } from '../../documents/intake.ts'
 import type { DocumentReplica } from '../../documents/replica.ts'
 import type { ChainMessage, ForksMessage, FrontierEntry, NodeId } from '../../messages/messages.ts'
@@ -53,6 +54,7 @@ export class RenamePolicy implements ForkPolicy {
     const chains = new ChainedHistories(document, parts, replica.early)
     document.sealWith(chains)
     replica.histories = chains
+    historiesOf.set(document, chains)
     return document
   }
 
