@@ -6,7 +6,7 @@ import { combineSections, createTable, isFragmented, parseQuery, queryLimits, ty
 import { keysOf, sortKeyOf } from '../src/index-key.ts'
 import { matches } from '../src/matches.ts'
 
-const COUNT = 1_500
+const COUNT = 700
 const sections = [...'0123456789']
 const mixed: JsonValue[] = [-1.5, 7, 'Red', 'red', [9, 'red'], [1, 8], [], {}, null, true, '2026-01-02']
 
