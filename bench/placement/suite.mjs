@@ -35,9 +35,9 @@ function load(nodes, documents, copies) {
 }
 
 /** Adds a node to each region in turn. A share is an equal part of all copies. Nothing is compressed. */
-function join(nodes, documents) {
+function join(nodes, documents, letters = LETTERS) {
   const stage = new Stage(nodes, COPIES)
-  stage.write(documents, LETTERS)
+  stage.write(documents, letters)
   return Array.from({ length: JOINS }, () => {
     const idle = idleTraffic(stage)
     stage.dropped = 0
@@ -49,6 +49,7 @@ function join(nodes, documents) {
       row('owns', disks.at(-1).documents / share('documents'), 'shares'),
       row('moved', stage.dropped / share('documents'), 'shares of documents', { atMost: 1.5 }),
       row('sent', sent / share('bytes'), 'shares of bytes', { atMost: 1.5 }),
+      row('traffic', sent / 1e3, 'kB'),
       row('time', seconds, 's'),
     ].map((each) => ({ ...each, subject: `node ${disks.length}` }))
   }).flat()
@@ -72,6 +73,8 @@ const cases = [
     },
     { name: `join.${nodes}`, run: (quick) => join(nodes, quick ? 1_000 : 5_000) },
   ]),
+  { name: 'join.empty', run: () => join(48, 0).filter(({ metric }) => metric === 'traffic') },
+  { name: 'join.large', run: (quick) => join(48, quick ? 1_000 : 5_000, 10 * LETTERS) },
   { name: 'index', run: (quick) => index(quick ? 2_000 : 10_000) },
 ]
 

@@ -105,7 +105,7 @@ export interface PlacedNode extends Peer {
   readonly isUp: boolean
   /** The number of shards that the node owns. */
   readonly shards: number
-  /** The number of documents it has yet to hand over. Absent if it is down or has not reported on this placement. */
+  /** The number of documents it has yet to hand over. Absent if it is down or a new report is awaited. */
   readonly handingOver?: number
 }
 

@@ -39,6 +39,8 @@ export class Reports {
   readonly #reporters = new Map<NodeId, Reporter>()
   /** The names of the shards that are known to be complete. */
   #complete = new Set<string>()
+  /** The last reserved turn. Turns keep the rate of requests independent of the size of the cluster. */
+  #turnMs = 0
 
   constructor(site: Site, digests: ShardDigests, handOver: HandOver) {
     this.#site = site
@@ -55,14 +57,33 @@ export class Reports {
     this.#complete = new Set(owned.map(({ name }) => name).filter((name) => isKept && this.#complete.has(name)))
     const shared = new Map<NodeId, Shard[]>()
     for (const shard of owned) for (const node of shard.owners) pushTo(shared, node, shard)
+    const unaffected = this.#unaffected(before, owned)
     for (const { cancel } of this.#reporters.values()) cancel?.()
     this.#reporters.clear()
+    this.#turnMs = 0
     for (const { node } of layout.placement.nodes) {
       if (node === options.node) continue
-      const reporter = { node, shared: shared.get(node) ?? [], matched: new Set<Shard>() }
+      const reporter = { ...unaffected.get(node), node, shared: shared.get(node) ?? [], matched: new Set<Shard>() }
       this.#reporters.set(node, reporter)
-      this.#schedule(reporter, options.random(SPREAD_MS * layout.placement.nodes.length))
+      const withinMs = reporter.isCalm ? Math.ceil(this.#calmMs(reporter)) : SPREAD_MS * layout.placement.nodes.length
+      this.#schedule(reporter, options.random(withinMs))
     }
+  }
+
+  /**
+   * Returns the reporters that a new layout gives no reason to ask early: this node awaits nothing, and they have lost
+   * no shard. Otherwise each new node would make all pairs of nodes exchange reports.
+   */
+  #unaffected(before: Layout, owned: readonly Shard[]): ReadonlyMap<NodeId, Reporter> {
+    const { shards } = this.#site.layout
+    const hasSameShards =
+      shards.length === before.shards.length && shards.every(({ name }, i) => name === before.shards[i]?.name)
+    const awaited = this.#reported(owned.filter(({ rule }) => rule !== undefined))
+    if (!hasSameShards || awaited.some(({ name }) => !this.#complete.has(name))) return new Map()
+    const givers = new Set(
+      before.shards.flatMap(({ owners }, i) => owners.filter((node) => !shards[i]?.owners.includes(node))),
+    )
+    return new Map([...this.#reporters].filter(([node, { isCalm }]) => isCalm && !givers.has(node)))
   }
 
   /** Asks a node that has become reachable. */
@@ -109,15 +130,21 @@ export class Reports {
       if (this.#site.layout !== layout) return
       if (result === undefined) this.#comparePlacement(node)
       reporter.isCalm = result !== undefined && this.#take(reporter, result)
-      const calmMs = antiEntropyMaxMs * (shared.length === 0 ? STRANGER_FACTOR : 1)
-      this.#schedule(reporter, reporter.isCalm ? calmMs : this.#busyMs())
+      this.#schedule(reporter, reporter.isCalm ? this.#calmMs(reporter) : this.#nextTurn())
     })
   }
 
-  /** The interval for nodes with unfinished work. It grows with their number, so that the rate of requests does not. */
-  #busyMs(): number {
-    const busy = [...this.#reporters.values()].filter(({ node, isCalm }) => !isCalm && this.#site.isUp(node))
-    return this.#site.parts.context.limits.antiEntropyMinMs * Math.max(1, busy.length / BUSY_REQUESTS)
+  #calmMs({ shared }: Reporter): number {
+    return this.#site.parts.context.limits.antiEntropyMaxMs * (shared.length === 0 ? STRANGER_FACTOR : 1)
+  }
+
+  /** Reserves the next turn to ask a node with unfinished work, and returns the time until then. */
+  #nextTurn(): number {
+    const { nowMs, limits } = this.#site.parts.context
+    this.#turnMs = Math.max(nowMs + limits.antiEntropyMinMs, this.#turnMs + limits.antiEntropyMinMs / BUSY_REQUESTS)
+    // A request that is brought forward does not return its turn, so limit the backlog.
+    this.#turnMs = Math.min(this.#turnMs, nowMs + limits.antiEntropyMinMs * this.#reporters.size)
+    return this.#turnMs - nowMs
   }
 
   #comparePlacement(node: NodeId): void {
