@@ -71,11 +71,14 @@ test('commands fail clearly when a rule forbids access or no owner responds', as
   await hq.run('place', 'staff/*', '--nodes', 'shop', '--confined')
   expect((await hq.run('get', 'staff/1')).stderr).toContain('PLACEMENT_CONFINED')
   await hq.run('place', 'till/*', '--nodes', 'shop')
+  const reported = async () => (await hq.status()).placement?.nodes.at(-1)?.handingOver
+  await expect.poll(reported).toBe(0)
   await shop.kill()
   const [listed, read] = await Promise.all([hq.run('ls'), hq.run('get', 'till/1')])
   expect(listed).toEqual({ code: 1, stdout: 'prices\n', stderr: expect.stringContaining('till/*#all') })
   expect(read.stderr).toContain('PLACEMENT_NO_OWNER')
   await hq.says(/shards have too few copies/)
+  expect(await reported()).toBeUndefined()
   expect(await (await fetch(`${hq.url}/metrics`)).text()).toContain('shards_unavailable{rule="till/*"} 1\n')
 }, 240_000)
 

@@ -26,9 +26,7 @@ it('hands over its only copies before it leaves, and takes part again after a re
   const share = tokyo.documents()
   await tokyo.stop({ leave: true })
   expect(new Set([...paris.documents(), ...berlin.documents()])).toEqual(new Set(['common', ...names]))
-  await expect
-    .poll(() => placementOf(paris).status()?.nodes.at(-1))
-    .toEqual({ node: 'tokyo', region: 'asia', isRetired: true, isUp: false, shards: 0 })
+  expect(isTokyoRetired(paris)).toBe(true)
   const again = await startTokyo()
   await expect.poll(() => again.documents()).toEqual(share)
 })

@@ -1,7 +1,7 @@
 import { type DocumentKey, StoreError } from '@joinery/sync'
 import { expect, it, vi } from 'vitest'
 import { metricsSection, registered } from '../../../server/test/registered-metrics.ts'
-import { type PlacementRule, placementMetrics, placementOf } from '../../src/index.ts'
+import { nodeTokens, type PlacementRule, placementMetrics, placementOf } from '../../src/index.ts'
 import { confirmed, converged, increment, set, until } from '../nodes.ts'
 import { inEurope, read, settled, storeWith, threeNodes } from './cluster.ts'
 
@@ -115,4 +115,18 @@ it('docs/reference/metrics.md has the placement metrics (JOINERY_UPDATE_DOCS=1 w
   const all = registered(() => placementMetrics({ status: () => undefined }))
   const { found, expected } = metricsSection('packages/node/src/metrics/placement-metrics.ts', all)
   expect(found).toBe(expected)
+})
+
+it('honours tokens that were issued and used on a node without the document', async () => {
+  const { paris, tokyo, all } = await threeNodes()
+  await placementOf(paris).place(inEurope)
+  await settled(all)
+  await confirmed(tokyo, 'eu/a', increment('n'))
+  const { token } = await nodeTokens(tokyo).read('eu/a', () => {})
+  const after = await nodeTokens(tokyo).delete('eu/a', { after: token })
+  for (const node of all) {
+    await expect(nodeTokens(node).read('eu/a', () => {}, { after })).rejects.toMatchObject({
+      code: 'NODE_DOCUMENT_MISSING',
+    })
+  }
 })
