@@ -9,7 +9,7 @@ export function placementLines(status: NodePlacementStatus): string[] {
     ...rules.map((rule) => `  rule       ${ruleText(rule)}`),
     ...nodes.map((node) => `  owner      ${nodeText(node)}`),
     remaining > 0 &&
-      `  handover   ${done} of ${counted(done + remaining, 'document')} done, waiting for ${to.join(', ')}`,
+      `  handover   ${done} of ${counted(done + remaining, 'document')} done, waiting for ${to.join(', ') || 'a node that the rule allows'}`,
     remaining === 0 && isErasing && '  handover   erasing the documents from the store',
     receiving > 0 && `  receiving  ${counted(receiving, 'shard')}`,
     residue !== undefined && `  residue    ${residue}`,

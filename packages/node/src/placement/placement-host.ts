@@ -4,6 +4,7 @@ import { isPlacementKey, PlacedEngine, type PlacedOutput } from '@joinery/sync/p
 import type { NodeOptions as EngineOptions, IncarnationKey, Output } from '@joinery/sync/replication'
 import { successorOf } from '../current-incarnations.ts'
 import type { NodeParts } from '../node-parts.ts'
+import { Checkpoint } from './checkpoint.ts'
 import { Controls } from './controls.ts'
 import { Dropper } from './dropper.ts'
 import { Marker } from './marker.ts'
@@ -20,6 +21,7 @@ interface StoredState {
   readonly hasPlacement: boolean
   readonly unerased: Marker
   readonly leaving: Marker
+  readonly checkpoint: Checkpoint
 }
 
 /** Reads what the last run left behind, and prepares the transports, which must not be open yet. */
@@ -30,7 +32,12 @@ export async function preparePlacement(
   const hasPlacement = incarnations.some(isPlacementKey)
   // Until a stored placement is loaded, assume that it has rules.
   transports.setPlacement(hasPlacement)
-  return { hasPlacement, unerased: await Marker.open(store, 'unerased'), leaving: await Marker.open(store, 'leaving') }
+  return {
+    hasPlacement,
+    checkpoint: await Checkpoint.open(store),
+    unerased: await Marker.open(store, 'unerased'),
+    leaving: await Marker.open(store, 'leaving'),
+  }
 }
 
 export class PlacementHost {
@@ -43,6 +50,8 @@ export class PlacementHost {
   readonly #routed: RoutedDocuments
   readonly #dropper: Dropper
   readonly #reporter: Reporter
+  readonly #checkpoint: Checkpoint
+  #saving: Promise<void> | undefined
   #toDrop: readonly IncarnationKey[] | undefined
   #work: Promise<void> | undefined
   #isStopped = false
@@ -55,8 +64,10 @@ export class PlacementHost {
       else resolve()
     })
     this.#node = node
+    this.#checkpoint = stored.checkpoint
     this.placed = new PlacedEngine({
       ...engine,
+      checkpoint: stored.checkpoint.value,
       firstIncarnation: '1',
       successor: successorOf,
       newActor: () => node.actor.temporary(),
@@ -93,7 +104,19 @@ export class PlacementHost {
   async stop(): Promise<void> {
     this.#isStopped = true
     this.#cancelCheck()
-    await this.#work
+    await Promise.all([this.#work, this.#saving])
+    await this.#saveCheckpoint()
+  }
+
+  /** Reports a failure; the next check retries. */
+  async #saveCheckpoint(): Promise<void> {
+    const value = this.placed.status() && this.placed.checkpoint()
+    if (value === undefined || value === this.#checkpoint.value || this.#saving !== undefined) return
+    this.#saving = this.#checkpoint
+      .save(value)
+      .catch((error: unknown) => this.#node.options.observer?.storeFailed?.(error))
+    await this.#saving
+    this.#saving = undefined
   }
 
   #check(): void {
@@ -104,6 +127,7 @@ export class PlacementHost {
     const isIdle = status.handOver.remaining === 0 && !this.#dropper.isErasing
     this.#cancelCheck = scheduler.after(isIdle ? IDLE_CHECK_MS : CHECK_MS, () => this.#check())
     this.#reporter.report(status, scheduler.nowMs())
+    void this.#saveCheckpoint()
     void this.retirement.undoIfStaying()
     if (this.#toDrop !== undefined || (this.#dropper.isErasing && status.handOver.remaining === 0)) this.#beginWork()
   }

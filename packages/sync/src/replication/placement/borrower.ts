@@ -9,7 +9,7 @@ import { ReplicationError } from '../errors.ts'
 import type { NodeId } from '../messages/messages.ts'
 import { applyTo, type Borrowed, type Copy, isClean } from './borrowed.ts'
 import { PlacementError } from './errors.ts'
-import { absenceError } from './finder.ts'
+import { absenceError, type Found } from './finder.ts'
 import { tryOwners } from './owner-calls.ts'
 import type { Access } from './ports.ts'
 import type { Site } from './site.ts'
@@ -20,6 +20,8 @@ export interface Job {
   readonly document: string
   readonly access: Access
 }
+
+type Doubt = Pick<Found, 'silent' | 'isStranded'>
 
 interface Made extends Content {
   readonly headers: readonly ChangeHeader[]
@@ -52,6 +54,7 @@ export class Borrower {
   #fetch(job: Job): void {
     const { document } = job
     let known = this.#borrowed.take(document)
+    let doubt: Doubt | undefined
     const attempt = (owner: NodeId, next: () => void): void => {
       const request = {
         document,
@@ -60,6 +63,9 @@ export class Borrower {
       }
       this.#site.caller.call(owner, borrow, request, (loan) => {
         if (loan?.key.document !== document) return next()
+        const answer = { silent: loan.silent, isStranded: loan.state === 'stranded' }
+        doubt = mustWait(job.access, answer) ? answer : undefined
+        if (doubt !== undefined) return next()
         known = this.#borrowed.receive(owner, loan, known)
         if (known === undefined) return next()
         known.owner = owner
@@ -69,17 +75,21 @@ export class Borrower {
     tryOwners(this.#site, document, {
       first: known?.owner,
       attempt,
-      giveUp: (owners) => this.#refuseAll(document, owners),
+      giveUp: (owners) => this.#giveUp(document, owners, doubt),
     })
   }
 
-  /** Fails the queued jobs too, so that they do not each wait for their own timeout. */
-  #refuseAll(document: string, owners: readonly NodeId[]): void {
+  /** Also fails the queued jobs that have the same obstacle, so that they do not each wait for their own timeout. */
+  #giveUp(document: string, owners: readonly NodeId[], doubt: Doubt | undefined): void {
     const message = `no owner of ${JSON.stringify(document)} is available (${owners.join(', ') || 'its rule has no nodes'})`
+    const error = doubt ? absenceError(document, doubt.silent) : new PlacementError('PLACEMENT_NO_OWNER', message)
     const queue = this.#queues.get(document) ?? []
     this.#queues.delete(document)
     this.jobs -= queue.length
-    for (const { ticket } of queue) this.#site.refuse(ticket, new PlacementError('PLACEMENT_NO_OWNER', message))
+    for (const job of queue) {
+      if (doubt === undefined || mustWait(job.access, doubt)) this.#site.refuse(job.ticket, error)
+      else this.add(job)
+    }
   }
 
   #run(job: Job, copy: Copy, { state, silent }: Loan): void {
@@ -166,6 +176,11 @@ export class Borrower {
     if (queue[0] === undefined) this.#queues.delete(document)
     else this.#fetch(queue[0])
   }
+}
+
+/** Whether an access must not take an absent document for one that does not exist. */
+export function mustWait(access: Access, { silent, isStranded }: Doubt): boolean {
+  return isStranded || (silent.length > 0 && needsDocument(access))
 }
 
 export function needsDocument({ kind }: Access): boolean {

@@ -3,6 +3,7 @@ import type { DocumentReplica } from '../documents/replica.ts'
 import { type IncarnationKey, type NodeId, repairMessage } from '../messages/messages.ts'
 import type { Respond } from './callee.ts'
 import { PlacementError } from './errors.ts'
+import { isStranded } from './former-owners.ts'
 import { type Current, currentOf, firstOf, incarnationsFrom, whenStored } from './replicas.ts'
 import type { Reports } from './reports.ts'
 import type { Site } from './site.ts'
@@ -15,6 +16,8 @@ const DROP_POLL_MS = 50
 export interface Found extends Current {
   /** The nodes that may have an absent document, but could not be asked. */
   readonly silent: readonly NodeId[]
+  /** Whether they may have its only copies. */
+  readonly isStranded: boolean
 }
 
 /** Receives a document that is in memory or absent, or undefined if this node does not own it. */
@@ -64,7 +67,8 @@ export class Finder {
       residents.whenLoaded(replica, () => this.find(document, then))
     else if (!current.exists && silent === undefined && this.#site.layout.wasPlaced(document))
       this.#search(document, then)
-    else then({ ...current, silent: silent ?? [] })
+    else if (current.exists || silent === undefined) then({ ...current, silent: [], isStranded: false })
+    else then({ ...current, silent, isStranded: isStranded(this.#site, document, silent) })
   }
 
   #search(document: string, then: OnFound): void {

@@ -56,7 +56,7 @@ export class Layout {
     const nodes = eligible(rule, this.placement.nodes)
     const length = shardCount(rule)
     const shards = Array.from({ length }, (_, number): Shard => {
-      const name = `${rule.pattern}#${length === 1 ? 'all' : number}`
+      const name = shardName(rule, number)
       return { index: this.shards.length + number, name, rule, owners: ownersOf(name, nodes, copiesOf(rule)) }
     })
     this.shards.push(...shards)
@@ -100,6 +100,18 @@ class Patterns {
     }
     return undefined
   }
+}
+
+function shardName(rule: PlacementRule, number: number): string {
+  return `${rule.pattern}#${shardCount(rule) === 1 ? 'all' : number}`
+}
+
+/** Returns the owners of one document without computing a whole layout. Empty if no rule matches. */
+export function ownersUnder({ rules, nodes }: Placement, document: string): NodeId[] {
+  const found = new Patterns(rules.map(({ pattern }) => pattern)).find(document)
+  const rule = rules.find(({ pattern }) => pattern === found)
+  if (rule === undefined) return []
+  return ownersOf(shardName(rule, hashOf(document) % shardCount(rule)), eligible(rule, nodes), copiesOf(rule))
 }
 
 export function isOwner(node: NodeId, { rule, owners }: Shard): boolean {

@@ -11,7 +11,10 @@ export function serveBorrowers(site: Site, finder: Finder): void {
     if (!site.admits(from, site.layout.shardOf(request.document))) return respond()
     finder.find(request.document, (found) => {
       if (found?.exists) whenStored(site, found.key, (replica) => respond(replica && loanOf(replica, request)))
-      else respond(found && { state: 'absent', key: found.key, parts: [], silent: found.silent })
+      else
+        respond(
+          found && { state: found.isStranded ? 'stranded' : 'absent', key: found.key, parts: [], silent: found.silent },
+        )
     })
   })
 

@@ -20,3 +20,5 @@ export const borrowedDocumentsMax = 256
 export const borrowedBytesMax = 4_194_304
 /** Maximum number of other nodes' documents whose actor is remembered. Writing to another one adds an actor to it. */
 export const borrowedActorsMax = 50_000
+/** Number of earlier placements that are checked for unreachable owners before an absent document is created. */
+export const formerPlacementsMax = 64

@@ -82,6 +82,11 @@ export class PlacedEngine {
     return this.#site.layout.version === '' ? undefined : statusOf(this.#site, this.#reports, this.#handOver)
   }
 
+  /** Returns a state for the host to store. Without it, a restarted node needs its peers to rule out a document. */
+  checkpoint(): string {
+    return this.#reports.checkpoint()
+  }
+
   /** Like `NodeEngine.handle`. */
   handle(input: PlacedInput, nowMs: number): readonly PlacedOutput[] {
     const outputs: PlacedOutput[] = []

@@ -77,6 +77,8 @@ export interface PlacedOptions extends NodeOptions {
   /** The name of every document's first incarnation. */
   readonly firstIncarnation: string
   readonly successor: (key: IncarnationKey) => IncarnationKey | undefined
+  /** The last stored result of `PlacedEngine.checkpoint`. */
+  readonly checkpoint?: string | undefined
   /** Returns an actor of this node that was never used. It need not be stored. */
   readonly newActor: () => Actor
   /** Like `open`, for a document that other nodes store. Must not write anything to the disk. */

@@ -52,9 +52,7 @@ export class Reports {
   reset(before: Layout): void {
     const { layout, options } = this.#site
     const owned = layout.shards.filter((shard) => this.#site.owns(shard))
-    // The documents of a removed rule move into other shards.
-    const isKept = before.placement.rules.every(({ pattern }) => layout.shardsOf(pattern).length > 0)
-    this.#complete = new Set(owned.map(({ name }) => name).filter((name) => isKept && this.#complete.has(name)))
+    this.#complete = this.#stillComplete(before, owned)
     const shared = new Map<NodeId, Shard[]>()
     for (const shard of owned) for (const node of shard.owners) pushTo(shared, node, shard)
     const unaffected = this.#unaffected(before, owned)
@@ -84,6 +82,25 @@ export class Reports {
       before.shards.flatMap(({ owners }, i) => owners.filter((node) => !shards[i]?.owners.includes(node))),
     )
     return new Map([...this.#reporters].filter(([node, { isCalm }]) => isCalm && !givers.has(node)))
+  }
+
+  #stillComplete(before: Layout, owned: readonly Shard[]): Set<string> {
+    const { layout, options } = this.#site
+    const [version, ...stored] = options.checkpoint?.split(' ') ?? []
+    const indexes = new Set(version === layout.version && before.version === '' ? stored.map(Number) : [])
+    // The documents of a removed rule move to the next less specific one.
+    const removed = before.placement.rules.filter(({ pattern }) => layout.shardsOf(pattern).length === 0)
+    const growing = new Set(removed.map(({ pattern }) => layout.shardOf(pattern).rule))
+    const complete = owned.filter(
+      ({ index, name, rule }) => indexes.has(index) || (this.#complete.has(name) && !growing.has(rule)),
+    )
+    return new Set(complete.map(({ name }) => name))
+  }
+
+  /** Returns the version of the placement and the indexes of the complete shards, separated by spaces. */
+  checkpoint(): string {
+    const { version, shards } = this.#site.layout
+    return [version, ...shards.filter((shard) => this.isComplete(shard)).map(({ index }) => index)].join(' ')
   }
 
   /** Asks a node that has become reachable. */

@@ -1,7 +1,7 @@
 /** Runs a read or write on this node if it owns the document, and otherwise through an owner. */
 import type { SchemaDoc } from '@joinery/core'
 import { ReplicationError } from '../errors.ts'
-import { type Borrower, type Job, needsDocument } from './borrower.ts'
+import { type Borrower, type Job, mustWait, needsDocument } from './borrower.ts'
 import { PlacementError } from './errors.ts'
 import { absenceError, type Finder, type Found } from './finder.ts'
 import { remoteAccessesMax } from './limits.ts'
@@ -26,7 +26,10 @@ export class Router {
     } else if (this.#finder.searches >= remoteAccessesMax) this.#site.refuse(ticket, busy())
     // Keep the order of writes, even if this node has just become an owner.
     else if (this.#borrower.isBusyWith(document)) this.#borrow(job)
-    else this.#finder.find(document, (found) => (found === undefined ? this.#borrow(job) : this.#runHere(job, found)))
+    else
+      this.#finder.find(document, (found) =>
+        found === undefined || mustWait(job.access, found) ? this.#borrow(job) : this.#runHere(job, found),
+      )
   }
 
   #borrow(job: Job): void {

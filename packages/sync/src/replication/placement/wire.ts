@@ -152,8 +152,8 @@ export interface BorrowRequest {
 }
 
 export interface Loan {
-  /** With `absent`, `key` is the incarnation to create. */
-  readonly state: 'absent' | 'whole' | 'changes'
+  /** With `absent`, `key` is the incarnation to create. `stranded` is absent, with all former owners unreachable. */
+  readonly state: 'absent' | 'whole' | 'changes' | 'stranded'
   readonly key: IncarnationKey
   readonly parts: readonly Uint8Array[]
   /** Unreachable nodes that may have an absent document. */
@@ -163,7 +163,7 @@ export interface Loan {
 export const borrow: Procedure<BorrowRequest, Loan> = {
   code: 4,
   argument: record({ document: name, incarnation: text(limits.incarnationBytesMax), entries }),
-  result: record({ state: oneOf('absent', 'whole', 'changes'), key, parts, silent: many(nodeId, 2) }),
+  result: record({ state: oneOf('absent', 'whole', 'changes', 'stranded'), key, parts, silent: many(nodeId, 2) }),
 }
 
 export const store: Procedure<Content, 'stored' | 'deleted'> = {

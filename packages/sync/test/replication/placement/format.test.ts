@@ -1,9 +1,9 @@
 /** Nodes of different releases must compute the same owners, and read each other's calls. */
 import { expect, it } from 'vitest'
+import type { Codec } from '../../../src/replication/messages/codecs.ts'
 import { Layout } from '../../../src/replication/placement/layout.ts'
 import type { PlacementRule } from '../../../src/replication/placement/ports.ts'
 import { borrow, decode, encode, offer, report, request } from '../../../src/replication/placement/wire.ts'
-import type { Codec } from '../../../src/replication/messages/codecs.ts'
 
 function layoutOf(count: number, rules: readonly PlacementRule[] = [{ pattern: '*' }]): Layout {
   const nodes = Array.from({ length: count }, (_, i) => ({ node: `n${i}`, region: `r${i % 3}`, isRetired: false }))

@@ -68,7 +68,7 @@ describe('a hand-over', () => {
     expect(cluster.holders('d/x')).toEqual(NODES)
   })
 
-  it('merges a write to a returned shard whose last owner is down', () => {
+  it('refuses writes to a returned shard whose last owner is down, and merges them once it is retired', () => {
     const cluster = placed({ nodes: ['eu1'] })
     cluster.place('eu1', { pattern: 'd/*', nodes: ['us1'] })
     cluster.run()
@@ -76,7 +76,11 @@ describe('a hand-over', () => {
     cluster.place('eu1', { pattern: 'd/*', nodes: ['eu1'] })
     expect(cluster.read('eu1', 'd/x')).toBe('PLACEMENT_NO_OWNER')
     expect(cluster.list('eu2').unanswered).toEqual(['d/*#all'])
-    cluster.access('eu1', 'd/x', adding('second'))
+    cluster.start('eu1')
+    for (const node of ['eu1', 'eu2']) expect(cluster.access(node, 'd/x', adding('blind'))).toBe('PLACEMENT_NO_OWNER')
+    cluster.change('eu1', { kind: 'retire', node: 'us1' })
+    cluster.run(60_000)
+    expect(cluster.access('eu1', 'd/x', adding('second'))).toBe('admitted')
     cluster.start('us1')
     cluster.run()
     expect(cluster.read('eu1', 'd/x')).toEqual(['first', 'second'])
@@ -100,6 +104,29 @@ describe('a hand-over', () => {
     cluster.run()
     expect(cluster.holders('d/x')).toEqual(['us1'])
     expect(cluster.read('us2', 'd/x')).toEqual(expected)
+  })
+
+  it('lets an owner create documents while unrelated nodes are down, and after a restart without peers', () => {
+    let checkpoint: string | undefined
+    const cluster = placed({ nodes: ['us1'] }, new Cluster(NODES, { options: () => ({ checkpoint }) }))
+    cluster.place('eu1', { pattern: 'd/*', nodes: ['eu1', 'us1'] })
+    cluster.run()
+    cluster.stop(...NODES.slice(1))
+    cluster.place('eu1', { pattern: 'other/*', nodes: ['eu1'] })
+    expect(cluster.access('eu1', 'other/new', adding('a'))).toBe('admitted')
+    cluster.change('eu1', { kind: 'unplace', pattern: 'other/*' })
+    checkpoint = cluster.engines.get('eu1')?.checkpoint()
+    cluster.start('eu1')
+    expect(cluster.read('eu1', 'd/new')).toBe('PLACEMENT_MISSING')
+    expect(cluster.access('eu1', 'd/new', adding('a'))).toBe('admitted')
+  })
+
+  it('reads from another owner while a new one cannot reach the data', () => {
+    const cluster = placed({ nodes: ['us1'] })
+    cluster.network.cut('us1', 'eu2')
+    cluster.place('eu1', { pattern: 'd/*', nodes: ['eu2', 'us1'] })
+    cluster.run(5_000)
+    expect(cluster.read('eu3', 'd/x')).toEqual(['first'])
   })
 
   it('keeps the data if concurrent retirements leave a rule without nodes', () => {
