@@ -27,6 +27,8 @@ export function connectPages(client: Client, options: PageConnectionsOptions = {
   if (iceTransportPolicy !== 'all' && iceTransportPolicy !== 'relay') {
     refuse('CLIENT_ARGUMENT', 'iceTransportPolicy must be "all" or "relay"')
   }
+  const misplaced = Object.keys(options).find((name) => Object.hasOwn(webRtcLimits, name))
+  if (misplaced) refuse('CLIENT_ARGUMENT', `pass ${misplaced} in the limits option`)
   const supported = typeof Connection === 'function'
   const mesh: Mesh = new Mesh({
     host: context.host,
