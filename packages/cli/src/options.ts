@@ -89,7 +89,10 @@ export function bytes(option: string, text: string): number {
   const [, count = '', unit = '?'] = /^(\d{1,15})(KiB|MiB|GiB|)$/.exec(text) ?? []
   const size = Number(count) * (UNITS_BYTES[unit as keyof typeof UNITS_BYTES] ?? Number.NaN)
   if (Number.isSafeInteger(size)) return size
-  throw new UsageError(`${option} is ${JSON.stringify(text)}, not a valid size`, 'Use KiB, MiB or GiB, as in 500MiB.')
+  throw new UsageError(
+    `${option} is ${JSON.stringify(text)}, not a valid size`,
+    'Use a whole number of KiB, MiB or GiB, as in 500MiB.',
+  )
 }
 
 const UNITS_MS = { m: 60_000, h: 3_600_000, d: 86_400_000 } as const

@@ -9,14 +9,12 @@ import type { StoreError } from '@joinery/sync'
 import { replicationLimits } from '@joinery/sync/replication'
 import { type ClusterLimits, clusterLimits } from './limits.ts'
 import { checkId, nodeFields, resourceFields, vmFields } from './model/checks.ts'
-import { changeTags } from './model/tags.ts'
 import type {
   ClusterNode,
   Conflict,
   Credits,
   NodeFields,
   Resource,
-  TagChanges,
   Vm,
   VmExplained,
   VmFields,
@@ -31,11 +29,17 @@ import { assign } from './view/assignments.ts'
 import { shown } from './view/conflicts.ts'
 import type { ClusterListener } from './view/events.ts'
 import { resourceOf } from './view/resources.ts'
-import { deleteVm, ofExistingVm, writeVms } from './view/vm-writes.ts'
+import { deleteVm, writeVms } from './view/vm-writes.ts'
 import { listVms, vmOf } from './view/vms.ts'
 
-/** Returns each cluster's running state, for features outside the class. */
-export const runningOf: WeakMap<Cluster, () => RunningCluster> = new WeakMap()
+const states = new WeakMap<Cluster, () => RunningCluster>()
+
+/** Returns a cluster's running state. New features use it, because a new method would break custom implementations. */
+export function runningOf(cluster: Cluster): RunningCluster {
+  const state = states.get(cluster)
+  if (state === undefined) throw new TypeError('expected a cluster from createCluster()')
+  return state()
+}
 
 /** Creates this machine's member of a cluster. Call `start` before using it. */
 export function createCluster(options: ClusterOptions): Cluster {
@@ -57,7 +61,7 @@ export class Cluster {
     checkId('node', options.nodeId, clusterLimits)
     this.#options = options
     this.limits = { ...clusterLimits, ...options.limits }
-    runningOf.set(this, () => this.#usable)
+    states.set(this, () => this.#usable)
   }
 
   /** Connects, loads the store and registers the node. Throws `TransportError`, `StoreError`, `NODE_STORE_SHARED`. */
@@ -145,14 +149,6 @@ export class Cluster {
       }),
     )
     await writeVms(running, checked, this.#options.wallMs(), options)
-  }
-
-  /** Adds and removes tags, and keeps the others. Throws `CLUSTER_VM_UNKNOWN`, `CLUSTER_FIELD_INVALID`. */
-  async tagVm(id: string, changes: TagChanges, options: EditOptions = {}): Promise<Vm> {
-    this.#requireVm(id)
-    const write = ofExistingVm(this.#options.wallMs(), (row) => changeTags(row, changes, this.limits))
-    await this.#usable.vms.edit([id], write, options)
-    return this.#requireVm(id)
   }
 
   /** Returns a virtual machine, or undefined if this node knows of none with that id. */

@@ -24,5 +24,6 @@ export type {
 } from './model/types.ts'
 export type { ClusterOptions } from './options.ts'
 export type { ClusterCounts, ClusterStats } from './stats.ts'
+export { tagVm } from './tag-vm.ts'
 export { type ClusterScope, clusterTokens } from './tokens.ts'
 export type { ClusterListener } from './view/events.ts'

@@ -25,6 +25,7 @@ export interface RunningCluster extends VmSources {
   readonly counters: Counters
   readonly credits: Credits
   readonly events: ClusterEvents
+  readonly wallMs: () => number
   end(): void
 }
 
@@ -49,6 +50,7 @@ export async function run(node: JoineryNode, options: ClusterOptions, limits: Cl
   return {
     node,
     ...views,
+    wallMs: () => options.wallMs(),
     counters: new Counters(node),
     credits,
     end() {

@@ -15,8 +15,7 @@ export interface ClusterScope {
 
 /** Returns the consistency tokens of a started cluster member. Throws `CLUSTER_NOT_RUNNING`. */
 export function clusterTokens(cluster: Cluster): ViewTokens<ClusterScope> {
-  const running = runningOf.get(cluster)?.()
-  if (running === undefined) throw new TypeError('expected a cluster from createCluster()')
+  const running = runningOf(cluster)
   return viewTokens(running.node, {
     documentsOf: (scope) => documentsOf(running, scope),
     isStale: (document) => running.allRecords.some((records) => records.isStale(document)),

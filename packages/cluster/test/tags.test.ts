@@ -1,6 +1,6 @@
 /** The tags of a virtual machine are a set. */
 import { expect, test } from 'vitest'
-import { type Cluster, compareInventory } from '../src/index.ts'
+import { type Cluster, compareInventory, tagVm } from '../src/index.ts'
 import { code, converged, testNetwork } from './clusters.ts'
 
 type Write = (cluster: Cluster) => Promise<unknown>
@@ -11,11 +11,11 @@ const put =
 const add =
   (...tags: string[]): Write =>
   (cluster) =>
-    cluster.tagVm('vm', { add: tags })
+    tagVm(cluster, 'vm', { add: tags })
 const remove =
   (...tags: string[]): Write =>
   (cluster) =>
-    cluster.tagVm('vm', { remove: tags })
+    tagVm(cluster, 'vm', { remove: tags })
 
 /** Makes two concurrent writes to a machine with the tag `old`, then connects the nodes again. */
 async function merged(first: Write, second: Write): Promise<[Cluster, Cluster]> {
@@ -71,7 +71,7 @@ test('invalid tags are refused and change nothing', async () => {
   const before = await put('old')(a)
   for (const tags of ['x', ['x', ''], [1], ['a\n'], ['x'.repeat(129)], ['1', '2', '3', '4']] as string[][]) {
     expect(await code(a.updateVm('vm', { status: 'new', tags }))).toBe('CLUSTER_FIELD_INVALID')
-    expect(await code(a.tagVm('vm', { add: tags, remove: ['old'] }))).toBe('CLUSTER_FIELD_INVALID')
+    expect(await code(tagVm(a, 'vm', { add: tags, remove: ['old'] }))).toBe('CLUSTER_FIELD_INVALID')
   }
   expect(a.getVm('vm')).toEqual(before)
 })

@@ -1,9 +1,11 @@
 /** The endpoints for virtual machines, their assignments, and inventories of other systems. */
+
 import { z } from '@hono/zod-openapi'
 import { addJsonEndpoint, flag, pageLimit } from '@joinery/http'
 import { compareInventory } from '../inventory/compare.ts'
 import { joinRecords } from '../inventory/records.ts'
 import { requireFound } from '../require-found.ts'
+import { tagVm } from '../tag-vm.ts'
 import { type ClusterEndpoints, editOptions, writeErrors } from './endpoints.ts'
 import { batchBody, done, json, tagsBody, vm, vmBody, write, writeQuery } from './schemas.ts'
 
@@ -129,7 +131,7 @@ function addTags(to: ClusterEndpoints): void {
     body: tagsBody,
     returns: vm,
     errors: [...writeErrors, 'CLUSTER_VM_UNKNOWN'],
-    handle: ({ params, body, query }) => to.cluster.tagVm(params.vm, body, editOptions(query)),
+    handle: ({ params, body, query }) => tagVm(to.cluster, params.vm, body, editOptions(query)),
   })
 }
 
