@@ -61,7 +61,7 @@ export async function run(node: JoineryNode, options: ClusterOptions, limits: Cl
   }
 }
 
-type Views = Omit<RunningCluster, 'node' | 'counters' | 'credits' | 'end'>
+type Views = Omit<RunningCluster, 'node' | 'counters' | 'credits' | 'wallMs' | 'end'>
 
 function viewsOf(node: JoineryNode, { wallMs, scheduler }: ClusterOptions): Views {
   const startedMs = wallMs()

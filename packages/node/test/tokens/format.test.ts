@@ -13,7 +13,9 @@ const token = encodeToken(marks, key)
 const invalid = expect.objectContaining({ code: 'TOKEN_INVALID' })
 
 test('the format is stable', () => {
-  expect(token).toMatchInlineSnapshot(`"j1.B8TZlgw6GnKAUoYTARJhfjAxMjM0NTY3ODlhYmNkZWYABmQv8J-YgAEBAKwC_soN8AIE8J-YgQIA"`)
+  expect(token).toMatchInlineSnapshot(
+    `"j1.B8TZlgw6GnKAUoYTARJhfjAxMjM0NTY3ODlhYmNkZWYABmQv8J-YgAEBAKwC_soN8AIE8J-YgQIA"`,
+  )
   expect(decodeTokens(token, key)).toEqual(marks)
 })
 
