@@ -2,7 +2,7 @@
 import { Writer } from '@joinery/core'
 import type { Context } from '../context.ts'
 import type { NodeId } from '../messages/messages.ts'
-import { servedCallsMax, silenceMsMax } from './limits.ts'
+import { ownerMsMax, servedCallsMax, silenceMsMax } from './limits.ts'
 import type { Delays } from './tasks.ts'
 import { decode, encode, PIECE_BYTES, type Procedure, RESPONSE, type Request, type Response, response } from './wire.ts'
 
@@ -53,9 +53,10 @@ export class Callee {
       this.#send(from, { ...EMPTY, call, state: 'declined' })
       return
     }
-    served.cancelExpiry?.()
-    served.cancelExpiry = this.#delays.after(silenceMsMax, () => this.#forget(served))
     const { argument, total, result } = served
+    const isLast = result !== undefined && received + PIECE_BYTES >= result.length
+    served.cancelExpiry?.()
+    served.cancelExpiry = this.#delays.after(isLast ? silenceMsMax : ownerMsMax, () => this.#forget(served))
     const isNext =
       offset === argument.length && offset < total && bytes.length === Math.min(PIECE_BYTES, total - offset)
     if (isNext) argument.append(bytes)

@@ -9,6 +9,9 @@ import { ownerMsMax, silenceMsMax } from './limits.ts'
 import type { Delays } from './tasks.ts'
 import { decode, encode, PIECE_BYTES, type Procedure, REQUEST, type Response, request } from './wire.ts'
 
+/** Time alone does not show that a peer is silent, because this node may have been stalled. */
+const UNANSWERED_MIN = 4
+
 interface Call {
   readonly id: number
   readonly to: NodeId
@@ -19,6 +22,8 @@ interface Call {
   /** The number of bytes of the argument that the callee has confirmed. */
   sent: number
   heardMs: number
+  /** The number of requests that have timed out since the last response. */
+  unanswered: number
   progressMs: number
   cancelRetry?: () => void
 }
@@ -49,6 +54,7 @@ export class Caller {
       argument: encode(procedure.argument, argument),
       result: new Writer(64),
       sent: 0,
+      unanswered: 0,
       heardMs: nowMs,
       progressMs: nowMs,
       finish: (bytes) => {
@@ -67,6 +73,7 @@ export class Caller {
     const call = this.#calls.get(id)
     if (call?.to !== from) return
     call.heardMs = this.#context.nowMs
+    call.unanswered = 0
     if (state === 'declined') call.finish()
     else if (state === 'pending') {
       if (offset > call.sent && offset < call.argument.length) this.#advance(call, offset)
@@ -96,7 +103,8 @@ export class Caller {
 
   #retry(call: Call): void {
     const { nowMs } = this.#context
-    const isSilent = nowMs >= call.heardMs + silenceMsMax
+    call.unanswered += 1
+    const isSilent = call.unanswered >= UNANSWERED_MIN && nowMs >= call.heardMs + silenceMsMax
     if (isSilent) this.silent.add(call.to)
     if (isSilent || nowMs >= call.progressMs + ownerMsMax) call.finish()
     else this.#send(call)

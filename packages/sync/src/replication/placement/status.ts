@@ -25,8 +25,10 @@ export function statusOf(site: Site, reports: Reports, handOver: HandOver): Plac
     rules: placement.rules.map((rule) => ruleStatus(site, rule)),
     nodes,
     handOver: handOver.status(),
-    receiving: shards.filter((shard) => shard.rule !== undefined && site.owns(shard) && !reports.isComplete(shard))
-      .length,
+    receiving: shards.filter(
+      (shard) =>
+        (shard.rule !== undefined || placement.removed.length > 0) && site.owns(shard) && !reports.isComplete(shard),
+    ).length,
   }
 }
 

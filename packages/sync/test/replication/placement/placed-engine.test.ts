@@ -63,8 +63,10 @@ describe('a hand-over', () => {
     expect(cluster.read('us1', 'd/x')).toEqual(['first'])
     cluster.run()
     cluster.change('eu2', { kind: 'unplace', pattern: 'd/*' })
+    expect(cluster.engines.get('eu2')?.status()?.receiving).toBe(1)
     expect(cluster.read('eu2', 'd/x')).toEqual(['first'])
     cluster.run(60_000)
+    expect(cluster.engines.get('eu2')?.status()?.receiving).toBe(0)
     expect(cluster.holders('d/x')).toEqual(NODES)
   })
 
