@@ -23,7 +23,10 @@ export function addSource(client: Client, source: Source, { waitMsMax }: Pick<Se
   const [open] = documents.living
   if (open) refuse('CLIENT_ARGUMENT', `call this function before opening documents: "${open.id}" is open`)
   if (waitMsMax !== undefined && !(Number.isFinite(waitMsMax) && waitMsMax > 0 && waitMsMax <= TIMER_MS_MAX)) {
-    refuse('CLIENT_ARGUMENT', `waitMsMax must be a number from 1 to ${TIMER_MS_MAX}, got ${waitMsMax}`)
+    refuse(
+      'CLIENT_ARGUMENT',
+      `waitMsMax must be a number from 1 to ${TIMER_MS_MAX}, got the ${typeof waitMsMax} ${waitMsMax}`,
+    )
   }
   const before = settingsOf.get(context)
   const settings = { sources: [...(before?.sources ?? []), source], waitMsMax: waitMsMax ?? before?.waitMsMax }

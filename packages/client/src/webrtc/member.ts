@@ -1,5 +1,5 @@
 /** Another page in one document: decides whether its role is valid, and runs the exchange while it is. */
-import type { Dot } from '@joinery/core'
+import type { Dot, VersionVector } from '@joinery/core'
 import type { ListedPage } from '@joinery/sync/internal'
 import { includesRole } from '@joinery/sync/internal/device'
 import type { PeerState } from '../document/presence.ts'
@@ -15,6 +15,8 @@ export interface MemberOwner {
   readonly limits: WebRtcLimits
   routeTo(page: string): Route | undefined
   schedule(): void
+  /** Whether the document has later changes by anybody but its pages. A change of its grants is one. */
+  wasChangedOutside(since: VersionVector): boolean
 }
 
 export class Member implements PeerDocument {
@@ -24,6 +26,8 @@ export class Member implements PeerDocument {
   #exchange: Exchange | undefined
   /** Since when a revocation could go unnoticed, because one of the two pages is not subscribed. */
   #unconfirmedMs: number | undefined
+  /** The document's version at that time. */
+  #unconfirmedAt: VersionVector | undefined
   /** Set while the server is reachable but does not list the page. Nothing is exchanged meanwhile. */
   #cancelPause: (() => void) | undefined
   #cancelExpiry: (() => void) | undefined
@@ -69,6 +73,7 @@ export class Member implements PeerDocument {
   unconfirm(): void {
     if (this.#unconfirmedMs !== undefined) return
     this.#unconfirmedMs = this.#nowMs()
+    this.#unconfirmedAt = this.#owner.document.version()
     this.#cancelExpiry = this.#after(this.#owner.limits.roleMsMax, () => {
       this.#isOverdue = true
     })
@@ -83,8 +88,9 @@ export class Member implements PeerDocument {
 
   /** Continues on the last role, and asks for what the server can no longer deliver. */
   onOffline(): void {
-    // The page left long before this outage, so it may have been revoked without a report.
-    if (this.#isAbsent) return
+    // The page left before this outage, so it may have been revoked without a report.
+    const since = this.#cancelPause && this.#unconfirmedAt
+    if (this.#isAbsent || (since && this.#owner.wasChangedOutside(since))) return
     this.#resume()
     this.#exchange?.restart()
   }

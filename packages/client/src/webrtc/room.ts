@@ -1,5 +1,5 @@
 /** The other pages of one document, as the server lists them on the signalling channel. */
-import { type Dot, decodeUtf8, encodeUtf8 } from '@joinery/core'
+import { type Dot, decodeUtf8, encodeUtf8, replicaOf, type VersionVector } from '@joinery/core'
 import {
   type DocumentSession,
   type ExtensionFrame,
@@ -94,6 +94,14 @@ export class Room implements DocumentSource, MemberOwner {
 
   routeTo(to: string): Route {
     return { iceServers: this.#iceServers, send: (data) => this.#request({ kind: 'signal', to, data }) }
+  }
+
+  wasChangedOutside(since: VersionVector): boolean {
+    const pages = new Set(Array.from(this.#members.values(), ({ listed }) => listed.node))
+    pages.add(this.document.options.context.nodeId)
+    return [...this.document.version().entries()].some(
+      ([actor, last]) => last > since.get(actor) && !pages.has(replicaOf(actor)),
+    )
   }
 
   schedule(): void {

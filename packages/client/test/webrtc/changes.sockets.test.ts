@@ -138,6 +138,38 @@ it('sends nothing during an outage to a page that had left the server before it'
   expect(network.sentBytes - sentBytes).toBeLessThan(1_000)
 })
 
+it('sends nothing during an outage to a page that was revoked just after it had left the server', async () => {
+  const { at, attach, client, grant, open, outage, network } = await startPages()
+  await grant({ ann: 'owner', ben: 'writer' })
+  const annsLine = await startProxy(Number(new URL(at.url).port))
+  onTestFinished(() => annsLine.close())
+  const ann = await attach(client('ann', { url: annsLine.url }), { limits: { graceMs: 3_600_000 } })
+  await linked(1, ann, await open('ben'))
+  await outage()
+  // Ann stops sending once the server has reported that Ben is gone.
+  await until(async () => {
+    const before = network.sentBytes
+    type(ann, 'x'.repeat(2_000))
+    await ann.doc.saved()
+    return network.sentBytes - before < 1_000
+  })
+  const version = ann.doc.version()
+  await grant({ ben: undefined })
+  await until(() => !ann.doc.version().equals(version))
+  annsLine.cut()
+  await until(() => !ann.client.status.online)
+  const { sentBytes } = network
+  type(ann, 'secret'.repeat(1_000))
+  annsLine.restore()
+  await ann.doc.saved()
+  expect(network.sentBytes - sentBytes).toBeLessThan(1_000)
+})
+
+it('refuses a limit among the other options', async () => {
+  const { client } = await startPages()
+  expect(() => connectPages(client('ann'), { roleMsMax: 5 } as object)).toThrow('pass roleMsMax in the limits option')
+})
+
 it('trusts the last roles for ten minutes, also if timers stand still', async () => {
   const { attach, client, open, outage } = await startPages()
   let aheadMs = 0
