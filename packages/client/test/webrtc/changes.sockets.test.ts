@@ -153,9 +153,9 @@ it('sends nothing during an outage to a page that was revoked just after it had 
     await ann.doc.saved()
     return network.sentBytes - before < 1_000
   })
-  const version = ann.doc.version()
+  const granted = ann.doc.snapshot().join()
   await grant({ ben: undefined })
-  await until(() => !ann.doc.version().equals(version))
+  await until(() => ann.doc.snapshot().join() !== granted)
   annsLine.cut()
   await until(() => !ann.client.status.online)
   const { sentBytes } = network
