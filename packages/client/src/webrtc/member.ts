@@ -31,6 +31,8 @@ export class Member implements PeerDocument {
   /** Set while the server is reachable but does not list the page. Nothing is exchanged meanwhile. */
   #cancelPause: (() => void) | undefined
   #cancelExpiry: (() => void) | undefined
+  /** Held during a pause, because the page would not get the changes that replace the withdrawn ones. */
+  readonly #withdrawals: (readonly Dot[])[] = []
   #isAbsent = false
   #isOverdue = false
 
@@ -61,6 +63,7 @@ export class Member implements PeerDocument {
   }
 
   confirm(listed: ListedPage): void {
+    if (this.#unconfirmedMs !== undefined) this.peer.abandonOffer()
     this.listed = listed
     this.#unconfirmedMs = undefined
     this.#isOverdue = false
@@ -114,7 +117,8 @@ export class Member implements PeerDocument {
   }
 
   withdraw(from: readonly Dot[]): void {
-    this.#exchange?.withdraw(from)
+    if (this.#cancelPause === undefined) this.#exchange?.withdraw(from)
+    else this.#withdrawals.push(from)
   }
 
   close(): void {
@@ -128,6 +132,7 @@ export class Member implements PeerDocument {
     this.#cancelPause?.()
     this.#cancelPause = undefined
     this.#isAbsent = false
+    for (const from of this.#withdrawals.splice(0)) this.withdraw(from)
   }
 
   #currentExchange(): Exchange | undefined {

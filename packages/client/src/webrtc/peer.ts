@@ -73,6 +73,11 @@ export class Peer {
     this.#begin(this.#owner.host.nowMs())?.offer()
   }
 
+  /** Ends an unfinished negotiation, so that it is retried. Signals are lost while a page subscribes again. */
+  abandonOffer(): void {
+    if (this.#isOfferer && this.link?.hasOpened === false) this.link.close()
+  }
+
   onSignal(data: string): void {
     try {
       const { attempt, ...signal } = JSON.parse(data) as Signal & { readonly attempt: unknown }

@@ -170,6 +170,41 @@ it('refuses a limit among the other options', async () => {
   expect(() => connectPages(client('ann'), { roleMsMax: 5 } as object)).toThrow('pass roleMsMax in the limits option')
 })
 
+it('negotiates again if a new subscription has interrupted the signals', async () => {
+  const { open, outage, line, network } = await startPages()
+  const options = { limits: { connectMsMax: 3_600_000, graceMs: 3_600_000 } }
+  network.losesCandidates = true
+  const pages = [await open('ann', options), await open('ben', options)]
+  await until(() => network.connections.length >= 2)
+  await outage()
+  network.losesCandidates = false
+  line.restore()
+  await linked(1, ...pages)
+})
+
+it('does not withdraw a repeated edit from a page that is still offline', async () => {
+  const { at, attach, client, open, outage, line } = await startPages()
+  const bensLine = await startProxy(Number(new URL(at.url).port))
+  onTestFinished(() => bensLine.close())
+  const options = { limits: { graceMs: 3_600_000 } }
+  const ben = await attach(client('ben', { url: bensLine.url }), { ...options, waitMsMax: 50 })
+  const ann = await open('ann', options)
+  await linked(1, ann, ben)
+  bensLine.cut()
+  await outage()
+  type(ann, 'a')
+  await shows(ben, 'a')
+  type(ben, 'b')
+  await shows(ann, 'ab')
+  bensLine.restore()
+  await ben.doc.saved()
+  expect([bodyOf(ann), bodyOf(ben)]).toEqual(['ab', 'b'])
+  line.restore()
+  await ann.doc.saved()
+  await until(() => bodyOf(ann) === bodyOf(ben))
+  expect([...bodyOf(ann)].sort()).toEqual(['a', 'b'])
+})
+
 it('trusts the last roles for ten minutes, also if timers stand still', async () => {
   const { attach, client, open, outage } = await startPages()
   let aheadMs = 0

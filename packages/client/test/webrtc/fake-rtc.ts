@@ -10,6 +10,8 @@ export class FakeNetwork {
   readonly connections: FakeConnection[] = []
   /** Makes new connections fail, as behind a strict firewall. */
   isBlocked = false
+  /** Makes negotiations hang, as when signals are lost. */
+  losesCandidates = false
   sentBytes = 0
   bufferedBytesMax = 0
   #held: (() => void)[] | undefined
@@ -115,7 +117,7 @@ class FakeConnection {
   }
 
   async setLocalDescription(): Promise<void> {
-    this.onicecandidate?.({ candidate: { candidate: 'memory' } })
+    if (!this.#network.losesCandidates) this.onicecandidate?.({ candidate: { candidate: 'memory' } })
   }
 
   async setRemoteDescription({ sdp }: { sdp: string }): Promise<void> {
