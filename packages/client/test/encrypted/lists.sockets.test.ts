@@ -143,7 +143,8 @@ test('`keep` holds the listed documents open', async () => {
   await list.loaded
   expect(partsOf(ben.client).documents.isOpen(ID)).toBe(true)
   list.close()
-  expect(partsOf(ben.client).documents.isOpen(ID)).toBe(false)
+  // The list may still be reading the document for its row.
+  await expect.poll(() => partsOf(ben.client).documents.isOpen(ID)).toBe(false)
 })
 
 test.each([

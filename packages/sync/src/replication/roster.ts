@@ -9,7 +9,9 @@ import { type HashKey, hash64, hashText } from './hash64.ts'
 import type { NodeId } from './messages/messages.ts'
 
 export interface Peer {
+  /** The node's name, unique within its cluster. */
   readonly node: NodeId
+  /** The region in which the node runs. */
   readonly region: string
 }
 
