@@ -15,7 +15,9 @@ export type { ExtensionSubscriber, Extensions, ServedExtension, ServeExtension }
 export { decodeRelayed, earlyRelayChannel, encodeRelayed } from './session/wire/early-relay.ts'
 export type { EventFrame, SentEvent } from './session/wire/event-frames.ts'
 export { type ExtensionFrame, signallingChannel } from './session/wire/extension-frames.ts'
+export { readClientFrame } from './session/wire/frame-codec.ts'
 export { frameOverheadBytes } from './session/wire/limits.ts'
+export { parkKind, wakeKind } from './session/wire/parking.ts'
 export type {
   IceServer,
   LeaveReason,

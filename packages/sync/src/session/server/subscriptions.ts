@@ -114,6 +114,13 @@ export class Subscriptions implements ChannelOwner {
     return [...this.#opening.keys(), ...[...this.#open.values()].map(({ channel }) => channel.request)]
   }
 
+  /** Whether every subscription is open, and has been sent all stored changes. */
+  isCaughtUp(): boolean {
+    const channels = Array.from(this.#open.values(), ({ channel }) => channel)
+    for (const { document } of channels) document.feed.flush()
+    return this.#opening.size + this.#ready.size === 0 && channels.every(({ isCaughtUp }) => isCaughtUp)
+  }
+
   channel(handle: number): Channel | undefined {
     return this.#open.get(handle)?.channel
   }

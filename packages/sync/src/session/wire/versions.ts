@@ -9,6 +9,7 @@
  *   vector. `access` says whether the client has changes that the server is missing.
  * - 7: one-off events: `broadcast`, `event` and `dropped`. `subscribe` may say whether the client is an owner.
  * - 8: extension channels: `request-extension` and `extension`.
+ * - 9: parked connections: `park` and `wake`.
  */
 export const protocolVersions = {
   oldest: 1,
@@ -24,6 +25,7 @@ export const protocolVersions = {
   events: 7,
   owning: 7,
   extensions: 8,
+  parking: 9,
 } as const
 
 /** Whether a negotiated protocol version has a feature. False before the handshake. */
