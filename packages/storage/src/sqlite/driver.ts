@@ -6,7 +6,7 @@
  */
 import { loadDriver as loadPackage } from '../common/driver.ts'
 
-type SqlValue = number | Uint8Array | null
+export type SqlValue = number | Uint8Array | null
 
 export interface SqliteStatement {
   run(...parameters: SqlValue[]): { readonly changes: number | bigint; readonly lastInsertRowid: number | bigint }

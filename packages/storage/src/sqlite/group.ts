@@ -5,10 +5,11 @@
 import { StoreError } from '@joinery/sync'
 import type { Answer, Write } from '../common/adapter.ts'
 import type { Fence } from '../common/fence.ts'
-import { type Outcome, refused, runWrite } from '../common/outcome.ts'
+import { type Outcome, refused } from '../common/outcome.ts'
 import type { Presence } from '../common/presence.ts'
 import { indexMany, type LogContext } from './deferred-index.ts'
 import { storeFailure } from './failure.ts'
+import { isolateFaults, runOne } from './isolate-faults.ts'
 import type { LogFile } from './log-file.ts'
 import type { Statements } from './statements.ts'
 import { SqliteTransaction } from './transaction.ts'
@@ -37,7 +38,7 @@ export class Group {
   /** Stores a batch of writes. Must not be called concurrently. */
   flush(writes: readonly Write<SqliteTransaction>[]): Answer<readonly Outcome[]> {
     if (this.#broken !== undefined) return writes.map(() => refused(this.#broken!))
-    const outcomes = runTransaction(this.#context, writes)
+    const outcomes = isolateFaults(writes, (some) => attempt(this.#context, some), storeFailure)
     if (!outcomes.some(({ ok }) => ok)) return outcomes
     const flushed = this.#flush(outcomes)
     this.#flushing = flushed
@@ -80,27 +81,7 @@ export class Group {
   }
 }
 
-/**
- * Runs writes in one transaction, without flushing it.
- *
- * A write that throws a `StoreError` has changed nothing, so the others proceed. If a write fails midway, the
- * transaction is rolled back and each write is retried separately, so that only the faulty one fails. A failed COMMIT
- * indicates a disk problem and fails all of them.
- */
-function runTransaction(context: LogContext, writes: readonly Write<SqliteTransaction>[]): readonly Outcome[] {
-  try {
-    return attempt(context, writes)
-  } catch (error) {
-    const isCulprit = error instanceof WriteFault
-    if (isCulprit && writes.length > 1) return writes.flatMap((write) => runTransaction(context, [write]))
-    const failure = storeFailure(isCulprit ? error.cause : error, 'the transaction failed')
-    return writes.map(() => refused(failure))
-  }
-}
-
-/** Distinguishes the failure of a single write from a failure of the transaction itself. */
-class WriteFault extends Error {}
-
+/** Runs writes in one transaction, without flushing it. */
 function attempt(context: LogContext, writes: readonly Write<SqliteTransaction>[]): readonly Outcome[] {
   const { statements, counters } = context
   const before = { ...counters }
@@ -122,14 +103,6 @@ function attempt(context: LogContext, writes: readonly Write<SqliteTransaction>[
     Object.assign(counters, before)
     takeBack(statements)
     throw error
-  }
-}
-
-function runOne(write: Write<SqliteTransaction>, transaction: SqliteTransaction): Outcome {
-  try {
-    return runWrite(write, transaction)
-  } catch (cause) {
-    throw new WriteFault('a write failed partway through', { cause })
   }
 }
 

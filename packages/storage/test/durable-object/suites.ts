@@ -1,0 +1,54 @@
+/** The tests that run inside workerd. Node lists them by name, and the Worker runs each in an object of its own. */
+import type { BilledRows } from '@joinery/test-servers/cloudflare-limits'
+import { durableObjectStore, type ObjectStorage, type R2Bucket, r2Files } from '../../src/durable-object.ts'
+import { type TestRunner, testStore } from '../../src/testing.ts'
+import { testFileStore } from '../../src/testing-files.ts'
+
+export interface Platform {
+  readonly storage: ObjectStorage
+  readonly bucket: R2Bucket
+  readonly billed: () => BilledRows
+}
+
+/** Lets a test have several stores in one object, by giving the tables of each another prefix. */
+function renamed(storage: ObjectStorage, prefix: string): ObjectStorage {
+  return {
+    sql: {
+      exec: (query, ...bindings) => storage.sql.exec(query.replaceAll('joinery_', prefix), ...bindings),
+      get databaseSize() {
+        return storage.sql.databaseSize
+      },
+    },
+    transactionSync: (run) => storage.transactionSync(run),
+    sync: () => storage.sync(),
+  }
+}
+
+/** Returns the tests by name. `platform` is called only while one of them runs. */
+export function collectTests(platform: () => Platform, seed = 1): Map<string, () => Promise<void>> {
+  const tests = new Map<string, () => Promise<void>>()
+  const path: string[] = []
+  const add = (name: string, run: () => Promise<void>) => tests.set([...path, name].join(' > '), run)
+  const runner: TestRunner = {
+    describe(name, define) {
+      path.push(name)
+      define()
+      path.pop()
+    },
+    test: Object.assign(add, { skip: () => undefined }),
+  }
+  const places = new Map<string, ObjectStorage>()
+  testStore({
+    name: 'Durable Object',
+    runner,
+    open(place) {
+      const { storage } = platform()
+      if (!places.has(place)) places.set(place, places.size === 0 ? storage : renamed(storage, `other${places.size}_`))
+      return durableObjectStore(places.get(place)!)
+    },
+    supports: { persistence: true, singleOwner: true, manyOwners: 'an object has one instance' },
+    random: { seed, runs: 5, steps: 150 },
+  })
+  testFileStore({ name: 'R2', runner, open: async (place) => r2Files(platform().bucket, `${place}/`), isShared: true })
+  return tests
+}
