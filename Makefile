@@ -53,6 +53,15 @@ define install
 	fi
 endef
 
+# Installs a runtime from its maker's npm package, and links the binary instead of running the install script.
+# Arguments: the program, its version, the binary below node_modules, and the variable that names another copy.
+define runtime
+@[ -n "$$$(4)" ] || { mkdir -p .joinery-tools/usr/bin && cd .joinery-tools/usr/bin && \
+	{ [ -d ../../$(1)-$(2)/node_modules/$(1) ] || \
+		npm install --prefix ../../$(1)-$(2) --ignore-scripts --no-audit --no-fund --no-update-notifier $(1)@$(2); } && \
+	set -- ../../$(1)-$(2)/node_modules/$(3) && ln -sf "$$1" $(1); }
+endef
+
 # The programs of `make test`. Missing ones are installed if the user is root; otherwise the tests that need them fail and
 # say how to get them. Debian would create a PostgreSQL cluster with the package, which the tests do not need.
 basic-tools:
@@ -84,6 +93,8 @@ test-tools: basic-tools
 	$(call unpack,serf,serf,JOINERY_SERF)
 	$(call unpack,nginx,nginx,JOINERY_NGINX)
 	$(call unpack,caddy,caddy,JOINERY_CADDY)
+	$(call runtime,bun,1.5.0,@oven/*/bin/bun,JOINERY_BUN)
+	$(call runtime,deno,2.9.6,@deno/*/deno,JOINERY_DENO)
 
 test: build basic-tools
 	npm test

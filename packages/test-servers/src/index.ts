@@ -5,6 +5,7 @@ export { type NatsSite, type NatsSites, type NatsSitesOptions, startNatsSites } 
 export { type PgBouncer, type PgBouncerOptions, startPgBouncer } from './pgbouncer.ts'
 export { freePort, freePorts } from './ports.ts'
 export { type PostgresServer, type PostgresServerOptions, startPostgres } from './postgres.ts'
+export { installed } from './programs.ts'
 export { type RefusingServer, startRefusing } from './refusing.ts'
 export { type ReverseProxy, startReverseProxy } from './reverse-proxy.ts'
 export { type S3Server, startS3 } from './s3.ts'
