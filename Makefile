@@ -103,6 +103,8 @@ test-release: build test-tools
 	npm run test:release
 
 soak: build test-tools
+	$(call install,jmeter,jmeter jmeter-http,JOINERY_JMETER)
+	$(call install,javac,default-jdk-headless,JOINERY_JMETER)
 	npm run soak
 
 coverage: build basic-tools

@@ -6,7 +6,7 @@ import { command, ROOT, serve, temporaryDirectory } from './joinery.ts'
 
 const PLAN = join(ROOT, 'deploy/jmeter/http-api.jmx')
 const REQUESTS = 7
-const { JOINERY_SOAK, JOINERY_JMETER = '' } = process.env
+const { JOINERY_SOAK, JOINERY_JMETER = join(ROOT, 'scripts/jmeter/jmeter') } = process.env
 
 function properties(xml: string, name: string): string[] {
   return xml.match(new RegExp(`(?<=<stringProp name="${name}">)[^<]*`, 'g')) ?? []
@@ -30,7 +30,7 @@ test('the server accepts each request of the plan', async () => {
   }
 })
 
-test.runIf(JOINERY_SOAK && JOINERY_JMETER)('JMeter runs the plan without a failure', async () => {
+test.runIf(JOINERY_SOAK)('JMeter runs the plan without a failure', async () => {
   const directory = temporaryDirectory()
   const { port } = await serve(['--store', `sqlite:${join(directory, 'store')}`])
   const [results, log] = [join(directory, 'results.csv'), join(directory, 'jmeter.log')]
