@@ -31,7 +31,10 @@ export function builtModule(workspace, subpath) {
 
 /** @param {string} specifier @returns {Entry} */
 function entryOf(specifier) {
-  const segments = specifier.split('/').slice(1)
+  const segments = specifier
+    .replace(/^joinery\/(?=cloudflare)/, 'joinery/server/')
+    .split('/')
+    .slice(1)
   const [workspace = '', ...rest] = workspaces.has(segments[0] ?? '') ? segments : ['core', ...segments]
   const subpath = ['.', ...rest].join('/')
   const frozen = listed.frozen[specifier]

@@ -46,10 +46,11 @@ export const packages = () =>
 
 /**
  * `@joinery/core/system` is `joinery/system`, `@joinery/client/react` is `joinery/client/react`.
+ * `@joinery/server/cloudflare` is `joinery/cloudflare`.
  * @param {string} specifier
  */
 export const nameInJoinery = (specifier) =>
-  specifier.replace(/^@joinery\/(core(?=\/|$)\/?)?/, 'joinery/').replace(/\/$/, '')
+  specifier.replace(/^@joinery\/(core(?=\/|$)\/?|server\/(?=cloudflare))?/, 'joinery/').replace(/\/$/, '')
 
 /** Where a module of a package is in `joinery`. @param {string} name @param {string} path begins with `./` */
 export const placeInJoinery = (name, path) => `./lib/${name}/${path.slice(2)}`

@@ -65,7 +65,7 @@ const SHOWN_MAX = 200
  */
 export function originRefusal(origin = '', isEmbedded = false): string {
   if (origin === 'null') return 'pages without an origin, such as local files, are refused: serve the page over HTTP'
-  const list = isEmbedded ? 'list it in allowOrigins of createSyncServer:' : 'start the server with --allow-origin'
+  const list = isEmbedded ? 'list it in the option allowOrigins:' : 'start the server with --allow-origin'
   return `pages of this origin have no access: ${list} ${origin.slice(0, SHOWN_MAX)}`
 }
 

@@ -1,103 +1,11 @@
-/** The non-HTTP part of a server: a store's keys and documents, and their periodic maintenance. */
-
-import { HybridClock } from '@joinery/core'
-import { boundedLog, shownFailure } from '@joinery/http'
-import {
-  type DamagedRecordError,
-  type FileStore,
-  type MemoryPressure,
-  requireFinished,
-  type SessionLimits,
-  type Store,
-} from '@joinery/sync'
-import type { Logger } from 'pino'
-import { AccessLease, leasedStore } from './access/lease.ts'
-import { openSignOuts } from './access/sign-outs.ts'
-import type { AuditLog } from './audit/audit.ts'
-import { AuditBacklog } from './audit/audit-backlog.ts'
-import { withReplacedSettings } from './damage/settings.ts'
-import { watchedStore } from './damage/watched-store.ts'
-import type { DocumentService } from './document-service.ts'
+/** The backend on Node.js: all built-in features, and clean-up on timers. */
 import { createDocumentService } from './document-service.ts'
-import type { ServiceLimits } from './documents/limits.ts'
-import { serverActor, serverActors } from './documents/server-actor.ts'
-import type { FileLimits } from './features/files/limits.ts'
-import type { HistoryLimits } from './features/history/limits.ts'
-import { openHistory } from './features/history/open-history.ts'
-import { openQuotas } from './features/quotas/open-quotas.ts'
-import type { LimitAdmin } from './features/quotas/types.ts'
-import type { WebRtcOptions } from './features/signalling/ice.ts'
-import type { ApplicationTracer } from './features/tracing/application-spans.ts'
-import { EditTracer, type TraceOptions } from './features/tracing/edit-tracer.ts'
-import type { WebhookLimits } from './features/webhooks/limits.ts'
-import { openWebhooks } from './features/webhooks/open-webhooks.ts'
-import { type KeyRing, openKeyRing } from './keys.ts'
-import { defaultServerLimits } from './limits.ts'
-import type { ServerMetrics } from './metrics/metrics.ts'
-import type { PeerNetwork } from './peers/network.ts'
-import { openRuleBook } from './permissions/rule-book.ts'
-import type { PreviewingPolicy } from './policy/policy.ts'
-import { Resources } from './resources.ts'
-import { onAnnounced } from './values/announce.ts'
+import { EditTracer } from './features/tracing/edit-tracer.ts'
+import { openCourier } from './features/webhooks/deliver.ts'
+import { type Backend, type BackendOptions, collectFiles, purgeReceipts, startBackend } from './start-backend.ts'
 
-/** The store, dependencies and limits of a `Backend`. */
-export interface BackendOptions {
-  /** The open store that holds the documents. */
-  readonly store: Store
-  /** Receives the log entries. */
-  readonly logger: Logger
-  /** Records the service's measurements. */
-  readonly metrics: ServerMetrics
-  /** Returns cryptographically secure random bytes. */
-  readonly random: (bytes: number) => Uint8Array
-  /** The wall clock in milliseconds. */
-  readonly nowMs: () => number
-  /** The application's own authorization check for reads and writes. */
-  readonly policy?: PreviewingPolicy | undefined
-  /** Records permission changes. */
-  readonly audit?: AuditLog | undefined
-  /** Storage for files attached to documents. If omitted, files are disabled. The caller closes it. */
-  readonly files?: FileStore | undefined
-  /** Overrides individual limits for attached files. */
-  readonly fileLimits?: Partial<FileLimits> | undefined
-  /** Overrides individual limits for named versions and checkpoints. */
-  readonly historyLimits?: Partial<HistoryLimits> | undefined
-  /** The STUN and TURN servers for pages that connect to each other, or false to refuse such connections. */
-  readonly webrtc?: WebRtcOptions | false | undefined
-  /** Sends traces of edits to an OpenTelemetry collector. */
-  readonly traces?: TraceOptions | undefined
-  /** Records writes in the application's own traces. Pass `trace.getTracer('joinery')` from `@opentelemetry/api`. */
-  readonly tracer?: ApplicationTracer | undefined
-  /** Whether clients can use `receiveEarly`. Default: true, except on a store that servers can share. */
-  readonly earlyRelay?: boolean | undefined
-  /** Tells the server when to evict documents from memory. */
-  readonly memoryPressure?: MemoryPressure | undefined
-  /** Allows webhooks to call this machine and private networks. */
-  readonly privateWebhooks?: boolean | undefined
-  /** Overrides individual limits for webhook deliveries. */
-  readonly webhookLimits?: Partial<WebhookLimits> | undefined
-  /** Overrides individual limits of the document service. */
-  readonly limits?: Partial<ServiceLimits> | undefined
-  /** Overrides individual limits of sync connections. */
-  readonly sessionLimits?: Partial<SessionLimits> | undefined
-  /** Connections to other servers that share the store. The backend opens them; the caller closes them. */
-  readonly network?: PeerNetwork | undefined
-}
+export type { Backend, BackendOptions }
 
-/** The parts of a sync server that do not depend on the network: keys, documents and background maintenance. */
-export interface Backend {
-  /** The API keys that clients authenticate with. */
-  readonly keys: KeyRing
-  /** Reads and writes the documents. */
-  readonly service: DocumentService
-  /** Reads and changes the quotas of tenants. */
-  readonly tenantLimits: LimitAdmin
-  /** Stops the maintenance. The store stays open. */
-  close(): void
-}
-
-const EPOCH_BYTES = 12
-const INCARNATION_BYTES = 16
 /** The interval for purging expired idempotency records. Those for opaque idempotency keys are kept for a day. */
 const PURGE_MS = 3_600_000
 /** How often the server checks whether a scan for unused files is due. */
@@ -105,119 +13,23 @@ const SEARCH_MS = 600_000
 
 /** Starts the backend. Throws a `STORE_UNFINISHED` `StoreError` if a migration into the store was interrupted. */
 export async function openBackend(options: BackendOptions): Promise<Backend> {
-  const started = new Resources()
-  try {
-    return await startBackend(options, started)
-  } catch (error) {
-    await started.close()
-    throw error
-  }
-}
-
-async function startBackend(options: BackendOptions, started: Resources): Promise<Backend> {
-  const { store, logger, metrics, random, nowMs, policy, limits, sessionLimits, files, network } = options
-  const audit = options.audit && started.add(new AuditBacklog(options.audit, { logger, nowMs }))
-  const log = boundedLog({ logger, now: nowMs, limits: defaultServerLimits, onLeftOut: metrics.logLineLeftOut })
-  const onWarning = (message: string, cause: unknown): void => log.failed(cause, {}, message)
-  const onDamaged = (error: DamagedRecordError): void => {
-    metrics.damaged?.(error.record.type)
-    onWarning(`${error.message}; run joinery verify for repair instructions`, error)
-  }
-  const settings = withReplacedSettings(store, nowMs, onDamaged, onWarning)
-  const keys = await openKeyRing({ store: settings, random, now: nowMs, audit })
-  const actor = await serverActor({ store: settings, clock: new HybridClock(nowMs), epoch: () => random(EPOCH_BYTES) })
-  const signOuts = await openSignOuts({ store: settings, random, nowMs })
-  const rules = await openRuleBook({ store: settings, random, onWarning })
-  const watched = watchedStore(settings, (error) =>
-    onWarning(`${error.message}; run joinery verify for repair instructions`, error),
-  )
-  const quotas = started.add(await openQuotas({ store: watched, random, nowMs, onWarning }))
-  const webhooks = started.add(
-    await openWebhooks({ ...options, store: watched, onWarning, onDelivery: metrics.delivered }),
-  )
+  const { store, traces, nowMs, logger } = options
   const instance = store.identity.seat ?? store.identity.storeId
-  const onFailure = (cause: unknown): void => onWarning('traces were not delivered', cause)
-  const tracer = options.traces && started.add(new EditTracer({ ...options.traces, instance, nowMs, onFailure }))
-  const reads = [keys, rules, signOuts].map((each) => () => each.refresh())
-  const lease =
-    store.watch &&
-    new AccessLease({ reads, requireFinished: () => requireFinished(store), nowMs: () => performance.now() })
-  const service = createDocumentService({
-    tracer,
-    applicationTracer: options.tracer,
-    earlyRelay: options.earlyRelay,
-    memoryPressure: options.memoryPressure,
-    webrtc: options.webrtc,
-    quotas,
-    webhooks,
-    rules,
-    signOuts,
+  const { keys, service, tenantLimits, close } = await startBackend(options, {
+    createService: createDocumentService,
+    openCourier,
+    openTracer: (onFailure) => traces && new EditTracer({ ...traces, instance, nowMs, onFailure }),
+  })
+  const purge = setInterval(() => void purgeReceipts(options), PURGE_MS).unref()
+  const search = setInterval(() => void collectFiles(service, logger), SEARCH_MS).unref()
+  return {
     keys,
-    lease,
-    store: lease ? leasedStore(store, lease) : store,
-    observer: metrics,
-    actor,
-    servers: await serverActors(settings),
-    newIncarnation: () => Buffer.from(random(INCARNATION_BYTES)).toString('base64url'),
-    nowMs,
-    openHistory: (parts) => openHistory(parts, options.historyLimits),
-    ...(policy && { policy }),
-    ...(audit && { audit }),
-    ...(files && { files: { store: files, limits: options.fileLimits, logger } }),
-    ...(limits && { limits }),
-    ...(sessionLimits && { sessionLimits }),
-    ...(network && { network }),
-    onWarning,
-  })
-  started.add({ close: () => service.drain() })
-  await network?.open(settings)
-  const purge = setInterval(() => purgeReceipts(options), PURGE_MS).unref()
-  const search = setInterval(() => collectFiles(service, logger), SEARCH_MS).unref()
-  const stopRefresh = refreshShared(options, {
-    'keys, rules or sign-outs': async () => lease?.renew(),
-    limits: () => quotas.refresh(),
-    webhooks: () => webhooks.refresh(),
-  })
-  const close = (): void => {
-    clearInterval(purge)
-    clearInterval(search)
-    stopRefresh()
-    audit?.close()
+    service,
+    tenantLimits,
+    close() {
+      clearInterval(purge)
+      clearInterval(search)
+      close()
+    },
   }
-  return { keys, service, tenantLimits: quotas.admin, close }
-}
-
-/** Periodically reloads settings that other servers can change. A failed read keeps the previous values. */
-function refreshShared(
-  { store, logger }: BackendOptions,
-  shared: Readonly<Record<string, () => Promise<void>>>,
-): () => void {
-  if (store.watch === undefined) return () => {}
-  const refresh = (): void => {
-    for (const [what, read] of Object.entries(shared)) {
-      read().catch((error: unknown) => {
-        logger.warn({ failure: shownFailure(error) }, `${what} could not be read: keeping the previous values`)
-      })
-    }
-  }
-  const timer = setInterval(refresh, defaultServerLimits.keysRefreshMs).unref()
-  const unwatch = onAnnounced(store, refresh)
-  return () => {
-    clearInterval(timer)
-    unwatch()
-  }
-}
-
-function purgeReceipts({ store, nowMs, logger }: BackendOptions): void {
-  store.purgeReceipts(nowMs()).then(
-    (purged) => logger.debug({ purged }, 'purged expired receipts'),
-    (error: unknown) => logger.warn({ failure: shownFailure(error) }, 'could not purge expired receipts'),
-  )
-}
-
-function collectFiles({ files }: DocumentService, logger: Logger): void {
-  files?.collectWhenDue().then(
-    (collected) => collected && logger.debug(collected, 'scanned for unused files'),
-    (error: unknown) => logger.warn({ failure: shownFailure(error) }, 'could not scan for unused files'),
-  )
 }

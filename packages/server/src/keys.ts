@@ -123,7 +123,7 @@ class Ring implements KeyRing {
     clearTimeout(this.#expiry)
     const nowMs = this.#options.now()
     const nextMs = Math.min(...[...this.#keys.values()].map(expiryMs).filter((ms) => ms > nowMs))
-    if (nextMs === Number.POSITIVE_INFINITY) return
+    if (nextMs === Number.POSITIVE_INFINITY || this.#watchers.size === 0) return
     this.#expiry = setTimeout(() => this.#keysChanged(), Math.min(nextMs - nowMs, TIMER_MS_MAX)).unref()
   }
 
@@ -237,7 +237,11 @@ class Ring implements KeyRing {
 
   watch(onChange: () => void): () => void {
     this.#watchers.add(onChange)
-    return () => this.#watchers.delete(onChange)
+    if (this.#watchers.size === 1) this.#awaitExpiry()
+    return () => {
+      this.#watchers.delete(onChange)
+      if (this.#watchers.size === 0) clearTimeout(this.#expiry)
+    }
   }
 
   #keysChanged(): void {

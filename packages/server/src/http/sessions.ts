@@ -312,6 +312,8 @@ function asSessionRefusal(error: ServerError): Error {
       return new SessionRefusal('unauthenticated', message)
     case 'FORBIDDEN':
       return new SessionRefusal('permission_denied', message)
+    case 'SHUTTING_DOWN':
+      return new SessionRefusal('shutting_down', message, { retryAfterMs: 0 })
     case 'POLICY_UNAVAILABLE':
       return new SessionRefusal('unavailable', message, { retryAfterMs: RETRY_MS })
     default:

@@ -62,7 +62,7 @@ it.each([
     await own.until(({ connection }) => connection === 'live', 'signed in')
     const other = await opened(others.url, `other-${overHttp}`, overHttp)
     const { reason } = await other.until(({ connection }) => connection === 'offline', 'refused')
-    expect(reason).toContain('list it in allowOrigins of createSyncServer: http://127.0.0.1:')
+    expect(reason).toContain('list it in the option allowOrigins: http://127.0.0.1:')
     await Promise.all([own.leave(), other.leave()])
   },
 )

@@ -180,7 +180,7 @@ describe('pages', () => {
   it('of other sites have no access, whatever cookies they send', async () => {
     const { url } = await started({ authenticate })
     const origin = 'https://evil.example'
-    const refused = `pages of this origin have no access: list it in allowOrigins of createSyncServer: ${origin}`
+    const refused = `pages of this origin have no access: list it in the option allowOrigins: ${origin}`
     expect(await problem(fetch(`${url}/v1/docs/x`, { method: 'DELETE', headers: { origin } }))).toEqual({
       status: 403,
       detail: refused,

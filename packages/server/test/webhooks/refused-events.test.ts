@@ -4,7 +4,7 @@
 import { memoryStore } from '@joinery/storage/memory'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { Delivery } from '../../src/features/webhooks/deliver.ts'
+import type { Delivery } from '../../src/features/webhooks/courier.ts'
 import { webhookLimits } from '../../src/features/webhooks/limits.ts'
 import { WebhookSender } from '../../src/features/webhooks/sender.ts'
 import type { StoredWebhook, WebhookPlace } from '../../src/features/webhooks/webhook-book.ts'

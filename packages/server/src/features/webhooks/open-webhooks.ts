@@ -5,7 +5,7 @@ import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { ServerError } from '../../errors.ts'
 import { BEAT_MS, ServerBeats } from '../../values/server-beats.ts'
 import { checkAddress } from './check-address.ts'
-import { openCourier } from './deliver.ts'
+import type { Courier, OpenCourier } from './courier.ts'
 import { WebhookError } from './errors.ts'
 import { lastPosition, positionBefore } from './last-position.ts'
 import { type WebhookLimits, webhookLimits } from './limits.ts'
@@ -55,6 +55,8 @@ export interface Webhooks {
   replay(tenant: string, id: string, options?: ReplayOptions): Promise<void>
   /** Health figures for all webhooks that this server delivers. */
   readonly load: WebhookLoad
+  /** When the next delivery is due: 0 while one is in progress, and infinity if none is waiting. */
+  readonly dueMs?: number
   /** Returns the tenants that have a failing or disabled webhook. */
   failingTenants(): Promise<ReadonlySet<string>>
   /** Notifies a tenant's webhooks that new changes were stored. */
@@ -70,8 +72,8 @@ const SECRET_BYTES = 32
 /** How long shutdown waits for deliveries in progress. */
 const LAST_DELIVERIES_MS = 2_000
 
-export async function openWebhooks(options: WebhooksOptions): Promise<Webhooks> {
-  const webhooks = new ServerWebhooks(options)
+export async function openWebhooks(options: WebhooksOptions, openCourier: OpenCourier): Promise<Webhooks> {
+  const webhooks = new ServerWebhooks(options, openCourier)
   await webhooks.open()
   return webhooks
 }
@@ -80,7 +82,7 @@ class ServerWebhooks implements Webhooks {
   readonly #options: WebhooksOptions
   readonly #limits: WebhookLimits
   readonly #book: WebhookBook
-  readonly #courier: ReturnType<typeof openCourier>
+  readonly #courier: Courier
   /** Heartbeats of the servers that can deliver webhooks. The server with the lowest `seat` number is elected. */
   readonly #beats: ServerBeats<true>
   readonly #adding = new KeyedMutex()
@@ -90,7 +92,7 @@ class ServerWebhooks implements Webhooks {
   #ends: (() => void)[] = []
   #closing: Promise<void> | undefined
 
-  constructor(options: WebhooksOptions) {
+  constructor(options: WebhooksOptions, openCourier: OpenCourier) {
     this.#options = options
     this.#limits = { ...webhookLimits, ...options.webhookLimits }
     this.#book = new WebhookBook(options)
@@ -245,6 +247,10 @@ class ServerWebhooks implements Webhooks {
     const nowMs = this.#options.nowMs()
     const waits = senders.map(({ oldestMs = nowMs }) => nowMs - oldestMs)
     return { waitingMs: Math.max(0, ...waits), disabled: senders.filter(({ isDisabled }) => isDisabled).length }
+  }
+
+  get dueMs(): number {
+    return Math.min(...Array.from(this.#senders.values(), ({ dueMs }) => dueMs))
   }
 
   #find(tenant: string, id: string): StoredWebhook {

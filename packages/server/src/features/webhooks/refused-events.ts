@@ -3,7 +3,7 @@
  * to preserve order. Other documents are not delayed.
  */
 
-import type { Delivery } from './deliver.ts'
+import type { Delivery } from './courier.ts'
 import { type DocumentEvent, oldestMs, withoutCovered } from './events.ts'
 import type { WebhookLimits } from './limits.ts'
 import { retryDelayMs } from './retry-delay.ts'

@@ -7,7 +7,7 @@ import type { DocumentHead, LogEntry, Store } from '@joinery/sync'
 import { unlessDamaged } from '../../damage/watched-store.ts'
 import { yieldToEventLoop } from '../../documents/yield-to-event-loop.ts'
 import { matchesPattern } from '../../permissions/document-pattern.ts'
-import type { Courier, Delivery } from './deliver.ts'
+import type { Courier, Delivery } from './courier.ts'
 import { type DocumentEvent, eventsOf, messageOf } from './events.ts'
 import type { WebhookLimits } from './limits.ts'
 import { PendingEvents } from './pending-events.ts'
@@ -50,6 +50,8 @@ export class WebhookSender {
   #hasNews = true
   /** Whether the sender was woken since the current loop iteration began. */
   #isWoken = false
+  /** The end of the current sleep, or 0 while the loop runs. */
+  #sleepsUntilMs = 0
   #resume: () => void = () => {}
 
   constructor(webhook: StoredWebhook, options: SenderOptions) {
@@ -79,6 +81,11 @@ export class WebhookSender {
     return this.isDisabled || times.length === 0 ? undefined : Math.min(...times)
   }
 
+  /** When the sender next has work, unless it is woken earlier. */
+  get dueMs(): number {
+    return this.#requests.size > 0 ? 0 : this.#sleepsUntilMs
+  }
+
   get isDisabled(): boolean {
     return this.#place.disabledAt !== undefined
   }
@@ -106,6 +113,7 @@ export class WebhookSender {
 
   #wake(): void {
     this.#isWoken = true
+    this.#sleepsUntilMs = 0
     this.#resume()
   }
 
@@ -175,12 +183,14 @@ export class WebhookSender {
     const { pausedUntilMs } = this.#throttle
     const sendMs = pausedUntilMs > sinceMs ? pausedUntilMs : this.#refused.nextAfter(sinceMs)
     const untilMs = Math.min(sendMs, this.#isSaved ? sendMs : this.#savedMs + limits.webhookPlaceMs)
+    this.#sleepsUntilMs = untilMs
     let timer: NodeJS.Timeout | undefined
     await new Promise<void>((resolve) => {
       this.#resume = resolve
       if (Number.isFinite(untilMs)) timer = setTimeout(resolve, Math.max(0, untilMs - nowMs())).unref()
     })
     clearTimeout(timer)
+    this.#sleepsUntilMs = 0
   }
 
   /** Whether to read more of the log. Only true if every document with pending events has a request in flight. */

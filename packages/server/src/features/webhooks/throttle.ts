@@ -1,5 +1,5 @@
 /** Slows a whole webhook down when its receiver reports overload, as Standard Webhooks recommends. */
-import type { Delivery } from './deliver.ts'
+import type { Delivery } from './courier.ts'
 import type { WebhookLimits } from './limits.ts'
 import { retryDelayMs } from './retry-delay.ts'
 

@@ -1,0 +1,32 @@
+/** The limits that are lower than on Node.js, so that an object fits into 128 MB of memory. */
+import type { SyncObjectOptions } from './options.ts'
+
+const MiB = 1_048_576
+
+export const objectLimits = {
+  limits: {
+    bodiesBufferedBytesMax: 8 * MiB,
+    bodiesBufferedTenantBytesMax: 8 * MiB,
+    connectionsMax: 1_000,
+    sessionsTenantMax: 1_000,
+    linksMax: 1_000,
+  },
+  serviceLimits: {
+    residentBytesMax: 12 * MiB,
+    pastBytesMax: 2 * MiB,
+    collectionMatchesMax: 50_000,
+  },
+  sessionLimits: {
+    batchBytesMax: 12 * MiB,
+    pendingBytesMax: 16 * MiB,
+    pendingTenantBytesMax: 16 * MiB,
+    inboxBytesMax: 4 * MiB,
+    feedTotalBytesMax: 4 * MiB,
+    presenceTotalBytesMax: 2 * MiB,
+    presenceTenantBytesMax: 2 * MiB,
+    transferBytesMax: 12 * MiB,
+    subscriptionsMax: 10_000,
+    subscriptionsTenantMax: 10_000,
+  },
+  fileLimits: { fileTransfersMax: 8, fileTransfersTenantMax: 8 },
+} as const satisfies SyncObjectOptions

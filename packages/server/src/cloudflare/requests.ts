@@ -1,0 +1,17 @@
+/** Adapts requests to what the HTTP application expects. */
+
+/** Headers with ids. Workers decode them as UTF-8, while the application expects one character per byte. */
+const ID_HEADERS = ['X-Tenant-ID', 'X-Node-ID', 'Idempotency-Key']
+
+/** Returns the request as `joinery serve` would receive it, so that idempotency keys stay valid after a move. */
+export function asServed(request: Request, tenant: string, path: string): Request {
+  const { origin, search } = new URL(request.url)
+  const served = new Request(origin + path + search, request)
+  const { headers } = served
+  if (!headers.has('X-Tenant-ID')) headers.set('X-Tenant-ID', tenant)
+  for (const name of ID_HEADERS) {
+    const value = headers.get(name)
+    if (value !== null) headers.set(name, Buffer.from(value).toString('latin1'))
+  }
+  return served
+}

@@ -1,0 +1,36 @@
+/** Responses that the object creates or adapts outside the HTTP application. */
+import { problemOf, Refusal, shownFailure } from '@joinery/http'
+import { StoreError } from '@joinery/sync'
+import type { Logger } from 'pino'
+import { ServerError } from '../errors.ts'
+
+declare const FixedLengthStream: new (bytes: number) => TransformStream<Uint8Array, Uint8Array>
+
+const WORDS = { title: 'The server is not available', advice: 'Retry. If that fails, see the log of the Worker.' }
+
+/** Converts an error to a problem response. Unexpected errors, such as the reset of an object, can be retried. */
+export function failureResponse(error: unknown, logger: Logger): Response {
+  const requestId = crypto.randomUUID()
+  const headers = new Headers({ 'Content-Type': 'application/problem+json', 'X-Request-ID': requestId })
+  const detail =
+    error instanceof StoreError && error.code === 'STORE_UNFINISHED'
+      ? 'a restore of this tenant has not finished'
+      : 'the object of this tenant was reset or could not start'
+  const refusal = error instanceof Refusal ? error : new ServerError('STORE_UNAVAILABLE', detail, { words: WORDS })
+  if (refusal !== error) logger.error({ requestId, failure: shownFailure(error) }, detail)
+  if (refusal.status === 503) headers.set('Retry-After', '1')
+  return new Response(JSON.stringify(problemOf(refusal, requestId)), { status: refusal.status, headers })
+}
+
+/** Calls `onEnd` once the body is sent or cancelled. Keeps `Content-Length`, which Workers drop from other streams. */
+export function observeBody(response: Response, onEnd: () => void): Response {
+  const length = response.headers.get('content-length')
+  if (response.body === null || (length === null && /[/+]json\b/.test(response.headers.get('content-type') ?? ''))) {
+    onEnd()
+    return response
+  }
+  const { readable, writable } = length === null ? new TransformStream() : new FixedLengthStream(Number(length))
+  // A failure aborts `readable`, so the recipient learns of it.
+  response.body.pipeTo(writable).then(onEnd, onEnd)
+  return new Response(readable, response)
+}

@@ -1,0 +1,80 @@
+/** The Durable Object: passes Cloudflare's events to the tenant's server. */
+import { shownFailure } from '@joinery/http'
+import { Lifecycle } from './lifecycle.ts'
+import { consoleLogger } from './logger.ts'
+import { checkOptions, type SyncObjectOptions } from './options.ts'
+import type { ObjectState } from './platform.ts'
+import { failureResponse, observeBody } from './responses.ts'
+import { serve } from './serve.ts'
+import type { HibernatingSocket } from './sockets/platform.ts'
+
+/** The handlers that Cloudflare calls on a tenant's object. The server owns the object's alarm and sockets. */
+export interface SyncObject {
+  /** Handles a request that `routeSync` has forwarded. */
+  fetch(request: Request): Promise<Response>
+  /** Retries webhooks, cleans up, and stops an idle server. */
+  alarm(): Promise<void>
+  /** Handles a frame from a client. */
+  webSocketMessage(socket: HibernatingSocket, data: string | ArrayBuffer): Promise<void>
+  /** Ends the session of a client that has disconnected. */
+  webSocketClose(socket: HibernatingSocket): Promise<void>
+  /** Ends the session of a connection that has failed. */
+  webSocketError(socket: HibernatingSocket): Promise<void>
+}
+
+/** A Durable Object class, which the Worker extends and exports. */
+export type SyncObjectClass<Env> = new (state: ObjectState, env: Env) => SyncObject
+
+/** Creates the class of the tenants' objects. `configure` runs each time an object is loaded into memory. */
+export function syncObject<Env>(configure: (env: Env, tenant: string) => SyncObjectOptions): SyncObjectClass<Env> {
+  if (typeof configure !== 'function') throw new TypeError('syncObject requires a function that returns the options')
+  const logger = consoleLogger('warn')
+  return class implements SyncObject {
+    readonly #life: Lifecycle
+
+    constructor(state: ObjectState, env: Env) {
+      const tenant = state.id.name
+      try {
+        if (tenant === undefined) throw new TypeError('the object has no name: address it with routeSync')
+        this.#life = new Lifecycle(state, tenant, checkOptions(configure(env, tenant)))
+      } catch (error) {
+        logger.error({ tenant }, `the object is not configured correctly: ${(error as Error).message}`)
+        throw error
+      }
+    }
+
+    async fetch(request: Request): Promise<Response> {
+      const life = this.#life
+      const end = life.beginRequest()
+      return observeBody(await serve(request, life).catch((error: unknown) => failureResponse(error, life.logger)), end)
+    }
+
+    alarm(): Promise<void> {
+      return this.#life.alarm()
+    }
+
+    webSocketMessage(socket: HibernatingSocket, data: string | ArrayBuffer): Promise<void> {
+      if (this.#life.sockets.ignores(socket, data)) return Promise.resolve()
+      return this.#onSocket((sockets) => sockets.message(socket, data))
+    }
+
+    webSocketClose(socket: HibernatingSocket): Promise<void> {
+      return this.#onSocket((sockets) => sockets.closed(socket))
+    }
+
+    webSocketError(socket: HibernatingSocket): Promise<void> {
+      return this.webSocketClose(socket)
+    }
+
+    /** If the server cannot start, clients are disconnected, so that they do not appear to be in sync. */
+    async #onSocket(handle: (sockets: Lifecycle['sockets']) => void): Promise<void> {
+      const life = this.#life
+      try {
+        await life.withSockets(handle)
+      } catch (error) {
+        life.logger.error({ failure: shownFailure(error) }, 'could not serve a connection')
+        life.disconnectClients()
+      }
+    }
+  }
+}

@@ -1,0 +1,21 @@
+/** A Worker as in the guide. `OPTIONS` holds further options as JSON, by tenant. */
+import { type ObjectNamespace, routeSync, type SyncObjectOptions, syncObject } from '../../src/cloudflare/index.ts'
+
+interface Env {
+  readonly TENANTS: ObjectNamespace<unknown>
+  readonly FILES: SyncObjectOptions['files']
+  readonly ADMIN_KEY: string
+  readonly OPTIONS: string
+}
+
+export class Tenant extends syncObject((env: Env, tenant) => ({
+  adminKey: env.ADMIN_KEY,
+  files: env.FILES,
+  logLevel: 'info',
+  ...JSON.parse(env.OPTIONS)[tenant],
+})) {}
+
+// biome-ignore lint/style/noDefaultExport: a Worker's handlers are its default export.
+export default {
+  fetch: (request: Request, env: Env) => routeSync(request, env.TENANTS) ?? new Response('own', { status: 418 }),
+}
