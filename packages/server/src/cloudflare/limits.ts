@@ -3,7 +3,7 @@ import type { SyncObjectOptions } from './options.ts'
 
 const MiB = 1_048_576
 
-export const objectLimits = {
+export const objectLimits: SyncObjectOptions = {
   limits: {
     bodiesBufferedBytesMax: 8 * MiB,
     bodiesBufferedTenantBytesMax: 8 * MiB,
@@ -29,4 +29,4 @@ export const objectLimits = {
     subscriptionsTenantMax: 10_000,
   },
   fileLimits: { fileTransfersMax: 8, fileTransfersTenantMax: 8 },
-} as const satisfies SyncObjectOptions
+}

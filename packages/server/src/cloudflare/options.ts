@@ -1,6 +1,6 @@
 /** The options of a tenant's object, and their validation. */
 import { checkOrigin } from '@joinery/http'
-import type { R2Binding } from '@joinery/storage/durable-object'
+import type { R2Bucket } from '@joinery/storage/durable-object'
 import type { TokenOptions } from '../access/token-options.ts'
 import type { SyncServerOptions } from '../embedded/options.ts'
 import { webRtcProblem } from '../features/signalling/ice.ts'
@@ -27,7 +27,7 @@ export interface SyncObjectOptions
   /** Accepts user tokens in addition to API keys. `jwks` must be a URL. */
   readonly tokens?: Omit<TokenOptions, 'optional'> | undefined
   /** The R2 bucket for attached files. Without it, files are disabled. */
-  readonly files?: R2Binding | undefined
+  readonly files?: R2Bucket | undefined
   /** Set this to a new text before a point-in-time recovery, so that clients notice that the store was set back. */
   readonly epoch?: string | undefined
   /** How long the object stays awake after the last request or edit. Default: 60,000. */

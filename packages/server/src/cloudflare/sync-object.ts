@@ -6,7 +6,7 @@ import { checkOptions, type SyncObjectOptions } from './options.ts'
 import type { ObjectState } from './platform.ts'
 import { failureResponse, observeBody } from './responses.ts'
 import { serve } from './serve.ts'
-import type { HibernatingSocket } from './sockets/platform.ts'
+import type { ObjectSocket } from './sockets/platform.ts'
 
 /** The handlers that Cloudflare calls on a tenant's object. The server owns the object's alarm and sockets. */
 export interface SyncObject {
@@ -15,11 +15,11 @@ export interface SyncObject {
   /** Retries webhooks, cleans up, and stops an idle server. */
   alarm(): Promise<void>
   /** Handles a frame from a client. */
-  webSocketMessage(socket: HibernatingSocket, data: string | ArrayBuffer): Promise<void>
+  webSocketMessage(socket: ObjectSocket, data: string | ArrayBuffer): Promise<void>
   /** Ends the session of a client that has disconnected. */
-  webSocketClose(socket: HibernatingSocket): Promise<void>
+  webSocketClose(socket: ObjectSocket): Promise<void>
   /** Ends the session of a connection that has failed. */
-  webSocketError(socket: HibernatingSocket): Promise<void>
+  webSocketError(socket: ObjectSocket): Promise<void>
 }
 
 /** A Durable Object class, which the Worker extends and exports. */
@@ -53,16 +53,16 @@ export function syncObject<Env>(configure: (env: Env, tenant: string) => SyncObj
       return this.#life.alarm()
     }
 
-    webSocketMessage(socket: HibernatingSocket, data: string | ArrayBuffer): Promise<void> {
+    webSocketMessage(socket: ObjectSocket, data: string | ArrayBuffer): Promise<void> {
       if (this.#life.sockets.ignores(socket, data)) return Promise.resolve()
       return this.#onSocket((sockets) => sockets.message(socket, data))
     }
 
-    webSocketClose(socket: HibernatingSocket): Promise<void> {
+    webSocketClose(socket: ObjectSocket): Promise<void> {
       return this.#onSocket((sockets) => sockets.closed(socket))
     }
 
-    webSocketError(socket: HibernatingSocket): Promise<void> {
+    webSocketError(socket: ObjectSocket): Promise<void> {
       return this.webSocketClose(socket)
     }
 

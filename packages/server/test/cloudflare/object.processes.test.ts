@@ -12,8 +12,9 @@ const detailOf = async (response: Response) => [response.status, ((await respons
 test('clients and requests share documents, which survive SIGKILL', async () => {
   const { workerd, call, client } = await startTenants()
   const [ann, ben] = [client('ann').open('note', schema), client('ben').open('note', schema)]
+  await ann.ready
   ann.change((root) => root.body.insert(0, 'hello'))
-  await expect.poll(() => ben.value.body).toBe('hello')
+  await expect.poll(() => ben.toJSON().body).toBe('hello')
   await workerd.restart()
   expect(await (await call('GET', 'acme/v1/docs/note')).json()).toMatchObject({ value: { body: 'hello' } })
   expect((await call('GET', 'other/v1/docs/note')).status).toBe(404)

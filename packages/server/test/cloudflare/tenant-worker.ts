@@ -15,7 +15,6 @@ export class Tenant extends syncObject((env: Env, tenant) => ({
   ...JSON.parse(env.OPTIONS)[tenant],
 })) {}
 
-// biome-ignore lint/style/noDefaultExport: a Worker's handlers are its default export.
 export default {
   fetch: (request: Request, env: Env) => routeSync(request, env.TENANTS) ?? new Response('own', { status: 418 }),
 }
