@@ -1,5 +1,7 @@
+import { readFileSync } from 'node:fs'
 import { startWorkerd, type Workerd } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { format } from '../src/sqlite/schema.ts'
 import { collectTests } from './durable-object/suites.ts'
 
 let workerd: Workerd
@@ -18,3 +20,37 @@ async function call<T>(path: string, input: unknown = null): Promise<T> {
 
 const names = [...collectTests(() => expect.unreachable()).keys()]
 for (const [i, name] of names.entries()) test(name, () => call(`case-${i}/test`, { name }))
+
+test.runIf(process.env.JOINERY_SOAK)('many more random runs agree with the model', async () => {
+  const name = names.find((each) => each.includes('random runs'))
+  for (let seed = 6; seed < 100; seed += 5) await call(`seed-${seed}/test`, { name, seed })
+})
+
+test('format 1 is written and read as in the golden file', async () => {
+  expect(format, 'a new step of the SQLite schema needs one in durable-object/schema.ts').toBe(5)
+  const golden = new URL('./golden/durable-object-format-1.sql', import.meta.url)
+  const dump = readFileSync(golden, 'utf8')
+  expect(await call('written/writeDump')).toBe(dump)
+  await call('read/checkDump', dump)
+})
+
+test('SIGKILL under load loses no acknowledged commit', async () => {
+  const acknowledged = new Map(['a', 'b', 'c', 'd'].map((id) => [id, 0]))
+  for (let round = 0; round < (process.env.JOINERY_SOAK ? 30 : 2); round += 1) {
+    let left = 9 + ((round * 7) % 11)
+    const write = async (id: string) => {
+      try {
+        while (left > 0) {
+          acknowledged.set(id, await call('killed/append', id))
+          left -= 1
+        }
+        await workerd.kill()
+      } catch (error) {
+        if (left > 0) throw error
+      }
+    }
+    await Promise.all([...acknowledged.keys()].map(write))
+    await workerd.restart()
+    for (const [id, version] of acknowledged) expect(await call('killed/count', id)).toBeGreaterThanOrEqual(version)
+  }
+})

@@ -3,6 +3,7 @@ import type { BilledRows } from '@joinery/test-servers/cloudflare-limits'
 import { durableObjectStore, type ObjectStorage, type R2Bucket, r2Files } from '../../src/durable-object.ts'
 import { type TestRunner, testStore } from '../../src/testing.ts'
 import { testFileStore } from '../../src/testing-files.ts'
+import { cases } from './cases.ts'
 
 export interface Platform {
   readonly storage: ObjectStorage
@@ -50,5 +51,6 @@ export function collectTests(platform: () => Platform, seed = 1): Map<string, ()
     random: { seed, runs: 5, steps: 150 },
   })
   testFileStore({ name: 'R2', runner, open: async (place) => r2Files(platform().bucket, `${place}/`), isShared: true })
+  for (const [name, run] of Object.entries(cases)) add(`platform > ${name}`, () => run(platform()))
   return tests
 }

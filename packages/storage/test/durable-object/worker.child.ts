@@ -1,7 +1,11 @@
 /** The Worker under test. `POST /OBJECT/ACTION` calls an action of that object with the JSON body. */
 import { inspect } from 'node:util'
+import type { Store } from '@joinery/sync'
 import { enforceLimits } from '@joinery/test-servers/cloudflare-limits'
-import type { ObjectStorage, R2Bucket } from '../../src/durable-object.ts'
+import { durableObjectStore, type ObjectStorage, type R2Bucket } from '../../src/durable-object.ts'
+import { append, begin, docAt } from '../../src/testing/case.ts'
+import { checkDump, writeDump } from './golden.ts'
+import { noise } from './noise.ts'
 import { collectTests, type Platform } from './suites.ts'
 
 interface Env {
@@ -10,7 +14,19 @@ interface Env {
 }
 
 function actionsOn(platform: Platform): Record<string, (input: never) => unknown> {
+  let opening: Promise<Store> | undefined
+  const open = () => (opening ??= durableObjectStore(platform.storage))
   return {
+    async append(id: string) {
+      const store = await open()
+      const head = await store.head(docAt(id))
+      const commit = head ? append(head.key, head.version) : begin(docAt(id))
+      const change = noise(commit.expectedVersion % 8 === 2 ? 1_100_000 : 100)
+      return (await store.commit({ ...commit, entries: [{ change, attributes: '' }] }))[0]!.version
+    },
+    count: async (id: string) => (await (await open()).log(docAt(id), { after: 0, limit: 1_000 })).length,
+    writeDump: () => writeDump(platform.storage),
+    checkDump: (dump: string) => checkDump(platform.storage, dump),
     test: ({ name, seed }: { name: string; seed?: number }) => collectTests(() => platform, seed).get(name)!(),
   }
 }
