@@ -1,19 +1,25 @@
 /** What the store in a Durable Object promises beyond the contract of all stores. These run inside workerd. */
 import { createHash } from 'node:crypto'
 import type { Commit } from '@joinery/sync'
+import type { BilledRows } from '@joinery/test-servers/cloudflare-limits'
 import { numberOf } from '../../src/durable-object/platform.ts'
-import { durableObjectStore, hasStore, r2Files } from '../../src/durable-object.ts'
+import { durableObjectStore, hasStore, type ObjectStorage, type R2Bucket, r2Files } from '../../src/durable-object.ts'
 import { assert, assertEqual, assertRefused, outcomeOf } from '../../src/testing/assert.ts'
 import { append, begin, doc, docAt, end, logOf, receiptOf, snapshotOf } from '../../src/testing/case.ts'
 import { noise } from './noise.ts'
-import type { Platform } from './suites.ts'
+
+export interface Platform {
+  readonly storage: ObjectStorage
+  readonly bucket: R2Bucket
+  readonly billed: () => BilledRows
+}
 
 const hash = (value: Uint8Array | string) => createHash('sha1').update(value).digest('hex')
 const carrying = (commit: Commit, change: Uint8Array, attributes = ''): Commit => ({
   ...commit,
   entries: [{ change, attributes }],
 })
-const partsIn = ({ sql }: Platform['storage']) => numberOf(sql, 'SELECT count(*) FROM joinery_parts')
+const partsIn = ({ sql }: ObjectStorage) => numberOf(sql, 'SELECT count(*) FROM joinery_parts')
 const all = { after: 0, limit: 100 }
 
 export const cases: Record<string, (platform: Platform) => Promise<void>> = {

@@ -1,15 +1,8 @@
 /** The tests that run inside workerd. Node lists them by name, and the Worker runs each in an object of its own. */
-import type { BilledRows } from '@joinery/test-servers/cloudflare-limits'
-import { durableObjectStore, type ObjectStorage, type R2Bucket, r2Files } from '../../src/durable-object.ts'
+import { durableObjectStore, type ObjectStorage, r2Files } from '../../src/durable-object.ts'
 import { type TestRunner, testStore } from '../../src/testing.ts'
 import { testFileStore } from '../../src/testing-files.ts'
-import { cases } from './cases.ts'
-
-export interface Platform {
-  readonly storage: ObjectStorage
-  readonly bucket: R2Bucket
-  readonly billed: () => BilledRows
-}
+import { cases, type Platform } from './cases.ts'
 
 /** Lets a test have several stores in one object, by giving the tables of each another prefix. */
 function renamed(storage: ObjectStorage, prefix: string): ObjectStorage {

@@ -4,9 +4,10 @@ import type { Store } from '@joinery/sync'
 import { enforceLimits } from '@joinery/test-servers/cloudflare-limits'
 import { durableObjectStore, type ObjectStorage, type R2Bucket } from '../../src/durable-object.ts'
 import { append, begin, docAt } from '../../src/testing/case.ts'
+import type { Platform } from './cases.ts'
 import { checkDump, writeDump } from './golden.ts'
 import { noise } from './noise.ts'
-import { collectTests, type Platform } from './suites.ts'
+import { collectTests } from './suites.ts'
 
 interface Env {
   readonly OBJECTS: { getByName(name: string): Pick<TestObject, 'fetch'> }
